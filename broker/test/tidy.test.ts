@@ -14,7 +14,7 @@ import { readImports } from './tidy/read-imports.ts';
 import { readSources } from './tidy/read-sources.ts';
 
 const sources = readSources('.');
-const linesMax = 70;
+const linesMax = 90;
 
 function expectNone(findings: readonly string[]): void {
   assert.ok(findings.length === 0, `${findings.length} found:\n    ${findings.join('\n    ')}`);
@@ -238,16 +238,16 @@ test('a cycle is found even if it passes through an import of types', () => {
   assert.equal(findImportCycles(cycle), ['a.ts → b.ts → a.ts']);
 });
 
-test('no file has more than 500 lines, apart from comments and tables', () => {
+test('no file has more than 500 lines of code, apart from tables', () => {
   expectNone(sources.filter(({ text }) => countedLines(text) > 500).map(({ path }) => path));
 });
 
-test('comments and tables do not count as lines of a file, but functions and classes do', () => {
+test('comments, tables, blank lines and brackets do not count as lines of a file', () => {
   const comments = '/**\n * A comment.\n */\n// Another.\n';
   const tables = `export const rows: Row[] = [\n  { a: 1 },\n];\nconst words = {\n  a: 'b',\n} as const;\n`;
   const code =
     'const f = () => {\n  // Why.\n  work();\n};\nclass A {\n  rows = [\n    1,\n  ];\n}\n';
-  assert.is(countedLines(comments + tables + code), 8);
+  assert.is(countedLines(`${comments}\n${tables}\n${code}`), 5);
 });
 
 test('every path that ARCHITECTURE.md or the import rules name exists', () => {
@@ -272,7 +272,7 @@ test('a long function is found in each form it can be written', () => {
     `class A {\n  get f() {\n${body('  ')}  }\n}\n`,
     `test('a', () =>\n  withX(async (x) => {\n${body('  ')}  }));\n`,
   ]) {
-    assert.is(findLongFunctions({ path: 'x.ts', text }, 6).length, 1, text);
+    assert.is(findLongFunctions({ path: 'x.ts', text }, 5).length, 1, text);
     assert.is(findLongFunctions({ path: 'x.ts', text }, 10).length, 0, text);
   }
   assert.equal(

@@ -20,8 +20,8 @@ const query = (...args: string[]): string =>
 function findLibrary(name: string, arch: string): { file: string; source: string } | undefined {
   for (const installed of [`${name}:${arch}`, `${name}-${arch}-cross`]) {
     const file = /^\/.*\.so\.\d+$/m.exec(query('--listfiles', installed))?.[0];
-    // biome-ignore lint/suspicious/noTemplateCurlyInString: This is the syntax of dpkg-query.
     const format =
+      // biome-ignore lint/suspicious/noTemplateCurlyInString: This is the syntax of dpkg-query.
       '--showformat=${Package} ${Version}, built from ${source:Package} ${source:Version} ${Built-Using}';
     if (file !== undefined) {
       return { file, source: query('--show', format, installed).trim() };

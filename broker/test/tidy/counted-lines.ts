@@ -1,5 +1,11 @@
-/** Whether a line of formatted source is a comment, or a part of one. */
-export const isComment = (line: string): boolean => /^\s*(?:\/\/|\/\*|\*(?:\/| |$))/.test(line);
+const comment = /^\s*(?:\/\/|\/\*|\*(?:\/| |$))/;
+const onlyBrackets = /^[\s()[\]{},;]*$/;
+
+/**
+ * Whether a line of formatted source counts towards the limits on files and functions. Comments,
+ * blank lines and lines of only brackets do not.
+ */
+export const isCounted = (line: string): boolean => !comment.test(line) && !onlyBrackets.test(line);
 
 /**
  * A table is a list or object that a file declares as a constant. It ends at the next bracket that
@@ -7,8 +13,7 @@ export const isComment = (line: string): boolean => /^\s*(?:\/\/|\/\*|\*(?:\/| |
  */
 const table = /^(?:export )?const [^=\n]+ = [[{]\n[\s\S]*?^[\]}].*\n/gm;
 
-/** The lines of a formatted file that count towards its limit: all but comments and tables. */
+/** The number of counted lines in a formatted file, without its tables. */
 export function countedLines(text: string): number {
-  const lines = text.replace(table, '').trimEnd().split('\n');
-  return lines.filter((line) => !isComment(line)).length;
+  return text.replace(table, '').split('\n').filter(isCounted).length;
 }

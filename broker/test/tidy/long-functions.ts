@@ -1,10 +1,9 @@
 import type { Source } from './check-imports.ts';
-import { isComment } from './counted-lines.ts';
+import { isCounted } from './counted-lines.ts';
 
 /**
- * Lists functions longer than `linesMax`, as `file:line: …`. Comments do not count.
- * The source must be formatted, because a function's closing
- * brace is found by its indentation.
+ * Lists functions with more than `linesMax` counted lines, as `file:line: …`. The source must be
+ * formatted, because a function's closing brace is found by its indentation.
  */
 export function findLongFunctions({ path, text }: Source, linesMax: number): string[] {
   const lines = text.split('\n');
@@ -18,7 +17,7 @@ export function findLongFunctions({ path, text }: Source, linesMax: number): str
       .slice(index + 1)
       .findIndex((next) => indentOf(next) === indent && next.trimStart().startsWith('}'));
     const start = startOf(lines, index);
-    const total = lines.slice(start, index + length + 2).filter((one) => !isComment(one)).length;
+    const total = lines.slice(start, index + length + 2).filter(isCounted).length;
     if (length >= 0 && total > linesMax) {
       found.push(`${path}:${start + 1}: a function of ${total} lines (at most ${linesMax})`);
     }

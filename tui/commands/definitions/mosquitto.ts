@@ -115,14 +115,20 @@ class MosquittoConversion extends Conversion {
         /^(.+):(\$\w+\$.+\$.+)$/.exec(words) ?? /^(.+?):(.*)$/.exec(words) ?? [];
       if (name === undefined) {
         this.issues.push({ path: at, message: 'Write a name, a colon and a hash.' });
-      } else if (this.find('user', { name })?.name === name) {
+        continue;
+      }
+      if (this.find('user', { name })?.name === name) {
         this.issues.push({
           path: at,
           message: `The user ${name} has a second password here. Remove one.`,
         });
-      } else if (this.#userNamed(name, at) === undefined) {
         continue;
-      } else if (!this.#isNew('user', { name })) {
+      }
+      if (this.#userNamed(name, at) === undefined) {
+        continue;
+      }
+
+      if (!this.#isNew('user', { name })) {
         kept.push(name);
       } else if (hashForm.test(hash)) {
         Object.assign(this.find('user', { name })!, { passwordHash: hash });

@@ -218,8 +218,8 @@ export async function typedHandles(chasqui: Chasqui): Promise<QueueClient> {
   // @ts-expect-error
   await orders.work((() => {}) as Handler<string>);
   await orders.work((() => {}) as Handler);
-  // @ts-expect-error
   for await (const message of orders.receive()) {
+    // @ts-expect-error
     message.json().missing;
   }
   for await (const message of orders.feed()) {

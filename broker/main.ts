@@ -11,6 +11,7 @@ import { coordinateAlone } from './cluster/standalone/standalone-coordinator.ts'
 import { parseZooKeeperUrl } from './cluster/zookeeper/parse-zookeeper-url.ts';
 import { CertificateRenewal } from './config/certificate-renewal.ts';
 import type { ClusterSettings } from './config/cluster-settings.ts';
+import { failureTimers } from './config/failure-timers.ts';
 import type { TlsFiles } from './listeners/listener.ts';
 import { NodeMetrics } from './metrics/node-metrics.ts';
 import { readStorageId } from './offline/stopped-store.ts';
@@ -327,7 +328,9 @@ async function openCoordination(
   const { ZooKeeperCoordinator } = await import('./cluster/zookeeper/zookeeper-coordinator.ts');
   const { keepCopiesAside } = await import('./offline/keep-copies-aside.ts');
   const place = parseZooKeeperUrl(cluster.coordinator);
+  const timers = failureTimers(process.env);
   const network = await GrpcPeerNetwork.listen({
+    settings: timers.peer,
     node,
     listen: peerListen,
     advertise: peerAdvertise,
@@ -355,6 +358,7 @@ async function openCoordination(
       clock,
       address: network.address,
       expectNodes,
+      replica: timers.replica,
       place: cluster.coordinator,
       forgetFailure: guard?.forgetFailure,
       onWaiting: waitingPages.show,

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 40
     container:
       # The tests install Debian 12's packages as root. Some tests need an old Node; the project downloads the new one.
       image: node:20-bookworm
@@ -32,10 +32,6 @@ jobs:
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install the basic tools that the image lacks
         run: apt-get update && apt-get install --yes --no-install-recommends iproute2 jq less procps
-      - name: Install micromamba, with which the tests get MySQL
-        uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
       - run: .ci/run
 
   macos:

@@ -8,6 +8,7 @@ import {
 import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
 import type { HistoryLimits } from '../core/log/history-span.ts';
+import { replicaSettings } from '../core/replica/replica-settings.ts';
 import { Definitions } from './catalog/definitions.ts';
 import { FeatureLevel } from './catalog/feature-level.ts';
 import { LostRights } from './catalog/lost-rights.ts';
@@ -146,6 +147,7 @@ export class NodeRuntime {
       clock,
       rowCacheBytes: options.rowCacheBytes,
       network: cluster?.network,
+      replicaSettings: cluster?.replica ?? replicaSettings,
       journal: this.#journal,
       maintenance: this.#maintenance,
       feeds: this.feeds,

@@ -10,8 +10,7 @@ import {
   systemPackages,
 } from './install-system-packages.ts';
 import { withTemporaryFolder } from './rig/temporary-folder.ts';
-
-const terminalTest = 'tui/test/terminal.long.test.ts';
+import type { Tier } from './runner/list-test-files.ts';
 
 /** Runs `body` with an empty PATH and an apt-get that only records its arguments. */
 async function withBareMachine(
@@ -20,7 +19,7 @@ async function withBareMachine(
     readonly policyFile: string;
     readonly asked: string[];
     readonly said: string[];
-    install(sources: readonly string[], canInstall?: boolean, works?: boolean): void;
+    install(tier: Tier, canInstall?: boolean, works?: boolean): void;
   }) => void,
 ): Promise<void> {
   const before = process.env.PATH;
@@ -29,8 +28,8 @@ async function withBareMachine(
     const policyFile = join(folder, 'policy-rc.d');
     const asked: string[] = [];
     const said: string[] = [];
-    const install = (sources: readonly string[], canInstall = true, works = true) =>
-      installMissingPackages(sources, {
+    const install = (tier: Tier, canInstall = true, works = true) =>
+      installMissingPackages(tier, {
         canInstall,
         policyFile,
         aptGet(args) {
@@ -49,21 +48,24 @@ async function withBareMachine(
   });
 }
 
-test('the packages that the selected files need are installed after one update, and no service starts', () =>
+test('the packages of a tier are installed after one update, and no service starts', () =>
   withBareMachine(({ policyFile, asked, said, install }) => {
-    install([terminalTest]);
-    assert.equal(asked, [
-      'update, services off',
-      'install --yes --no-install-recommends tmux, services off',
-    ]);
+    install('gate');
+    assert.is(asked.length, 2);
+    assert.is(asked[0], 'update, services off');
+    assert.match(asked[1]!, /^install --yes --no-install-recommends tmux .*, services off$/);
     assert.match(said.join('\n'), /installing tmux with apt-get/);
     assert.not(existsSync(policyFile));
   }));
 
-test('a ZooKeeper test also installs Java', () =>
-  withBareMachine(({ asked, install }) => {
-    install(['broker/cluster/zookeeper/zookeeper-session.long.test.ts']);
-    assert.match(asked.at(-1)!, /default-jre-headless/);
+test("the release tests need the gate's packages and more, and the quick tests need none", () =>
+  withBareMachine(() => {
+    const namesFor = (tier: Tier) => missingPackages(tier).map((entry) => entry.package);
+
+    assert.equal(namesFor('quick'), []);
+    assert.ok(namesFor('gate').includes('default-jre-headless'));
+    assert.not(namesFor('gate').includes('chromium'));
+    assert.ok(['tmux', 'chromium'].every((name) => namesFor('release').includes(name)));
   }));
 
 test('a package that Debian lacks is installed from conda-forge into its own folder', () => {
@@ -76,23 +78,23 @@ test('a package that Debian lacks is installed from conda-forge into its own fol
   ]);
 });
 
-test('nothing is installed unasked: the missing programs are listed, with one command that installs them', () =>
+test('nothing is installed unasked: the missing programs are listed, with the way to install them', () =>
   withBareMachine(({ asked, said, install }) => {
-    install(['proto/log/partition-hash.test.ts']);
+    install('quick');
     assert.equal(said, []);
-    install([terminalTest], false);
-    assert.equal(said, [
+    install('gate', false);
+    assert.equal(said.slice(0, 2), [
       'These programs are missing, so the tests that need them are skipped:',
       '  tmux                   the terminal tests type into it',
-      'As root on Debian, this command installs them first: CHASQUI_INSTALL=yes npm run test:full',
     ]);
+    assert.is(said.at(-1), 'As root on Debian, set CHASQUI_INSTALL=yes to install them first.');
     assert.equal(asked, []);
   }));
 
 test('a failed update is reported in one line, and an existing service policy is kept', () =>
   withBareMachine(({ policyFile, asked, said, install }) => {
     writeFileSync(policyFile, 'its own');
-    install([terminalTest], true, false);
+    install('gate', true, false);
     assert.equal(asked, ['update, services off']);
     assert.match(said.at(-1)!, /apt-get failed/);
     assert.ok(existsSync(policyFile));
@@ -103,7 +105,7 @@ test('a program on the PATH is installed; a plain file of that name is not a pro
     assert.not(isOnPath('tmux'));
     writeFileSync(join(folder, 'tmux'), '', { mode: 0o644 });
     assert.not(isOnPath('tmux'));
-    assert.is(missingPackages([terminalTest]).length, 1);
+    assert.is(missingPackages('gate')[0]!.package, 'tmux');
     writeFileSync(join(folder, 'other'), '', { mode: 0o755 });
     assert.ok(isOnPath('other'));
   }));

@@ -8,6 +8,7 @@ import {
   mayInstall,
   thisDebian,
 } from '../../tui/commands/up/cluster/install-debian-packages.ts';
+import { type Tier, tiers } from './runner/list-test-files.ts';
 
 interface SystemPackage {
   readonly package: string;
@@ -18,19 +19,10 @@ interface SystemPackage {
   readonly installer?: readonly string[];
   /** A program on the PATH, or a file, that exists once the package is installed. */
   readonly brings: { readonly command: string } | { readonly file: string };
-  readonly neededBy: RegExp;
+  /** The first tier of tests that needs the package. */
+  readonly tier: Exclude<Tier, 'quick'>;
   readonly why: string;
 }
-
-/** These tests compile a library that simulates power cuts. */
-const powerTests = /power.*\.long\.test\.ts$/;
-const zookeeperTests =
-  /zookeeper|cluster|failover|upgrade|overview|replace-key|rolling|forwarded|forgotten|refused-starts|seams|incidents/;
-const mariadbTests = /(?:mariadb|database|cluster-faults|incidents|on-screen)[^/]*\.test\.ts$/;
-const mysqlTests = /(?:dialects\/mysql|integration\/databases|incidents|on-screen)[^/]*\.test\.ts$/;
-const browserTests = /(?:in-browser|mqtt\/snippets)[^/]*\.test\.ts$/;
-const postgresTests =
-  /(?:postgres|pgbouncer|database|cluster-faults|incidents|on-screen)[^/]*\.test\.ts$/;
 
 export const mysqlFolder = '/opt/chasqui-test/mysql';
 export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';
@@ -48,50 +40,50 @@ export const systemPackages: readonly SystemPackage[] = [
   {
     package: 'tmux',
     brings: { command: 'tmux' },
-    neededBy: /^(?:tui\/test|broker\/test\/release)\/|keep-cluster/,
+    tier: 'gate',
     why: 'the terminal tests type into it',
   },
   {
     package: 'bsdutils',
     // The `script` of macOS takes other options. Only util-linux has `scriptreplay`.
     brings: { command: 'scriptreplay' },
-    neededBy: /integration\/guides\./,
+    tier: 'gate',
     why: "the manual's samples run in its pseudo-terminal",
   },
-  ...['zsh', 'fish'].map((shell) => ({
+  ...['zsh', 'fish'].map<SystemPackage>((shell) => ({
     package: shell,
     brings: { command: shell },
-    neededBy: /completion\.long\.test\.ts$/,
+    tier: 'gate',
     why: 'commands are completed in it',
   })),
   {
     package: 'default-jre-headless',
     brings: { command: 'java' },
-    neededBy: zookeeperTests,
+    tier: 'gate',
     why: 'ZooKeeper runs in it',
   },
   {
     package: 'zookeeper',
     brings: { file: '/usr/share/java/zookeeper.jar' },
-    neededBy: zookeeperTests,
+    tier: 'gate',
     why: 'the tests of clusters run it',
   },
   {
     package: 'postgresql',
     brings: { file: '/usr/lib/postgresql' },
-    neededBy: postgresTests,
+    tier: 'gate',
     why: 'the tests of stores run it',
   },
   {
     package: 'pgbouncer',
     brings: { file: '/usr/sbin/pgbouncer' },
-    neededBy: /pgbouncer[^/]*\.test\.ts$/,
+    tier: 'release',
     why: 'a store is opened through it',
   },
   {
     package: 'mariadb-server-core',
     brings: { file: '/usr/sbin/mariadbd' },
-    neededBy: mariadbTests,
+    tier: 'gate',
     why: 'the tests of stores run it',
   },
   {
@@ -106,13 +98,13 @@ export const systemPackages: readonly SystemPackage[] = [
       'conda-forge',
     ],
     brings: { file: join(mysqlFolder, 'bin/mysqld') },
-    neededBy: mysqlTests,
+    tier: 'release',
     why: 'the tests of stores run it',
   },
   {
     package: 'mariadb-client',
     brings: { command: 'mariadb-dump' },
-    neededBy: /databases-restore/,
+    tier: 'release',
     why: 'it backs up and restores a store',
   },
   {
@@ -127,7 +119,7 @@ export const systemPackages: readonly SystemPackage[] = [
       'conda-forge',
     ],
     brings: { file: join(mysqlClientFolder, 'bin/mysqldump') },
-    neededBy: /databases-restore/,
+    tier: 'release',
     why: 'it backs up and restores a store',
   },
   {
@@ -142,49 +134,43 @@ export const systemPackages: readonly SystemPackage[] = [
       'conda-forge',
     ],
     brings: { file: join(prometheusFolder, 'bin/prometheus') },
-    neededBy: /incidents\.long\.test\.ts$/,
+    tier: 'release',
     why: 'it evaluates the alert rules',
   },
-  ...['nginx', 'haproxy'].map((proxy) => ({
+  ...['nginx', 'haproxy'].map<SystemPackage>((proxy) => ({
     package: proxy,
     brings: { file: `/usr/sbin/${proxy}` },
-    neededBy: /(?:reverse-proxies|sqs\/clients)\.long\.test\.ts$/,
+    tier: 'release',
     why: 'a node serves behind it',
   })),
   {
     package: 'mosquitto',
     brings: { file: '/usr/sbin/mosquitto' },
-    neededBy: /defs\/mosquitto(?:-move)?\.long\.test\.ts$/,
-    why: 'an imported ACL file is compared with it',
+    tier: 'release',
+    why: 'it is a bridge to a node, and imported ACL files are compared with it',
   },
   {
     package: 'mosquitto-clients',
     brings: { command: 'mosquitto_pub' },
-    neededBy: /(?:mosquitto-clients|mosquitto-move|mqtt\/snippets)[^/]*\.test\.ts$/,
+    tier: 'gate',
     why: 'its commands are MQTT clients of a node',
-  },
-  {
-    package: 'mosquitto',
-    brings: { file: '/usr/sbin/mosquitto' },
-    neededBy: /mosquitto-bridge[^/]*\.test\.ts$/,
-    why: 'it connects to a node as a bridge',
   },
   {
     package: 'python3-paho-mqtt',
     brings: { file: '/usr/lib/python3/dist-packages/paho' },
-    neededBy: /mqtt\/snippets/,
+    tier: 'release',
     why: 'it is an MQTT client of a node',
   },
   {
     package: 'python3',
     brings: { command: 'python3' },
-    neededBy: /python-and-go/,
+    tier: 'release',
     why: 'it runs a sample of the manual',
   },
-  ...['boto3', 'celery', 'pycurl'].map((library) => ({
+  ...['boto3', 'celery', 'pycurl'].map<SystemPackage>((library) => ({
     package: `python3-${library}`,
     brings: { file: `/var/lib/dpkg/info/python3-${library}.list` },
-    neededBy: /sqs\/clients/,
+    tier: 'release',
     why: 'Celery uses a node through SQS with it',
   })),
   {
@@ -201,25 +187,27 @@ export const systemPackages: readonly SystemPackage[] = [
       ...celeryLibraries,
     ],
     brings: { file: join(celeryFolder, 'bin/celery') },
-    neededBy: /sqs\/clients/,
+    tier: 'release',
     why: 'it uses a node through SQS over TLS',
   },
-  ...['cli', 'xml', 'symfony-amazon-sqs-messenger', 'symfony-event-dispatcher'].map((part) => ({
-    package: `php-${part}`,
-    brings: { file: `/var/lib/dpkg/info/php-${part}.list` },
-    neededBy: /sqs\/clients/,
-    why: 'Symfony Messenger uses a node through SQS with it',
-  })),
+  ...['cli', 'xml', 'symfony-amazon-sqs-messenger', 'symfony-event-dispatcher'].map<SystemPackage>(
+    (part) => ({
+      package: `php-${part}`,
+      brings: { file: `/var/lib/dpkg/info/php-${part}.list` },
+      tier: 'release',
+      why: 'Symfony Messenger uses a node through SQS with it',
+    }),
+  ),
   {
     package: 'awscli',
     brings: { file: '/usr/bin/aws' },
-    neededBy: /sqs\/clients/,
+    tier: 'release',
     why: 'it is an SQS client of a node',
   },
   {
     package: 'golang-go',
     brings: { command: 'go' },
-    neededBy: /python-and-go/,
+    tier: 'release',
     why: 'it runs a sample of the manual',
   },
   {
@@ -235,7 +223,7 @@ export const systemPackages: readonly SystemPackage[] = [
       'typescript@5.9.3',
     ],
     brings: { file: clientGenerator },
-    neededBy: /generated-client/,
+    tier: 'release',
     why: 'it generates a client from the OpenAPI document',
   },
   {
@@ -250,38 +238,38 @@ export const systemPackages: readonly SystemPackage[] = [
       '--omit=optional',
     ],
     brings: { file: nodeRedProgram },
-    neededBy: /mqtt\/snippets/,
+    tier: 'release',
     why: 'it is an MQTT client of a node',
   },
   {
     package: 'chromium',
     brings: { command: 'chromium' },
-    neededBy: browserTests,
+    tier: 'release',
     why: 'the tests of pages look at them in it',
   },
   {
     // The smallest package with a `cc`; any C compiler works.
     package: 'tcc',
     brings: { command: 'cc' },
-    neededBy: powerTests,
+    tier: 'gate',
     why: 'it compiles the library that simulates power cuts',
   },
   {
     package: 'libc6-dev',
     brings: { file: '/usr/include/stdlib.h' },
-    neededBy: powerTests,
+    tier: 'gate',
     why: 'the compiler needs its headers',
   },
   {
     package: 'systemd',
     brings: { command: 'systemd-analyze' },
-    neededBy: /deploy\/systemd/,
+    tier: 'release',
     why: 'it checks the unit file',
   },
   {
     package: 'e2fsprogs',
     brings: { command: 'mkfs.ext4' },
-    neededBy: /read-only-disk\.long\.test\.ts$/,
+    tier: 'release',
     why: 'tests make a failing disk with it',
   },
   {
@@ -289,7 +277,7 @@ export const systemPackages: readonly SystemPackage[] = [
     brings: {
       file: `/usr/lib/${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu/faketime`,
     },
-    neededBy: /clock-set\.long\.test\.ts$/,
+    tier: 'release',
     why: 'a node is given another date by it',
   },
 ];
@@ -299,10 +287,10 @@ export function isThere({ brings }: SystemPackage): boolean {
   return 'command' in brings ? isOnPath(brings.command) : existsSync(brings.file);
 }
 
-/** Packages that these test files need and the machine lacks. */
-export function missingPackages(sources: readonly string[]): SystemPackage[] {
+/** The packages that the machine lacks for this tier of tests and the cheaper ones. */
+export function missingPackages(tier: Tier): SystemPackage[] {
   return systemPackages.filter(
-    (entry) => sources.some((source) => entry.neededBy.test(source)) && !isThere(entry),
+    (entry) => tiers.indexOf(entry.tier) <= tiers.indexOf(tier) && !isThere(entry),
   );
 }
 
@@ -344,11 +332,11 @@ function run([program, ...args]: readonly string[]): boolean {
 }
 
 /**
- * Installs the programs that these test files need, if `mayInstall` allows it. Otherwise it lists
+ * Installs the programs that this tier of tests needs, if `mayInstall` allows it. Otherwise it lists
  * them, with the command that installs them.
  */
-export function installMissingPackages(sources: readonly string[], machine = thisMachine): void {
-  const missing = missingPackages(sources);
+export function installMissingPackages(tier: Tier, machine = thisMachine): void {
+  const missing = missingPackages(tier);
   if (missing.length === 0) {
     return;
   }
@@ -357,9 +345,7 @@ export function installMissingPackages(sources: readonly string[], machine = thi
     for (const { package: name, why } of missing) {
       machine.say(`  ${name.padEnd(22)} ${why}`);
     }
-    machine.say(
-      'As root on Debian, this command installs them first: CHASQUI_INSTALL=yes npm run test:full',
-    );
+    machine.say('As root on Debian, set CHASQUI_INSTALL=yes to install them first.');
     return;
   }
   for (const { package: name, why, installer } of missing) {

@@ -1,20 +1,18 @@
-import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { installMissingPackages } from './install-system-packages.ts';
 import { withTemporaryFolder } from './rig/temporary-folder.ts';
 import { missingPackage } from './rig/test-unless.ts';
 import { patienceMs } from './rig/wait-until.ts';
 import { shareZooKeeper, zookeeperPackages } from './rig/with-zookeeper.ts';
-import { saveDurations, slowestFirst } from './runner/durations.ts';
-import { groupNeighbours } from './runner/group-neighbours.ts';
-import { importsFile } from './runner/imports-package.ts';
-import { listTestFiles, type TestFile } from './runner/list-test-files.ts';
+import { readDurations, saveDurations } from './runner/durations.ts';
+import { listTestFiles, type TestFile, tiers } from './runner/list-test-files.ts';
 import { isPlainRun, parseArguments, type Request, selectFiles } from './runner/parse-arguments.ts';
-import { type Job, runPool } from './runner/run-pool.ts';
+import { jobsAtOnce, planJobs } from './runner/plan-jobs.ts';
+import { runPool } from './runner/run-pool.ts';
 import { type FileResult, runTestFiles } from './runner/run-test-file.ts';
 import {
   describeFailures,
-  describeLongFiles,
+  describeOtherTiers,
   describeResult,
   describeSkips,
   describeTotals,
@@ -27,26 +25,13 @@ import { runOnEachChange } from './runner/watch-sources.ts';
  * A file that runs for longer counts as hung. The limits are far above the usual times, for busy
  * machines.
  */
-const limitMsOf = ({ isLong }: TestFile) => (isLong ? 1_800_000 : 6 * patienceMs);
+const limitMsOf = ({ tier }: TestFile) => (tier === 'quick' ? 6 * patienceMs : 1_800_000);
 
 /**
- * Tests draw with the build of React that users get, which takes half the CPU. Long tests start the
+ * Tests draw with the build of React that users get, which takes half the CPU. Other tiers start the
  * program, which chooses it itself.
  */
 const quickVariables = { NODE_ENV: 'production' };
-
-const runsCluster = ({ source, isLong }: TestFile) =>
-  isLong && /\bzookeeperPackages\b/.test(readFileSync(source, 'utf8'));
-
-function networkOf({ program, isLong }: TestFile): Job['network'] {
-  if (!isLong) {
-    return undefined;
-  }
-  if (importsFile(program, 'broker/test/rig/network-namespaces.ts')) {
-    return 'changes';
-  }
-  return importsFile(program, 'broker/test/rig/with-browser.ts') ? 'steady' : undefined;
-}
 
 async function runFiles(
   files: readonly TestFile[],
@@ -67,7 +52,7 @@ async function runFiles(
         console.log(describeResult(results.at(-1)!));
       }
     };
-    const variables = first.isLong ? {} : quickVariables;
+    const variables = first.tier === 'quick' ? quickVariables : {};
     const ran = await runTestFiles(programs, {
       limitMs: limitMsOf(first),
       compileCache,
@@ -78,16 +63,12 @@ async function runFiles(
     // The files after a failed one have not started. They get a clean process.
     return run(group.slice(ran.length));
   };
-  const groups = slowestFirst(groupNeighbours(files));
-  const jobs = groups.map((group) => ({
-    isCluster: runsCluster(group[0]!),
-    network: networkOf(group[0]!),
-    run: () => run(group),
+
+  const jobs = planJobs(files, readDurations()).map((job) => ({
+    ...job,
+    run: () => run(job.files),
   }));
-  // Three files for two cores, because files also wait for disks and timeouts. With more, nodes get
-  // so little CPU that their peers and clients may take them for dead.
-  const cores = Math.min(availableParallelism(), 4);
-  const runAll = () => runPool(jobs, { jobs: Math.ceil(1.5 * cores), clusters: cores });
+  const runAll = () => runPool(jobs, jobsAtOnce(availableParallelism()));
   const isSharing =
     jobs.filter(({ isCluster }) => isCluster).length > 1 && !missingPackage(...zookeeperPackages);
   await (isSharing ? shareZooKeeper(runAll) : runAll());
@@ -113,7 +94,7 @@ async function runAndReport(
     console.log(line);
   }
   if (isPlainRun(request)) {
-    console.log(describeLongFiles(files));
+    console.log(describeOtherTiers(files));
   }
   console.log(`--    took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
   console.log(describeTotals(totals));
@@ -147,7 +128,7 @@ async function main(): Promise<void> {
     process.exitCode = 2;
     return;
   }
-  installMissingPackages(files.filter(({ isLong }) => isLong).map(({ source }) => source));
+  installMissingPackages(tiers.findLast((tier) => files.some((file) => file.tier === tier))!);
   const signal = abortOnSignals();
   await withTemporaryFolder((folder) => {
     const run = (until: AbortSignal) =>

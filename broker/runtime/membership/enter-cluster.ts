@@ -7,6 +7,7 @@ import type { ClusterRecord, Coordinator, RegistrationOutcome } from '../../clus
 import type { ControllerSettings } from '../../core/controller/controller-view.ts';
 import type { Timeline } from '../../core/recovery/timeline.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import type { ReplicaSettings } from '../../core/replica/replica-settings.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { EventLog } from '../events/event-log.ts';
 import {
@@ -32,6 +33,8 @@ export interface ClusterOptions extends ClusterPlace {
   readonly given?: Readonly<Record<'copies' | 'minInSync', number | undefined>> | undefined;
   /** Settings for when this node is the controller; only tests change them. */
   readonly controller?: ControllerSettings | undefined;
+  /** Settings for this node's replicas; only tests change them. */
+  readonly replica?: ReplicaSettings | undefined;
   /**
    * Set if the last process stopped because its store failed. Called once the store has a new id.
    */

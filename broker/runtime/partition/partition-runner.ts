@@ -24,7 +24,6 @@ import type { Leading } from '../../core/replica/leading.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
 import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';
-import { replicaSettings } from '../../core/replica/replica-settings.ts';
 import { ReplicaTrouble } from '../store/store-loss.ts';
 import { GatheredSends } from './gathered-sends.ts';
 import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
@@ -149,7 +148,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       leaderEpoch: currentEpoch,
       starts: epochs,
     });
-    this.#replica = new ReplicaMachine(identity, this.log);
+    this.#replica = new ReplicaMachine(identity, this.log, this.#tools.replicaSettings);
     this.#tools.onLoaded(this.partition, this.log.highWatermark);
   }
 
@@ -237,7 +236,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
   /** Runs the partition's due timers, for replication and for delivery. `now` is monotonic time. */
   tick(now: number): void {
-    const { clock } = this.#tools;
+    const { clock, replicaSettings } = this.#tools;
     const { machine, log } = this;
     this.#gathered.passOn(); // A stalled disk must not hold up refusals, or the followers.
     const hasClockChanged =

@@ -4,6 +4,7 @@ import type { Fold } from '../../core/log/fold.ts';
 import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
 import type { ClockSet, PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
+import type { ReplicaSettings } from '../../core/replica/replica-settings.ts';
 import type { FeedHub } from '../feed/feed-hub.ts';
 import type { Clock } from '../time/clock.ts';
 import type { ReadTools } from './leader-reads.ts';
@@ -58,6 +59,7 @@ export interface PartitionFactory<F extends Fold, I, M> {
 export interface RunnerTools extends StoreTools, ReadTools {
   readonly clock: Clock;
   readonly feeds: FeedHub;
+  readonly replicaSettings: ReplicaSettings;
   coordinator(): Pick<Coordinator, 'propose' | 'read' | 'checkVersion'>;
   send(to: string, partition: number, message: PeerMessage): void;
   /**

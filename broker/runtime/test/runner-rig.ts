@@ -11,6 +11,7 @@ import type { RowBatch } from '../../core/log/row-batch.ts';
 import type { PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
+import { replicaSettings } from '../../core/replica/replica-settings.ts';
 import { FeedHub } from '../feed/feed-hub.ts';
 import { NodeMemory } from '../node-memory.ts';
 import { FollowerReads } from '../partition/follower-reads.ts';
@@ -205,6 +206,7 @@ export class RunnerRig {
     const clock = this.#clock;
     const onFailure = (error: Error) => this.failures.push(error);
     return {
+      replicaSettings,
       storage,
       clock,
       onFailure,

@@ -15,7 +15,7 @@ const featureLevels = {
   dbfc4a4f: 8,
 } as const;
 
-type Commit = keyof typeof featureLevels;
+export type Commit = keyof typeof featureLevels;
 
 /** The commits of all releases, oldest first. */
 export const releases = Object.keys(featureLevels) as Commit[];

@@ -57,11 +57,21 @@ export async function upgradeFirst(
   await expectNewLevel(operator, nodes, old);
 }
 
-/** Upgrades the nodes one by one. */
-export async function upgrade(operator: Operator, nodes: ThreeNodes, old: Release): Promise<void> {
-  const [n1, n2, n3] = nodes;
+/** Upgrades only the first node. */
+export async function upgradeOne(
+  operator: Operator,
+  [n1]: ThreeNodes,
+  old: Release,
+): Promise<void> {
   await operator.restart(n1, 'new');
   await forwardEverything(operator, n1);
+  assert.is((await operator.status(n1)).featureLevel, old.featureLevel);
+}
+
+/** Upgrades the nodes one by one. */
+export async function upgrade(operator: Operator, nodes: ThreeNodes, old: Release): Promise<void> {
+  const [, n2, n3] = nodes;
+  await upgradeOne(operator, nodes, old);
   await operator.restart(n2, 'new');
   assert.is((await operator.status(n2)).featureLevel, old.featureLevel);
   await operator.restart(n3, 'new');

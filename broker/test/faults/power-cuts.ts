@@ -1,16 +1,9 @@
 import { withPower } from '../power/powered-nodes.ts';
-import { withCluster } from '../rig/with-cluster.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import { Random } from '../simulation/random.ts';
 import { prepareStorm, type StormReport, stormThrough } from './interrupted-storm.ts';
 
 type Environment = Readonly<Record<string, string>>;
-
-/**
- * Makes fsync slower than a round trip through the cluster, to expose confirmations that do not
- * wait for it.
- */
-const slowSyncs = { POWER_SYNC_MS: '100' };
 
 /**
  * Simulates repeated power cuts on a node under load. Each loses all or a random part of the
@@ -24,16 +17,8 @@ export function cutPowerAgainAndAgain(
   return withNodeProcess({}, (node) => stormWithCuts([node], node.token, cuts, seed, environment));
 }
 
-/**
- * Simulates repeated power cuts on all three nodes of a loaded cluster at once. ZooKeeper stays up.
- */
-export function cutPowerOfAll(cuts: number, seed: number): Promise<StormReport> {
-  return withCluster((rig) =>
-    stormWithCuts([...rig.nodes.values()], rig.token, cuts, seed, slowSyncs),
-  );
-}
-
-async function stormWithCuts(
+/** Cuts the power of these nodes at once, again and again, while clients use them. */
+export async function stormWithCuts(
   nodes: readonly NodeProcess[],
   token: string,
   cuts: number,

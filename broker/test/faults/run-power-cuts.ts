@@ -2,8 +2,9 @@ import { randomInt } from 'node:crypto';
 import { missingPowerCuts } from '../power/synced-disk.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { cutPowerOfAll } from './cluster-power-cuts.ts';
 import { complaintsOf, describeNeighbour, type StormReport } from './interrupted-storm.ts';
-import { cutPowerAgainAndAgain, cutPowerOfAll } from './power-cuts.ts';
+import { cutPowerAgainAndAgain } from './power-cuts.ts';
 
 const cutsPerSeed = 20;
 const shown = 20;

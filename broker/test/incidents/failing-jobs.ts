@@ -47,7 +47,7 @@ async function fixWorkers(crew: Crew, fault: Fault, advice: Printed): Promise<vo
   await advice.follow('queue redrive');
 }
 
-const brokenWorker: Incident = {
+export const brokenWorker: Incident = {
   name: 'a broken worker',
   async stage(scene) {
     const crew = await Crew.start(scene, 5, readOnlyDisk);
@@ -181,7 +181,6 @@ const manyQueues: Incident = {
 };
 
 export const failingJobs: readonly Incident[] = [
-  brokenWorker,
   badValue('a bad field value', yenHasNoCents, 'amount # is not valid', 'currency JPY'),
   badValue(
     'a bad job name',

@@ -51,7 +51,7 @@ const hungWorker: Incident = {
   },
 };
 
-const noWorkers: Incident = {
+export const noWorkers: Incident = {
   name: 'no workers',
   async stage(scene) {
     await scene.client.queues.create({ name: 'invoices' });
@@ -68,7 +68,7 @@ const noWorkers: Incident = {
   },
 };
 
-const blockedKey: Incident = {
+export const blockedKey: Incident = {
   name: 'a blocked key',
   async stage(scene) {
     await scene.client.queues.create({ name: 'steps', ordered: 'key', retryDelayMs: 3_600_000 });
@@ -244,8 +244,6 @@ const usedUpBudget: Incident = {
 
 export const waitingMessages: readonly Incident[] = [
   hungWorker,
-  noWorkers,
-  blockedKey,
   keyAtLimit,
   targetDown,
   fullQuota,

@@ -24,7 +24,7 @@ export const featureMutants: readonly Mutant[] = [
     name: 'cut off: the node still takes work, also from a revoked token',
     find: 'if (!this.isCutOff) return;',
     replace: 'if (this.#stage.length > 0) return;',
-    killer: { test: 'integration/cut-off.long' },
+    killer: { test: 'integration/cut-off.gate' },
   },
   {
     name: 'SDK: it forgets the nodes that a cut-off node cannot reach',
@@ -226,7 +226,7 @@ export const featureMutants: readonly Mutant[] = [
     name: "rights: an owner's grant covers the namesakes of others",
     find: '(grant.owner && grant.owner !== thing.owner) || !hasRight(grant, action)',
     replace: '!hasRight(grant, action)',
-    killer: { test: 'random-histories.long' },
+    killer: { test: 'random-histories.gate' },
   },
   {
     name: 'rights: a feed shows the messages of a deleted private topic',
@@ -250,7 +250,7 @@ export const featureMutants: readonly Mutant[] = [
     name: 'rights: anybody adopts an automatic topic',
     find: 'admin || user === firstUser',
     replace: 'true',
-    killer: { test: 'random-histories.long' },
+    killer: { test: 'random-histories.gate' },
   },
   {
     name: 'rights: a deleted private topic comes back public',

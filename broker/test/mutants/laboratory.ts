@@ -98,7 +98,7 @@ export class Laboratory {
       return this.#test(killer.test);
     }
     if ('seams' in killer) {
-      return this.#test('seams/seams.long', { SEAMS: killer.seams });
+      return this.#test('seams/seams.gate', { SEAMS: killer.seams });
     }
     return seed === undefined
       ? this.#simulate(killer, 1)

@@ -1,40 +1,41 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import type { TestFile } from './list-test-files.ts';
+import { type TestFile, tierOf } from './list-test-files.ts';
 import type { NamedResult } from './test-report.ts';
 
-/** Test file → seconds, for slow files. It only decides the order, so it may be out of date. */
-const path = 'broker/test/runner/durations.json';
-const slowSeconds = 5;
+/**
+ * Test file → seconds, in a run of its whole tier on two slow cores. The record decides the order
+ * of a run, and budgets.test.ts checks it against the budgets.
+ */
+export type Durations = Readonly<Record<string, number>>;
 
-function readDurations(): Record<string, number> {
+const path = 'broker/test/runner/durations.json';
+
+/** A quick file is recorded only if it takes at least this long. Most take far less. */
+const recordedSecondsMin = 3;
+/** The average time of the quick files that are not recorded. */
+const unrecordedSeconds = 0.7;
+
+export function readDurations(): Durations {
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
 }
 
-/**
- * Sorts the slowest groups of files to the front, so that the quick ones keep the cores busy until
- * the end.
- */
-export function slowestFirst(groups: readonly TestFile[][]): TestFile[][] {
-  const durations = readDurations();
-  const secondsOf = (group: readonly TestFile[]) =>
-    group.reduce(
-      (sum, { source, isLong }) => sum + (durations[source] ?? (isLong ? slowSeconds : 0.5)),
-      0,
-    );
-  return groups.toSorted((a, b) => secondsOf(b) - secondsOf(a));
+/** Adds up the durations of these files. */
+export function secondsOf(files: readonly TestFile[], durations: Durations): number {
+  return files.reduce((sum, { source }) => sum + (durations[source] ?? unrecordedSeconds), 0);
 }
 
 /** Records the durations of the files that passed, and forgets files that no longer exist. */
 export function saveDurations(results: readonly NamedResult[]): void {
-  const durations = readDurations();
+  const durations = { ...readDurations() };
   for (const { source, seconds, passed, failed } of results) {
     if (passed > 0 && failed === 0) {
       durations[source] = Math.round(seconds);
     }
   }
-  const slow = Object.entries(durations).filter(
-    ([source, seconds]) => seconds >= slowSeconds && existsSync(source),
-  );
-  slow.sort(([a], [b]) => (a < b ? -1 : 1));
-  writeFileSync(path, `${JSON.stringify(Object.fromEntries(slow), null, 2)}\n`);
+
+  const kept = Object.entries(durations)
+    .filter(([source]) => existsSync(source))
+    .filter(([source, seconds]) => tierOf(source) !== 'quick' || seconds >= recordedSecondsMin)
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+  writeFileSync(path, `${JSON.stringify(Object.fromEntries(kept), null, 2)}\n`);
 }

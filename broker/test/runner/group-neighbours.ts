@@ -28,8 +28,8 @@ const ownProcessLine = '// Needs its own process';
  */
 const simulator = 'broker/test/simulation/simulation.ts';
 
-function keyOf({ source, program, isLong }: TestFile): string | undefined {
-  if (isLong || readFileSync(source, 'utf8').startsWith(ownProcessLine)) {
+function keyOf({ source, program, tier }: TestFile): string | undefined {
+  if (tier !== 'quick' || readFileSync(source, 'utf8').startsWith(ownProcessLine)) {
     return source;
   }
   if (source.startsWith('broker/test/') && importsFile(program, simulator)) {
@@ -40,8 +40,8 @@ function keyOf({ source, program, isLong }: TestFile): string | undefined {
 
 /**
  * Groups the files that share a process, because loading and warming up the code takes longer than
- * most tests. The groups and their order are the same in every run. A long file is a group of its
- * own.
+ * most tests. The groups and their order are the same in every run. Only quick files share a
+ * process.
  */
 export function groupNeighbours(files: readonly TestFile[]): TestFile[][] {
   return [...Map.groupBy(files, keyOf).values()];

@@ -1,15 +1,23 @@
 import { globSync } from 'node:fs';
 
+/**
+ * The tiers of tests, the cheapest first. CONTRIBUTING.md says what each one holds.
+ * - `quick`: `NAME.test.ts` needs only Node.
+ * - `gate`: `NAME.gate.test.ts` must pass before a change lands.
+ * - `release`: `NAME.release.test.ts` must pass before a release.
+ */
+export const tiers = ['quick', 'gate', 'release'] as const;
+export type Tier = (typeof tiers)[number];
+
+export const tierOf = (path: string): Tier =>
+  tiers.find((tier) => path.includes(`.${tier}.test.`)) ?? 'quick';
+
 export interface TestFile {
   /** The path relative to the repository, with `/` as separator. */
   readonly source: string;
   /** The file that Node runs: the source itself, or its compiled form. */
   readonly program: string;
-  /**
-   * Whether the file is named `*.long.test.ts`: it needs more than Node, or much time. A plain
-   * `npm test` leaves it out.
-   */
-  readonly isLong: boolean;
+  readonly tier: Tier;
 }
 
 export const sourceFolders = [
@@ -37,6 +45,6 @@ export function listTestFiles(root: string): TestFile[] {
     .map((source) => ({
       source,
       program: programOf(source),
-      isLong: /\.long\.test\.tsx?$/.test(source),
+      tier: tierOf(source),
     }));
 }

@@ -1,8 +1,5 @@
 export interface Job {
-  /**
-   * Whether the job runs a real cluster. Its nodes have real timeouts, so only a few clusters share
-   * the machine.
-   */
+  /** Whether the job runs a real cluster. Its nodes have real timeouts, so only one runs at a time. */
   readonly isCluster: boolean;
   /**
    * Whether the job adds network interfaces to the machine, or needs them to stay as they are. The
@@ -13,22 +10,13 @@ export interface Job {
   run(): Promise<void>;
 }
 
-/**
- * How many jobs run at once. The numbers are fixed, so that every run puts the same load on the
- * machine.
- */
-export interface PoolSize {
-  readonly jobs: number;
-  readonly clusters: number;
-}
-
 /** Starts the jobs in order. A job that must wait for its turn lets later jobs pass. */
-export async function runPool(jobs: readonly Job[], size: PoolSize): Promise<void> {
+export async function runPool(jobs: readonly Job[], jobsAtOnce: number): Promise<void> {
   const waiting = [...jobs];
   const running = new Set<Job>();
   const mayStart = ({ isCluster, network }: Job): boolean => {
     const others = [...running];
-    if (isCluster && others.filter((other) => other.isCluster).length >= size.clusters) {
+    if (isCluster && others.some((other) => other.isCluster)) {
       return false;
     }
     return network === undefined || others.every((other) => (other.network ?? network) === network);
@@ -46,5 +34,5 @@ export async function runPool(jobs: readonly Job[], size: PoolSize): Promise<voi
       running.delete(job);
     }
   };
-  await Promise.all(Array.from({ length: size.jobs }, runLane));
+  await Promise.all(Array.from({ length: jobsAtOnce }, runLane));
 }

@@ -7,6 +7,8 @@ import { tmpdir } from 'node:os';
 import { dirname, extname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { timerFactorVariable } from '../../config/failure-timers.ts';
+import { generousTimerFactor } from '../rig/failure-timers.ts';
 import { patienceMs } from '../rig/wait-until.ts';
 import { importedFiles, importsPackage } from './imports-package.ts';
 import { killProcesses, leftoverProcesses, testRunMark } from './leftover-processes.ts';
@@ -258,6 +260,7 @@ function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
   mkdirSync(home);
   mkdirSync(temporary);
   return {
+    [timerFactorVariable]: String(generousTimerFactor),
     TZ: 'UTC', // The recorded frames have no zone.
     ...Object.fromEntries(inherited),
     // The SQS client would otherwise ask the machine for credentials.

@@ -13,7 +13,7 @@ test('tests of the core, the router and the screen need no build', () => {
 });
 
 test('a test needs the build if it or its rig starts the program', () => {
-  for (const name of ['/install-once.test.ts', '/pipes.long.test.ts']) {
+  for (const name of ['/install-once.test.ts', '/pipes.release.test.ts']) {
     assert.ok(needsBuild(named(name)), name);
   }
 });

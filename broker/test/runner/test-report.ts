@@ -1,4 +1,4 @@
-import type { TestFile } from './list-test-files.ts';
+import type { TestFile, Tier } from './list-test-files.ts';
 import type { FileResult } from './run-test-file.ts';
 
 export interface NamedResult extends FileResult {
@@ -87,9 +87,11 @@ export function describeSkips(results: readonly FileResult[]): string[] {
 }
 
 /** Names what a plain run leaves out. */
-export function describeLongFiles(files: readonly TestFile[]): string {
-  const count = files.filter(({ isLong }) => isLong).length;
-  return `--    not run: ${count} long files with soaks, end-to-end runs, clusters and databases; npm run test:full adds them`;
+export function describeOtherTiers(files: readonly TestFile[]): string {
+  const count = (tier: Tier) => files.filter((file) => file.tier === tier).length;
+  const gate = `${count('gate')} files of the gate (.ci/run)`;
+  const release = `${count('release')} of the release tests (npm run test:full)`;
+  return `--    not run: ${gate}, and ${release}`;
 }
 
 /** The last line of a run. */

@@ -56,33 +56,6 @@ interface TwoNodesShape {
   readonly isForCut?: boolean;
 }
 
-/**
- * The failure of a column in which a node stood still for so long that its peer may have taken its
- * partitions.
- */
-class FailureAfterStall extends Error {}
-
-const stallInLog = /"event":"node_paused"|"why":"silent: /;
-const stagingsMax = 3;
-
-/**
- * Runs a column, and stages it anew if it has failed after a stall. A column expects one mishap,
- * and a busy machine can add a failover that moves leaders and ends leases. The fault runs test
- * such stalls. Any other failure is final.
- */
-export async function withoutStall(runColumn: () => Promise<void>): Promise<void> {
-  for (let staging = 1; ; staging++) {
-    try {
-      return await runColumn();
-    } catch (error) {
-      if (!(error instanceof FailureAfterStall) || staging === stagingsMax) {
-        throw error;
-      }
-      console.error(`A node stood still, so this is staged again: ${error.message}`);
-    }
-  }
-}
-
 export function onTwoNodes(
   rows: Pick<RunningRows, 'run'>,
   shape: TwoNodesShape,
@@ -140,17 +113,9 @@ export function onTwoNodes(
     const start = () => launch(struck);
     const link = links.get(struck);
     stage.adminToken = admin;
-    const firstProcesses = [...operator.nodes.values()];
-    try {
-      await rows.run(stage, () =>
-        body({ stage, operator, adminToken: admin, struck, link, start, takenOver }),
-      );
-    } catch (cause) {
-      const hasStalled = [...firstProcesses, ...operator.nodes.values()].some(({ output }) =>
-        stallInLog.test(output),
-      );
-      throw hasStalled ? new FailureAfterStall((cause as Error).message, { cause }) : cause;
-    }
+    await rows.run(stage, () =>
+      body({ stage, operator, adminToken: admin, struck, link, start, takenOver }),
+    );
   });
 }
 

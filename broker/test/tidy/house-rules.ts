@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { tierOf } from '../runner/list-test-files.ts';
 import type { Source } from './check-imports.ts';
 import { withoutComments } from './read-imports.ts';
 
@@ -49,8 +50,12 @@ export const houseRules: readonly HouseRule[] = [
     forbids: /\btest\.(?:only|skip)\(/,
   },
   {
-    name: 'a quick test needs only Node and is never skipped on Linux: name the file *.long.test.ts',
-    appliesTo: (path) => isTest(path) && !isOwnChecker(path) && !/\.long\.|test-unless/.test(path),
+    name: 'a quick test needs only Node and is never skipped on Linux: give the file another tier',
+    appliesTo: (path) =>
+      isTest(path) &&
+      !isOwnChecker(path) &&
+      tierOf(path) === 'quick' &&
+      !path.includes('test-unless'),
     forbids: /\btestUnless\((?!lacksLinux\()|\bif \(!isOnPath\(/,
   },
   {
@@ -76,7 +81,7 @@ export function findBrokenRules(source: Source): string[] {
   const broken = houseRules
     .filter((rule) => rule.appliesTo(path) && rule.forbids.test(rule.inComments ? text : code))
     .map((rule) => `${path}: ${rule.name}`);
-  const stem = basename(path).replace(/(?:\.long)?(?:\.test|\.bench)?\.tsx?$/, '');
+  const stem = basename(path).replace(/(?:\.gate|\.release)?(?:\.test|\.bench)?\.tsx?$/, '');
   if (emptyNames.test(stem)) {
     broken.push(`${path}: the name says nothing of what is inside`);
   }

@@ -156,7 +156,13 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/config/'],
-    ours: ['proto/', 'type:broker/runtime/time/', ...coreErrors],
+    ours: [
+      'proto/',
+      'type:broker/runtime/time/',
+      'broker/core/replica/replica-settings.ts',
+      'broker/replication/peer-settings.ts',
+      ...coreErrors,
+    ],
     packages: ['type:pino'],
     node: true,
   },

@@ -36,8 +36,8 @@ export interface FaultSettings {
    */
   readonly sharesMachine?: boolean;
   /**
-   * Runs few partitions, one ZooKeeper server and slow clients. The faults must not need the map of
-   * the leaders.
+   * Runs few partitions, one ZooKeeper server and slow clients. The map of the leaders is read
+   * only before each fault.
    */
   readonly isSmall?: boolean;
   /** An older release that the nodes start with. */
@@ -286,9 +286,11 @@ async function programsOf({ client, nodes }: FaultCluster, partitions: number): 
 async function follow(storm: Storm, random: Random, faults: readonly Fault[]): Promise<void> {
   for (const fault of faults) {
     await storm.hold(calmMs);
+    await storm.map.refresh();
     // Retry, because the leaders may not be known yet.
     while (!(await storm.injectAlone(fault, random))) {
       await storm.hold(calmMs / 10);
+      await storm.map.refresh();
     }
   }
   await storm.hold(calmMs);

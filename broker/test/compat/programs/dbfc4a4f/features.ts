@@ -15,7 +15,7 @@ export const programs: Readonly<Record<string, Program>> = {
     const { postponed, rule } = await queue.postpone('json.project:7');
     assert.equal([postponed, rule?.search], [2, 'json.project:7']);
     const [other] = await queue.receiveBatch({ max: 3, waitMs: 20_000 });
-    assert.equal(other!.payload, { project: 8 });
+    assert.equal(other!.json(), { project: 8 });
     await other!.ack();
 
     assert.equal(await queue.retry({ postponed: true }), { retried: 2 });
@@ -46,7 +46,7 @@ export const programs: Readonly<Record<string, Program>> = {
     const died = Promise.withResolvers<unknown>();
     const worker = queue.work(() => Promise.reject(new Error('no address')), {
       onError: () => {},
-      onDead: (message) => died.resolve(message.payload),
+      onDead: (message) => died.resolve(message.json()),
     });
     assert.is(await died.promise, 1);
     await worker.stop();

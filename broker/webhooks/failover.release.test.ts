@@ -1,4 +1,5 @@
 import * as assert from 'uvu/assert';
+import { keepRealFailureTimers } from '../test/rig/failure-timers.ts';
 import { missingPackage, testUnless } from '../test/rig/test-unless.ts';
 import { adminToken } from '../test/rig/test-users.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
@@ -7,6 +8,8 @@ import { zookeeperPackages } from '../test/rig/with-zookeeper.ts';
 import { onTwoNodes } from '../test/seams/brokers.ts';
 import { urlOf } from '../test/seams/stage.ts';
 import { secret, withTarget } from './test/with-target.ts';
+
+keepRealFailureTimers();
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

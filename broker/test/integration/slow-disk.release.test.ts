@@ -1,10 +1,13 @@
 import * as assert from 'uvu/assert';
+import { keepRealFailureTimers } from '../rig/failure-timers.ts';
 import { missingSlowDisks } from '../rig/slow-disk.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { withEmptyCluster } from '../rig/with-cluster.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+
+keepRealFailureTimers();
 
 const test = testUnless(missingPackage(...zookeeperPackages) ?? missingSlowDisks());
 const names = ['n1', 'n2', 'n3'];

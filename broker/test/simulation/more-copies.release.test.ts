@@ -45,7 +45,7 @@ test('under faults, a cluster that gets zones and more copies loses nothing, and
       change: (drawn) => ({ ...drawn, ...shape }),
     });
     void operate(simulation, random);
-    const repeat = `repeat with: SEEDS=${seed} npm test -- more-copies.long`;
+    const repeat = `repeat with: SEEDS=${seed} npm test -- more-copies.release`;
     assert.equal((await simulation.run()).anomalies, [], repeat);
     const { coordinator, nodes, ledger } = simulation;
     // A node that no fault has restarted still lacks its zone.

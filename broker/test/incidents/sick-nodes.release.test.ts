@@ -6,6 +6,7 @@ import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { detailsOf, TestScreen } from '../../../tui/screen/test/with-screen.ts';
 import { FaultCluster, missingRoot } from '../faults/cluster/fault-cluster.ts';
+import { keepRealFailureTimers } from '../rig/failure-timers.ts';
 import { FakeClock } from '../rig/fake-clock.ts';
 import { missingSlowDisks, SlowDisk } from '../rig/slow-disk.ts';
 import { missingPackage } from '../rig/test-unless.ts';
@@ -27,6 +28,8 @@ import {
   type SickIncident,
 } from './sick-nodes.ts';
 import { row } from './table.ts';
+
+keepRealFailureTimers();
 
 const missing =
   (await missingRoot()) ??

@@ -1,4 +1,5 @@
 import * as assert from 'uvu/assert';
+import { keepRealFailureTimers } from '../../rig/failure-timers.ts';
 import { missingPackage, testUnless } from '../../rig/test-unless.ts';
 import { mariadbPackages } from '../../rig/with-mysql.ts';
 import { postgresPackages } from '../../rig/with-postgres.ts';
@@ -10,6 +11,8 @@ import { databaseKilled } from './database-faults.ts';
 import { emptyDisk } from './disk-faults.ts';
 import { killLeader, pauseLeaderBriefly } from './process-faults.ts';
 import { stoppedForLong } from './zookeeper-faults.ts';
+
+keepRealFailureTimers();
 
 const test = testUnless(
   missingPackage(...zookeeperPackages, ...postgresPackages, ...mariadbPackages),

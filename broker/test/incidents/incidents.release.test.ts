@@ -1,6 +1,7 @@
 // The incidents of disks and clusters, and the healthy brokers. table.ts explains the table.
 import { test } from 'uvu';
 import { FaultCluster, missingRoot } from '../faults/cluster/fault-cluster.ts';
+import { keepRealFailureTimers } from '../rig/failure-timers.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { prometheusPackages } from '../rig/with-prometheus.ts';
@@ -14,6 +15,8 @@ import { expectCalmHome, expectOnScreen } from './on-screen.ts';
 import { type Scene, withScene } from './scene.ts';
 import { stores } from './stores.ts';
 import { onOneNode, row, titleOf } from './table.ts';
+
+keepRealFailureTimers();
 
 const missing = {
   root: await missingRoot(),

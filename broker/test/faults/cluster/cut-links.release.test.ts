@@ -1,4 +1,5 @@
 import * as assert from 'uvu/assert';
+import { keepRealFailureTimers } from '../../rig/failure-timers.ts';
 import { missingNetworkNamespaces } from '../../rig/network-namespaces.ts';
 import { missingPackage, testUnless } from '../../rig/test-unless.ts';
 import { zookeeperPackages } from '../../rig/with-zookeeper.ts';
@@ -7,6 +8,8 @@ import { describeReport } from './cluster-report.ts';
 import type { CutName } from './cuts.ts';
 import { flippedBits } from './disk-faults.ts';
 import { cutLeader } from './network-faults.ts';
+
+keepRealFailureTimers();
 
 const test = testUnless(missingPackage(...zookeeperPackages) ?? missingNetworkNamespaces());
 

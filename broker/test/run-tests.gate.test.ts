@@ -134,17 +134,21 @@ test('skips are counted, with each reason once, and are failures where CI=true',
     assert.is(inCi.status, 1);
   }));
 
-test('long files run only on request: with an option, or by a fragment of their path', () =>
+test('the gate and the release tests run only on request: by tier, subject or path', () =>
   withRepository(({ add, run }) => {
     add('storage.test.ts', passing);
     add('other.test.ts', passing.repeat(2));
-    add('storage.long.test.ts', passing.repeat(4));
+    add('storage.gate.test.ts', passing.repeat(4));
+    add('storage.release.test.ts', passing.repeat(8));
+    add('mqtt.release.test.ts', passing.repeat(16));
     const passed = (...args: string[]) => Number.parseInt(run(args).lines.at(-1)!, 10);
+
     assert.is(passed(), 3);
-    assert.is(passed('--full'), 7);
-    assert.is(passed('--full', '--long-only'), 4);
-    assert.is(passed('storage'), 5);
-    assert.is(passed('other', 'storage', '--no-long'), 3);
+    assert.is(passed('--tier', 'gate'), 4);
+    assert.is(passed('--tier', 'release'), 24);
+    assert.is(passed('--subject', 'storage'), 8);
+    assert.is(passed('storage'), 13);
+    assert.is(passed('other', 'storage', '--tier', 'quick'), 3);
   }));
 
 test('a fragment that matches nothing is an error, and so is an unknown option', () =>
@@ -190,31 +194,31 @@ test('a file that crashes or is missing is named, and its neighbours still run',
     assert.match(lines.join('\n'), /FAIL {2}proto\/b.test.ts .*\n +ended by SIGKILL/);
   }));
 
-test('a plain run says how many long files it has left out', () =>
+test('a plain run says how many files of the other tiers it has left out', () =>
   withRepository(({ add, run }) => {
     add('a.test.ts', passing);
-    add('b.long.test.ts', passing);
-    assert.match(run().lines.at(-3)!, /not run: 1 long files .* npm run test:full/);
-    assert.not.match(run(['--full']).lines.join('\n'), 'not run');
+    add('b.gate.test.ts', passing);
+    assert.match(run().lines.at(-3)!, /not run: 1 files of the gate .* 0 of the release tests/);
+    assert.not.match(run(['--tier', 'gate']).lines.join('\n'), 'not run');
   }));
 
 test('the file that was slowest starts first', () =>
   withRepository(({ add, folder, run }) => {
     // In the order of their names, the waiting files would fill the pool for ever.
     for (const name of 'abcdefgh') {
-      add(`${name}.long.test.ts`, waitingFor(`fs.existsSync('started')`));
+      add(`${name}.gate.test.ts`, waitingFor(`fs.existsSync('started')`));
     }
     add(
-      'z.long.test.ts',
+      'z.gate.test.ts',
       `import fs from 'node:fs'; test('a', () => fs.writeFileSync('started', ''));`,
     );
     const durations = join(folder, 'broker/test/runner/durations.json');
     mkdirSync(dirname(durations), { recursive: true });
     writeFileSync(
       durations,
-      JSON.stringify({ 'proto/z.long.test.ts': 60, 'proto/gone.test.ts': 90 }),
+      JSON.stringify({ 'proto/z.gate.test.ts': 60, 'proto/gone.test.ts': 90 }),
     );
-    assert.is(run(['--full', '--save-durations']).status, 0);
+    assert.is(run(['--tier', 'gate', '--save-durations']).status, 0);
     assert.not.match(readFileSync(durations, 'utf8'), 'gone');
   }));
 

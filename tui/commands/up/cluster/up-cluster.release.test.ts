@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
+import { keepRealFailureTimers } from '../../../../broker/test/rig/failure-timers.ts';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { slowly, waitUntil } from '../../../../broker/test/rig/wait-until.ts';
 import {
@@ -13,6 +14,8 @@ import { spawnShell } from '../../test/spawn-chasqui.ts';
 import { closedUrl } from '../../test/with-commands.ts';
 import type { ClusterRow } from './local-cluster-text.ts';
 import { type UpRig, withLocalCluster } from './test/with-local-cluster.ts';
+
+keepRealFailureTimers();
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

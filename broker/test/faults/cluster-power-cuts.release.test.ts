@@ -2,8 +2,8 @@ import * as assert from 'uvu/assert';
 import { missingPowerCuts } from '../power/synced-disk.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { cutPowerOfAll } from './cluster-power-cuts.ts';
 import { killSettings } from './kill-nine.ts';
-import { cutPowerOfAll } from './power-cuts.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages) ?? missingPowerCuts());
 const { kills, seed } = killSettings(2);

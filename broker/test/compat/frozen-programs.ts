@@ -1,0 +1,48 @@
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { test } from 'uvu';
+import type * as browser from '../../../tui/client/browser.ts';
+import { withNode } from '../rig/with-node.ts';
+import { programs as ofLevel6 } from './programs/8cfcedac/features.ts';
+import { programs as ofLevel7 } from './programs/53d98636/features.ts';
+import { programs as upToLevel4 } from './programs/c4bb6b09/features.ts';
+import { programs as ofLevel8 } from './programs/dbfc4a4f/features.ts';
+import { programs as ofLevel5 } from './programs/e2a567f4/features.ts';
+import { type Commit, releases } from './releases.ts';
+
+/** The programs for the features that each release added. */
+const featuresOf: Record<Commit, typeof upToLevel4> = {
+  '1e71801': {},
+  c4bb6b09: upToLevel4,
+  e2a567f4: ofLevel5,
+  '8cfcedac': ofLevel6,
+  '53d98636': ofLevel7,
+  dbfc4a4f: ofLevel8,
+};
+
+/** The compiled file of a frozen example. */
+export const frozenProgram = (name: string): string =>
+  join(import.meta.dirname, 'programs', `${name}.js`);
+
+interface Sdk {
+  /** The folder `dist` of a package. */
+  readonly dist: string;
+  readonly entry: 'client' | 'browser';
+  /** The newest release whose features the SDK has. */
+  readonly upTo: Commit;
+}
+
+/** Adds a test for each frozen program that this SDK can run. */
+export async function testFeatures(name: string, { dist, entry, upTo }: Sdk): Promise<void> {
+  const file = join(dist, 'tui/client', `${entry}.js`);
+  const sdk: typeof browser = await import(pathToFileURL(file).href);
+  const commits = releases.slice(0, releases.indexOf(upTo) + 1);
+
+  for (const [title, program] of commits.flatMap((commit) => Object.entries(featuresOf[commit]))) {
+    test(`${name}, entry ${entry}: ${title}`, () =>
+      withNode({ store: 'memory:' }, async ({ address, adminToken }) => {
+        await using chasqui = await sdk.connect({ nodes: address, token: adminToken });
+        await program(chasqui, sdk);
+      }));
+  }
+}

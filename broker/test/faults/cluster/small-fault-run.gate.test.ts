@@ -1,0 +1,34 @@
+import * as assert from 'uvu/assert';
+import { keepRealFailureTimers } from '../../rig/failure-timers.ts';
+import { missingPackage, testUnless } from '../../rig/test-unless.ts';
+import { zookeeperPackages } from '../../rig/with-zookeeper.ts';
+import { runClusterFaults } from './cluster-faults.ts';
+import { killLeader, pauseLeaderBriefly } from './process-faults.ts';
+
+keepRealFailureTimers();
+
+const test = testUnless(missingPackage(...zookeeperPackages));
+
+test('a killed and a frozen leader cost nothing that three nodes have confirmed', async () => {
+  const faults = [killLeader, pauseLeaderBriefly];
+  const told: string[] = [];
+
+  const report = await runClusterFaults({
+    seed: 2,
+    nodes: 3,
+    more: 0,
+    isRoot: false,
+    sharesMachine: true,
+    isSmall: true,
+    plan: { faults },
+    isEnough: (history) => history.deliveries.length > 500,
+    tell: (text) => told.push(text),
+  });
+
+  const texts = report.anomalies.map(({ kind, text }) => `${kind}: ${text}`);
+  assert.equal(texts.slice(0, 20), [], `${told.join('\n')}\nlogs and data are in ${report.folder}`);
+  assert.is(report.faults.length, faults.length);
+  assert.ok(report.history.deliveries.length > 500, 'the clients were busy');
+});
+
+test.run();

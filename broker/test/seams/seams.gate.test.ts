@@ -1,0 +1,9 @@
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { gateColumns, testColumns } from './test-columns.ts';
+
+const test = testUnless(missingPackage(...zookeeperPackages));
+
+testColumns(test, gateColumns);
+
+test.run();

@@ -1,0 +1,9 @@
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { releaseColumns, testColumns } from './test-columns.ts';
+
+const test = testUnless(missingPackage(...zookeeperPackages));
+
+testColumns(test, releaseColumns);
+
+test.run();

@@ -27,8 +27,12 @@ export interface ReadRow {
  * The services that a partition's leader provides to the code that delivers messages to consumers.
  */
 export interface DispatchHost extends LeaseHost, RoomHost {
-  /** A planned leader change is under way, so no leases are granted. */
-  readonly isHandingOver: boolean;
+  /** The questions that group-locks.ts answers about a group. */
+  readonly locks: {
+    isLocked(group: number): boolean;
+    isFrozen(group: number): boolean;
+    isShifting(group: DeliveryGroup): boolean;
+  };
   /** The latest date that has certainly passed. */
   readonly earliest: number;
   readonly rateLimits: RateLimits;
@@ -84,8 +88,6 @@ export class GroupDispatcher {
   readonly ending = new Set<number>();
   readonly waiters = new Map<number, Waiter>();
   readonly rooms = new WaiterRooms(this.waiters);
-  /** Whether delivery waits for a purge, seek or similar operation on this group to commit. */
-  held = false;
   /** Whether delivery waits while tokens of an earlier leader are compared with their messages. */
   isCheckingTokens = false;
   /**
@@ -93,8 +95,6 @@ export class GroupDispatcher {
    * stale.
    */
   purgedBelow = 0;
-  /** The offset of the message whose deletion is appended but not committed. */
-  deleting: number | undefined;
   readonly #fold: GroupFold;
   /**
    * Reads the messages that are delivered oldest first: all that are not delivered by key or
@@ -153,7 +153,7 @@ export class GroupDispatcher {
    * at a time.
    */
   pump(host: DispatchHost): void {
-    if (this.#reading !== undefined || this.held) {
+    if (this.#reading !== undefined || host.locks.isLocked(this.group.id)) {
       return;
     }
     if (this.waiters.size > 0 && this.ready > 0) {
@@ -396,12 +396,7 @@ export class GroupDispatcher {
 
   #continueHeadCheck(host: DispatchHost): void {
     const check = this.#headCheck;
-    if (
-      check === undefined ||
-      this.#reading !== undefined ||
-      this.held ||
-      this.group.seek !== undefined
-    ) {
+    if (check === undefined || this.#reading !== undefined || host.locks.isShifting(this.group)) {
       return;
     }
     const { picked, rest } = check.pick((offset) => this.isTaken(offset));
@@ -551,7 +546,7 @@ export class GroupDispatcher {
   /** The number of messages that the limits of the group allow to be delivered now. */
   #allowance(host: DispatchHost): number {
     const { paused, maxLeased = limits.leasedMax } = this.group.definition;
-    if (this.held || this.isCheckingTokens || host.isHandingOver || paused) {
+    if (paused || this.isCheckingTokens || host.locks.isFrozen(this.group.id)) {
       return 0;
     }
     return Math.min(maxLeased - this.leases.size, host.rateLimits.allowance(this.group, host.now));
@@ -595,7 +590,8 @@ export class GroupDispatcher {
 
   /** Expires the overdue messages and returns the others. */
   #endOverdue(taken: readonly Taken[], host: DispatchHost): readonly Taken[] {
-    if (this.held || (this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty)) {
+    const neverExpires = this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty;
+    if (neverExpires || host.locks.isLocked(this.group.id)) {
       return taken;
     }
     const { earliest } = host;
@@ -615,17 +611,6 @@ export class GroupDispatcher {
 
   isTaken(offset: number): boolean {
     return this.leases.has(offset) || this.ending.has(offset);
-  }
-
-  /**
-   * Whether an uncommitted entry takes a message away from consumers, such as a purge, a cancel or
-   * its expiry.
-   */
-  isBeingRemoved(offset: number): boolean {
-    if (this.ending.has(offset)) {
-      return true;
-    }
-    return this.held && (offset < this.purgedBelow || offset === this.deleting);
   }
 
   /**

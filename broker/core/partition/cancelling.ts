@@ -29,10 +29,9 @@ export function cancel(leader: LeaderState, input: InputOf<'cancel'>): void {
     );
   }
   const dispatcher = leader.dispatcherOf(group);
-  const isEnding = ({ offset }: { offset: number }) =>
-    dispatcher.ending.has(offset) || dispatcher.leases.get(offset)?.settling !== undefined;
-  if (dispatcher.held || holders.some(isEnding)) {
-    return void leader.deferred.operations.push(input);
+  if (holders.some(({ offset }) => leader.locks.isUndecided(dispatcher, offset))) {
+    leader.locks.defer(input);
+    return;
   }
 
   const leases = holders.flatMap(({ offset }) => dispatcher.leases.get(offset) ?? []);

@@ -15,7 +15,7 @@ const gone = (fact: string): Refused => ({
  * original.
  */
 export function mustCorrectLater(
-  { dispatchers }: LeaderState,
+  { dispatchers, locks }: LeaderState,
   messages: readonly PublishMessage[],
 ): boolean {
   // A correction is the only message of its request.
@@ -24,12 +24,7 @@ export function mustCorrectLater(
   if (dispatcher === undefined) {
     return false;
   }
-  const offset = replaces!.offset ?? 0;
-  return (
-    dispatcher.held ||
-    dispatcher.ending.has(offset) ||
-    dispatcher.leases.get(offset)?.settling !== undefined
-  );
+  return locks.isUndecided(dispatcher, replaces!.offset ?? 0);
 }
 
 /**
@@ -79,6 +74,5 @@ export function lockOriginal(
   entryOffset: number,
 ): void {
   const dispatcher = leader.dispatcherOf(leader.fold.groups.get(stream ?? 0)!);
-  leader.hold(dispatcher, entryOffset);
-  dispatcher.deleting = replaces!.offset ?? 0;
+  leader.locks.lockUntil(entryOffset, dispatcher, { deletes: replaces!.offset ?? 0 });
 }

@@ -135,9 +135,8 @@ export class DeadExpiry extends PartitionPart {
   ) {
     const { leader } = this;
     const { now } = leader;
-    const isBusy =
-      leader.liveGroup(group.id) !== group || leader.dispatchers.get(group.id)?.held || group.seek;
-    if (isBusy) {
+    const isGone = leader.fold.groups.get(group.id) !== group;
+    if (isGone || leader.locks.isShifting(group)) {
       return this.#plan(watch, now + pauseMs);
     }
     // A letter may have been redriven or deleted during the read.
@@ -155,7 +154,7 @@ export class DeadExpiry extends PartitionPart {
     }
     const ended = due.map(({ offset, size }) => ({ offset, from: offset, size, isReturned: true }));
     const entry = leader.append(settledEntry(group.id, Outcome.EXPIRED, ended, ''));
-    leader.hold(leader.dispatcherOf(group), entry);
+    leader.locks.lockUntil(entry, leader.dispatcherOf(group));
     const committed = () => this.#plan(watch, due.length === present.length ? leader.now : nextAt);
     leader.pending.add(entry, committed, () => this.#plan(watch, leader.now + pauseMs));
   }

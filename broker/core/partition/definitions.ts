@@ -18,12 +18,11 @@ export function applyDefinitions(
   input: InputOf<'applyDefinitions'>,
 ): void {
   // A removal waits until an uncommitted operation on its group has finished.
-  if (
-    input.changes.some(
-      (change) => change.type === 'remove' && leader.dispatchers.get(change.group)?.held,
-    )
-  ) {
-    leader.deferred.definitions.push(input);
+  const mustWait = input.changes.some(
+    (change) => change.type === 'remove' && leader.locks.isLocked(change.group),
+  );
+  if (mustWait) {
+    leader.locks.defer(input);
     return;
   }
   const changes = input.changes.filter((change) => changesSomething(leader, change));
@@ -45,9 +44,9 @@ export function applyDefinitions(
 }
 
 function changesSomething(leader: LeaderState, change: DefinitionChange): boolean {
-  const { fold, removing } = leader;
+  const { fold, locks } = leader;
   if (change.type === 'removeTopic') {
-    return fold.topics.has(change.topic) && !removing.has(change.topic);
+    return fold.topics.has(change.topic) && !locks.isRemoving(change.topic);
   }
   if (change.type === 'removeSchedule') {
     return fold.schedules.byId.has(change.schedule);
@@ -103,13 +102,14 @@ function appendRemoval(leader: LeaderState, change: Removal, catalogApplied: num
   const offset = leader.append(
     change.type === 'remove' ? { groupRemoved: removed } : { topicRemoved: removed },
   );
-  if (change.type === 'remove') {
-    const dispatcher = leader.dispatcherOf(leader.fold.groups.get(id)!);
-    leader.endLeasesWith(dispatcher.leases.values(), 'remove', offset);
-    leader.hold(dispatcher, offset);
+  if (change.type !== 'remove') {
+    leader.locks.removeAt(offset, id);
+    return;
   }
-  leader.removing.add(id);
-  leader.pending.add(offset, () => leader.removing.delete(id));
+
+  const dispatcher = leader.dispatcherOf(leader.fold.groups.get(id)!);
+  leader.endLeasesWith(dispatcher.leases.values(), 'remove', offset);
+  leader.locks.removeAt(offset, id, dispatcher);
 }
 
 /**
@@ -147,9 +147,9 @@ export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf
  * concurrent publish.
  */
 export function sealTopic(leader: LeaderState, { id, group, definedAt }: InputOf<'seal'>): void {
-  const { fold, log, removing } = leader;
+  const { fold, log, locks } = leader;
   const hasMessages = fold.topics.get(group)!.hasMessages || fold.retained.count(group) > 0;
-  if (removing.has(group)) {
+  if (locks.isRemoving(group)) {
     leader.refuse(id, 'topic_not_found');
   } else if (hasMessages || log.suffix().some(({ entry }) => entry.message?.stream === group)) {
     leader.refuse(id, 'topic_in_use');

@@ -26,7 +26,8 @@ export function deleteMessages(
   const { group, leases, ending } = dispatcher;
   // An uncommitted entry decides the state of such a message.
   if (input.messages.some(({ offset }) => ending.has(offset))) {
-    return void leader.deferred.operations.push(input);
+    leader.locks.defer(input);
+    return;
   }
   const messages = input.messages
     .filter(({ offset }) => isInState(group, state, offset) && !leases.has(offset))
@@ -41,7 +42,7 @@ export function deleteMessages(
   );
   // The other work on dead letters, such as a redrive, waits only for a locked group.
   if (state === 'dead') {
-    leader.hold(dispatcher, last);
+    leader.locks.lockUntil(last, dispatcher);
   }
   leader.answerWhenCommitted(id, last, () => messages.length);
 }

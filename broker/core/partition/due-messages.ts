@@ -135,7 +135,8 @@ export class DueMessages extends PartitionPart {
     }
     const offsets = batch.filter((offset) => !timers.woken.has(offset) && !ending?.has(offset));
     if (offsets.length === 0) {
-      return void leader.deferred.operations.push(input);
+      leader.locks.defer(input);
+      return;
     }
     const last = this.#appendDue(timers, { group: group.id, offsets, by: input.by });
     leader.answerWhenCommitted(input.id, last, () => offsets.length);
@@ -248,7 +249,7 @@ export class DueMessages extends PartitionPart {
         continue;
       }
       this.#groups.set(id, timers);
-      if (!this.leader.removing.has(id)) {
+      if (!this.leader.locks.isRemoving(id)) {
         this.#wakeGroup(group, timers, share);
       }
     }
@@ -269,10 +270,12 @@ export class DueMessages extends PartitionPart {
     if (group === undefined) {
       return void leader.refuse(input.id, 'queue_not_found');
     }
-    const dispatcher = leader.dispatchers.get(group.id);
-    if (dispatcher?.held) {
-      return void leader.deferred.operations.push(input);
+    if (leader.locks.isLocked(group.id)) {
+      leader.locks.defer(input);
+      return;
     }
+
+    const dispatcher = leader.dispatchers.get(group.id);
     const left = chosen ?? chooseForRetry(group, input);
     const waiting = input.delayed ? group.scheduled : group.retrying;
     const woken = this.#groups.get(group.id)?.woken;
@@ -295,16 +298,14 @@ export class DueMessages extends PartitionPart {
     const last = leader.append({
       due: { group: group.id, offsets: offsets.sort((a, b) => a - b), by: input.by },
     });
-    leader.hold(leader.dispatcherOf(group), last);
+    leader.locks.lockUntil(last, leader.dispatcherOf(group));
     leader.afterCommit(input.id, last, () =>
       this.retry(input, left.subarray(next), count + offsets.length),
     );
   }
 
   #wakeGroup(group: DeliveryGroup, timers: DueTimers, max: number): void {
-    const offsets = this.leader.dispatchers.get(group.id)?.held
-      ? []
-      : this.#takeDue(group, timers, max);
+    const offsets = this.leader.locks.isLocked(group.id) ? [] : this.#takeDue(group, timers, max);
     if (offsets.length > 0) {
       this.leader.spendBudget(
         offsets.length,

@@ -33,6 +33,7 @@ import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import type { MatchRun } from '../groups/known-matches.ts';
 import { isRecoveryBetween } from '../recovery/timeline.ts';
+import type { GroupLocks } from './group-locks.ts';
 import { adoptLease } from './handing-over.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
@@ -235,7 +236,7 @@ export class EarlierTokens extends PartitionPart {
       if (
         claim?.group !== group.id ||
         dispatcher.isTaken(claim.offset) ||
-        isStale(claim, dispatcher)
+        isStale(claim, dispatcher, this.leader.locks)
       ) {
         return [];
       }
@@ -288,11 +289,12 @@ function remember(check: Check, rows: readonly ReadRow[]): void {
  */
 function isStale(
   { offset }: LeaseClaim,
-  { group, purgedBelow, deleting }: GroupDispatcher,
+  { group, purgedBelow }: GroupDispatcher,
+  locks: GroupLocks,
 ): boolean {
   // A token does not show whether it predates a seek or redrive. It is refused then, because an
   // extra delivery is better than a missing one.
-  if (offset < Math.max(purgedBelow, group.movedAt) || offset === deleting) {
+  if (offset < Math.max(purgedBelow, group.movedAt) || locks.isDeleting(group.id, offset)) {
     return true;
   }
   return offset < group.redrivenAt && group.returned.has(offset);

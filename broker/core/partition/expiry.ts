@@ -85,7 +85,7 @@ export class Expiry extends PartitionPart {
     this.#sweptAt = now;
     this.leader.sweepAt = Number.POSITIVE_INFINITY;
     for (const group of fold.groups.values()) {
-      if (!this.leader.removing.has(group.id)) {
+      if (!this.leader.locks.isRemoving(group.id)) {
         this.#sweepGroup(group);
       }
     }
@@ -127,7 +127,7 @@ export class Expiry extends PartitionPart {
 
   /** Expires one batch of messages, shared among groups. The least recently served goes first. */
   #endSlice(): void {
-    const { fold, removing } = this.leader;
+    const { fold, locks } = this.leader;
     const behind = [...this.#behind];
     for (const [index, group] of behind.entries()) {
       const share = Math.ceil(this.leader.sliceBudget / (behind.length - index));
@@ -135,7 +135,7 @@ export class Expiry extends PartitionPart {
         return;
       }
       this.#behind.delete(group);
-      const isPresent = fold.groups.get(group.id) === group && !removing.has(group.id);
+      const isPresent = fold.groups.get(group.id) === group && !locks.isRemoving(group.id);
       if (isPresent && this.#endDue(group, share)) {
         this.#behind.add(group);
       }
@@ -145,7 +145,7 @@ export class Expiry extends PartitionPart {
   /** Expires up to `max` messages, and returns whether more may be due. */
   #endDue(group: DeliveryGroup, max: number): boolean {
     const dispatcher = this.leader.dispatcherOf(group);
-    if (dispatcher.held) {
+    if (this.leader.locks.isLocked(group.id)) {
       return true;
     }
     const { ttlMs } = group.definition;

@@ -71,8 +71,8 @@ export class GroupOperations extends PartitionPart {
       return;
     }
     const dispatcher = this.leader.dispatcherOf(group);
-    if (dispatcher.held) {
-      this.leader.deferred.operations.push(input);
+    if (this.leader.locks.isLocked(group.id)) {
+      this.leader.locks.defer(input);
       return;
     }
     if (input.type === 'purge') {
@@ -127,7 +127,7 @@ export class GroupOperations extends PartitionPart {
       ended,
       settledEntry(group, outcome, ended, by),
     );
-    this.leader.hold(dispatcher, last);
+    this.leader.locks.lockUntil(last, dispatcher);
     this.leader.afterCommit(id, last, () => this.operate(input, dropped + ended.length));
     return true;
   }
@@ -159,11 +159,13 @@ export class GroupOperations extends PartitionPart {
     };
     const before = dispatcher.group.dropped[1]! - dropped;
     const offset = this.leader.append({ purged: { group, scope: scopes[scope], by } });
-    if (scope !== 'dead') {
+    if (scope === 'dead') {
+      this.leader.locks.lockUntil(offset, dispatcher);
+    } else {
       this.leader.endLeasesWith(dispatcher.leases.values(), 'purge', offset);
       dispatcher.purgedBelow = offset;
+      this.leader.locks.lockUntil(offset, dispatcher, { dropsBelow: offset });
     }
-    this.leader.hold(dispatcher, offset);
     this.leader.answerWhenCommitted(id, offset, () => dispatcher.group.dropped[1]! - before);
   }
 
@@ -210,7 +212,7 @@ export class GroupOperations extends PartitionPart {
     if (!givesIdsBack) {
       return void this.#redriveBatch(redrive, offsets, []);
     }
-    dispatcher.held = true;
+    const unlock = leader.locks.lock(dispatcher);
     leader.rowReads.read(input.group, {
       offsets,
       pick: ({ message }) => ({
@@ -220,8 +222,7 @@ export class GroupOperations extends PartitionPart {
       aborted: () =>
         leader.refuse(input.id, count === 0 ? 'partition_unavailable' : 'outcome_unknown'),
       done: (found) => {
-        dispatcher.held = false;
-        leader.wake.add(dispatcher);
+        unlock();
         const jobs = [...found]
           .map(([offset, job]) => ({ offset, ...job }))
           .filter(({ dedupId }) => dedupId !== '');
@@ -245,7 +246,7 @@ export class GroupOperations extends PartitionPart {
     const last = leader.append({
       redriven: { group, offsets, by, keepsAttempts, jobs, ...lifetime },
     });
-    leader.hold(dispatcher, last);
+    leader.locks.lockUntil(last, dispatcher);
     this.#unique.reserve(dispatcher.group, jobs, last);
     redrive.count += offsets.length;
     redrive.withoutId += uniqueJobs.length - jobs.length;
@@ -313,7 +314,7 @@ export class GroupOperations extends PartitionPart {
       () => this.leader.attempts.addMoved(group, moved, this.leader.now),
       () => {},
     );
-    this.leader.hold(dispatcher, last);
+    this.leader.locks.lockUntil(last, dispatcher);
     this.leader.answerWhenCommitted(id, last, () => ended.length);
   }
 
@@ -323,7 +324,7 @@ export class GroupOperations extends PartitionPart {
    */
   beginCopy(group: DeliveryGroup, { offset, at }: Exception): boolean {
     const dispatcher = this.leader.dispatchers.get(group.id);
-    if (dispatcher?.deleting === offset || dispatcher?.ending.has(offset)) {
+    if (this.leader.locks.isDeleting(group.id, offset) || dispatcher?.ending.has(offset)) {
       return false;
     }
     this.#copiedUpTo.set(group, Math.max(at, this.#copiedUpTo.get(group) ?? 0));
@@ -367,7 +368,8 @@ export class GroupOperations extends PartitionPart {
     const isEnding = lease?.settling !== undefined;
     // The uncommitted entry of an unleased message may only postpone it.
     if (dispatcher.ending.has(offset) || (isEnding && ackedAttempt)) {
-      return void this.leader.deferred.operations.push(input);
+      this.leader.locks.defer(input);
+      return;
     }
     if (isEnding || !dispatcher.group.isRetained(offset)) {
       return void this.leader.refuse(id, 'message_not_found');
@@ -387,8 +389,7 @@ export class GroupOperations extends PartitionPart {
     if (lease !== undefined) {
       this.leader.endLeasesWith([lease], 'delete', last);
     }
-    this.leader.hold(dispatcher, last);
-    dispatcher.deleting = offset;
+    this.leader.locks.lockUntil(last, dispatcher, { deletes: offset });
     this.leader.answerWhenCommitted(id, last, () => 1);
   }
 }

@@ -41,7 +41,7 @@ export class HandOver extends PartitionPart {
    */
   begin({ id, stop, max = limits.handedOverMax }: InputOf<'handOver'>): void {
     const { dispatchers, pending, log } = this.leader;
-    this.leader.isHandingOver = true;
+    this.leader.locks.beginHandOver();
     this.tickAt = this.leader.now + handOverMs;
     // A single node ends its connections when it stops, and nobody would settle their leases.
     const isKept = (lease: Lease) =>
@@ -87,7 +87,7 @@ export class HandOver extends PartitionPart {
    * outdated.
    */
   #cancel(): void {
-    this.leader.isHandingOver = false;
+    this.leader.locks.cancelHandOver();
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const group of this.#left) {
       if (this.leader.liveGroup(group)) {

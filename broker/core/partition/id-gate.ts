@@ -45,7 +45,7 @@ export class IdGate {
     const rivals = new Map<DeliveryGroup, Set<number>>();
     for (const item of messages) {
       const queue = this.#unique.queueOf(item.message);
-      if (queue === undefined || this.#leader.removing.has(queue.id)) {
+      if (queue === undefined || this.#leader.locks.isRemoving(queue.id)) {
         continue;
       }
       const holder = this.#unique.newestWith(queue, item.message);
@@ -68,11 +68,8 @@ export class IdGate {
    * it to a dead letter.
    */
   #isUndecided(queue: DeliveryGroup, message: IMessage, holder: number | undefined): boolean {
-    const { deferred, dispatchers } = this.#leader;
-    const isCancelled = deferred.operations.some(
-      (input) =>
-        input.type === 'cancel' && input.group === queue.id && input.dedupId === message.dedupId,
-    );
+    const { locks, dispatchers } = this.#leader;
+    const isCancelled = locks.isCancelWaiting(queue.id, message.dedupId ?? '');
     if (isCancelled || this.#unique.isReserved(message)) {
       return true;
     }
@@ -81,7 +78,7 @@ export class IdGate {
       return false;
     }
     return (
-      dispatcher.isBeingRemoved(holder) ||
+      locks.isBeingRemoved(dispatcher, holder) ||
       dispatcher.leases.get(holder)?.settling?.action === 'delete'
     );
   }
@@ -120,7 +117,7 @@ export class IdGate {
       ...holder,
       isReturned: !queue.isWaitingInOrder(holder.offset),
     }));
-    if (!dispatcher.held) {
+    if (!leader.locks.isLocked(queue.id)) {
       leader.expire(dispatcher, messages);
     }
     return false;

@@ -16,10 +16,11 @@ import type { RuleTest } from '../dispatch/rule-test.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { GroupFold } from '../groups/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import { GroupLocks } from './group-locks.ts';
 import { LastEnds } from './last-ends.ts';
 import { LimitedGroups } from './limited-groups.ts';
 import { LongestWaits } from './longest-waits.ts';
-import type { InputOf, PartitionEffect, Reader, ReplyValue } from './partition-input.ts';
+import type { PartitionEffect, Reader, ReplyValue } from './partition-input.ts';
 import { PendingOperations } from './pending-operations.ts';
 import { RowReads } from './row-reads.ts';
 import { expiredEntry, settledEntry } from './settle-entries.ts';
@@ -70,25 +71,7 @@ export class LeaderState implements DispatchHost {
   readonly leaderEpoch: number;
   readonly dispatchers = new Map<number, GroupDispatcher>();
   readonly pending = new PendingOperations((id, value) => this.reply(id, value));
-  /** Requests that are postponed until a read or commit finishes, and are then handled again. */
-  readonly deferred = {
-    definitions: [] as InputOf<'applyDefinitions'>[],
-    operations: [] as InputOf<
-      | 'purge'
-      | 'redrive'
-      | 'retry'
-      | 'deleteMessage'
-      | 'dropMoved'
-      | 'seek'
-      | 'settle'
-      | 'cancel'
-      | 'postpone'
-      | 'retryPostponed'
-      | 'deleteMessages'
-    >[],
-    publishes: [] as InputOf<'publish'>[],
-    topicPurges: [] as InputOf<'purgeTopic'>[],
-  };
+  readonly locks = new GroupLocks(this.pending, (dispatcher) => this.wake.add(dispatcher));
   readonly sliceMax: number;
   /**
    * How many more messages background work, such as expiry, may process before it must wait for a
@@ -109,16 +92,12 @@ export class LeaderState implements DispatchHost {
   readonly rateLimits = new RateLimits();
   readonly leaseDeadlines = new Deadlines<Lease>(256);
   readonly waiterDeadlines = new Deadlines<Waiter>(64);
-  /** Ids of queues, subscriptions and topics whose deletion is appended but not committed. */
-  readonly removing = new Set<number>();
   /** Queues being closed to new messages before deletion, while that log entry is uncommitted. */
   readonly sealing = new Map<number, { readonly definedAt: number; readonly offset: number }>();
   /**
    * Subscriptions whose seek is reading the log or waiting for a batch of its changes to commit.
    */
   readonly seeking = new Set<number>();
-  /** A planned leader change is under way, so no leases are granted. */
-  isHandingOver = false;
   /** The dispatchers of groups that should try to deliver after the next commit or rollback. */
   readonly wake = new Set<GroupDispatcher>();
   /** For each group id, when its oldest message must be checked for expiry. */
@@ -301,7 +280,7 @@ export class LeaderState implements DispatchHost {
     if (this.longestWaits.has(successor) && !this.hasFailed(group, offset)) {
       return;
     }
-    if (!this.#mayDrop(group.id)) {
+    if (this.locks.isFrozen(group.id)) {
       this.postponeDrop(group.id, offset);
       return;
     }
@@ -326,7 +305,7 @@ export class LeaderState implements DispatchHost {
   /** Drops the noted jobs of all groups that are no longer blocked. */
   dropPostponed(): void {
     for (const [id, offsets] of this.#postponedDrops) {
-      if (!this.#mayDrop(id)) {
+      if (this.locks.isFrozen(id)) {
         continue;
       }
       this.#postponedDrops.delete(id);
@@ -340,10 +319,6 @@ export class LeaderState implements DispatchHost {
       }
       this.dropIfIdle(dispatcher);
     }
-  }
-
-  #mayDrop(group: number): boolean {
-    return !this.dispatchers.get(group)?.held && !this.isHandingOver && !this.removing.has(group);
   }
 
   /** Whether a committed message has had a failed attempt, or a temporary nack. */
@@ -370,7 +345,7 @@ export class LeaderState implements DispatchHost {
     if (Number.isFinite(deadline)) {
       this.checkHeadAt(group, deadline);
     }
-    if (dispatcher.isUnused && !dispatcher.held) {
+    if (dispatcher.isUnused && !this.locks.isLocked(group.id)) {
       this.#drop(dispatcher);
     }
   }
@@ -392,7 +367,7 @@ export class LeaderState implements DispatchHost {
   evictDeadLetters(group: DeliveryGroup, count: number, by: string): void {
     const excess = Math.min(group.dead.count, group.dead.count + count - this.#deadMax);
     const dispatcher = this.dispatcherOf(group);
-    if (excess <= 0 || dispatcher.held) {
+    if (excess <= 0 || this.locks.isLocked(group.id)) {
       return;
     }
     const oldest = Array.from({ length: excess }, (_, index) => ({
@@ -400,10 +375,8 @@ export class LeaderState implements DispatchHost {
       from: 0,
       isReturned: true,
     }));
-    this.hold(
-      dispatcher,
-      this.append(settledEntry(group.id, Outcome.DROPPED_OVERFLOW, oldest, by)),
-    );
+    const offset = this.append(settledEntry(group.id, Outcome.DROPPED_OVERFLOW, oldest, by));
+    this.locks.lockUntil(offset, dispatcher);
   }
 
   /**
@@ -428,7 +401,7 @@ export class LeaderState implements DispatchHost {
   }
 
   liveGroup(id: number): DeliveryGroup | undefined {
-    return this.removing.has(id) ? undefined : this.fold.groups.get(id);
+    return this.locks.isRemoving(id) ? undefined : this.fold.groups.get(id);
   }
 
   /**
@@ -449,7 +422,7 @@ export class LeaderState implements DispatchHost {
   }
 
   dropIfIdle(dispatcher: GroupDispatcher): void {
-    if (dispatcher.isIdle && !dispatcher.held) {
+    if (dispatcher.isIdle && !this.locks.isLocked(dispatcher.group.id)) {
       this.#drop(dispatcher);
     }
   }
@@ -511,7 +484,7 @@ export class LeaderState implements DispatchHost {
   retentionStarts(): ReadonlyMap<number, number> {
     const starts = new Map<number, number>();
     for (const { id, trimmed } of this.fold.topics.values()) {
-      if (!this.removing.has(id)) {
+      if (!this.locks.isRemoving(id)) {
         starts.set(id, trimmed);
       }
     }
@@ -522,18 +495,6 @@ export class LeaderState implements DispatchHost {
       }
     }
     return starts;
-  }
-
-  /**
-   * Blocks deliveries and operations on a group until the entry at `offset` commits or rolls back.
-   */
-  hold(dispatcher: GroupDispatcher, offset: number): void {
-    dispatcher.held = true;
-    this.pending.add(offset, () => {
-      dispatcher.held = false;
-      dispatcher.deleting = undefined;
-      this.wake.add(dispatcher);
-    });
   }
 
   /**

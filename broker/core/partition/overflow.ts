@@ -87,7 +87,7 @@ export class Overflow extends PartitionPart {
         return;
       }
       due.delete(limited);
-      if (!this.leader.removing.has(limited.group.id)) {
+      if (!this.leader.locks.isRemoving(limited.group.id)) {
         room -= this.#dropOldest(limited, room);
       }
     }
@@ -141,7 +141,7 @@ export class Overflow extends PartitionPart {
     const amounts = new Map<LimitedGroup, Amount>();
     for (const { message } of messages) {
       for (const limited of this.leader.limited.reachedBy(message)) {
-        if (!limited.dropsOldest || this.leader.removing.has(limited.group.id)) {
+        if (!limited.dropsOldest || this.leader.locks.isRemoving(limited.group.id)) {
           continue;
         }
         const { count, bytes } = amounts.get(limited) ?? { count: 0, bytes: 0 };
@@ -248,7 +248,8 @@ export class Overflow extends PartitionPart {
 
   #isFreeIn({ group }: LimitedGroup): (offset: number) => boolean {
     const dispatcher = this.leader.dispatchers.get(group.id);
-    return (offset) => !dispatcher?.isTaken(offset) && offset !== dispatcher?.deleting;
+    return (offset) =>
+      !dispatcher?.isTaken(offset) && !this.leader.locks.isDeleting(group.id, offset);
   }
 }
 

@@ -113,8 +113,9 @@ export class Postponing extends PartitionPart {
     if (group === undefined) {
       return void leader.refuse(id, 'queue_not_found');
     }
-    if (leader.dispatchers.get(group.id)?.held) {
-      return void leader.deferred.operations.push(input);
+    if (leader.locks.isLocked(group.id)) {
+      leader.locks.defer(input);
+      return;
     }
     if (input.type === 'postpone') {
       const { search, rate, partitions, forMs } = input;
@@ -143,7 +144,7 @@ export class Postponing extends PartitionPart {
    */
   #appendRule(group: DeliveryGroup, rule: IPostponeRule): number {
     const offset = this.leader.append({ postponeRule: { ...rule, group: group.id } });
-    this.leader.hold(this.leader.dispatcherOf(group), offset);
+    this.leader.locks.lockUntil(offset, this.leader.dispatcherOf(group));
     return offset;
   }
 
@@ -237,16 +238,11 @@ export class Postponing extends PartitionPart {
     const { now, earliest } = this.leader;
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const { group, rule } of this.#rules.values()) {
-      if (rule.until <= earliest && this.#mayAppend(group)) {
+      if (rule.until <= earliest && !this.leader.locks.isFrozen(group.id)) {
         this.#appendRule(group, {});
       }
       this.tickAt = Math.min(this.tickAt, rule.until <= now ? now + againMs : rule.until);
     }
-  }
-
-  #mayAppend({ id }: DeliveryGroup): boolean {
-    const { dispatchers, removing, isHandingOver } = this.leader;
-    return !dispatchers.get(id)?.held && !removing.has(id) && !isHandingOver;
   }
 
   /**
@@ -259,12 +255,7 @@ export class Postponing extends PartitionPart {
     if (this.#rules.get(group.id) !== running) {
       return void this.#awake.delete(running);
     }
-    if (
-      sweep.isBusy ||
-      this.#reading.has(group.id) ||
-      group.seek !== undefined ||
-      !this.#mayAppend(group)
-    ) {
+    if (sweep.isBusy || this.#reading.has(group.id) || !leader.locks.maySweep(group)) {
       return;
     }
     const batch = sweep.batch(leader.sliceMax);
@@ -286,7 +277,7 @@ export class Postponing extends PartitionPart {
     const { sweep, group } = running;
     if (input.type === 'scanned') {
       sweep.backlog.scanned(input.run);
-    } else if (this.#rules.get(group.id) === running && this.#mayAppend(group)) {
+    } else if (this.#rules.get(group.id) === running && !this.leader.locks.isFrozen(group.id)) {
       this.#guardKeys(running, input.rows);
       const matches = input.tested!.matches.filter(
         ({ dueAt }) => dueAt === undefined || sweep.isAtPostponed,
@@ -307,7 +298,7 @@ export class Postponing extends PartitionPart {
    */
   deliveryRead(group: number, { rule, matches }: RuleResult): void {
     const running = this.#rules.get(group);
-    if (running?.rule.offset !== rule || !this.#mayAppend(running.group)) {
+    if (running?.rule.offset !== rule || this.leader.locks.isFrozen(group)) {
       return;
     }
     this.#postpone(running, matches, { expiring: 0, overLimit: 0 });

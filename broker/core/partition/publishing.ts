@@ -227,7 +227,7 @@ export class Publishing extends PartitionPart {
     } else if (this.#canJudge(input.messages)) {
       this.#admit(input);
     } else {
-      this.leader.deferred.publishes.push(input);
+      this.leader.locks.defer(input);
     }
   }
 
@@ -271,7 +271,7 @@ export class Publishing extends PartitionPart {
   }
 
   #absenceOf(id: number, kind: 'topic' | 'queue'): TargetRefused | undefined {
-    const { fold, removing } = this.leader;
+    const { fold, locks } = this.leader;
     const isSealed = this.leader.isSealed(id) || fold.topics.get(id)?.isSealed;
     if (isSealed) {
       const detail = `The ${kind} is being deleted.`;
@@ -282,7 +282,7 @@ export class Publishing extends PartitionPart {
       };
     }
     const isHere = (kind === 'topic' ? fold.topics : fold.groups).has(id);
-    if (isHere && !removing.has(id)) {
+    if (isHere && !locks.isRemoving(id)) {
       return undefined;
     }
     if (isHere || fold.hasRemoved(id)) {
@@ -669,7 +669,7 @@ export class Publishing extends PartitionPart {
   #topicRefusal(message: IMessage, address: string, ttlMs: number): Refused | undefined {
     const { stream, dueAt } = message;
     const id = stream ?? 0;
-    if (!this.leader.fold.topics.has(id) || this.leader.removing.has(id)) {
+    if (!this.leader.fold.topics.has(id) || this.leader.locks.isRemoving(id)) {
       return { refused: topicRefusal(address) };
     }
     if (!dueAt && ttlMs === 0 && !this.leader.fold.orderIndexes.mayBeFull) {

@@ -586,7 +586,7 @@ class Rig {
     }
     if (
       dispatcher === undefined ||
-      dispatcher.held ||
+      this.#leader.partition.isLocked(dispatcher.group.id) ||
       named.some(({ state }) => state === 'dead')
     ) {
       return;

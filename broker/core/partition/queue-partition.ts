@@ -25,6 +25,7 @@ import { DueMessages } from './due-messages.ts';
 import { EarlierTokens } from './earlier-tokens.ts';
 import { Expiry } from './expiry.ts';
 import { Filling } from './filling.ts';
+import type { WaitingLine } from './group-locks.ts';
 import { GroupOperations } from './group-operations.ts';
 import { HandOver } from './handing-over.ts';
 import { InboxOperations } from './inbox-operations.ts';
@@ -224,10 +225,7 @@ export class QueuePartition {
    */
   stepDown(): PartitionEffect[] {
     const undecided = this.#leader.pending.stepDown(this.#leader.leaderEpoch);
-    const deferred = Object.values(this.#leader.deferred).flatMap((inputs): { id: number }[] =>
-      inputs.splice(0),
-    );
-    for (const { id } of deferred) {
+    for (const { id } of this.#leader.locks.takeAllWaiting()) {
       this.#leader.refuse(id, 'partition_unavailable');
     }
     for (const part of this.#allParts) {
@@ -240,6 +238,10 @@ export class QueuePartition {
 
   dispatcher(group: number): GroupDispatcher | undefined {
     return this.#leader.dispatchers.get(group);
+  }
+
+  isLocked(group: number): boolean {
+    return this.#leader.locks.isLocked(group);
   }
 
   get attempts(): AttemptRecord {
@@ -340,12 +342,9 @@ export class QueuePartition {
     this.#handlers[input.type](input as never);
   }
 
-  #retry(kind: keyof LeaderState['deferred']): void {
-    const deferred = this.#leader.deferred[kind];
-    if (deferred.length > 0) {
-      for (const input of deferred.splice(0)) {
-        this.#handle(input);
-      }
+  #retry(line: WaitingLine): void {
+    for (const input of this.#leader.locks.takeWaiting(line)) {
+      this.#handle(input);
     }
   }
 
@@ -628,14 +627,14 @@ export class QueuePartition {
     this.#continue();
   }
 
-  /** Retries postponed requests after a commit or rollback, then serves waiting consumers. */
+  /** Retries the waiting requests after a commit or rollback, then serves waiting consumers. */
   #continue(): void {
     this.#leader.dropPostponed();
     this.#retry('definitions');
     this.#retry('operations');
     this.#retry('publishes');
     this.#parts.seeking.retryWaiting();
-    this.#retry('topicPurges');
+    this.#parts.topics.retryWaiting();
     if (this.#leader.wake.size === 0) {
       return;
     }

@@ -17,7 +17,6 @@ export function resumeLeases(
   input: InputOf<'settle'>,
 ): boolean {
   const { group, leases, ending } = dispatcher;
-  const again = () => leader.deferred.operations.push(input);
   const { maxLeased = limits.leasedMax } = group.definition;
   const hasRoom = ({ action, claim }: SettleItem) =>
     action.kind === 'ack' ||
@@ -31,12 +30,12 @@ export function resumeLeases(
     const { offset, attempt } = expired.lease;
     // An uncommitted entry decides what becomes of the message.
     if (ending.has(offset) || leases.get(offset)?.settling?.action === 'expire') {
-      again();
+      leader.locks.defer(input);
       return true;
     }
     const isWithdrawn =
       Math.max(dispatcher.purgedBelow, group.movedAt) >= expired.at ||
-      offset === dispatcher.deleting;
+      leader.locks.isDeleting(group.id, offset);
     // A dead letter is not live, and a redriven one has no attempts.
     const isWaiting = group.attemptsOfLive(offset) === attempt && !leases.has(offset);
     if (isWaiting && !isWithdrawn && hasRoom(item)) {
@@ -66,7 +65,7 @@ export function resumeLeases(
         deadline: leader.now + group.definition.leaseMs,
       });
     }
-    again();
+    leader.locks.defer(input);
   });
   return true;
 }

@@ -120,7 +120,7 @@ export class Seeking extends PartitionPart {
     const offset = this.leader.append({ seekBegun });
     this.leader.endLeasesWith(dispatcher.leases.values(), 'seek', offset);
     dispatcher.purgedBelow = offset;
-    this.leader.hold(dispatcher, offset);
+    this.leader.locks.lockUntil(offset, dispatcher);
     const droppedBefore = group.dropped[3]! - dropped;
     this.leader.afterCommit(id, offset, () => {
       this.#asked.set(groupId, { id, dropped: group.dropped[3]! - droppedBefore, again: 0 });
@@ -138,13 +138,16 @@ export class Seeking extends PartitionPart {
       this.#answer(id, false);
       return;
     }
-    if (isSeekStalled(group) || this.leader.dispatchers.get(id)?.held) {
+    if (this.leader.locks.isLocked(id)) {
       this.#waiting.add(id);
-      if (!this.leader.dispatchers.get(id)?.held) {
-        this.#answer(id, true);
-      }
       return;
     }
+    if (isSeekStalled(group)) {
+      this.#waiting.add(id);
+      this.#answer(id, true);
+      return;
+    }
+
     this.leader.seeking.add(id);
     this.#readFor.set(id, group.seek);
     this.leader.emit({
@@ -163,8 +166,11 @@ export class Seeking extends PartitionPart {
     const { group: id, next } = slice;
     this.leader.seeking.delete(id);
     const group = this.leader.liveGroup(id);
-    const isHeld = group !== undefined && this.leader.dispatcherOf(group).held;
-    if (group?.seek === undefined || group.seek !== this.#readFor.get(id) || isHeld) {
+    if (
+      group?.seek === undefined ||
+      group.seek !== this.#readFor.get(id) ||
+      this.leader.locks.isLocked(id)
+    ) {
       this.resume(id);
       return;
     }
@@ -252,7 +258,7 @@ export class Seeking extends PartitionPart {
     };
     this.leader.seeking.add(id);
     const offset = this.leader.endUnleased(dispatcher, skipped, { sought: batch });
-    this.leader.hold(dispatcher, offset);
+    this.leader.locks.lockUntil(offset, dispatcher);
     this.leader.pending.add(
       offset,
       () => {

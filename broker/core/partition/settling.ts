@@ -64,7 +64,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
     if (lease === undefined) {
       return { refused: 'stale_lease' };
     }
-    if (leader.isHandingOver && needsNoEntry(item)) {
+    if (leader.locks.isHandingOver && needsNoEntry(item)) {
       return { refused: 'partition_unavailable' };
     }
     if (lease.settling === undefined && isDiskFull && hasResult(item)) {
@@ -179,7 +179,7 @@ export function endLeases(
 ): void {
   const dispatcher = leader.dispatchers.get(group);
   // During a hand-over, the next leader checks these leases.
-  if (dispatcher === undefined || leader.isHandingOver) {
+  if (dispatcher === undefined || leader.locks.isHandingOver) {
     return;
   }
   // The holder may wait through a node that does not know of the change yet, and would get the
@@ -271,7 +271,9 @@ function answerTakeBack(leader: LeaderState, id: number, group: DeliveryGroup, l
   const { offset, consumer, attempt, publishedAt = leader.now } = lease;
   const dispatcher = leader.dispatcherOf(group);
   const isFree =
-    group.attemptsOfLive(offset) !== undefined && !dispatcher.isTaken(offset) && !dispatcher.held;
+    group.attemptsOfLive(offset) !== undefined &&
+    !dispatcher.isTaken(offset) &&
+    !leader.locks.isLocked(group.id);
   if (isFree && group.deadlineOf(offset, publishedAt) <= leader.earliest) {
     leader.expire(dispatcher, [{ offset, from: offset, size: lease.size, isReturned: true }]);
   }
@@ -437,7 +439,7 @@ function expire(leader: LeaderState, dispatcher: GroupDispatcher, leases: readon
   const { group } = dispatcher;
   const failed: FailedLease[] = [];
   for (const lease of leases) {
-    if (lease.awaitsToken && !leader.isHandingOver) {
+    if (lease.awaitsToken && !leader.locks.isHandingOver) {
       release(leader, lease, dispatcher);
       continue;
     }

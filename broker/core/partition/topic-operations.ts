@@ -6,6 +6,8 @@ const trimIntervalMs = 1_000;
 
 /** Enforces the retention of topics, and purges them. Both append a `TopicTrimmed` entry. */
 export class TopicOperations extends PartitionPart {
+  /** The purges that wait for a read of the log, or for the commit of a trim. */
+  readonly #waiting: InputOf<'purgeTopic'>[] = [];
   #trimAt = 0;
   /** Topics with a trim that is appended and not committed. */
   readonly #trimming = new Set<number>();
@@ -21,14 +23,27 @@ export class TopicOperations extends PartitionPart {
 
   /** Drops all of the topic's messages, including uncommitted and retained ones. */
   purge(input: InputOf<'purgeTopic'>): void {
-    const { fold, removing } = this.leader;
+    const { fold, locks } = this.leader;
     const topic = fold.topics.get(input.topic);
-    if (topic === undefined || removing.has(topic.id)) {
+    if (topic === undefined || locks.isRemoving(topic.id)) {
       this.leader.refuse(input.id, 'topic_not_found');
     } else if (this.#isLogBeingRead || this.#trimming.has(topic.id)) {
-      this.leader.deferred.topicPurges.push(input);
+      this.#waiting.push(input);
     } else {
       this.#purge(topic, input);
+    }
+  }
+
+  /** Handles the waiting purges again. */
+  retryWaiting(): void {
+    for (const input of this.#waiting.splice(0)) {
+      this.purge(input);
+    }
+  }
+
+  override stepDown(): void {
+    for (const { id } of this.#waiting.splice(0)) {
+      this.leader.refuse(id, 'partition_unavailable');
     }
   }
 
@@ -38,9 +53,7 @@ export class TopicOperations extends PartitionPart {
       return;
     }
     this.#trimAt = this.leader.now + trimIntervalMs;
-    for (const input of this.leader.deferred.topicPurges.splice(0)) {
-      this.purge(input);
-    }
+    this.retryWaiting();
     if (this.#isLogBeingRead) {
       return;
     }
@@ -54,7 +67,7 @@ export class TopicOperations extends PartitionPart {
       if (
         below === undefined ||
         this.#trimming.has(topic.id) ||
-        this.leader.removing.has(topic.id)
+        this.leader.locks.isRemoving(topic.id)
       ) {
         continue;
       }

@@ -304,7 +304,7 @@ export class UniqueSends {
     const dispatcher = this.#leader.dispatchers.get(id);
     return (
       dispatcher === undefined ||
-      !(dispatcher.isBeingRemoved(offset) || dispatcher.leases.has(offset))
+      !(this.#leader.locks.isBeingRemoved(dispatcher, offset) || dispatcher.leases.has(offset))
     );
   }
 }

@@ -326,8 +326,8 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'unique ids: a leased message is replaced',
-    find: 'dispatcher.isBeingRemoved(offset) || dispatcher.leases.has(offset))',
-    replace: 'dispatcher.isBeingRemoved(offset))',
+    find: 'this.#leader.locks.isBeingRemoved(dispatcher, offset) || dispatcher.leases.has(offset))',
+    replace: 'this.#leader.locks.isBeingRemoved(dispatcher, offset))',
     killer: { test: 'unique-sends.test' },
   },
   {

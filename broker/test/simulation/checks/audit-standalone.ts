@@ -125,7 +125,7 @@ function readyIn(
 ): string[] {
   const group = log.fold.groups.get(id);
   const dispatcher = machine?.dispatcher(id);
-  if (group === undefined || group.definition.paused || group.seek || dispatcher?.held) {
+  if (group === undefined || group.definition.paused || group.seek || machine?.isLocked(id)) {
     return [];
   }
   const queue = models.get(partition)?.queues.get(id);

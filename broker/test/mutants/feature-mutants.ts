@@ -16,14 +16,14 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'cut off: a node that hears a peer trusts an old catalog, with its revoked rights',
-    find: 'if (catalogEnd < this.#target.catalogEnd) return;',
+    find: 'if (catalogEnd < this.#target.catalogEnd) { return; }',
     replace: '',
     killer: { test: 'scenarios/cut-links.test' },
   },
   {
     name: 'cut off: the node still takes work, also from a revoked token',
-    find: 'if (!this.isCutOff) return;',
-    replace: 'if (this.#stage.length > 0) return;',
+    find: 'if (!this.isCutOff) { return; }',
+    replace: 'if (this.#stage.length > 0) { return; }',
     killer: { test: 'integration/cut-off.gate' },
   },
   {
@@ -72,25 +72,25 @@ export const featureMutants: readonly Mutant[] = [
     name: 'sessions: overlapping filters deliver a message twice',
     find: 'matches.length === 1 ? matches : [...new Set(matches)]',
     replace: 'matches',
-    killer: { test: 'session/inboxes.test' },
+    killer: { test: 'core/mqtt/inboxes.test' },
   },
   {
     name: 'sessions: a connection that was taken over can still ack',
-    find: 'if (epoch !== this.epoch || (sequence ?? 0) <= this.#sequence) return [];',
-    replace: 'if ((sequence ?? 0) <= this.#sequence) return [];',
-    killer: { test: 'session/inboxes.test' },
+    find: 'if (epoch !== this.epoch || (sequence ?? 0) <= this.#sequence)',
+    replace: 'if ((sequence ?? 0) <= this.#sequence)',
+    killer: { test: 'core/mqtt/inboxes.test' },
   },
   {
     name: 'sessions: after a restart, waiting messages may be pruned',
-    find: 'for (const { offset } of inbox.list()) this.#hold(offset, 1);',
-    replace: 'for (const { offset } of inbox.sent.values()) this.#hold(offset, 1);',
-    killer: { test: 'session/inboxes.test' },
+    find: 'of inbox.list()) { this.#hold(offset, 1);',
+    replace: 'of inbox.sent.values()) { this.#hold(offset, 1);',
+    killer: { test: 'core/mqtt/inboxes.test' },
   },
   {
     name: 'sessions: a client reconnects before its will is published',
     find: 'if (isWillOpen && (entry.cleanStart || owesWill(previous, now)))',
     replace: 'if (isWillOpen && entry.cleanStart)',
-    killer: { test: 'session/client-record.test' },
+    killer: { test: 'core/mqtt/client-record.test' },
   },
   {
     name: 'sessions: a QoS 2 message that is repeated before its commit is stored twice',
@@ -132,8 +132,8 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: "results: a token reads the results of its user's other tokens",
-    find: 'sender === actor.user && (actor.scope === undefined || isSameToken)',
-    replace: 'sender === actor.user',
+    find: '&& (actor.scope === undefined || isSameToken)',
+    replace: '',
     killer: { test: 'http/results.test' },
   },
   {
@@ -181,8 +181,8 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'key order: the third message of a key is never delivered',
-    find: 'if (hasSecond) this.blocking.set([firstOffset]);',
-    replace: 'if (hasSecond && offset < 0) this.blocking.set([firstOffset]);',
+    find: 'if (hasSecond)',
+    replace: 'if (hasSecond && offset < 0)',
     killer: { test: 'partition/delivery-options.test' },
   },
   {
@@ -260,8 +260,9 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'rights: a webhook outlives the right of the user who set it',
-    find: 'if (setBy === undefined) return undefined;',
-    replace: 'if (setBy === undefined || now > 0) return undefined;',
+    find: 'if (setBy === undefined)',
+    file: 'standing-orders',
+    replace: 'if (setBy === undefined || now > 0)',
     killer: { test: 'webhooks/setter.test' },
   },
   {
@@ -308,7 +309,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'webhooks: a pause uses up the rate',
-    find: 'if (runtime.steadyNow < health.resumeAt) this.#wait.abort();',
+    find: 'if (runtime.steadyNow < health.resumeAt) { this.#wait.abort(); }',
     replace: '',
     killer: { test: 'webhooks/pusher.test' },
   },
@@ -332,19 +333,19 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'unique ids: a message overtakes the leased one with its id',
-    find: 'if (isBehind(group, offset)) continue;',
+    find: 'if (isBehind(group, offset)) { continue; }',
     replace: '',
     killer: { test: 'unique-sends.test' },
   },
   {
     name: 'unique ids: a deposed leader calls a send a duplicate',
-    find: "if (queue && 'offset' in outcome) unconfirmed.add(outcome);",
+    find: "if (queue && 'offset' in outcome) { unconfirmed.add(outcome); }",
     replace: '',
     killer: { test: 'unique-sends.test' },
   },
   {
     name: 'unique ids: a replaced message is delivered until the commit',
-    find: 'else this.unique.withhold(message, offset);',
+    find: 'else { this.unique.withhold(message, offset); }',
     replace: '',
     killer: { test: 'unique-sends.test' },
   },

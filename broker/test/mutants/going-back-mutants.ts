@@ -15,13 +15,13 @@ export const goingBackMutants: readonly Mutant[] = [
   },
   {
     name: 'going back: an old lease is adopted for a new message',
-    find: 'if (!(isNonceOf(claim.nonce, definition, stored.publishedAt) ?? !isNewer)) return;',
+    find: 'if (!(isNonceOf(claim.nonce, definition, stored.publishedAt) ?? !isNewer)) { return; }',
     replace: '',
     killer: { seams: 'old image' },
   },
   {
     name: 'going back: a repeated epoch repeats its leases',
-    find: 'leaseNonce(this.group.definition, publishedAt, host.countLease())',
+    find: 'leaseNonce(group.definition, publishedAt, host.countLease())',
     replace: 'candidate.offset',
     killer: { seams: 'repeated epoch' },
   },
@@ -33,7 +33,7 @@ export const goingBackMutants: readonly Mutant[] = [
   },
   {
     name: 'going back: a waiting sender gets the result of a new message',
-    find: 'if (caller.digest !== digest) caller.reject(replaced(id));',
+    find: 'if (caller.digest !== digest) { caller.reject(replaced(id)); }',
     replace: '',
     killer: { seams: 'restore' },
   },
@@ -58,9 +58,9 @@ export const goingBackMutants: readonly Mutant[] = [
   },
   {
     name: 'going back: the message ids of SQS repeat',
-    find: 'if (mark === 0) return',
+    find: 'if (mark === 0)',
     file: 'message-uuid',
-    replace: 'if (mark >= 0) return',
+    replace: 'if (mark >= 0)',
     killer: { seams: 'restore' },
   },
   {
@@ -73,7 +73,7 @@ export const goingBackMutants: readonly Mutant[] = [
   {
     name: 'going back: the dedup ids of queue move repeat',
     find: '`-${message.publishedAt}`',
-    file: 'queue/move',
+    file: 'queues/move',
     replace: "''",
     killer: { seams: 'revival' },
   },

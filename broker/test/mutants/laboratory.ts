@@ -1,15 +1,16 @@
 import { execFile } from 'node:child_process';
-import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { listTestFiles } from '../runner/list-test-files.ts';
 import { runTestFile } from '../runner/run-test-file.ts';
-import { ships } from '../tidy/house-rules.ts';
 import {
   applyMutant,
+  filesOf,
   findMutant,
   type Killer,
   type Mutant,
+  readMutableSources,
   type SimulatorRun,
   type Sources,
 } from './mutant.ts';
@@ -40,13 +41,7 @@ export class Laboratory {
     // tests start.
     rmSync(join(folder, 'dist/bundle'), { recursive: true, force: true });
     this.#compileCache = join(folder, 'dist/.compile-cache');
-    const paths = globSync(
-      '{broker,storage-adapters,proto,tui/client,tui/commands/queues}/**/*.ts',
-      {
-        cwd: folder,
-      },
-    ).filter(ships);
-    this.#sources = new Map(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
+    this.#sources = readMutableSources(folder);
   }
 
   /**
@@ -94,11 +89,8 @@ export class Laboratory {
 
   /** With `seed`, a simulator runs only that seed. */
   async run(killer: Killer, seed?: number): Promise<Kill | undefined> {
-    if ('test' in killer) {
-      return this.#test(killer.test);
-    }
-    if ('seams' in killer) {
-      return this.#test('seams/seams.gate', { SEAMS: killer.seams });
+    if (!('simulator' in killer)) {
+      return this.#test(killer);
     }
     return seed === undefined
       ? this.#simulate(killer, 1)
@@ -129,11 +121,13 @@ export class Laboratory {
     );
   }
 
-  async #test(fragment: string, variables: Record<string, string> = {}): Promise<Kill | undefined> {
-    const files = listTestFiles(this.#folder).filter(({ source }) => source.includes(fragment));
+  async #test(killer: Killer): Promise<Kill | undefined> {
+    const variables = 'seams' in killer ? { SEAMS: killer.seams } : {};
+    const files = filesOf(killer, listTestFiles(this.#folder));
     if (files.length === 0) {
-      throw new Error(`No test file matches ${fragment}. Update \`killer\` in the table.`);
+      throw new Error('No test file matches. Update `killer` in the table.');
     }
+
     for (const { source, program } of files) {
       const { failure, output } = await runTestFile(join(this.#folder, program), {
         limitMs,

@@ -1,6 +1,9 @@
+import { clockMutants } from './clock-mutants.ts';
+import { diagnosisMutants } from './diagnosis-mutants.ts';
 import { featureMutants } from './feature-mutants.ts';
 import { goingBackMutants } from './going-back-mutants.ts';
 import type { Mutant } from './mutant.ts';
+import { postponingMutants } from './postponing-mutants.ts';
 
 /**
  * The bugs that `npm run mutants` injects. They show that the checks behind the broker's guarantees
@@ -21,8 +24,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'dispatch: leases never expire',
-    find: 'if (leaseDeadlines.next > now || leader.sliceBudget <= 0) return;',
-    replace: 'if (now > 0) return;',
+    find: 'if (leaseDeadlines.next > now || leader.sliceBudget <= 0)',
+    replace: 'if (leaseDeadlines.next > now || now > 0)',
     killer: { simulator: 'standalone' },
   },
   {
@@ -33,20 +36,20 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'dispatch: a new message wakes no consumer',
-    find: 'else this.#wakeGroup(id);',
-    replace: 'else if (offset < 0) this.#wakeGroup(id);',
+    find: 'this.#parts.timekeeping.sent(group); this.#wakeGroup(id);',
+    replace: 'this.#parts.timekeeping.sent(group);',
     killer: { simulator: 'standalone' },
   },
   {
     name: 'expiry: a message that expires during its read is delivered',
-    find: 'if (overdue.length === 0) return taken;',
-    replace: 'if (overdue.length !== -1) return taken;',
+    find: 'if (overdue.length === 0) { return taken; }',
+    replace: 'if (overdue.length !== -1) { return taken; }',
     killer: { simulator: 'standalone' },
   },
   {
     name: 'due messages: a restart forgets scheduled messages',
-    find: 'of group.scheduled) this.add(at, group.id, offset);',
-    replace: 'of group.scheduled) if (at < 0) this.add(at, group.id, offset);',
+    find: 'of group.scheduled) { this.add(at, group.id, offset);',
+    replace: 'of group.scheduled) { if (at < 0) this.add(at, group.id, offset);',
     killer: { simulator: 'standalone' },
   },
   {
@@ -69,8 +72,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'request order: a waiting request is forgotten when its turn comes',
-    find: 'if (next !== undefined) this.publish(next);',
-    replace: 'if (next !== undefined && id < 0) this.publish(next);',
+    find: 'if (next !== undefined) { this.publish(next);',
+    replace: 'if (next !== undefined && id < 0) { this.publish(next);',
     killer: { simulator: 'standalone' },
   },
   {
@@ -81,8 +84,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'request order: the producer table forgets undecided numbers',
-    find: 'if (decidedBelow) known.decidedBelow = decidedBelow - 1;',
-    replace: 'if (decidedBelow) known.decidedBelow = allDecided;',
+    find: 'producer.decidedBelow = message.decidedBelow - 1;',
+    replace: 'producer.decidedBelow = allDecided;',
     killer: { test: 'request-order' },
   },
   {
@@ -147,14 +150,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'limits: uncommitted messages do not count',
-    find: 'if (!this.limited.isEmpty) this.limited.appended(offset, entry);',
-    replace: 'if (!this.limited.isEmpty && !entry.message) this.limited.appended(offset, entry);',
+    find: 'if (!this.limited.isEmpty) { this.limited.appended(offset, entry);',
+    replace: 'if (!this.limited.isEmpty && !entry.message) { this.limited.appended(offset, entry);',
     killer: { simulator: 'standalone' },
   },
   {
     name: 'topics: # matches only one level',
-    find: 'if (node.level === anyLevels) this.#reach(next, node);',
-    replace: 'if (node.level === anyLevels && address.length < 3) this.#reach(next, node);',
+    find: 'if (node.level === anyLevels) { this.#reach(next, node);',
+    replace: 'if (node.level === anyLevels && address.length < 3) { this.#reach(next, node);',
     killer: { simulator: 'standalone' },
   },
   {
@@ -165,8 +168,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'topics: shared rows are never swept',
-    find: 'if (sharedEnded >= Math.max(this.#settings.sweepOffsets, sharedRows)) await',
-    replace: 'if (sharedEnded < 0) await',
+    find: 'if (sharedEnded >= Math.max(this.#settings.sweepOffsets, sharedRows))',
+    replace: 'if (sharedEnded < 0)',
     killer: { simulator: 'standalone' },
   },
   {
@@ -177,8 +180,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'subscriptions: a fill misses uncommitted messages',
-    find: 'for (const { offset, entry } of suffix) messages.push',
-    replace: 'for (const { offset, entry } of suffix.slice(suffix.length)) messages.push',
+    find: 'of suffix) { messages.push',
+    replace: 'of suffix.slice(suffix.length)) { messages.push',
     killer: { simulator: 'standalone' },
   },
   {
@@ -262,17 +265,19 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'replica: a leader skips the confirm round',
-    find: 'if (this.#missing().length === 0) this.#end();',
-    replace: 'if (this.#missing().length >= 0) this.#end();',
+    find: 'if (this.#missing().length === 0) { this.#end();',
+    replace: 'if (this.#missing().length >= 0) { this.#end();',
     killer: { simulator: 'replicas' },
   },
   {
     name: 'controller: an out-of-sync replica may lead',
-    find: 'return live !== undefined && live.storageId === storageId && !live.isDraining && !live.isSuspected;',
-    replace:
-      'return live !== undefined && storageId.length > 0 && !live.isDraining && !live.isSuspected;',
+    find: 'live.storageId === storageId && !live.isDraining',
+    replace: 'storageId.length > 0 && !live.isDraining',
     killer: { simulator: 'replicas' },
   },
   ...featureMutants,
   ...goingBackMutants,
+  ...diagnosisMutants,
+  ...postponingMutants,
+  ...clockMutants,
 ];

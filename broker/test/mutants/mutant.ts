@@ -1,5 +1,9 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ReplicaProfileName } from '../replication/replica-profile.ts';
-import type { ColumnName } from '../seams/columns.ts';
+import type { TestFile } from '../runner/list-test-files.ts';
+import type { gateColumns } from '../seams/test-columns.ts';
+import { ships } from '../tidy/house-rules.ts';
 
 /** A deliberate bug, and the check that must detect it. */
 export interface Mutant {
@@ -21,11 +25,33 @@ export interface SimulatorRun {
   readonly profile?: ReplicaProfileName;
 }
 
-/** A simulator, the test files whose paths contain `test`, or a column of the table of seams. */
-export type Killer = SimulatorRun | { readonly test: string } | { readonly seams: ColumnName };
+/**
+ * A simulator, the test files whose paths contain `test`, or a column of the table of seams. The
+ * gate must run it, so that no change with this bug can land.
+ */
+export type Killer =
+  | SimulatorRun
+  | { readonly test: string }
+  | { readonly seams: (typeof gateColumns)[number] };
 
 /** Path → source text. */
 export type Sources = ReadonlyMap<string, string>;
+
+/** Reads the code that mutants may change. */
+export function readMutableSources(root: string): Sources {
+  const pattern = '{broker,storage-adapters,proto,tui/client,tui/commands/queues}/**/*.ts';
+  const paths = globSync(pattern, { cwd: root }).filter(ships);
+  return new Map(paths.map((path) => [path, readFileSync(join(root, path), 'utf8')]));
+}
+
+/** Returns the test files that a killer runs. A simulator has none. */
+export function filesOf(killer: Killer, files: readonly TestFile[]): TestFile[] {
+  if ('simulator' in killer) {
+    return [];
+  }
+  const fragment = 'test' in killer ? killer.test : 'seams/seams.gate';
+  return files.filter(({ source }) => source.includes(fragment));
+}
 
 const gap = String.raw`(?:\s|//.*\n|/\*(?:[^*]|\*(?!/))*\*/)*`;
 

@@ -3,8 +3,12 @@ import { availableParallelism } from 'node:os';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
+import { listTestFiles } from '../runner/list-test-files.ts';
+import { runsCluster } from '../runner/plan-jobs.ts';
+import { runPool } from '../runner/run-pool.ts';
+import { killingSeedsFile, readKillingSeeds } from './killing-seeds.ts';
 import { Laboratory } from './laboratory.ts';
-import type { Mutant } from './mutant.ts';
+import { filesOf, type Mutant } from './mutant.ts';
 
 const { only = [''], table } = new Command('npm run mutants --')
   .description(
@@ -22,28 +26,32 @@ const { mutants }: { mutants: readonly Mutant[] } = await (table === undefined
 const chosen = mutants.filter(({ name }) => only.some((text) => name.includes(text)));
 
 const copiesMax = 4;
-const seedsFile = 'broker/test/mutants/killing-seeds.json';
-/** The simulator seed that last killed each mutant, by the mutant's name. */
-const seeds: Record<string, number | undefined> = JSON.parse(readFileSync(seedsFile, 'utf8'));
+const seeds = readKillingSeeds();
+const testFiles = listTestFiles('.');
 
 function fail(message: string): void {
   console.log(message);
   process.exitCode = 1;
 }
 
-/** Gives each item to the next laboratory that is free. */
-async function shareOut<T>(
+/** Gives each mutant to the next laboratory that is free. Only one cluster runs at a time. */
+function shareOut(
   laboratories: readonly Laboratory[],
-  items: Iterable<T>,
-  work: (item: T, laboratory: Laboratory) => Promise<void>,
+  shared: Iterable<Mutant>,
+  work: (mutant: Mutant, laboratory: Laboratory) => Promise<void>,
 ): Promise<void> {
-  const waiting = [...items].values();
-  const workOff = async (laboratory: Laboratory) => {
-    for (const item of waiting) {
-      await work(item, laboratory).catch((error: Error) => fail(error.message));
-    }
-  };
-  await Promise.all(laboratories.map(workOff));
+  const free = [...laboratories];
+  const jobs = Array.from(shared, (mutant) => ({
+    isCluster: filesOf(mutant.killer, testFiles).some(runsCluster),
+    async run() {
+      const laboratory = free.pop()!;
+      await work(mutant, laboratory).catch((error: Error) => fail(error.message));
+      free.push(laboratory);
+    },
+  }));
+
+  jobs.sort((a, b) => Number(b.isCluster) - Number(a.isCluster));
+  return runPool(jobs, laboratories.length);
 }
 
 /** Returns the killed mutants, and updates their `seeds`. */
@@ -82,13 +90,11 @@ async function checkUnmutated(
 
 function recordSeeds(): void {
   const text = `${JSON.stringify(Object.fromEntries(mutants.map(({ name }) => [name, seeds[name]])), null, 2)}\n`;
-  if (table !== undefined || text === readFileSync(seedsFile, 'utf8')) {
+  if (table !== undefined || text === readFileSync(killingSeedsFile, 'utf8')) {
     return;
   }
-  writeFileSync(seedsFile, text);
-  console.log(
-    `Updated ${seedsFile}. Commit it, so that the next run need not search for these seeds.`,
-  );
+  writeFileSync(killingSeedsFile, text);
+  console.log(`Updated ${killingSeedsFile}. Commit it, so that the gate runs these seeds.`);
 }
 
 async function runMutants(laboratories: readonly Laboratory[]): Promise<void> {

@@ -20,6 +20,8 @@ function importsRig({ program, tier }: TestFile, name: string): boolean {
   return tier !== 'quick' && importsFile(program, `broker/test/rig/${name}.ts`);
 }
 
+export const runsCluster = (file: TestFile): boolean => importsRig(file, 'with-zookeeper');
+
 function networkOf(file: TestFile): Job['network'] {
   if (importsRig(file, 'network-namespaces')) {
     return 'changes';
@@ -35,7 +37,7 @@ export function planJobs(files: readonly TestFile[], durations: Durations): Plan
   const jobs = groupNeighbours(files).map((group) => ({
     files: group,
     seconds: secondsOf(group, durations),
-    isCluster: importsRig(group[0]!, 'with-zookeeper'),
+    isCluster: runsCluster(group[0]!),
     network: networkOf(group[0]!),
   }));
   return jobs.sort((a, b) => Number(b.isCluster) - Number(a.isCluster) || b.seconds - a.seconds);

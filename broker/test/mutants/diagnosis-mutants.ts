@@ -1,0 +1,47 @@
+import type { Mutant } from './mutant.ts';
+
+/** Bugs that make `why` miss a cause, or blame the wrong one. */
+export const diagnosisMutants: readonly Mutant[] = [
+  {
+    name: 'diagnosis: a trait that chance explains is blamed',
+    find: 'chanceOfTable(table) <= falseAlarmChance / tries',
+    replace: 'chanceOfTable(table) <= tries',
+    killer: { test: 'compare-failures.gate' },
+  },
+  {
+    name: 'diagnosis: a counter or a date is blamed',
+    find: 'if (hasValue && growing.get(field)) { continue; }',
+    replace: '',
+    killer: { test: 'compare-failures.gate' },
+  },
+  {
+    name: 'diagnosis: the weakest suspect is named first',
+    find: 'b.lead - a.lead || rankOf(a.term)',
+    replace: 'a.lead - b.lead || rankOf(a.term)',
+    killer: { test: 'compare-waits.gate' },
+  },
+  {
+    name: 'diagnosis: a usual burst counts as more arrivals',
+    find: 'after.arrived - expected > 2 * usualBurst && excess >= deviationsMin',
+    replace: 'after.arrived > expected',
+    killer: { test: 'what-changed.gate' },
+  },
+  {
+    name: 'diagnosis: jobs that still run add nothing to the run time',
+    find: '(after.runMs + running.ageMs) / jobs',
+    replace: 'after.runMs / jobs',
+    killer: { test: 'what-changed.test' },
+  },
+  {
+    name: 'diagnosis: fewer workers go unnoticed',
+    find: 'meanBefore >= factorMin.workers * meanAfter &&',
+    replace: 'meanBefore < 0 &&',
+    killer: { test: 'what-changed.test' },
+  },
+  {
+    name: 'diagnosis: a queue that is catching up is late',
+    find: 'const isCatchingUp = isDraining && !isArriving;',
+    replace: 'const isCatchingUp = false;',
+    killer: { test: 'router/diagnosis/lateness.test' },
+  },
+];

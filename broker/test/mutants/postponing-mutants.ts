@@ -1,0 +1,71 @@
+import type { Mutant } from './mutant.ts';
+
+/** Bugs in postponing and deleting messages, and in the lock that both take. */
+export const postponingMutants: readonly Mutant[] = [
+  {
+    name: 'postponing: a match gets through before the sweep has come',
+    find: 'this.#postpone(running, matches, { expiring: 0, overLimit: 0 });',
+    replace: '',
+    killer: { test: 'partition/postponing.test' },
+  },
+  {
+    name: 'postponing: all matches get the same turn',
+    find: 'running.nextDueAt = dueAt + running.intervalMs;',
+    replace: '',
+    killer: { test: 'partition/postponing.test' },
+  },
+  {
+    name: 'postponing: a match waits until it has expired',
+    find: 'if (!canWait(dueAt, deadline, now))',
+    replace: 'if (deadline < 0)',
+    killer: { test: 'partition/postponing.test' },
+  },
+  {
+    name: 'postponing: the messages behind a match expire',
+    find: 'keys.earliestInKeyOf(offset, now),',
+    replace: 'Number.POSITIVE_INFINITY,',
+    killer: { test: 'partition/postponing.test' },
+  },
+  {
+    name: 'postponing: a rule fills the limit of scheduled messages',
+    find: 'else if (needsRoom && room < 1)',
+    replace: 'else if (needsRoom && room < -1e9)',
+    killer: { test: 'partition/postponing.test' },
+  },
+  {
+    name: 'deleting: a leased match is deleted',
+    find: 'isInState(group, state, offset) && !leases.has(offset)',
+    replace: 'isInState(group, state, offset)',
+    killer: { test: 'partition/postponing.test' },
+  },
+  {
+    name: 'deleting: a match in another state is deleted',
+    find: 'isInState(group, state, offset) && !leases.has(offset)',
+    replace: 'group.isRetained(offset) && !leases.has(offset)',
+    killer: { test: 'partition/postponing.test' },
+  },
+  {
+    name: 'deleting: a match is deleted while an uncommitted entry changes it',
+    find: 'if (input.messages.some(({ offset }) => ending.has(offset)))',
+    replace: 'if (input.messages.length < 0)',
+    killer: { test: 'partition/postponing.test' },
+  },
+  {
+    name: 'deleting: a purge leaves the leases valid',
+    find: "this.leader.endLeasesWith(dispatcher.leases.values(), 'purge', offset);",
+    replace: '',
+    killer: { test: 'queue-partition-model.gate' },
+  },
+  {
+    name: 'locks: an operation runs on a locked group',
+    find: 'return this.#held.has(group);',
+    replace: 'return this.#held.has(-group);',
+    killer: { test: 'queue-partition-model.gate' },
+  },
+  {
+    name: 'locks: a hand-over does not stop deliveries',
+    find: 'return this.isLocked(group) || this.#isHandingOver;',
+    replace: 'return this.isLocked(group);',
+    killer: { test: 'handing-over.test' },
+  },
+];

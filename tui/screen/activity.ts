@@ -36,6 +36,12 @@ export interface BackgroundJob {
   progress?: { readonly done: number; readonly total: number };
 }
 
+/** A message in the status line, and the steady time at which it appeared. */
+interface Shown {
+  readonly report: StatusMessage;
+  readonly at: number;
+}
+
 const shownMs = 15_000;
 /** The time in which a person has read the answer to an action that succeeded. */
 const readMs = 3_000;
@@ -47,35 +53,37 @@ export class Activity {
   /** The newest entry comes first. */
   log: readonly LogEntry[] = [];
   jobs: readonly BackgroundJob[] = [];
-  #answer: { report: StatusMessage; at: number } | undefined;
-  #notice: { report: StatusMessage; at: number } | undefined;
+  #answer: Shown | undefined;
+  #notice: Shown | undefined;
   #deletedAt: number | undefined;
   readonly #onChange: () => void;
+  readonly #steadyNow: () => number;
 
-  constructor(onChange: () => void) {
+  constructor(onChange: () => void, steadyNow: () => number) {
     this.#onChange = onChange;
+    this.#steadyNow = steadyNow;
   }
 
   get answer(): StatusMessage | undefined {
-    return ifRecent(this.#answer);
+    return this.#ifRecent(this.#answer);
   }
 
   /**
    * Whether the answer is a success that has been shown long enough to give way to the demo's line.
    */
   get isSuccessRead(): boolean {
-    return this.#answer?.report.tone === 'ok' && Date.now() - this.#answer.at > readMs;
+    return this.#answer?.report.tone === 'ok' && this.#steadyNow() - this.#answer.at > readMs;
   }
 
   get notice(): StatusMessage | undefined {
-    return ifRecent(this.#notice);
+    return this.#ifRecent(this.#notice);
   }
 
   /**
    * Answers the user's action in the status line. An answer with a command also goes into the log.
    */
   tell(tone: Tone, text: string, more: Pick<StatusMessage, 'command' | 'requestId'> = {}): void {
-    this.#answer = { report: { tone, text, ...more }, at: Date.now() };
+    this.#answer = { report: { tone, text, ...more }, at: this.#steadyNow() };
     if (more.command !== undefined) {
       this.record(this.#answer.report);
     }
@@ -84,7 +92,7 @@ export class Activity {
 
   /** Reports something that the user did not ask for. It never replaces an answer. */
   notify(text: string, tone: Tone = 'note'): void {
-    this.#notice = { report: { tone, text }, at: Date.now() };
+    this.#notice = { report: { tone, text }, at: this.#steadyNow() };
     this.#onChange();
   }
 
@@ -184,9 +192,9 @@ export class Activity {
     this.jobs = this.jobs.filter((each) => each !== job);
     this.#onChange();
   }
-}
 
-const ifRecent = (
-  shown: { report: StatusMessage; at: number } | undefined,
-): StatusMessage | undefined =>
-  shown !== undefined && Date.now() - shown.at < shownMs ? shown.report : undefined;
+  #ifRecent(shown: Shown | undefined): StatusMessage | undefined {
+    const isRecent = shown !== undefined && this.#steadyNow() - shown.at < shownMs;
+    return isRecent ? shown.report : undefined;
+  }
+}

@@ -36,6 +36,13 @@ test('an error about a missing leader goes when all partitions have one, and ano
     }
   }));
 
+test('a message leaves the status line after 15 seconds', () =>
+  withScreen({}, async (ui) => {
+    await ui.press('u');
+    assert.match(await ui.pass(14_000), 'Nothing to undo.');
+    assert.not.match(await ui.pass(1_000), 'Nothing to undo.');
+  }));
+
 test('live data is drawn at most four times a second', () =>
   withScreen({}, async (ui) => {
     ui.screen.connection.polls.stop();

@@ -53,6 +53,8 @@ export interface ScreenOptions extends Broker {
   readonly startedHere?: 'node' | 'cluster' | undefined;
   /** How long a deletion can be undone. The default is five seconds. */
   readonly undoMs?: number;
+  /** Replaces the clock of `Screen.steadyNow`. Tests pass one that moves only when they act. */
+  readonly steadyNow?: () => number;
 }
 
 /** The largest text that terminals reliably accept for the clipboard. */
@@ -66,7 +68,10 @@ export class Screen {
   readonly views: readonly ScreenView[];
   readonly options: ScreenOptions;
   readonly terminal: Terminal;
-  readonly activity = new Activity(() => this.redraw());
+  readonly activity = new Activity(
+    () => this.redraw(),
+    () => this.steadyNow(),
+  );
   /**
    * Asks for a new frame. Keys and polls do so themselves. Frames that are not urgent come at most
    * four times a second.
@@ -103,6 +108,11 @@ export class Screen {
     this.startNote = options.nodeNote;
     this.connection = new BrokerConnection(options, redraw);
     this.view = views.find(({ name }) => name === options.view);
+  }
+
+  /** The time in ms by which the screen judges whether the user has seen or read something. */
+  steadyNow(): number {
+    return this.options.steadyNow?.() ?? performance.now();
   }
 
   get client(): Chasqui {

@@ -120,9 +120,7 @@ test('after a resize the screen is as if it were drawn anew', () =>
         anew = withoutCharts(await terminal.screen());
         return anew === after;
       };
-      await waitUntil('the screen drawn anew is the same', isSame, { deadlineMs: 60_000 }).catch(
-        () => {},
-      );
+      await waitUntil('the screen drawn anew is the same', isSame).catch(() => {});
       assert.is(anew, after);
     }
     await quit(terminal);

@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { slowly, waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type ConnectOptions, connect, type Outage } from '../client.ts';
 import { type Gateway, withGateway } from './with-gateway.ts';
 
@@ -66,7 +66,7 @@ export function withLedger(
         const { acked, dead } = (await direct.queues.info(queue.name)).counts;
         return acked + dead >= sent;
       };
-      await Promise.race([work, waitUntil('all jobs have ended', isEmpty, { deadlineMs: 60_000 })]);
+      await Promise.race([work, waitUntil('all jobs have ended', isEmpty, slowly)]);
       const { acked, dead, ready, leased } = (await direct.queues.info(queue.name)).counts;
       assert.equal(
         { ran: ran.size, acked, dead, left: ready + leased },

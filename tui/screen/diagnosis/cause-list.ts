@@ -21,7 +21,7 @@ export class CauseList extends List<BrokerCause> {
     let shown: readonly BrokerCause[] = [];
     const rows = (): Reading<readonly BrokerCause[]> => {
       const { value, ...reading } = readCauses(screen);
-      const arrange = performance.now() - movedAt < steadyMs ? inOrderOf : withoutSwaps;
+      const arrange = screen.steadyNow() - movedAt < steadyMs ? inOrderOf : withoutSwaps;
       shown = arrange(shown, value?.causes ?? []);
       const isUnknown = value === undefined || (shown.length === 0 && reading.error !== undefined);
       // A repair removes its row. The same key, pressed twice, must not repair the next row unseen.
@@ -42,7 +42,7 @@ export class CauseList extends List<BrokerCause> {
       emptyToken: 'ok',
       copy: ({ title }) => [title, 'the cause'],
       onMove: (by) => {
-        movedAt = by === -Infinity ? -Infinity : performance.now();
+        movedAt = by === -Infinity ? -Infinity : screen.steadyNow();
         onMove();
       },
       actions: (cause) => (cause ? causeActions(screen, cause) : []),

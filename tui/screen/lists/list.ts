@@ -171,7 +171,7 @@ export class List<Row> implements Pane {
   }
 
   holdCursor(): boolean {
-    const wasSeen = performance.now() - this.#jumpedAt > reactionMs;
+    const wasSeen = this.#screen.steadyNow() - this.#jumpedAt > reactionMs;
     // The screen still shows the old row, so the cursor's jump is cancelled.
     if (this.#jumpedAt === Infinity) {
       this.#reload(this.#here());
@@ -389,7 +389,7 @@ export class List<Row> implements Pane {
     const row = this.#window.items[this.#index];
     const hasJumped = expected !== undefined && row !== undefined && id(row) !== id(expected);
     if (hasJumped || this.#jumpedAt === Infinity) {
-      this.#jumpedAt = performance.now();
+      this.#jumpedAt = this.#screen.steadyNow();
     }
     const [first] = this.#window.items;
     const allowedRows = first !== undefined && isUrgent?.(first) ? 1 : this.#height;

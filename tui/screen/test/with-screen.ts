@@ -5,6 +5,7 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { type NodeUnderTest, withNodeAndClient } from '../../client/test/with-node.ts';
 import type { Frame } from '../frame.ts';
+import { reactionMs } from '../page.ts';
 import type { Screen, ScreenOptions, ScreenView } from '../screen.ts';
 import { ScreenSession } from '../screen-session.ts';
 import type { CopyResult } from '../terminal/clipboard.ts';
@@ -38,7 +39,10 @@ export function detailsOf({ frame }: TestScreen): string {
   return [title, ...lines, foot].map(lineText).join(' ').replace(/ +/g, ' ');
 }
 
-/** A screen of 120×40 without a terminal. */
+/**
+ * A screen of 120×40 without a terminal. Its steady clock stands still, so a status line stays and
+ * no test races a timer. Before each press or click, the user takes the time to see the cursor.
+ */
 export class TestScreen implements AsyncDisposable {
   readonly session: ScreenSession;
   readonly screen: Screen;
@@ -53,6 +57,7 @@ export class TestScreen implements AsyncDisposable {
    * one before.
    */
   #drawn = { content: '', text: '' };
+  #steadyMs = 0;
 
   constructor(client: Chasqui, setup: Setup = {}) {
     const terminal = {
@@ -71,7 +76,13 @@ export class TestScreen implements AsyncDisposable {
         this.quitReason = reason;
       },
     };
-    const options = { client, contextName: 'local', undoMs: 1, ...setup };
+    const options = {
+      client,
+      contextName: 'local',
+      undoMs: 1,
+      steadyNow: () => this.#steadyMs,
+      ...setup,
+    };
     this.session = new ScreenSession(setup.views ?? views, options, terminal, (frame) => {
       this.frame = frame;
     });
@@ -98,7 +109,15 @@ export class TestScreen implements AsyncDisposable {
    * has settled.
    */
   press(keys: string): Promise<string> {
+    this.#steadyMs += reactionMs + 1;
     this.session.input(keyEvents(keys));
+    return this.until(/./);
+  }
+
+  /** Lets time pass in which the user does nothing. */
+  pass(ms: number): Promise<string> {
+    this.#steadyMs += ms;
+    this.session.update();
     return this.until(/./);
   }
 
@@ -107,6 +126,7 @@ export class TestScreen implements AsyncDisposable {
     const rows = this.text.split('\n');
     const row = rows.findLastIndex((each) => each.includes(text));
     assert.ok(row >= 0, `${text} is not in\n${this.text}`);
+    this.#steadyMs += reactionMs + 1;
     this.session.input([{ mouse, row, column: rows[row]!.indexOf(text) }]);
     return this.until(/./);
   }
@@ -130,7 +150,8 @@ export class TestScreen implements AsyncDisposable {
 
   resize(width: number, height: number): Promise<string> {
     this.screen.size = { width, height };
-    return this.press('');
+    this.session.input([]);
+    return this.until(/./);
   }
 
   /**

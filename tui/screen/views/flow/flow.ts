@@ -94,7 +94,7 @@ class FlowMap implements Pane {
   }
 
   holdCursor(): boolean {
-    const wasSeen = performance.now() - this.#jumpedAt > reactionMs;
+    const wasSeen = this.#screen.steadyNow() - this.#jumpedAt > reactionMs;
     this.#isHeld = true;
     this.#jumpedAt = -Infinity;
     return wasSeen;
@@ -206,7 +206,7 @@ class FlowMap implements Pane {
       return;
     }
     if (this.#cursor.id !== '') {
-      this.#jumpedAt = performance.now();
+      this.#jumpedAt = this.#screen.steadyNow();
     }
     this.#cursor = { id: worst.id, stop: 'group' };
   }

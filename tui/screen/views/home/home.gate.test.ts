@@ -157,13 +157,8 @@ test('a while after the last cause was repaired, the chart is back without a key
       await client.queues.purge('orders');
       await ui.press('<ctrl-r>');
       await ui.until(/Needs attention.*Nothing needs attention\./s);
-      const now = performance.now.bind(performance);
-      performance.now = () => now() + 11_000;
-      try {
-        await ui.until(/╭ ✔ Nothing needs attention.*▸ +orders/s);
-      } finally {
-        Reflect.deleteProperty(performance, 'now');
-      }
+      await ui.pass(11_000);
+      await ui.until(/╭ ✔ Nothing needs attention.*▸ +orders/s);
     },
   ));
 

@@ -225,9 +225,9 @@ class Home implements Page {
     }
     const hasCauses = this.#hasCauses;
     if (hasCauses) {
-      this.#busyAt = performance.now();
+      this.#busyAt = this.#screen.steadyNow();
     }
-    if (this.#isOnCauses && performance.now() - this.#busyAt > emptyListMs) {
+    if (this.#isOnCauses && this.#screen.steadyNow() - this.#busyAt > emptyListMs) {
       this.#isHeld = false;
       this.#hadCauses = true;
     }
@@ -235,7 +235,7 @@ class Home implements Page {
       return undefined;
     }
     if (this.#hadCauses !== undefined && hasCauses !== this.#hadCauses) {
-      this.#jumpedAt = performance.now();
+      this.#jumpedAt = this.#screen.steadyNow();
     }
     this.#hadCauses = readCauses(this.#screen).value && hasCauses;
     this.#isOnCauses = hasCauses;
@@ -243,9 +243,9 @@ class Home implements Page {
   }
 
   holdFocus(): boolean {
-    const wasSeen = performance.now() - this.#jumpedAt > reactionMs;
+    const wasSeen = this.#screen.steadyNow() - this.#jumpedAt > reactionMs;
     this.#isHeld = true;
-    this.#busyAt = performance.now();
+    this.#busyAt = this.#screen.steadyNow();
     this.#jumpedAt = -Infinity;
     return wasSeen;
   }

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
+import { installMissingPackages } from '../install-system-packages.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
 import { listTestFiles } from '../runner/list-test-files.ts';
 import { runsCluster } from '../runner/plan-jobs.ts';
@@ -119,5 +120,6 @@ function runInCopies(laboratories: readonly Laboratory[]): Promise<void> {
 if (chosen.length === 0) {
   fail('No mutant matches.');
 } else {
+  installMissingPackages('gate');
   await runInCopies([]);
 }

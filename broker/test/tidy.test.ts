@@ -206,6 +206,7 @@ test('a source that breaks a rule of the house is found', () => {
       path: 'tui/x.test.ts',
       text: `const test = testUnless(missingPackage('tmux'));\ntest.run();`,
     },
+    { path: 'tui/x.gate.test.ts', text: 'if (isFullMatrix) {}\ntest.run();' },
     { path: 'tui/x.test.ts', text: `test.before(() => {});\ntest.run();` },
     { path: 'tui/x.test.ts', text: `test('a', () => {});` },
     { path: 'tui/x.ts', text: '// see /home/someone/notes' },

@@ -283,7 +283,7 @@ const shared = new SharedServer<NodeProcess>((use) =>
 );
 test.after(() => shared.end());
 
-/** CI runs one load for each protocol. */
+/** The daily run takes one load for each protocol. */
 const sample = [
   'waiting REST receives',
   "receives on the SDK's sockets",

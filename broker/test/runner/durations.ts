@@ -13,7 +13,7 @@ const path = 'broker/test/runner/durations.json';
 /** A quick file is recorded only if it takes at least this long. Most take far less. */
 const recordedSecondsMin = 3;
 /** The average time of the quick files that are not recorded. */
-const unrecordedSeconds = 0.7;
+const unrecordedSeconds = 0.5;
 
 export function readDurations(): Durations {
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};

@@ -59,6 +59,11 @@ export const houseRules: readonly HouseRule[] = [
     forbids: /\btestUnless\((?!lacksLinux\()|\bif \(!isOnPath\(/,
   },
   {
+    name: 'only the release tier runs at full size: move the test there',
+    appliesTo: (path) => isTest(path) && !isOwnChecker(path) && tierOf(path) !== 'release',
+    forbids: /\bisFullMatrix\b/,
+  },
+  {
     name: 'uvu lets a throw in before pass: set up with withX(async (x) => …)',
     appliesTo: (path) =>
       isTest(path) && !isOwnChecker(path) && !path.startsWith('broker/test/runner/'),

@@ -37,4 +37,43 @@ for (const early of [0, 300, 2_000, 5_000]) {
   });
 }
 
+const troubleAt = 15 * stepMs;
+
+/** The readings of a queue whose four workers keep up with 8 arrivals a second until `troubleAt`. */
+function readingsUntil(trouble: { workers: number; finishedInStep: number }): number[] {
+  const totals = emptyReading(0);
+  const packed = packReading(totals);
+  for (let step = 1; step <= 25; step++) {
+    const { workers, finishedInStep } =
+      totals.at < troubleAt ? { workers: 4, finishedInStep: 40 } : trouble;
+    totals.at += stepMs;
+    totals.workerMs += workers * stepMs;
+    totals.ready += 40 - finishedInStep;
+    totals.arrived += 40;
+    totals.batchSquares += 40;
+    totals.finished += finishedInStep;
+    totals.runMs += 400 * finishedInStep;
+    totals.runSquares += 400 ** 2 * finishedInStep;
+    packed.push(...packReading(totals));
+  }
+  return packed;
+}
+
+test('jobs that never finish count with their age, so the run time has risen', () => {
+  const readings = readingsUntil({ workers: 4, finishedInStep: 0 });
+  const changes = whatChanged([{ readings, running: { count: 4, ageMs: 4 * 50_000 } }], troubleAt)!;
+
+  assert.equal([changes.runMsBefore, changes.runMsAfter], [400, 50_000]);
+  assert.is(Date.parse(changes.runTimeRoseAt!), troubleAt);
+});
+
+test('three lost workers of four are named, and the run time is not', () => {
+  const readings = readingsUntil({ workers: 1, finishedInStep: 10 });
+  const changes = whatChanged([{ readings, running: { count: 0, ageMs: 0 } }], troubleAt)!;
+
+  assert.equal([changes.workersBefore, changes.workersAfter], [4, 1]);
+  assert.is(Date.parse(changes.workersFellAt!), troubleAt);
+  assert.is(changes.runTimeRoseAt, undefined);
+});
+
 test.run();

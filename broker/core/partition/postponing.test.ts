@@ -233,6 +233,24 @@ test('a deletion of many messages skips the leased ones, and those in another st
   assert.equal([leader.group.live, leader.group.dead.count, leader.group.miscountedAt], [0, 0, 0]);
 });
 
+test('two deletions of the same message delete it once, also before the first is committed', () => {
+  const leader = new OneQueueLeader();
+  leader.send({});
+  const offset = leader.group.nextMatchFrom - 1;
+  const messages = [{ offset, from: offset, size: 10 }];
+  const deletion = { type: 'deleteMessages', group: 1, state: 'ready', messages, by: 'a' } as const;
+
+  leader.slowDown();
+  const requests = [leader.request(deletion), leader.request(deletion)];
+  leader.store();
+
+  assert.equal(
+    requests.map((id) => leader.answers[id]),
+    [1, 0].map((count) => ({ type: 'done', count })),
+  );
+  assert.equal([leader.group.live, leader.group.miscountedAt], [0, 0]);
+});
+
 test('a text that is no search is refused', () => {
   assert.is(
     (postpone(new OneQueueLeader(), { search: 'nothing:1' }) as { refused: string }).refused,

@@ -6,13 +6,13 @@ export const diagnosisMutants: readonly Mutant[] = [
     name: 'diagnosis: a trait that chance explains is blamed',
     find: 'chanceOfTable(table) <= falseAlarmChance / tries',
     replace: 'chanceOfTable(table) <= tries',
-    killer: { test: 'compare-failures.gate' },
+    killer: { test: 'suspect-traits.test' },
   },
   {
     name: 'diagnosis: a counter or a date is blamed',
     find: 'if (hasValue && growing.get(field)) { continue; }',
     replace: '',
-    killer: { test: 'compare-failures.gate' },
+    killer: { test: 'suspect-traits.test' },
   },
   {
     name: 'diagnosis: the weakest suspect is named first',

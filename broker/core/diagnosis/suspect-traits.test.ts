@@ -1,0 +1,42 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { finishAtOnce } from '../../../proto/steps.ts';
+import { type Compared, unpack } from './compared-message.ts';
+import { isBeyondChance, suspectTraits } from './suspect-traits.ts';
+
+const start = Date.parse('2030-01-01');
+
+/** Makes one message for each value of the field, a second apart. */
+function messagesWith(field: string, values: readonly string[]): Compared[] {
+  return values.map((value, index) =>
+    unpack({ terms: `${field}:*\n${field}:${value}`, unread: [], sentAt: start + 1_000 * index }),
+  );
+}
+
+test('a trait is beyond chance only if enough messages have it', () => {
+  const isProven = (count: number) => {
+    const suspected = messagesWith('json.region', Array(count).fill('north'));
+    const others = messagesWith('json.region', Array(count).fill('south'));
+    const suspect = { term: 'json.region:north', share: 1, otherShare: 0, tries: 20 };
+    return isBeyondChance(suspect, suspected, others);
+  };
+
+  assert.equal([isProven(2), isProven(20)], [false, true]);
+});
+
+test('a value is no suspect if its field merely grows', () => {
+  const suspectsAmong = (batches: string) => {
+    const values = [...batches].flatMap((batch) => Array<string>(20).fill(batch));
+    const messages = messagesWith('json.batch', values);
+    const wanted = { countMin: 5, isStrong: (share: number, other: number) => share - other > 0.9 };
+    const suspects = finishAtOnce(
+      suspectTraits(messages.slice(-20), messages.slice(0, -20), wanted),
+    );
+    return suspects.map(({ term }) => term);
+  };
+
+  assert.equal(suspectsAmong('abcdef'), []);
+  assert.equal(suspectsAmong('cacacf'), ['json.batch:f']);
+});
+
+test.run();

@@ -3,7 +3,8 @@ import { type PeerSettings, peerSettings } from '../replication/peer-settings.ts
 
 /**
  * The variable by which a test makes a node wait longer before it gives up on a silent peer. With
- * 5, it waits five times as long. It is a variable, so that it reaches a node however it is started.
+ * 5, it waits five times as long. It is a variable, so that it reaches a node however it is
+ * started.
  */
 export const timerFactorVariable = 'CHASQUI_TEST_TIMER_FACTOR';
 

@@ -332,8 +332,8 @@ function run([program, ...args]: readonly string[]): boolean {
 }
 
 /**
- * Installs the programs that this tier of tests needs, if `mayInstall` allows it. Otherwise it lists
- * them, with the command that installs them.
+ * Installs the programs that this tier of tests needs, if `mayInstall` allows it. Otherwise it
+ * lists them, with the command that installs them.
  */
 export function installMissingPackages(tier: Tier, machine = thisMachine): void {
   const missing = missingPackages(tier);

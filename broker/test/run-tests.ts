@@ -28,8 +28,8 @@ import { runOnEachChange } from './runner/watch-sources.ts';
 const limitMsOf = ({ tier }: TestFile) => (tier === 'quick' ? 6 * patienceMs : 1_800_000);
 
 /**
- * Tests draw with the build of React that users get, which takes half the CPU. Other tiers start the
- * program, which chooses it itself.
+ * Tests draw with the build of React that users get, which takes half the CPU. Other tiers start
+ * the program, which chooses it itself.
  */
 const quickVariables = { NODE_ENV: 'production' };
 

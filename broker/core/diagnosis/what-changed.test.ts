@@ -39,7 +39,9 @@ for (const early of [0, 300, 2_000, 5_000]) {
 
 const troubleAt = 15 * stepMs;
 
-/** The readings of a queue whose four workers keep up with 8 arrivals a second until `troubleAt`. */
+/**
+ * The readings of a queue whose four workers keep up with 8 arrivals a second until `troubleAt`.
+ */
 function readingsUntil(trouble: { workers: number; finishedInStep: number }): number[] {
   const totals = emptyReading(0);
   const packed = packReading(totals);

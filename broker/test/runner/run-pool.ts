@@ -1,5 +1,7 @@
 export interface Job {
-  /** Whether the job runs a real cluster. Its nodes have real timeouts, so only one runs at a time. */
+  /**
+   * Whether the job runs a real cluster. Its nodes have real timeouts, so only one runs at a time.
+   */
   readonly isCluster: boolean;
   /**
    * Whether the job adds network interfaces to the machine, or needs them to stay as they are. The

@@ -6,6 +6,7 @@ import { limits } from '../proto/limits.ts';
 import type { SettingFields } from '../proto/node-settings.ts';
 import { openStorage } from '../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapters/storage-adapter.ts';
+import { findAdmin } from './auth/accounts.ts';
 import type { HashCost } from './auth/password-hasher.ts';
 import { coordinateAlone } from './cluster/standalone/standalone-coordinator.ts';
 import { parseZooKeeperUrl } from './cluster/zookeeper/parse-zookeeper-url.ts';
@@ -535,6 +536,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   return {
     addresses,
     router,
+    hadAdmin: findAdmin(runtime.catalog.log.fold) !== undefined,
     failed,
     renewCertificates: () => certificates.renewAll(),
     close: () => {

@@ -250,3 +250,11 @@ export type ErrorCode = keyof typeof errorCatalogue;
 export function isErrorCode(text: string): text is ErrorCode {
   return Object.hasOwn(errorCatalogue, text);
 }
+
+/** The details of a refused login that clients recognise. */
+export const loginDetails = {
+  otherStore:
+    'This login belongs to another store. The node at this address has other users and other data.',
+  /** The node has only a refresh token, which does not tell who issued it. */
+  unknown: 'This login is unknown here: it has ended, or it belongs to another store.',
+} as const;

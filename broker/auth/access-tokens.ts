@@ -7,6 +7,7 @@ import {
   timingSafeEqual,
 } from 'node:crypto';
 import { createSigner, createVerifier } from 'fast-jwt';
+import { loginDetails } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SigningKeyRecord } from '../core/catalog/catalog-record.ts';
 import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
@@ -40,8 +41,7 @@ export const isKeyReplaced = (
 
 export const keyReplacedError = (): BrokerError =>
   new BrokerError('invalid_token', {
-    detail:
-      'The key that signed this token was replaced, or belongs to another cluster. Log in again, or create a new token.',
+    detail: 'The key that signed this token was replaced. Log in again, or create a new token.',
   });
 
 type Payload = Readonly<Record<string, unknown>>;
@@ -104,6 +104,18 @@ export class AccessTokens {
    * `invalid_token`
    */
   verify(token: string): AccessClaims {
+    const claims = this.signedClaims(token);
+    if (claims.expiresAt <= this.#env.clock.now()) {
+      throw new BrokerError('token_expired');
+    }
+    return claims;
+  }
+
+  /**
+   * Checks a token as `verify` does, but accepts an expired one. Its claims must give no access.
+   * @throws BrokerError `invalid_token`
+   */
+  signedClaims(token: string): AccessClaims {
     if (token.length > tokenLengthMax) {
       throw new BrokerError('invalid_token');
     }
@@ -121,9 +133,6 @@ export class AccessTokens {
     const expiresAt = (exp as number) * 1000;
     if (nbf !== undefined && !(typeof nbf === 'number' && nbf * 1000 <= now)) {
       throw new BrokerError('invalid_token');
-    }
-    if (expiresAt <= now) {
-      throw new BrokerError('token_expired');
     }
     return {
       user: sub,
@@ -164,13 +173,19 @@ export class AccessTokens {
     }
     const session = this.#env.catalog.fold.sessions.get(sid);
     if (!session?.token || !timingSafeEqual(hashSecret(secret!), session.refreshHash)) {
-      throw new BrokerError('invalid_token');
+      throw new BrokerError('invalid_token', {
+        detail: 'This token is unknown here: it was revoked, or it belongs to another store.',
+      });
     }
     return { sub: session.user, sid, exp: session.expiresAt / 1000 };
   }
 
   #checkSignature(token: string): Payload {
     const kid = keyIdOf(token);
+    if (!this.#env.catalog.fold.hasSigningKey(kid) && this.#namesOtherCluster(token)) {
+      throw new BrokerError('invalid_token', { detail: loginDetails.otherStore });
+    }
+
     const verifier = this.#verifier(kid);
     try {
       const payload = { ...verifier(token), kid };
@@ -182,6 +197,13 @@ export class AccessTokens {
     } catch (cause) {
       throw new BrokerError('invalid_token', { cause });
     }
+  }
+
+  /** Whether a token claims to be for another cluster. The claim is not verified. */
+  #namesOtherCluster(token: string): boolean {
+    const { aud } = jsonPart(token, 1);
+    const own = this.#env.catalog.fold.cluster?.id;
+    return typeof aud === 'string' && own !== undefined && aud !== own;
   }
 
   #signer(): (payload: object) => string {
@@ -246,17 +268,21 @@ export class AccessTokens {
 
 /** The key id that the token's header names; throws `invalid_token` when there is none. */
 function keyIdOf(token: string): string {
-  try {
-    const header = JSON.parse(
-      Buffer.from(token.slice(0, token.indexOf('.')), 'base64url').toString(),
-    );
-    if (typeof header?.kid === 'string') {
-      return header.kid;
-    }
-  } catch {
-    // not JSON: refused below like any other header
+  const { kid } = jsonPart(token, 0);
+  if (typeof kid === 'string') {
+    return kid;
   }
   throw new BrokerError('invalid_token');
+}
+
+/** The unverified header (0) or payload (1) of a JWT. It is empty if it is not JSON. */
+function jsonPart(token: string, index: 0 | 1): Payload {
+  try {
+    const text = Buffer.from(token.split('.')[index] ?? '', 'base64url').toString();
+    return Object(JSON.parse(text));
+  } catch {
+    return {};
+  }
 }
 
 /** The only signature algorithm that a node uses or accepts. */

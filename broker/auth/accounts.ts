@@ -234,7 +234,7 @@ export class Accounts {
       assertStrong(password);
     }
     const { users } = env.catalog.fold;
-    const admin = [...users.values()].find((user) => user.admin && !user.disabled);
+    const admin = findAdmin(env.catalog.fold);
     const local = users.get(localAdmin);
     const attempt = { from: '', check: () => {} };
     if (
@@ -339,3 +339,7 @@ export function assertStrong(password: string): void {
     throw new BrokerError('weak_password');
   }
 }
+
+/** An enabled admin, if there is one. */
+export const findAdmin = ({ users }: CatalogFold): UserRecord | undefined =>
+  [...users.values()].find((user) => user.admin && !user.disabled);

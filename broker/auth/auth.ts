@@ -46,8 +46,9 @@ export interface Auth {
   logIn(username: string, password: string, from?: string): Promise<IssuedTokens>;
   /**
    * Exchanges a refresh token for new tokens. The old one stays valid for `limits.refreshGraceMs`.
+   * `lastAccessToken` may be expired, and serves only to tell why the session has ended.
    */
-  refresh(refreshToken: string): Promise<IssuedTokens>;
+  refresh(refreshToken: string, lastAccessToken?: string): Promise<IssuedTokens>;
   logOut(identity: Identity): Promise<void>;
   /**
    * Changes the caller's password and ends the user's other sessions. Service tokens stay.

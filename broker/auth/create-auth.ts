@@ -229,8 +229,8 @@ export class NodeAuth implements Auth {
     });
   }
 
-  refresh(refreshToken: string): Promise<IssuedTokens> {
-    return this.#sessions.refresh(refreshToken);
+  refresh(refreshToken: string, lastAccessToken?: string): Promise<IssuedTokens> {
+    return this.#sessions.refresh(refreshToken, lastAccessToken);
   }
 
   async logOut(identity: Identity): Promise<void> {
@@ -291,7 +291,7 @@ export class NodeAuth implements Auth {
       return undefined;
     }
     return new BrokerError('invalid_token', {
-      detail: this.#live.whyEnded(claims.sessionId, user),
+      detail: this.#live.whyEnded(claims.sessionId, claims),
     });
   }
 

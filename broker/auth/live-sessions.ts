@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { loginDetails } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, isKeyReplaced, keyIdInUse } from './access-tokens.ts';
@@ -21,9 +22,12 @@ const endReasons = {
   tokenRemoved: 'The token was deleted.',
 } as const;
 const disabled = 'The user is disabled.';
-/** The detail for a session that ended at another node, or before this node restarted. */
-const unknownReason =
-  'The session has ended: it was logged out, the password was changed, the signing key was replaced, or the user has logged in too often since.';
+/** The details for a session that ended at another node, or before this node restarted. */
+const forgottenReasons = {
+  session:
+    'The session has ended: it was logged out, the password was changed, or the user has logged in too often since.',
+  token: 'The token was revoked: by its user, or by an admin who changed that account.',
+} as const;
 
 /**
  * Knows which log-in sessions are valid, ends them, and notifies listeners.
@@ -91,11 +95,24 @@ export class LiveSessions {
     this.notifyEnded();
   }
 
-  whyEnded(sessionId: string, user: UserRecord | undefined): string {
+  /** Tells why a session has ended. `claims` are from its access token, which may be expired. */
+  whyEnded(sessionId: string, claims?: AccessClaims): string {
+    const { catalog, clock } = this.#env;
+    const session = catalog.fold.sessions.get(sessionId);
+    const name = claims?.user ?? session?.user;
+    const user = name === undefined ? undefined : catalog.fold.user(name);
     if (user?.deleted) {
       return 'The user is deleted.';
     }
-    return user?.disabled ? disabled : (this.#reasons.get(sessionId) ?? unknownReason);
+    if (user?.disabled) {
+      return disabled;
+    }
+    if (session !== undefined && session.expiresAt <= clock.now()) {
+      return endReasons.expired;
+    }
+
+    const remembered = this.#reasons.get(sessionId);
+    return remembered ?? (claims ? reasonFromAge(claims, clock.now()) : loginDetails.unknown);
   }
 
   logOutUnrecorded(sessionId: string, tokenExpiresAt: number): void {
@@ -149,6 +166,16 @@ export class LiveSessions {
       }
     }
   }
+}
+
+/** Tells why a session has ended from nothing but the expiry of its last access token. */
+function reasonFromAge({ expiresAt }: AccessClaims, now: number): string {
+  if (expiresAt + limits.refreshTokenMs <= now) {
+    return endReasons.expired;
+  }
+  // The access token of a login is shorter-lived, and the login of a connection has no expiry.
+  const isServiceToken = Number.isFinite(expiresAt) && expiresAt > now + 2 * limits.accessTokenMs;
+  return isServiceToken ? forgottenReasons.token : forgottenReasons.session;
 }
 
 export const unrecordedSessionId = (randomText: string) => unrecordedPrefix + randomText;

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { loginDetails } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { IssuedTokens } from './auth.ts';
@@ -489,6 +490,39 @@ test('a token that no node would accept causes no catch-up', () =>
       assert.is(await refusalOf(() => other.verifyAnew(bad)), 'invalid_token');
     }
     assert.is(catalog.catchUps, 0);
+  }));
+
+test('another node tells why a session has ended, if it gets the last access token', () =>
+  withAuth(async ({ auth, clock, otherNode }) => {
+    await auth.register('ana', 'long password');
+    const admin = { user: await auth.ensureAdmin(), admin: true };
+    const { refreshToken, accessToken } = await auth.logIn('ana', 'long password');
+    const why = async (lastAccessToken?: string) =>
+      (await refusal(() => otherNode().refresh(refreshToken!, lastAccessToken))).detail!;
+
+    await auth.alterUser(admin, 'ana', { disabled: true });
+    clock.time += limits.accessTokenMs;
+    assert.is(await why(accessToken), 'The user is disabled.');
+    assert.is(await why(), loginDetails.unknown);
+    assert.is(await why('no token'), loginDetails.unknown);
+
+    await auth.alterUser(admin, 'ana', { disabled: false });
+    assert.match(await why(accessToken), 'The session has ended: it was logged out');
+
+    clock.time += limits.refreshTokenMs;
+    assert.is(await why(accessToken), 'The session has expired.');
+  }));
+
+test('another node says that a revoked token was revoked', () =>
+  withAuth(async ({ auth, otherNode }) => {
+    await auth.register('ana', 'long password');
+    const ana = auth.verify((await auth.logIn('ana', 'long password')).accessToken);
+    const wanted = { name: 'shop', pattern: '*', rights: ['publish'], lifetimeMs: 864e5 } as const;
+    const { id, token } = await auth.serviceTokens.create(ana, wanted);
+
+    await auth.serviceTokens.remove(ana, id);
+
+    assert.match((await refusal(() => otherNode().verify(token))).detail!, 'token was revoked');
   }));
 
 test.run();

@@ -106,7 +106,7 @@ export class Sessions {
     return this.#issue(user.name, sessionId, secret);
   }
 
-  async refresh(refreshToken: string): Promise<IssuedTokens> {
+  async refresh(refreshToken: string, lastAccessToken?: string): Promise<IssuedTokens> {
     const { env, live } = this.#deps;
     const [, sessionId, secret] = refreshTokenPattern.exec(refreshToken) ?? [];
     if (sessionId === undefined || secret === undefined) {
@@ -120,7 +120,7 @@ export class Sessions {
     if (!isCurrent) {
       await env.catalog.catchUp();
     }
-    const session = this.#livingSession(sessionId);
+    const session = this.#livingSession(sessionId, lastAccessToken);
     if (timingSafeEqual(hash, session.refreshHash)) {
       return isMachineSession(session.id)
         ? this.open(env.catalog.fold.user(session.user)!)
@@ -139,16 +139,29 @@ export class Sessions {
       'an old refresh token was used again: its session is ended',
     );
     await live.end([session], 'reused');
-    throw invalidRefreshToken(live.whyEnded(sessionId, undefined));
+    throw invalidRefreshToken(live.whyEnded(sessionId));
   }
 
-  #livingSession(id: string): SessionRecord {
+  #livingSession(id: string, lastAccessToken: string | undefined): SessionRecord {
     const { env, live } = this.#deps;
     const session = env.catalog.fold.sessions.get(id);
     if (session && live.lives(id) && session.expiresAt > env.clock.now()) {
       return session;
     }
-    throw invalidRefreshToken(live.whyEnded(id, session && env.catalog.fold.user(session.user)));
+    throw invalidRefreshToken(this.#whyEnded(id, lastAccessToken));
+  }
+
+  #whyEnded(id: string, lastAccessToken: string | undefined): string {
+    const { live, tokens } = this.#deps;
+    if (lastAccessToken === undefined) {
+      return live.whyEnded(id);
+    }
+    try {
+      const claims = tokens.signedClaims(lastAccessToken);
+      return live.whyEnded(id, claims.sessionId === id ? claims : undefined);
+    } catch (error) {
+      return (error as BrokerError).detail ?? live.whyEnded(id);
+    }
   }
 
   /** Marks a log-in session as recently used, so that newer log-ins do not evict it. */

@@ -2,7 +2,7 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';
 import { storedCluster } from '../runtime/membership/stored-cluster.ts';
-import { findMove, otherStoreOf } from '../runtime/store/store-guard.ts';
+import { findMove, lastStoreUnless, otherStoreOf } from '../runtime/store/store-guard.ts';
 import { markAsGoneBack, replicasOf } from '../runtime/store/store-notes.ts';
 
 type StoreUse<T> = (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>;
@@ -99,3 +99,5 @@ export function renewStore(url: string): Promise<RenewedStore> {
     return { storageId, before: identity.storageId, copies: replicasOf(identity).length };
   });
 }
+
+export { lastStoreUnless };

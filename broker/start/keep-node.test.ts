@@ -19,6 +19,7 @@ class Run {
       addresses,
       router: this.router,
       failed: this.failure.promise,
+      hadAdmin: true,
       renewCertificates: () => {
         this.renewals += 1;
       },

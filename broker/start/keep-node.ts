@@ -8,6 +8,8 @@ export interface RunningNode {
    * a new one.
    */
   readonly router: Router;
+  /** Whether an enabled admin existed when the node began to serve. */
+  readonly hadAdmin: boolean;
   /** Stops the node: ends long-polls, finishes pending writes and closes the store. Idempotent. */
   close(): Promise<void>;
   /**
@@ -80,6 +82,7 @@ export async function keepNode(
     get router() {
       return node.router;
     },
+    hadAdmin: node.hadAdmin,
     failed: failure(),
     renewCertificates: () => node.renewCertificates(),
     async close() {

@@ -194,7 +194,7 @@ export class MysqlServer extends DatabaseServer {
     }
     if (packetBytes < packetBytesMin) {
       throw this.unfit(
-        `has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more`,
+        `has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more. As the database's root user, run: SET GLOBAL max_allowed_packet = ${packetBytesMin}; To keep that after a restart, write max_allowed_packet=64M under [mysqld] in the server's settings, such as /etc/mysql/conf.d/chasqui.cnf`,
       );
     }
     return durabilityOf(reported);

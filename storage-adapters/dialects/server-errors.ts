@@ -84,6 +84,7 @@ const postgresAdvice: Readonly<Record<string, string>> = {
 };
 const mysqlAdvice: Readonly<Record<number, string>> = {
   1045: 'the URL of the store has the password, with %25 for %',
+  1044: 'create the database, and grant the user all rights to it',
   1049: 'create it first',
   1153: 'raise max_allowed_packet',
 };

@@ -1,4 +1,3 @@
-import type { Tokens } from '../../proto/http/users.ts';
 import type { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import {
@@ -16,7 +15,12 @@ import {
   toList,
 } from './create-client.ts';
 import { knownOptions, type Usage } from './known-options.ts';
-import { fixedToken, type HeldTokens, RefreshedToken } from './transport/token-source.ts';
+import {
+  fixedToken,
+  type HeldTokens,
+  type Refresh,
+  RefreshedToken,
+} from './transport/token-source.ts';
 import { undiciPools } from './transport/undici-pool.ts';
 
 export interface ConnectOptions extends ClientOptions {
@@ -143,7 +147,7 @@ async function exchange(
   store: ContextStore,
   name: string,
   refused: string | undefined,
-  refresh: (refreshToken: string) => Promise<Tokens>,
+  refresh: Refresh,
 ): Promise<HeldTokens> {
   const after = await store.change(async (all) => {
     const context = all.contexts[name];
@@ -159,7 +163,7 @@ async function exchange(
       accessToken,
       expiresAt,
       refreshToken = context.refreshToken,
-    } = await refresh(context.refreshToken);
+    } = await refresh(context.refreshToken, context.accessToken);
     return {
       ...all,
       contexts: { ...all.contexts, [name]: { ...context, accessToken, expiresAt, refreshToken } },

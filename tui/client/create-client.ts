@@ -1,3 +1,4 @@
+import { loginDetails } from '../../proto/error-catalogue.ts';
 import { userPaths } from '../../proto/http/paths.ts';
 import type { Tokens } from '../../proto/http/users.ts';
 import { Chasqui } from './chasqui.ts';
@@ -12,6 +13,7 @@ import {
   type FetchToken,
   fetchedToken,
   fixedToken,
+  type Refresh,
   refreshedToken,
   type TokenSource,
   tokensOf,
@@ -116,7 +118,7 @@ export interface Endpoint {
   readonly onLearned?: OnLearned;
   /** Longer waits are split into several long-polls of this length. Default: no limit. */
   readonly longestPollMs?: number | undefined;
-  readonly tokens: (refresh: (refreshToken: string) => Promise<Tokens>) => TokenSource;
+  readonly tokens: (refresh: Refresh) => TokenSource;
 }
 
 export function createClient(
@@ -135,7 +137,7 @@ export function createClient(
   const timeoutMs = options.timeoutMs ?? timeoutMsDefault;
   const backoff = options.backoff ?? backoffDefault;
   const transport = new Transport(known, { timeoutMs, backoff, onRetry: options.onRetry });
-  const tokens = endpoint.tokens((refreshToken) => refresh(transport, refreshToken));
+  const tokens = endpoint.tokens((...held) => refresh(transport, ...held));
   const calls = new AuthorizedCalls(transport, tokens, endpoint.longestPollMs);
   return new Chasqui(transport, calls, {
     discovery: new NodeDiscovery(calls, transport, { learnNodes, ...endpoint }),
@@ -168,15 +170,31 @@ export function fromOptions(
  * Exchanges a refresh token for new tokens. A retry is safe, because the previous token stays valid
  * for a short time.
  */
-async function refresh(transport: Transport, refreshToken: string): Promise<Tokens> {
-  const answer = await transport.call({
+async function refresh(
+  transport: Transport,
+  refreshToken: string,
+  lastAccessToken?: string,
+): Promise<Tokens> {
+  const call = {
     method: 'POST',
     path: userPaths.refresh,
     body: JSON.stringify({ refreshToken }),
     repeatable: true,
     timeoutMs: refreshTimeoutMs,
-  });
-  return tokensOf(answer);
+  } as const;
+  try {
+    return tokensOf(await transport.call(call));
+  } catch (error) {
+    if (lastAccessToken === undefined || (error as ChasquiError).detail !== loginDetails.unknown) {
+      throw error;
+    }
+    // The access token tells the node who issued the login. The first call goes without it, because
+    // a gateway may refuse an expired token.
+    const explained = await transport.call(call, lastAccessToken).catch((second: ChasquiError) => {
+      throw second.code === 'invalid_refresh_token' ? second : error;
+    });
+    return tokensOf(explained);
+  }
 }
 
 export function toList(nodes: string | readonly string[]): readonly string[] {

@@ -224,13 +224,17 @@ export async function noteOf(store: string, data: string): Promise<FoundNote | u
  * tried on a backup.
  */
 export async function otherStoreOf(store: string, data: string): Promise<string | undefined> {
+  const last = await lastStoreUnless(store, data);
+  return !last?.startsWith('sqlite:') || (await isEmpty(sqliteFile(store)!)) ? last : undefined;
+}
+
+/**
+ * The URL, without user and password, of the store that the node of a data folder uses or last
+ * used. Undefined if that is `store`.
+ */
+export async function lastStoreUnless(store: string, data: string): Promise<string | undefined> {
   const place = (await readStoreNote(data).catch(() => undefined))?.place;
-  if (place === undefined || place === placeOf(store, data)) {
-    return undefined;
-  }
-  return !place.startsWith('sqlite:') || (await isEmpty(sqliteFile(store)!))
-    ? urlOf(place, data)
-    : undefined;
+  return place === undefined || place === placeOf(store, data) ? undefined : urlOf(place, data);
 }
 
 /**

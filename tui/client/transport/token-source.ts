@@ -86,6 +86,9 @@ const aheadMs = 30_000;
 /** Pause after a failed renewal, while the old token is still valid. */
 const againAfterMs = 5_000;
 
+/** Exchanges a refresh token for new tokens. The last access token helps to explain a refusal. */
+export type Refresh = (refreshToken: string, lastAccessToken?: string) => Promise<Tokens>;
+
 /** Keeps an access token fresh. Concurrent calls share one renewal. */
 export class RefreshedToken implements TokenSource {
   readonly hasToken = true;
@@ -157,12 +160,12 @@ export class RefreshedToken implements TokenSource {
  */
 export function refreshedToken(
   refreshToken: string,
-  refresh: (refreshToken: string) => Promise<Tokens>,
+  refresh: Refresh,
   onTokens?: (tokens: Tokens) => void | Promise<void>,
 ): TokenSource {
   let latest = refreshToken.trim();
-  return new RefreshedToken({}, async () => {
-    const tokens = await refresh(latest);
+  return new RefreshedToken({}, async (refused) => {
+    const tokens = await refresh(latest, refused);
     latest = tokens.refreshToken ?? latest;
     await callSafely('onTokens', () => onTokens?.(tokens));
     return tokens;

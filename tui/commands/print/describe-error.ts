@@ -1,4 +1,9 @@
-import { type ErrorCode, errorCatalogue, isErrorCode } from '../../../proto/error-catalogue.ts';
+import {
+  type ErrorCode,
+  errorCatalogue,
+  isErrorCode,
+  loginDetails,
+} from '../../../proto/error-catalogue.ts';
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import type { ChasquiErrorOptions } from '../../client/internal.ts';
 import { CommandError, exitCodeOf } from '../command-error.ts';
@@ -76,14 +81,23 @@ function refusalSentence(code: string, detail: string | undefined): string {
     return detail ?? code;
   }
   const { sentence } = errorCatalogue[code];
-  // The standard sentence of `forbidden` names only one of many reasons.
   const isEnough =
-    code === 'forbidden' ||
+    hasManyReasons.has(code) ||
     detail?.startsWith(/^There is no \w+/.exec(sentence)?.[0] ?? sentence.replace(/\.$/, ''));
   const said = detail && isEnough ? detail : `${sentence} ${detail ?? ''}`.trimEnd();
   const next = nextStep(code, detail);
   return next === undefined ? said : `${said}${/[.?]$/.test(said) ? '' : '.'} ${next}`;
 }
+
+/** The codes whose standard sentence fits only some of their reasons. A detail replaces it. */
+const hasManyReasons: ReadonlySet<ErrorCode> = new Set([
+  'forbidden',
+  'invalid_token',
+  'invalid_refresh_token',
+]);
+
+const logInToOtherStore =
+  '`chasqui login USER` logs in to this store, and `chasqui register USER` creates an account in it. If the node is yours, start it with `chasqui up` instead of `serve`: that logs you in as its admin.';
 
 const logIn =
   '`chasqui login` logs in and saves a context. With --url or CHASQUI_URL, the context is not used.';
@@ -101,6 +115,9 @@ const nextSteps: Partial<Record<ErrorCode, string>> = {
 
 /** Suggests the command that helps with an error. */
 function nextStep(code: ErrorCode, detail: string | undefined): string | undefined {
+  if (detail === loginDetails.otherStore) {
+    return logInToOtherStore;
+  }
   if (code !== 'unreachable') {
     return detail?.includes('`chasqui ') ? undefined : nextSteps[code];
   }

@@ -2,7 +2,8 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeSettings } from '../../../broker/main.ts';
 import { defaultUrl, settingTable, storeSettingTable } from '../../../proto/node-settings.ts';
-import { type CommandError, usageError } from '../command-error.ts';
+import { shellWord } from '../../text/shell-line.ts';
+import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
 import { clusterSettings, secretVariable } from './cluster-options.ts';
 import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';
@@ -143,6 +144,21 @@ export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<S
   const { requireDefaultStore } = await import('../../../broker/offline/stopped-store.ts');
   await unlessRefused(requireDefaultStore(place.store, place.data));
   return place;
+}
+
+/**
+ * Refuses a store that the running node of the data folder does not use.
+ * @throws CommandError `data_in_use`
+ */
+export async function refuseOtherStore({ store, data }: StorePlace): Promise<void> {
+  const { lastStoreUnless } = await import('../../../broker/offline/stopped-store.ts');
+  const other = await lastStoreUnless(store, data);
+  if (other !== undefined) {
+    throw new CommandError(
+      'data_in_use',
+      `A node runs on this data folder already, with the store ${other}. Stop it first: chasqui down --data ${shellWord(data)}`,
+    );
+  }
 }
 
 /**

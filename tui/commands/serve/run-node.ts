@@ -10,6 +10,8 @@ export interface Serving {
   readonly pid: number;
   /** Whether anyone may register an account. */
   readonly registration?: 'open' | 'closed';
+  /** Set only if the store has no admin. */
+  readonly lacksAdmin?: true;
   /** The name of the client connection (context) that was saved for the node. */
   readonly context?: string;
   /** Whether the node was already running, started by another process. */
@@ -42,6 +44,7 @@ export async function* runNode(
       data: settings.data,
       pid: process.pid,
       registration: settings.registration,
+      ...(!node.hadAdmin && { lacksAdmin: true }),
     };
     failure = await unlessAborted(node.failed, stopped).catch(() => undefined);
   } finally {

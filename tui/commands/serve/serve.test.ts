@@ -8,6 +8,7 @@ import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.t
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import {
+  closedUrl,
   runCommandLine,
   type Started,
   startCommandLine,
@@ -203,6 +204,35 @@ test('invalid options of serve and up are usage errors that name valid values', 
       if (wrong[1]?.startsWith('gopher:')) {
         assert.equal(readdirSync(data), [], 'nothing was made for it');
       }
+    }
+  }));
+
+test('a login from another store is called that, and each way out works', () =>
+  withCommands(async ({ folder, run }) => {
+    const url = await closedUrl();
+    const place = ['--data', join(folder, 'own'), '--listen', url, ...quiet];
+    const second = [...place, '--store', `sqlite:${join(folder, 'second.db')}`];
+    const whoami = () => run('whoami --context local');
+
+    await whileRunning(['up', ...place], async () => {
+      const refused = await run(['up', ...second]);
+      assert.match(refused.err, /already, with the store sqlite:\S+chasqui.db. Stop it first/);
+    });
+
+    await whileRunning(['serve', ...second], async ({ shell }) => {
+      assert.match(shell.err(), /admin +none yet/);
+      assert.match((await whoami()).err, /^chasqui: This login belongs to another store\./);
+    });
+
+    await whileRunning(['serve', ...place], async ({ shell }) => {
+      assert.not.match(shell.err(), 'none yet');
+      assert.is((await whoami()).rows[0].username, 'admin');
+    });
+
+    for (const options of [second, place]) {
+      await whileRunning(['up', ...options], async () =>
+        assert.is((await whoami()).rows[0].admin, true),
+      );
     }
   }));
 

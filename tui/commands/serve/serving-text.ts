@@ -4,8 +4,12 @@ import { rowPrinter } from '../print/row-printer.ts';
 import { details, text } from '../print/view.ts';
 import type { Serving } from './run-node.ts';
 
+const howToGetAdmin =
+  'none yet. To get one, start the node with up instead of serve, or add --admin-password-file FILE';
+
 /** Formats the startup text that says where a node listens and how to reach it. */
-export function servingText({ addresses, data, registration, context, attached }: Serving): string {
+export function servingText(serving: Serving): string {
+  const { addresses, data, registration, context, attached } = serving;
   const at = `--url ${addresses[0]}`;
   return details([
     ['node', addresses.join(', ')],
@@ -16,6 +20,7 @@ export function servingText({ addresses, data, registration, context, attached }
           ['log in', `chasqui login USER ${at}`],
         ] as const)
       : ([['context', `chasqui context use ${context}`]] as const)),
+    ['admin', serving.lacksAdmin && howToGetAdmin],
     [
       'stop',
       attached === true

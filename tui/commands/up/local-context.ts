@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Context, ContextStore } from '../../client/internal.ts';
@@ -59,7 +60,7 @@ const localAdmin = 'admin';
 
 /**
  * Returns a function that logs in again as admin through the data folder. Returns undefined if the
- * saved connection belongs to another node or user.
+ * saved connection belongs to another node or user, or the node keeps no session in the folder.
  */
 export async function ownerOf(
   { context: { nodes, username = localAdmin }, name }: NamedContext,
@@ -71,8 +72,13 @@ export async function ownerOf(
   if (node === undefined || !nodes.includes(node.address) || username !== localAdmin) {
     return undefined;
   }
+  if (!existsSync(adminTokenFile(data))) {
+    return undefined;
+  }
   return () => saveLocalContext([node.address], data, context, name);
 }
+
+const adminTokenFile = (data: string): string => join(data, 'admin.token');
 
 /**
  * Chooses the name of a local node's saved connection: `local`, or `local-2` and so on if another
@@ -138,7 +144,7 @@ async function worksAsAdmin(name: string, { call }: CommandContext): Promise<boo
  * ready.
  */
 async function readAdminToken(data: string, signal: AbortSignal): Promise<string> {
-  const file = join(data, 'admin.token');
+  const file = adminTokenFile(data);
   const read = async (): Promise<string | undefined> => {
     try {
       return (await readFile(file, 'utf8')).trim();
@@ -153,6 +159,6 @@ async function readAdminToken(data: string, signal: AbortSignal): Promise<string
   }
   throw new CommandError(
     'unauthenticated',
-    `The node keeps no session for you in ${file}: it was started without --local-admin, or by someone else. Use chasqui login.`,
+    `The node keeps no session for you in ${file}: it was started without --local-admin, or by someone else. Use chasqui login, or stop the node and start it with chasqui up.`,
   );
 }

@@ -1,7 +1,7 @@
 import { type CommandContext, defineCommand } from '../command.ts';
 import { flag, integer } from '../option.ts';
 import { text } from '../print/view.ts';
-import { nodeVariables } from '../serve/node-options.ts';
+import { nodeVariables, refuseOtherStore } from '../serve/node-options.ts';
 import { runNode, type Serving } from '../serve/run-node.ts';
 import { announceOwnNode, noteServing, servingText } from '../serve/serving-text.ts';
 import { withAllSettings } from '../serve/setting-rows.ts';
@@ -70,6 +70,10 @@ export const up = defineCommand({
       sqs,
     );
     const { data } = plan.settings;
+    if (options.store !== undefined && (await findLocalNode(data, context.signal))) {
+      await refuseOtherStore(plan.settings);
+    }
+
     const cluster = await findRunningCluster(data, context);
     if (cluster !== undefined) {
       yield* upAttached(cluster, { data }, context, { noMouse });

@@ -3,6 +3,7 @@ import type { IssuedTokens } from '../../../auth/auth.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
+import { bearerToken } from '../request-handling.ts';
 
 const route = routesOf('users');
 
@@ -53,14 +54,18 @@ export const userRoutes = [
 
   route('POST /v1/sessions/refresh', 'refresh', {
     summary: 'Exchange a refresh token for new tokens',
-    description: 'A refresh token works once. A retry within a minute is still answered.',
+    description:
+      'A refresh token works once. A retry within a minute is still answered. If you also send the last access token as the bearer token, even an expired one, a refusal says more exactly why the session has ended.',
     permission: 'anyone with a refresh token',
     token: 'none',
     body: schemas.RefreshRequest,
     answers: { 200: { description: 'New tokens', schema: schemas.Tokens } },
     errors: ['invalid_refresh_token'],
     options: smallBody,
-    handle: async ({ auth }, { body }) => toTokensJson(await auth.refresh(body.refreshToken)),
+    async handle({ auth }, { body, headers }) {
+      const lastAccessToken = bearerToken(headers.authorization ?? '');
+      return toTokensJson(await auth.refresh(body.refreshToken, lastAccessToken));
+    },
   }),
 
   route('DELETE /v1/sessions', 'logOut', {

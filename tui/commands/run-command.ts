@@ -1,14 +1,17 @@
 import type { Chasqui } from '../client/client.ts';
+import { aimCommands, type Target } from '../text/command-line.ts';
 import { safeText } from '../text/safe-text.ts';
 import { type CommandContext, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';
 import { openClient } from './connection/open-client.ts';
 import { adviseOtherContext } from './connection/other-context.ts';
+import { targetOf } from './connection/target-of.ts';
 import { missingName } from './missing-name.ts';
 import type { Parsed } from './parse-arguments.ts';
 import { describeRefusal } from './print/describe-error.ts';
 import { isRefused, type Refused, reportError, reportRefused } from './print/report-error.ts';
 import { rowPrinter } from './print/row-printer.ts';
+import { aimedView } from './print/view.ts';
 import { ClosedPipe, type Shell } from './shell/shell.ts';
 
 type ParsedCommand = Extract<Parsed, { kind: 'run' }>;
@@ -19,10 +22,11 @@ const graceMs = 1_000;
 /** Runs one command, prints its results and returns the exit code. Never rejects. */
 export async function runCommand(run: ParsedCommand, shell: Shell): Promise<number> {
   const { quiet, json } = run.common;
+  const target = targetOfRun(run, shell);
   const interrupts = listenForInterrupts(shell);
   const note = (sentence: string): void => {
     if (!quiet) {
-      shell.writeError(`${safeText(sentence)}\n`);
+      shell.writeError(`${safeText(aimCommands(sentence, target))}\n`);
     }
   };
   // A command that waits for messages has its own --timeout, or --wait.
@@ -75,10 +79,24 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
     if (interrupts.isCleanStop() && run.command.stopsCleanly?.(run.options) === true) {
       return 0;
     }
-    return reportError(interrupts.first.aborted ? interrupts.first.reason : error, shell, json);
+    return reportError(
+      interrupts.first.aborted ? interrupts.first.reason : error,
+      shell,
+      json,
+      target,
+    );
   } finally {
     interrupts.dispose();
   }
+}
+
+/** The broker of a command: its connection, or else the files of the node that it works on. */
+function targetOfRun({ command, common, options }: ParsedCommand, shell: Shell): Target {
+  if (command.client) {
+    return targetOf({ common, shell });
+  }
+  const { data, config } = options as Target;
+  return { data, config };
 }
 
 /**
@@ -118,15 +136,15 @@ interface Tally {
   readonly firstRefusal: Refused | undefined;
 }
 
-async function printRows(
-  { command, args, options, common }: ParsedCommand,
-  context: CommandContext,
-): Promise<Tally> {
+async function printRows(run: ParsedCommand, context: CommandContext): Promise<Tally> {
+  const { command, args, options, common } = run;
+  const target = targetOfRun(run, context.shell);
   const { terminal, writeOut } = context.shell;
   const forPerson = isForPerson(context);
   // A command that runs until it is stopped would otherwise never end in a pipe.
   const stopsWithReader = command.stopsWithReader || command.stopsCleanly?.(options);
-  const printer = rowPrinter(command.view(options, common), {
+  const view = command.view(options, { ...common, ...target });
+  const printer = rowPrinter(aimedView(view, target), {
     ...terminal,
     ...common,
     terminal: terminal.stdout,
@@ -147,7 +165,7 @@ async function printRows(
       const named = { ...row, error: { code, detail } };
       firstRefusal ??= named;
       if (forPerson) {
-        reportRefused(named, context.shell, false);
+        reportRefused(named, context.shell, false, target);
       } else {
         await printer.write(row);
       }
@@ -185,5 +203,5 @@ function exitCodeOfTally({ done, refused, firstRefusal }: Tally, context: Comman
   if (isForPerson(context)) {
     return exitCodeOf(firstRefusal.error.code);
   }
-  return reportRefused(firstRefusal, shell, common.json);
+  return reportRefused(firstRefusal, shell, common.json, targetOf(context));
 }

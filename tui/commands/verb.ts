@@ -1,9 +1,10 @@
 // Lets the screen run a command: its arguments and options become a form, and its results a
 // sentence.
+
 import { Readable } from 'node:stream';
 import type { Chasqui } from '../client/client.ts';
+import { aimCommands, type Target, writeCommand } from '../text/command-line.ts';
 import { optionName } from '../text/option-text.ts';
-import { shellLine } from '../text/shell-line.ts';
 import {
   type AnyCommand,
   type CommandContext,
@@ -13,6 +14,7 @@ import {
 } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
 import { refusalOf } from './confirm.ts';
+import { targetOf } from './connection/target-of.ts';
 import type { Argument, NamedThing, Option } from './option.ts';
 import { describeError, describeRefusal } from './print/describe-error.ts';
 import { isRefused, type Refused } from './print/report-error.ts';
@@ -143,9 +145,10 @@ export class Verb {
   /**
    * Validates a submitted form and returns the command, ready to run. Fields that still have their
    * initial (`current`) value are not sent, so they cannot overwrite another user's change.
+   * `target` is the screen's broker, for the commands that are shown.
    * @throws FieldError
    */
-  prepare(values: Values, current: Values = {}): PreparedVerb {
+  prepare(values: Values, current: Values = {}, target: Target = {}): PreparedVerb {
     const command = this.#command;
     const given = new Map<string, string>();
     for (const { name, label, initial, required } of this.fields) {
@@ -161,16 +164,18 @@ export class Verb {
         given.set(name, typed);
       }
     }
-    const { shellText, ...parsed } = parseForm(command, given);
+    const { shellText, ...parsed } = parseForm(command, given, target);
     const ask = async (client: Client) =>
-      command.question?.({ ...parsed, context: screenContext(client, values) });
+      command.question?.({ ...parsed, context: screenContext(client, values, target) });
     return {
       shellText,
       question: (client) => ask(client).catch(this.#throwWithLabels),
       run: (client, options) =>
-        runOnScreen(command, parsed, screenContext(client, values, options)).catch(
-          this.#throwWithLabels,
-        ),
+        runOnScreen(
+          command,
+          parsed,
+          screenContext(client, values, { ...target, ...options }),
+        ).catch(this.#throwWithLabels),
     };
   }
 
@@ -234,6 +239,7 @@ function fieldOf(name: string, input: CommandInput): Field {
 function parseForm(
   command: AnyCommand,
   given: ReadonlyMap<string, string>,
+  target: Target,
 ): ParsedForm & { shellText: string } {
   const parsed: ParsedForm = { args: {}, options: {} };
   const positional: string[] = [];
@@ -251,10 +257,8 @@ function parseForm(
       ...words.flatMap((word) => (isFlag(option) ? [flag] : [flag, option.secret ? '…' : word])),
     );
   }
-  const looksLikeOption = positional.some((word) => /^-./s.test(word));
-  const words = looksLikeOption ? [...flags, '--', ...positional] : [...positional, ...flags];
   const stdin = parsed.args.payload === '-' ? 'printf - | ' : '';
-  return { ...parsed, shellText: `${stdin}chasqui ${command.name} ${shellLine(words)}`.trim() };
+  return { ...parsed, shellText: stdin + writeCommand(target, command.name, positional, flags) };
 }
 
 function parseField(name: string, input: CommandInput, typed: string | undefined) {
@@ -300,13 +304,15 @@ async function runOnScreen(
       throw error;
     }
     notes.push(
-      context.signal.aborted ? 'Stopped.' : `Then it failed: ${describeError(error).message}`,
+      context.signal.aborted
+        ? 'Stopped.'
+        : `Then it failed: ${describeError(error, 'screen').message}`,
     );
   }
   const done = rows.filter((row) => !isRefused(row));
   const refused = rows.find(isRefused);
   if (refused !== undefined) {
-    const { code, message } = describeRefusal(refused.error.code, refused.error.detail);
+    const { code, message } = describeRefusal(refused.error.code, refused.error.detail, 'screen');
     if (done.length === 0) {
       throw new CommandError(code as CommandError['code'], message);
     }
@@ -318,7 +324,8 @@ async function runOnScreen(
   if (done.length > 0 && view.kind === 'text') {
     notes.unshift(command.sentence?.(done, parsed) ?? view.show(done[0]));
   }
-  return { sentence: notes.join(' '), rows, complete: isFinished && refused === undefined };
+  const sentence = aimCommands(notes.join(' '), targetOf(context));
+  return { sentence, rows, complete: isFinished && refused === undefined };
 }
 
 const firstText = ({ id }: Refused): string => (id === undefined ? '' : `, first ${id}`);

@@ -133,7 +133,7 @@ async function quit(screen: Screen, signal: AbortSignal): Promise<void> {
   }
   const keep = {
     label: 'Keep it running',
-    note: 'npm start joins it again, and chasqui down stops it.',
+    note: 'The command that stops it is printed when the screen closes.',
     run: () => terminal.quit('keep'),
   };
   ask(screen, {

@@ -1,4 +1,5 @@
 import type { Values } from '../commands/verb.ts';
+import { aimCommands, type Target } from '../text/command-line.ts';
 
 /** The sign and the style of each kind of status message. */
 export const toneSigns = {
@@ -58,8 +59,10 @@ export class Activity {
   #deletedAt: number | undefined;
   readonly #onChange: () => void;
   readonly #steadyNow: () => number;
+  readonly #target: () => Target;
 
-  constructor(onChange: () => void, steadyNow: () => number) {
+  constructor(onChange: () => void, steadyNow: () => number, target: () => Target) {
+    this.#target = target;
     this.#onChange = onChange;
     this.#steadyNow = steadyNow;
   }
@@ -83,7 +86,8 @@ export class Activity {
    * Answers the user's action in the status line. An answer with a command also goes into the log.
    */
   tell(tone: Tone, text: string, more: Pick<StatusMessage, 'command' | 'requestId'> = {}): void {
-    this.#answer = { report: { tone, text, ...more }, at: this.#steadyNow() };
+    const said = tone === 'error' ? aimCommands(text, this.#target()) : text;
+    this.#answer = { report: { tone, text: said, ...more }, at: this.#steadyNow() };
     if (more.command !== undefined) {
       this.record(this.#answer.report);
     }

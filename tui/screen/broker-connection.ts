@@ -3,14 +3,17 @@ import { trafficSecondsMax } from '../../proto/text/list-search.ts';
 import type { Chasqui } from '../client/client.ts';
 import type { ContextMark } from '../client/internal.ts';
 import { describeError } from '../commands/print/describe-error.ts';
-import { clusterReport } from '../operations/cluster-report.ts';
+import { type ClusterReport, clusterReport } from '../operations/cluster-report.ts';
 import { totals } from '../operations/lists-and-totals.ts';
+import { aimCommands, type Target } from '../text/command-line.ts';
 import { Polls } from './polls.ts';
 
 /** A broker that the screen can show. */
 export interface Broker {
   readonly client: Chasqui;
   readonly contextName: string;
+  /** The options with which the screen was opened, such as --url and --ca. */
+  readonly target?: Target | undefined;
   readonly mark?: ContextMark | undefined;
   /** Logs in as the admin of a node on this machine, without a password. */
   readonly logInAsOwner?: (() => Promise<void>) | undefined;
@@ -44,6 +47,12 @@ export class BrokerConnection {
     this.polls = new Polls(onAnswer);
   }
 
+  /** The options that lead a command to this broker, whichever context is the current one. */
+  get target(): Target {
+    const { client, target = {} } = this.broker;
+    return client.context === undefined ? target : { context: client.context, ca: target.ca };
+  }
+
   /**
    * The time on the node's clock. Ages must be computed from it, because this machine's clock may
    * differ.
@@ -73,7 +82,14 @@ export class BrokerConnection {
 
   /** The status of the cluster, from the node that sees most of it. */
   cluster() {
-    return this.polls.read('cluster', (call) => clusterReport(this.broker.client, call));
+    return this.polls.read('cluster', async (call): Promise<ClusterReport> => {
+      const report = await clusterReport(this.broker.client, call);
+      const findings = report.findings?.map((finding) => ({
+        ...finding,
+        text: aimCommands(finding.text, this.target),
+      }));
+      return findings === undefined ? report : { ...report, findings };
+    });
   }
 
   async leave(keepsClient: boolean): Promise<void> {
@@ -111,9 +127,9 @@ export function isLoggedOut(error: unknown): boolean {
   return isErrorCode(code) && errorCatalogue[code].status === 401;
 }
 
-/** Describes an error in the same words as the commands. */
+/** Describes an error in the same words as the commands, but without their hints. */
 export function errorText(error: unknown): string {
-  const { code, message } = describeError(error);
+  const { code, message } = describeError(error, 'screen');
   return code === 'route_not_found'
     ? 'This node runs an older version without this feature. Upgrade it.'
     : message;

@@ -1,6 +1,7 @@
 import { createDemoResources, removeDemoResources } from '../operations/demo/demo-resources.ts';
 import type { DemoLine } from '../operations/demo/demo-story.ts';
 import { runTraffic } from '../operations/demo/demo-traffic.ts';
+import { writeCommand } from '../text/command-line.ts';
 import { errorText } from './broker-connection.ts';
 import { repairsOf } from './diagnosis/cause-actions.ts';
 import { CauseList } from './diagnosis/cause-list.ts';
@@ -32,7 +33,7 @@ class Demo {
     const change = {
       label: 'Start the demo',
       text,
-      note: 'chasqui demo',
+      note: writeCommand(this.#screen.connection.target, 'demo'),
       run: () => this.#start(),
     };
     return askIfProtected(this.#screen, change, signal);
@@ -104,7 +105,8 @@ class Demo {
         connection.polls.refresh();
       });
     this.#running = { controller, ended };
-    activity.record({ tone: 'ok', text: 'Started the demo.', command: 'chasqui demo' });
+    const command = writeCommand(connection.target, 'demo');
+    activity.record({ tone: 'ok', text: 'Started the demo.', command });
     connection.polls.refresh();
   }
 

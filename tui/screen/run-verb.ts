@@ -10,6 +10,7 @@ import {
 } from '../commands/verb.ts';
 import { parseDuration, type VerbName, verbs } from '../commands/verbs.ts';
 import { defined } from '../operations/defined.ts';
+import { aimCommands } from '../text/command-line.ts';
 import { optionName } from '../text/option-text.ts';
 import type { BackgroundJob } from './activity.ts';
 import { errorText } from './broker-connection.ts';
@@ -88,6 +89,7 @@ const fieldsOf = ({ verb, form, values = {} }: VerbUse): Field[] =>
 export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal): Promise<void> {
   const verb = verbs[use.verb];
   const { form, values: given = {} } = use;
+  const { target } = screen.connection;
   const known = { ...form?.values, ...given };
   refuseConflict(screen, use.verb, known);
   const refusal = await verb.refusal(screen.client, known);
@@ -95,7 +97,11 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
     throw new Error(refusal);
   }
   if (form === undefined) {
-    return await confirm(screen, { use, values: given, call: verb.prepare(given) }, signal);
+    return await confirm(
+      screen,
+      { use, values: given, call: verb.prepare(given, {}, target) },
+      signal,
+    );
   }
   const current = await verb.current(screen.client, given);
   signal.throwIfAborted();
@@ -108,7 +114,7 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
       use,
       values,
       secret,
-      call: verb.prepare(secret ? { ...values, webhookSecret: secret } : values, current),
+      call: verb.prepare(secret ? { ...values, webhookSecret: secret } : values, current, target),
     };
   };
   const keepsDraft = fields.some(({ name }) => name === 'payload');
@@ -197,7 +203,7 @@ async function confirm(screen: Screen, first: Prepared, signal: AbortSignal): Pr
   const others = alternatives.map((use) => ({
     use,
     values: use.values ?? {},
-    call: verbs[use.verb].prepare(use.values ?? {}),
+    call: verbs[use.verb].prepare(use.values ?? {}, {}, screen.connection.target),
   }));
   const choices = [first, ...others];
   const questions = isConfirmed
@@ -318,7 +324,7 @@ async function execute(
       const report = describeError(error);
       activity.record({
         tone: 'error',
-        text: report.message,
+        text: aimCommands(report.message, connection.target),
         command,
         requestId: report.requestId,
       });

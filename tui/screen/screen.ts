@@ -71,6 +71,7 @@ export class Screen {
   readonly activity = new Activity(
     () => this.redraw(),
     () => this.steadyNow(),
+    () => this.connection.target,
   );
   /**
    * Asks for a new frame. Keys and polls do so themselves. Frames that are not urgent come at most

@@ -19,7 +19,7 @@ interface Collected {
   readonly affected: AffectedGroup[];
 }
 
-const mixedAdvice = 'These queues need different repairs. Run chasqui queue why for each one.';
+const mixedAdvice = 'These queues need different repairs. Look at each one.';
 
 const severities: readonly Severity[] = ['failure', 'warning', 'fine'];
 

@@ -62,10 +62,10 @@ export class Printed {
 
 /**
  * Types a command on a terminal, and answers its question with yes. The environment names the
- * broker.
+ * broker, so the printed commands are returned without their `--url`.
  */
 export async function type(...words: string[]): Promise<Printed> {
   const { exitCode, out, err } = await runCommandLine(words, { terminal, answers: ['y'] });
   assert.is(exitCode, 0, `chasqui ${words.join(' ')}:\n${err}`);
-  return new Printed(err + out);
+  return new Printed((err + out).replaceAll(` --url ${process.env.CHASQUI_URL}`, ''));
 }

@@ -8,7 +8,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { confirmFlag, mustBeAllowed } from '../confirm.ts';
 import { choice, duration, integer, size } from '../option.ts';
-import { details, text } from '../print/view.ts';
+import { details, namingCommands, text } from '../print/view.ts';
 import { canAsk } from '../shell/shell.ts';
 
 const yesOrNo = (describe: string) => choice('answer', ['no', 'yes'], describe);
@@ -64,7 +64,7 @@ export const settings = defineCommand({
   client: true,
   current: async (_values, { client, call }) =>
     answersOf(await (await client()).clusterSettings(call)),
-  view: () => text(settingsText),
+  view: () => namingCommands(text(settingsText)),
   async question({ options, context }) {
     const warning = await raiseWarning(options.copies, context);
     return warning && `${warning} Go on?`;

@@ -1,7 +1,7 @@
 import { type ClusterReport, clusterReport } from '../../operations/cluster-report.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
-import { text } from '../print/view.ts';
+import { namingCommands, text } from '../print/view.ts';
 import { clusterText, isWorthALine } from './cluster-text.ts';
 import { nodesThatDrain, waitForCluster, watchCluster } from './wait-for-cluster.ts';
 
@@ -28,7 +28,11 @@ export const status = defineCommand({
   stopsWithReader: true,
   stopsCleanly: ({ watch }) => watch,
   view: ({ partitions }) =>
-    text((cluster: ClusterReport) => clusterText(cluster, partitions ? () => true : isWorthALine)),
+    namingCommands(
+      text((cluster: ClusterReport) =>
+        clusterText(cluster, partitions ? () => true : isWorthALine),
+      ),
+    ),
   async *run({ options, context }) {
     const client = await context.client();
     const first = options.wait

@@ -1,9 +1,10 @@
 // The common part of converting another broker's file to definitions.
+
 import type { Right } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Issue } from '../../client/client.ts';
 import { type Item, type Kind, keyOf } from '../../client/internal.ts';
-import { shellLine } from '../../text/shell-line.ts';
+import { writeCommand } from '../../text/command-line.ts';
 import { CommandError } from '../command-error.ts';
 
 export const invalid = (place: string, cause: string) =>
@@ -11,7 +12,12 @@ export const invalid = (place: string, cause: string) =>
 
 /** The sentence that says how to give a grant that the import has left out. */
 export const grantByHand = (user: string, pattern: string, rights: readonly Right[]): string =>
-  `To give it anyway: ${shellLine(['chasqui', 'grant', 'add', user, pattern, ...rights.map((right) => `--${right}`)])}`;
+  `To give it anyway: ${writeCommand(
+    {},
+    'grant add',
+    [user, pattern],
+    rights.map((right) => `--${right}`),
+  )}`;
 
 /** A part of the file that has no equivalent, or only a rough one. */
 export interface Skipped {

@@ -4,7 +4,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { flag, one } from '../option.ts';
 import { describeError } from '../print/describe-error.ts';
-import { plain, text } from '../print/view.ts';
+import { namingCommands, plain, text } from '../print/view.ts';
 import type { DefinitionsFile } from './definitions-file.ts';
 import { type ChangeRow, countsText, rowText, withUnits } from './definitions-text.ts';
 
@@ -45,7 +45,7 @@ export const diff = defineCommand({
   options: { exitCode: flag('Exit with 6 if applying the file would change something or fail') },
   examples: ['chasqui defs diff broker.yaml', 'chasqui defs diff broker.yaml --exit-code'],
   client: true,
-  view: () => text(rowText),
+  view: () => namingCommands(text(rowText)),
   async *run({ args, options, context }) {
     const { source, plan } = await planFile(args.file, false, context);
     yield* source.skipped;
@@ -75,7 +75,7 @@ export const apply = defineCommand({
     'chasqui defs apply /etc/mosquitto/mosquitto.conf --dry-run',
   ],
   client: true,
-  view: () => text(rowText),
+  view: () => namingCommands(text(rowText)),
   async *run({ args, options: { dryRun, prune }, context }) {
     const { source, plan: all } = await planFile(args.file, prune, context);
     const plan = all.filter(({ action }) => prune || action !== 'keep');

@@ -1,9 +1,11 @@
 // Prints advice. A command on its own line is safe to run at once. Any other follows the step that
 // must come first.
+
 import { followedBy } from '../../../proto/diagnosis/advice.ts';
 import type { Advice, Command } from '../../../proto/diagnosis/cause-row.ts';
-import { shellLine } from '../../text/shell-line.ts';
+import { writeCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
+import { targetOf } from '../connection/target-of.ts';
 
 /** Advice as a command prints it in JSON. */
 export interface PrintedAdvice {
@@ -18,23 +20,12 @@ export interface PrintedAdvice {
   readonly command: string | undefined;
 }
 
-/**
- * Builds a command line that reaches the same broker as the running command. A name must be the
- * third word.
- */
-export function commandLine({ common }: CommandContext, words: Command): string {
-  const where = (['context', 'url', 'ca'] as const).flatMap((key) =>
-    common[key] ? [`--${key}`, common[key]] : [],
-  );
-  const [noun, verb, name, ...rest] = words;
-  if (!name?.startsWith('-')) {
-    return shellLine(['chasqui', ...words, ...where]);
-  }
-  // Such a name would be read as an option. It must follow `--`, and all options must come before
-  // that.
-  const firstOption = rest.findIndex((word) => word.startsWith('--'));
-  const options = firstOption < 0 ? [] : rest.splice(firstOption);
-  return shellLine(['chasqui', noun!, verb!, ...options, ...where, '--', name, ...rest]);
+/** Writes an advised command. Its first two words are its name. The third is an argument. */
+export function commandLine(context: CommandContext, words: Command): string {
+  const firstOption = words.findIndex((word, index) => index > 2 && word.startsWith('--'));
+  const end = firstOption < 0 ? words.length : firstOption;
+  const name = words.slice(0, 2).join(' ');
+  return writeCommand(targetOf(context), name, words.slice(2, end), words.slice(end));
 }
 
 export function printedAdvice(

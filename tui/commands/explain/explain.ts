@@ -4,7 +4,7 @@ import { explanationLines } from '../../text/route-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { one, text as textOption } from '../option.ts';
-import { text } from '../print/view.ts';
+import { namingCommands, text } from '../print/view.ts';
 
 export const explain = defineCommand({
   name: 'route explain',
@@ -23,10 +23,12 @@ export const explain = defineCommand({
   ],
   client: true,
   view: () =>
-    text((explanation: RouteExplanation) =>
-      explanationLines(explanation)
-        .map(({ text, indent }) => ' '.repeat(indent) + safeText(text))
-        .join('\n'),
+    namingCommands(
+      text((explanation: RouteExplanation) =>
+        explanationLines(explanation)
+          .map(({ text, indent }) => ' '.repeat(indent) + safeText(text))
+          .join('\n'),
+      ),
     ),
   sentence: ([explanation]) => explanationLines(explanation!)[0]!.text,
   async run({ args: { address }, options: { key }, context: { client, call } }) {

@@ -10,7 +10,7 @@ import { pageByPage } from '../../operations/page-by-page.ts';
 import { defineCommand, type Need } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';
-import { table, text as textView } from '../print/view.ts';
+import { namingCommands, table, text as textView } from '../print/view.ts';
 
 /** The flags for the rights of a grant or a token. */
 export const rightOptions = {
@@ -203,7 +203,7 @@ export const rm = defineCommand({
   client: true,
   needs,
   question: ({ args }) => `Remove the rights of ${args.username} to ${args.pattern}?`,
-  view: () => textView(revokedText),
+  view: () => namingCommands(textView(revokedText)),
   async run({ args, context: { client, call } }): Promise<Revoked> {
     await (await client()).grants.remove(args.username, args.pattern, call);
     const stillOwns =

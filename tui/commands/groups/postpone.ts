@@ -1,13 +1,14 @@
 import { limits } from '../../../proto/limits.ts';
 import { parseRate } from '../../../proto/text/typed-rate.ts';
 import type { Postponement } from '../../client/client.ts';
+import { writeCommand } from '../../text/command-line.ts';
 import { counted, durationText, thousandsText } from '../../text/numbers.ts';
 import { clockText, ruleText } from '../../text/postponement-text.ts';
-import { shellLine } from '../../text/shell-line.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
+import { targetOf } from '../connection/target-of.ts';
 import { duration, type Option } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { noteNoMatch } from '../print/search-progress.ts';
@@ -76,7 +77,7 @@ export const postpone = (kind: GroupKind) =>
       const search = requiredSearch(options.search, `${kind.noun} pause`);
       const group = kind.group(await context.client(), name);
       await context.confirm();
-      const undo = `chasqui ${kind.noun} retry ${shellLine([name])} --postponed`;
+      const undo = writeCommand(targetOf(context), `${kind.noun} retry`, [name], ['--postponed']);
       const state = await withProgress(context, undo, (onProgress) =>
         group.postpone(search, {
           ...context.call,

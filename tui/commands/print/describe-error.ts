@@ -29,25 +29,24 @@ function isNodeError(error: unknown): error is NodeError {
   return error instanceof Error && isErrorCode(String((error as Partial<NodeError>).code));
 }
 
-export function describeError(error: unknown): ErrorReport {
+/** Who reads an error. The screen has keys for most next steps, so it gets fewer commands. */
+type Reader = 'shell' | 'screen';
+
+export function describeError(error: unknown, reader: Reader = 'shell'): ErrorReport {
   if (error instanceof CommandError) {
     return { code: error.code, message: error.message, exitCode: exitCodeOf(error.code) };
   }
   if (isNodeError(error)) {
-    return describeNodeError(error);
+    return describeNodeError(error, reader);
   }
   const message = error instanceof Error ? error.message : String(error);
   return { code: 'failure', message, exitCode: exitCodeOf('failure') };
 }
 
-function describeNodeError({
-  code,
-  detail,
-  about,
-  requestId,
-  retryAfterMs,
-  issues = [],
-}: NodeError): ErrorReport {
+function describeNodeError(
+  { code, detail, about, requestId, retryAfterMs, issues = [] }: NodeError,
+  reader: Reader,
+): ErrorReport {
   // Other codes concern one field, and their sentence already names it.
   const wrong =
     code === 'invalid_request' ? issues.filter(({ message }) => !detail?.includes(message)) : [];
@@ -59,16 +58,20 @@ function describeNodeError({
   return {
     ...describeRefusal(code, detail),
     message:
-      (isSaidByDetail ? detail : refusalSentence(code, detail)) +
+      (isSaidByDetail ? detail : refusalSentence(code, detail, reader)) +
       wrong.map(({ path, message }) => ` ${path.replace(/^\/body\//, '')} ${message}.`).join(''),
     ...(requestId === undefined ? {} : { requestId }),
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
   };
 }
 
-export const describeRefusal = (code: string, detail: string | undefined): ErrorReport => ({
+export const describeRefusal = (
+  code: string,
+  detail: string | undefined,
+  reader: Reader = 'shell',
+): ErrorReport => ({
   code,
-  message: refusalSentence(code, detail),
+  message: refusalSentence(code, detail, reader),
   exitCode: exitCodeOf(code),
 });
 
@@ -76,7 +79,7 @@ export const describeRefusal = (code: string, detail: string | undefined): Error
  * Builds an error message from the code's standard sentence, the detail and the suggested next
  * step.
  */
-function refusalSentence(code: string, detail: string | undefined): string {
+function refusalSentence(code: string, detail: string | undefined, reader: Reader): string {
   if (!isErrorCode(code)) {
     return detail ?? code;
   }
@@ -85,7 +88,7 @@ function refusalSentence(code: string, detail: string | undefined): string {
     hasManyReasons.has(code) ||
     detail?.startsWith(/^There is no \w+/.exec(sentence)?.[0] ?? sentence.replace(/\.$/, ''));
   const said = detail && isEnough ? detail : `${sentence} ${detail ?? ''}`.trimEnd();
-  const next = nextStep(code, detail);
+  const next = reader === 'shell' || needShell.has(code) ? nextStep(code, detail) : undefined;
   return next === undefined ? said : `${said}${/[.?]$/.test(said) ? '' : '.'} ${next}`;
 }
 
@@ -96,11 +99,14 @@ const hasManyReasons: ReadonlySet<ErrorCode> = new Set([
   'invalid_refresh_token',
 ]);
 
+/** The codes whose next step no key of the screen takes. */
+const needShell: ReadonlySet<ErrorCode> = new Set(['unreachable', 'forbidden_address']);
+
 const logInToOtherStore =
   '`chasqui login USER` logs in to this store, and `chasqui register USER` creates an account in it. If the node is yours, start it with `chasqui up` instead of `serve`: that logs you in as its admin.';
 
 const logIn =
-  '`chasqui login` logs in and saves a context. With --url or CHASQUI_URL, the context is not used.';
+  '`chasqui login` logs in and saves a context. A command with --url or CHASQUI_URL does not use the context.';
 
 const nextSteps: Partial<Record<ErrorCode, string>> = {
   unauthenticated: logIn,

@@ -1,3 +1,4 @@
+import { aimCommands, type Target } from '../../text/command-line.ts';
 import { safeJson, safeText } from '../../text/safe-text.ts';
 import type { Shell } from '../shell/shell.ts';
 import { describeError, describeRefusal, type ErrorReport } from './describe-error.ts';
@@ -21,8 +22,13 @@ export function isRefused(row: unknown): row is Refused {
 }
 
 /** Prints an error on stderr, as JSON with --json. Returns the exit code. */
-export function reportError(error: unknown, shell: Shell, json: boolean): number {
-  return write(describeError(error), '', shell, json);
+export function reportError(
+  error: unknown,
+  shell: Shell,
+  json: boolean,
+  target: Target = {},
+): number {
+  return write(aimed(describeError(error), target), '', shell, json);
 }
 
 /** Prints a refused item on stderr. Returns the exit code. */
@@ -30,15 +36,21 @@ export function reportRefused(
   { id, lease, line, error }: Refused,
   shell: Shell,
   json: boolean,
+  target: Target,
 ): number {
   const subject = id ?? lease ?? (line === undefined ? undefined : `line ${line}`);
   return write(
-    describeRefusal(error.code, error.detail),
+    aimed(describeRefusal(error.code, error.detail), target),
     subject === undefined ? '' : `${subject}: `,
     shell,
     json,
   );
 }
+
+const aimed = (report: ErrorReport, target: Target): ErrorReport => ({
+  ...report,
+  message: aimCommands(report.message, target),
+});
 
 function write(report: ErrorReport, place: string, shell: Shell, json: boolean): number {
   const line = json

@@ -1,8 +1,12 @@
+import { aimCommands, type Target } from '../../text/command-line.ts';
+
 /**
  * Describes how a command's results are shown. The printer escapes all text, so a view may include
  * untrusted text.
  */
-export type View<Row> = TableView<Row> | TextView<Row> | PlainView<Row>;
+export type View<Row> = (TableView<Row> | TextView<Row> | PlainView<Row>) & {
+  readonly namesCommands?: true;
+};
 
 export interface TableColumn<Row> {
   readonly title: string;
@@ -53,6 +57,23 @@ export const plain = <Row>(show: (row: Row) => string | Uint8Array): PlainView<R
   kind: 'plain',
   show,
 });
+
+/** Marks a view whose sentences may name commands. Never use it for a view that shows payloads. */
+export const namingCommands = <Row>(view: View<Row>): View<Row> => ({
+  ...view,
+  namesCommands: true,
+});
+
+/** Leads the commands in a view's own sentences to the target. */
+export function aimedView<Row>(view: View<Row>, target: Target): View<Row> {
+  const aimed = (show: (row: Row) => string) =>
+    view.namesCommands ? (row: Row) => aimCommands(show(row), target) : show;
+  if (view.kind === 'table') {
+    const columns = view.columns.map((column) => ({ ...column, cell: aimed(column.cell) }));
+    return { ...view, columns, empty: aimCommands(view.empty, target) };
+  }
+  return view.kind === 'text' ? { ...view, show: aimed(view.show) } : view;
+}
 
 /**
  * Formats `label value` lines with the values in one column. Absent values are left out. Each

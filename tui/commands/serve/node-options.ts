@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeSettings } from '../../../broker/main.ts';
 import { defaultUrl, settingTable, storeSettingTable } from '../../../proto/node-settings.ts';
-import { shellWord } from '../../text/shell-line.ts';
+import { writeCommand } from '../../text/command-line.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
 import { clusterSettings, secretVariable } from './cluster-options.ts';
@@ -156,7 +156,7 @@ export async function refuseOtherStore({ store, data }: StorePlace): Promise<voi
   if (other !== undefined) {
     throw new CommandError(
       'data_in_use',
-      `A node runs on this data folder already, with the store ${other}. Stop it first: chasqui down --data ${shellWord(data)}`,
+      `A node runs on this data folder already, with the store ${other}. Stop it first: ${writeCommand({ data }, 'down')}`,
     );
   }
 }

@@ -1,4 +1,4 @@
-import { shellWord } from '../../text/shell-line.ts';
+import { writeCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
 import { rowPrinter } from '../print/row-printer.ts';
 import { details, text } from '../print/view.ts';
@@ -10,14 +10,17 @@ const howToGetAdmin =
 /** Formats the startup text that says where a node listens and how to reach it. */
 export function servingText(serving: Serving): string {
   const { addresses, data, registration, context, attached } = serving;
-  const at = `--url ${addresses[0]}`;
+  const at = { url: addresses[0] };
   return details([
     ['node', addresses.join(', ')],
     ['data', data],
     ...(context === undefined
       ? ([
-          ['register', registration === 'open' ? `chasqui register USER ${at}` : undefined],
-          ['log in', `chasqui login USER ${at}`],
+          [
+            'register',
+            registration === 'open' ? writeCommand(at, 'register', ['USER']) : undefined,
+          ],
+          ['log in', writeCommand(at, 'login', ['USER'])],
         ] as const)
       : ([['context', `chasqui context use ${context}`]] as const)),
     ['admin', serving.lacksAdmin && howToGetAdmin],
@@ -25,7 +28,7 @@ export function servingText(serving: Serving): string {
       'stop',
       attached === true
         ? undefined
-        : `Ctrl-C in the foreground, or chasqui down --data ${shellWord(data)}`,
+        : `Ctrl-C in the foreground, or ${writeCommand({ data }, 'down')}`,
     ],
   ]);
 }

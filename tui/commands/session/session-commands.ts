@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import type { User } from '../../client/client.ts';
 import { ContextStore, repeatIfLost } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
-import { shellLine } from '../../text/shell-line.ts';
+import { writeCommand } from '../../text/command-line.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { contextForUser, contextOf, saveSession } from '../connection/context-of.ts';
@@ -31,14 +31,11 @@ export const register = defineCommand({
   client: true,
   passwords: { password: newPassword },
   sentence: ([user]: readonly User[]) => `User ${user!.username} registered.`,
-  view: (_options, { url, context }) =>
-    textView(({ username }: User) => {
-      const where = [
-        ...(url === undefined ? [] : ['--url', url]),
-        ...(context === undefined ? [] : ['--context', context]),
-      ];
-      return `User ${username} registered. Log in with: ${shellLine(['chasqui', 'login', username, ...where])}`;
-    }),
+  view: (_options, common) =>
+    textView(
+      ({ username }: User) =>
+        `User ${username} registered. Log in with: ${writeCommand(common, 'login', [username])}`,
+    ),
   async run({ args: { username }, options, context }) {
     const { shell, common, call, note } = context;
     const where = await contextOf(common, shell.env, new ContextStore());

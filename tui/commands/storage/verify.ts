@@ -5,7 +5,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { optional } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import type { Refused } from '../print/report-error.ts';
-import { table } from '../print/view.ts';
+import { namingCommands, table } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';
 
@@ -21,16 +21,18 @@ export const verify = defineCommand({
   examples: ['chasqui storage verify --data /var/lib/chasqui', 'chasqui storage verify today.db'],
   client: false,
   view: () =>
-    table<Verified>('The store is empty.', [
-      { title: 'PARTITION', align: 'right', cell: ({ partition }) => String(partition) },
-      { title: 'ROWS', align: 'right', cell: ({ rows }) => String(rows) },
-      { title: 'SIZE', align: 'right', cell: ({ bytes }) => bytesText(bytes) },
-      {
-        title: 'REPLAYED',
-        align: 'right',
-        cell: ({ replayed }) => (replayed === undefined ? '-' : String(replayed)),
-      },
-    ]),
+    namingCommands(
+      table<Verified>('The store is empty.', [
+        { title: 'PARTITION', align: 'right', cell: ({ partition }) => String(partition) },
+        { title: 'ROWS', align: 'right', cell: ({ rows }) => String(rows) },
+        { title: 'SIZE', align: 'right', cell: ({ bytes }) => bytesText(bytes) },
+        {
+          title: 'REPLAYED',
+          align: 'right',
+          cell: ({ replayed }) => (replayed === undefined ? '-' : String(replayed)),
+        },
+      ]),
+    ),
   async *run({ args: { file }, options, context }) {
     const store = file === undefined ? options.store : `sqlite:${resolve(file)}`;
     const place = await prepareStore({ ...options, store }, context.shell.env);

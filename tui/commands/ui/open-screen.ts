@@ -19,4 +19,7 @@ export const noMouse = flag(
 );
 
 /** The terminal UI's settings that come from command-line flags. */
-export type ScreenFlags = Pick<OpenScreenOptions, 'view' | 'isReadOnly' | 'noMouse' | 'hasBell'>;
+export type ScreenFlags = Pick<
+  OpenScreenOptions,
+  'view' | 'isReadOnly' | 'noMouse' | 'hasBell' | 'target'
+>;

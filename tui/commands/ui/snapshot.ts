@@ -1,6 +1,7 @@
 import { markOfContext } from '../../operations/saved-contexts.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
+import { targetOf } from '../connection/target-of.ts';
 import type { Option } from '../option.ts';
 import type { ViewName } from './views.ts';
 
@@ -41,7 +42,7 @@ export async function snapshot(wanted: SnapshotWanted, context: CommandContext):
     readOnly: isReadOnly,
   } = wanted;
   const mark = await markOfContext(contextName);
-  const options = { client, contextName, mark, view, isReadOnly };
+  const options = { client, contextName, mark, view, isReadOnly, target: targetOf(context) };
   return await takeSnapshot(
     options,
     { width: size.columns, height: size.rows },

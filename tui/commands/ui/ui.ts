@@ -4,6 +4,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { contextOf } from '../connection/context-of.ts';
 import { openAnonymousClient } from '../connection/open-client.ts';
+import { targetOf } from '../connection/target-of.ts';
 import { choice, flag, optionalChoice, type ValuesOf } from '../option.ts';
 import { plain } from '../print/view.ts';
 import { nodeOptions } from '../serve/node-options.ts';
@@ -64,6 +65,7 @@ export const ui = defineCommand({
     }
     const chosen = {
       view: shown.view,
+      target: targetOf(context),
       isReadOnly: shown.readOnly,
       noMouse: shown.noMouse,
       hasBell: shown.bell,

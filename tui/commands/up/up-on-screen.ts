@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { shellWord } from '../../text/shell-line.ts';
+import { writeCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
@@ -85,7 +85,7 @@ async function attachOrStart(plan: NodePlan, context: CommandContext): Promise<F
 async function keepChild(child: KeptNode, data: string, { note }: CommandContext): Promise<void> {
   await child.release();
   note(`The node runs on at ${child.address}, and its log is ${join(data, 'node.log')}.`);
-  note(`To stop it: chasqui down --data ${shellWord(data)}`);
+  note(`To stop it: ${writeCommand({ data }, 'down')}`);
 }
 
 async function stopChild(child: KeptNode, data: string, { note }: CommandContext): Promise<void> {

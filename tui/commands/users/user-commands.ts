@@ -12,7 +12,7 @@ import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { flag, integer, one, optional } from '../option.ts';
 import { forUpdate, readFlags, typedValues } from '../option-flags.ts';
-import { details, type TableView, table, text } from '../print/view.ts';
+import { details, namingCommands, type TableView, table, text } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 
 const rightsText = ({ admin, disabled, deleted }: User) =>
@@ -137,9 +137,11 @@ const patchCommand = ({ verb, patch, done, question, ...help }: UserChange): Any
     needs: () => ({ action: 'manageUsers' }),
     question: ({ args }) => question?.(args.username),
     view: () =>
-      text(
-        (user: AlteredUser) =>
-          `${user.username} ${typeof done === 'string' ? done : done(user)}.${affectedText(user.affected)}`,
+      namingCommands(
+        text(
+          (user: AlteredUser) =>
+            `${user.username} ${typeof done === 'string' ? done : done(user)}.${affectedText(user.affected)}`,
+        ),
       ),
     async run({ args: { username }, context: { client, call } }) {
       return (await client()).users.update(username, patch, call);
@@ -177,9 +179,11 @@ export const rm = defineCommand({
   question: ({ args }) =>
     `Delete ${args.username}? All their tokens, grants and MQTT sessions are deleted too.`,
   view: () =>
-    text(
-      ({ username, endedTokens, endedGrants, endedClients, affected }: RemovedUser) =>
-        `${username} is deleted, with ${countText(endedTokens, 'token')}, ${countText(endedGrants, 'grant')} and ${countText(endedClients, 'MQTT session')}. The name stays reserved.${affectedText(affected)}`,
+    namingCommands(
+      text(
+        ({ username, endedTokens, endedGrants, endedClients, affected }: RemovedUser) =>
+          `${username} is deleted, with ${countText(endedTokens, 'token')}, ${countText(endedGrants, 'grant')} and ${countText(endedClients, 'MQTT session')}. The name stays reserved.${affectedText(affected)}`,
+      ),
     ),
   async run({ args, context: { client, call, confirm } }) {
     await confirm();
@@ -224,9 +228,11 @@ export const handover = defineCommand({
   client: true,
   needs: () => ({ action: 'manageUsers' }),
   view: () =>
-    text(
-      ({ queues, topics, subscriptions, schedules, affected }: HandoverCounts) =>
-        `Handed over ${countText(queues, 'queue')}, ${countText(topics, 'topic')}${schedules ? `, ${countText(schedules, 'schedule')}` : ''} and ${countText(subscriptions, 'subscription')}.${affectedText(affected)}`,
+    namingCommands(
+      text(
+        ({ queues, topics, subscriptions, schedules, affected }: HandoverCounts) =>
+          `Handed over ${countText(queues, 'queue')}, ${countText(topics, 'topic')}${schedules ? `, ${countText(schedules, 'schedule')}` : ''} and ${countText(subscriptions, 'subscription')}.${affectedText(affected)}`,
+      ),
     ),
   async run({ args: { username, to, pattern = '*' }, context: { client, call } }) {
     return (await client()).users.handOver(username, { to, pattern }, call);

@@ -1,4 +1,5 @@
 import { type Field, FieldError, type Values } from '../../commands/verb.ts';
+import { aimCommands } from '../../text/command-line.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { isJson } from '../../text/payload-text.ts';
 import { errorText } from '../broker-connection.ts';
@@ -246,7 +247,7 @@ class Form implements Pane {
       if (index >= 0) {
         this.#goTo(index);
       }
-      this.#error = errorText(error);
+      this.#error = aimCommands(errorText(error), this.#screen.connection.target);
       return false;
     }
   }

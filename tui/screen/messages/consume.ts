@@ -1,7 +1,8 @@
 // Consuming by push: a page on which the messages of a queue or subscription arrive by themselves.
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { writeCommand } from '../../text/command-line.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
-import { shellLine } from '../../text/shell-line.ts';
 import { errorText } from '../broker-connection.ts';
 import { ask, declining, protectedText } from '../dialogs/question.ts';
 import type { Action } from '../page.ts';
@@ -110,14 +111,8 @@ class Consumer {
       run: () => this.#screen.close(),
     };
     this.#screen.open({ layout: (area) => list.place(area), actions: () => [cancel], onClose });
-    const command = shellLine([
-      'chasqui',
-      noun,
-      'receive',
-      name,
-      '--follow',
-      ...(this.#acksAll ? ['--ack'] : []),
-    ]);
+    const options = ['--follow', ...(this.#acksAll ? ['--ack'] : [])];
+    const command = writeCommand(connection.target, `${noun} receive`, [name], options);
     activity.tell('ok', `Consuming ${name}.`, { command });
   }
 

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
 import type { CallOptions, Queue, Settled, Subscription } from '../../client/client.ts';
+import { writeCommand } from '../../text/command-line.ts';
 import { counted, thousandsText, timeLeftText } from '../../text/numbers.ts';
-import { shellLine } from '../../text/shell-line.ts';
 import type { BrokerConnection } from '../broker-connection.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
@@ -117,7 +117,8 @@ export class Leases {
     const { activity, client, connection } = this.#screen;
     const { noun, name } = group;
     const requestId = randomUUID();
-    const logged = { command: shellLine(['chasqui', noun, 'receive', name]), requestId };
+    const command = writeCommand(connection.target, `${noun} receive`, [name]);
+    const logged = { command, requestId };
     const [message] = await this.take(group, { max: 1 }, { signal, requestId });
     if (message === undefined) {
       return void activity.tell(

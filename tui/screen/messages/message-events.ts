@@ -160,7 +160,7 @@ const resultLengthMax = 1_000;
 const shortened = (text: string): string =>
   text.length <= resultLengthMax
     ? text
-    : `${text.slice(0, resultLengthMax)}… (chasqui message wait prints all of it)`;
+    : `${text.slice(0, resultLengthMax)}… (the command message wait prints all of it)`;
 
 /**
  * Polls a message's state. The node reads its log for the history, so that is fetched only after a

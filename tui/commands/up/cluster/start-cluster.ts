@@ -3,7 +3,7 @@ import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { contentOf } from '../../../client/internal.ts';
 import type { NodesHere } from '../../../screen/broker-connection.ts';
-import { shellLine } from '../../../text/shell-line.ts';
+import { writeCommand } from '../../../text/command-line.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
@@ -122,15 +122,13 @@ async function startNodes(
     // The operator needs time to act.
     clearTimeout(late);
     const secretOption = 'file' in secret ? ['--cluster-secret-file', secret.file] : [];
-    const recover = [
-      'chasqui',
-      'cluster',
-      'recover',
-      '--coordinator',
-      all[0]!.cluster!.coordinator,
-      ...secretOption,
-    ];
-    for (const line of [reason, `to recover, in another terminal: ${shellLine(recover)}`]) {
+    const recover = writeCommand(
+      {},
+      'cluster recover',
+      [],
+      ['--coordinator', all[0]!.cluster!.coordinator, ...secretOption],
+    );
+    for (const line of [reason, `to recover, in another terminal: ${recover}`]) {
       if (!said.has(line)) {
         context.note(line);
       }

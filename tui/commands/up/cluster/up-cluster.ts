@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { unlessAborted } from '../../../client/internal.ts';
 import type { NodesHere } from '../../../screen/broker-connection.ts';
+import { writeCommand } from '../../../text/command-line.ts';
 import { countText } from '../../../text/numbers.ts';
-import { shellLine } from '../../../text/shell-line.ts';
 import type { CommandContext } from '../../command.ts';
 import { noteServing } from '../../serve/serving-text.ts';
 import { hasScreen } from '../../shell/shell.ts';
@@ -123,7 +123,7 @@ async function keepCluster(
 ): Promise<void> {
   await cluster.release();
   note(`The cluster keeps running, and its logs are ${join(data, '*', 'node.log')}.`);
-  note(`To stop it: ${shellLine(['chasqui', 'down', '--data', data])}`);
+  note(`To stop it: ${writeCommand({ data }, 'down')}`);
 }
 
 async function stopCluster(

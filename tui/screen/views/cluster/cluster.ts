@@ -1,4 +1,5 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { writeCommand } from '../../../text/command-line.ts';
 import { errorText } from '../../broker-connection.ts';
 import { ask } from '../../dialogs/question.ts';
 import { TextPane } from '../../lists/text-pane.ts';
@@ -162,7 +163,7 @@ function moveLeaderAction(screen: Screen, cluster: Cluster, partition: Partition
   const answers = possibleLeaders(cluster, partition).map((node) => {
     const values = { partition: String(partition.partition), node };
     const use = { verb: 'cluster lead', label: 'move leader', values, isConfirmed: true } as const;
-    const note = `chasqui cluster lead ${values.partition} ${node}`;
+    const note = writeCommand(screen.connection.target, use.verb, [values.partition, node]);
     return { label: node, note, run: (signal: AbortSignal) => runVerb(screen, use, signal) };
   });
   const refusal =

@@ -116,4 +116,20 @@ test('the first admin can set a password before logging out, and is not logged i
     assert.match(await ui.press('<escape>q'), 'Programs may use this broker.');
   }));
 
+test('the commands that the screen offers name its broker', () =>
+  withCommands(async ({ url }) => {
+    await using client = await connect({ context: 'bob' });
+    await using ui = new TestScreen(client, { contextName: 'bob', view: 'queues' });
+    assert.match(await ui.press('corders<enter>'), 'chasqui queue create orders --context bob');
+    for (const payload of [1, 2]) {
+      await client.queue('orders').send({ payload });
+    }
+    assert.match(await ui.press('r@'), 'chasqui queue receive orders --context bob');
+
+    const { accessToken: token } = await client.sessions.logIn({ username: 'bob', password });
+    await using unsaved = await connect({ nodes: url, token });
+    await using byUrl = new TestScreen(unsaved, { view: 'queues', target: { url } });
+    assert.match(await byUrl.press('r@'), `chasqui queue receive orders --url ${url}`);
+  }));
+
 test.run();

@@ -1,3 +1,4 @@
+import { writeCommand } from '../../../text/command-line.ts';
 import { ask, declining } from '../../dialogs/question.ts';
 import type { Action } from '../../page.ts';
 import { runVerb } from '../../run-verb.ts';
@@ -50,7 +51,7 @@ async function askToLogOut(screen: Screen, signal: AbortSignal): Promise<void> {
     answers: [
       declining(screen, 'Stay logged in'),
       ...(mayLackPassword ? [{ label: 'Set a password, then log out', run: setPassword }] : []),
-      { label: 'Log out', note: 'chasqui logout', run },
+      { label: 'Log out', note: writeCommand(screen.connection.target, 'logout'), run },
     ],
   });
 }

@@ -1,4 +1,5 @@
 import type { RouteExplanation } from '../../../client/client.ts';
+import { aimCommands } from '../../../text/command-line.ts';
 import { explanationLines } from '../../../text/route-text.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { type Action, pageOf } from '../../page.ts';
@@ -29,7 +30,10 @@ function openExplanation(screen: Screen, first: RouteExplanation, key: string | 
       everyMs: 3_000,
     });
     const lines = explanationLines(value).flatMap(({ text, indent, tone }) =>
-      paragraph(text, width - indent, tone).map((line) => [span(' '.repeat(indent)), ...line]),
+      paragraph(aimCommands(text, screen.connection.target), width - indent, tone).map((line) => [
+        span(' '.repeat(indent)),
+        ...line,
+      ]),
     );
     return { title: [span(`Route of ${first.address}`, 'title')], lines };
   });

@@ -1,0 +1,65 @@
+// Writes the commands that are shown to a user. Each must reach the broker that the user asked.
+import { shellLine } from './shell-line.ts';
+
+/** The options that lead a command to one broker. Without any, it goes to the default broker. */
+export interface Target {
+  readonly context?: string | undefined;
+  readonly url?: string | undefined;
+  /** The file of the CA certificate. */
+  readonly ca?: string | undefined;
+  /** The data folder, for the commands that work on a node's files. */
+  readonly data?: string | undefined;
+  /** The settings file, for the same commands. */
+  readonly config?: string | undefined;
+}
+
+const connecting =
+  /(?:queue|topic|sub|schedule|route|client|message|cause|user|grant|access|token|defs) [a-z][a-z-]*|cluster (?!recover|replace-secret)[a-z][a-z-]*|ui|register|login|logout|whoami|why|stats|history|demo/;
+const onFiles = /storage [a-z][a-z-]*|down/;
+
+const isNamedBy = ({ source }: RegExp, name: string): boolean =>
+  new RegExp(`^(?:${source})$`).test(name);
+
+/** The options of a target that the command of this name takes. */
+function optionsFor(name: string): readonly (keyof Target)[] {
+  if (isNamedBy(connecting, name)) {
+    return ['context', 'url', 'ca'];
+  }
+  return isNamedBy(onFiles, name) ? ['data', 'config'] : [];
+}
+
+/** Writes the command `name`, such as `queue send`, for a shell. */
+export function writeCommand(
+  target: Target,
+  name: string,
+  args: readonly string[] = [],
+  options: readonly string[] = [],
+): string {
+  const where = optionsFor(name).flatMap((key) => (target[key] ? [`--${key}`, target[key]] : []));
+
+  // An argument that looks like an option must follow `--`, and all options must come before that.
+  const needsDashes = args.some((word) => /^-./s.test(word));
+  const rest = needsDashes
+    ? [...options, ...where, '--', ...args]
+    : [...args, ...options, ...where];
+  return `chasqui ${name} ${shellLine(rest)}`.trim();
+}
+
+/** Matches a command's name in a sentence, and looks ahead at the rest of that command. */
+const mention = new RegExp(
+  `(?<![\\w/.-])chasqui (${connecting.source}|${onFiles.source})(?![\\w-])(?=((?:(?!chasqui |\\. )[^\`\\n])*))`,
+  'g',
+);
+
+/**
+ * Leads each command in a sentence to the target. The sentence may come from a node, which does not
+ * know how the user reached it. The options go right after the command's name, because a sentence
+ * does not show where a command ends. A command that names its broker stays as it is.
+ */
+export function aimCommands(sentence: string, target: Target): string {
+  return sentence.replace(mention, (whole, name: string, rest: string) =>
+    / --(?:context|url|ca|data|config|store|help)\b/.test(rest)
+      ? whole
+      : writeCommand(target, name),
+  );
+}

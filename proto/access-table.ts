@@ -56,6 +56,10 @@ export const accessTable = {
     right: 'admin',
   },
   delete: { title: 'delete the queue, topic or subscription', who: 'owner', right: 'admin' },
+  deleteWithSubscriptions: {
+    title: "delete a topic together with other users' subscriptions to it",
+    who: 'owner',
+  },
   changePrivate: { title: 'make a queue, topic or subscription private or public', who: 'owner' },
   share: { title: 'see, give and remove the grants for its exact name', who: 'owner' },
   manageTokens: { title: 'create, list and revoke your own tokens', who: 'everyone' },

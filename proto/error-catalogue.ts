@@ -116,7 +116,7 @@ export const errorCatalogue = {
     6,
     'The subscription is still loading earlier messages or seeking; try again when it is done, or purge it.',
   ),
-  topic_in_use: kind(409, 6, 'Subscriptions still read this topic; delete them first.'),
+  topic_in_use: kind(409, 6, 'Subscriptions still read this topic.'),
   node_alone: kind(409, 6, 'The node is alone: no other node could take over its partitions.'),
   not_in_sync: kind(
     409,

@@ -10,7 +10,7 @@ import type {
   TopicRecord,
 } from '../core/catalog/catalog-record.ts';
 import { mustTakeName } from '../core/catalog/creation.ts';
-import type { Action, Actor } from '../core/catalog/may.ts';
+import { type Action, type Actor, may } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
 import {
   allowed,
@@ -150,12 +150,29 @@ export class Directory {
     this.mustServe();
     const record = this.records(kind).get(name);
     if (record === undefined) {
-      throw new BrokerError(`${kind}_not_found`);
+      throw this.#notFound(actor, kind, name);
     }
     if (action === 'see' && this.#isShownAsMember(actor, record)) {
       return withTopicPrivacy(this.catalog, record);
     }
     return allowed(this.catalog, actor, action, record);
+  }
+
+  /**
+   * The error for an unknown name. If a subscription was just deleted with its topic, the error
+   * says so to the users who could see the subscription.
+   */
+  #notFound(actor: Actor, kind: Kind, name: string): BrokerError {
+    const deletion = kind === 'subscription' ? this.catalog.deletionOf(name) : undefined;
+    const { removed, removedBy, withTopic } = deletion ?? {};
+    if (removed === undefined || withTopic === undefined) {
+      return new BrokerError(`${kind}_not_found`);
+    }
+
+    const isPrivate = removed.options.private || withTopic.options.private;
+    const thing = { name, owner: removed.owner, options: { private: isPrivate } };
+    const detail = `${removedBy} deleted it together with its topic ${withTopic.name}.`;
+    return new BrokerError('subscription_not_found', may(actor, 'see', thing) ? { detail } : {});
   }
 
   /**

@@ -75,6 +75,7 @@ export const topicPaths = {
   addresses: '/v1/addresses',
   explain: '/v1/route',
   one: (name: string) => `/v1/topics/${segment(name)}`,
+  deletion: (name: string) => `/v1/topics/${segment(name)}/deletion`,
   purge: (name: string) => `/v1/topics/${segment(name)}/purge`,
   history: (name: string) => `/v1/topics/${segment(name)}/history`,
   messages: (name: string) => `/v1/topics/${segment(name)}/messages`,

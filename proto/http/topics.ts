@@ -65,6 +65,37 @@ export const TopicPage = component('TopicPage', {
 });
 export type TopicPage = { topics: Topic[] } & ListPlace;
 
+export const DeleteTopicQuery = exact({
+  withSubscriptions: optionalBoolean({
+    description: 'true: also delete the subscriptions whose filter names this topic',
+  }),
+  asOf: Type.Optional({
+    ...Counter,
+    description:
+      'The `asOf` of a preview. Nothing is deleted if the topic or a subscription was created after it',
+  }),
+});
+export type DeleteTopicQuery = Static<typeof DeleteTopicQuery>;
+export const TopicDeletion = component('TopicDeletion', {
+  subscriptions: { ...Counter, description: 'The subscriptions whose filter names this topic' },
+  hidden: { ...Counter, description: 'The part of `subscriptions` that you may not see' },
+  named: Type.Array(
+    exact({
+      name: Type.String(),
+      owner: Type.String(),
+      messages: Type.Optional({
+        ...Counter,
+        description: 'Its unsettled messages and dead letters. Absent if unknown',
+      }),
+    }),
+    { description: 'A few of the subscriptions that you may see' },
+  ),
+  isInUse: Type.Boolean({ description: 'true: the deletion needs `withSubscriptions`' }),
+  refusal: optionalString({ description: 'The reason why you may not use `withSubscriptions`' }),
+  asOf: { ...Counter, description: 'Pass it to the deletion, to delete only what was counted' },
+});
+export type TopicDeletion = Static<typeof TopicDeletion>;
+
 export const listNamesQuery = {
   owner: optionalString({
     maxLength: limits.usernameLengthMax,

@@ -155,6 +155,9 @@ export const waitSampleFeatureLevel = 8;
 /** The level at which every leader can sort its queues by severity. */
 export const severitySortFeatureLevel = 8;
 
+/** The feature level from which the catalog says that a subscription was deleted with its topic. */
+export const deletedWithTopicFeatureLevel = 9;
+
 /** The size of the largest payload that a cluster at this feature level takes. */
 export function payloadBytesMaxAt(level: number): number {
   return level >= 6 ? limits.payloadBytesMax : limits.earlierPayloadBytesMax;
@@ -227,6 +230,8 @@ const levelRules: readonly LevelRule[] = [
   },
 
   { level: 8, applies: (entry) => entry.groupDefined?.options?.lateAfterMs === 0 },
+
+  { level: 9, applies: (entry) => entry.groupRemoved?.withTopic },
 ];
 
 /**

@@ -109,6 +109,8 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
   readonly deletesNothing?: true;
   /** The passwords that the command prompts for. The terminal UI shows them as form fields. */
   readonly passwords?: ArgumentSet;
+  /** The form in the terminal UI: a text above its fields, and values that replace the defaults. */
+  readonly form?: { readonly text: string; readonly values: TypedValues };
   /**
    * Returns the permission that the command needs, to check it before prompting. `args` may still
    * be incomplete.

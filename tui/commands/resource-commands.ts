@@ -13,7 +13,7 @@ import { safeText } from '../text/safe-text.ts';
 import { type CommandContext, defineCommand, type Need } from './command.ts';
 import { usageError } from './command-error.ts';
 import { namesOptions } from './common-options.ts';
-import { confirmFlag } from './confirm.ts';
+import { confirmFlag, planOnce } from './confirm.ts';
 import { noteRemains } from './groups/remains.ts';
 import {
   type Argument,
@@ -71,6 +71,20 @@ export interface ResourceKind<View extends Resource = Resource> {
   details(view: View): string;
   /** Describes the messages that `rm` would delete. */
   content(view: View): string;
+  /** Finds out what else `rm` would delete with these options, before it asks. */
+  planRemoval?(
+    name: string,
+    options: NamedValues,
+    context: CommandContext,
+  ): Promise<RemovalPlan | undefined>;
+}
+
+/** The things that `rm` deletes besides the resource and its messages. */
+export interface RemovalPlan {
+  /** The words for them in the question. */
+  readonly alsoDeleted: string | undefined;
+  /** The options for `remove` that keep it from deleting more than the question said. */
+  readonly conditions: object;
 }
 
 /** Describes the `create` command of queues or topics, which need only a name and options. */
@@ -227,17 +241,22 @@ export const rm = (kind: ResourceKind) =>
     ],
     client: true,
     needs: right(kind, 'delete'),
-    async question({ args, context: { client, call } }) {
-      const view = await kind.calls(await client()).info(nameIn(args), call);
-      return `Delete ${kind.word} ${view.name} with ${kind.content(view)}?`;
+    async question({ args, options, context }) {
+      const name = nameIn(args);
+      const view = await kind.calls(await context.client()).info(name, context.call);
+      const plan = await planOnce(args, async () => kind.planRemoval?.(name, options, context));
+      const more = plan?.alsoDeleted ? `, and ${plan.alsoDeleted}` : '';
+      return `Delete ${kind.word} ${view.name} with ${kind.content(view)}${more}?`;
     },
     view: () => deletedView(kind.word, kind.Word),
     async run({ args, options: { yes: _, ifExists, ...more }, context }) {
       const name = nameIn(args);
       const calls = kind.calls(await context.client());
-      const remove = () => calls.remove(name, { ...context.call, ...more });
       try {
         await context.confirm();
+        // With --yes there was no question, and so there is no plan.
+        const plan = await planOnce<RemovalPlan | undefined>(args, async () => undefined);
+        const remove = () => calls.remove(name, { ...context.call, ...more, ...plan?.conditions });
         await (ifExists ? repeatIfLost(remove) : remove());
         await noteRemains(kind.word, context);
         return { name, deleted: true };

@@ -351,6 +351,28 @@ test('a person sees tables and sentences', () =>
     assert.match(no.shell.questions[0]!, /^Delete topic orders with \d+ B of messages\? /);
   }));
 
+test('topic rm --with-subscriptions counts them in its question, and deletes them', () =>
+  withCommands(async ({ run }) => {
+    const terminal = { stdin: true, stdout: true, stderr: true };
+    succeeded(await run('topic create shop'));
+    succeeded(await run('sub create open shop/# --context bob'));
+    succeeded(await run('sub create secret shop/# --private --context bob'));
+    succeeded(await run('topic publish shop 1'));
+    assert.match((await run('topic rm shop --yes')).err, '--with-subscriptions');
+
+    const yes = startCommandLine('topic rm shop --with-subscriptions', {
+      terminal,
+      answers: ['y'],
+    });
+    succeeded(await yes.ended);
+    assert.match(
+      yes.shell.questions[0]!,
+      'and 2 subscriptions (open of bob with 1 message, 1 that you may not see)?',
+    );
+    const { err } = await run('sub receive secret --context bob');
+    assert.match(err, 'ana deleted it together with its topic shop.');
+  }));
+
 test('an invalid address and an invalid filter each have their own error code', () =>
   withCommands(async ({ run }) => {
     succeeded(await run('topic create orders'));

@@ -95,6 +95,8 @@ export class Verb {
   readonly name: string;
   readonly summary: string;
   readonly fields: readonly Field[];
+  /** A text for the top of the command's form. */
+  readonly formText: string | undefined;
   /** Whether the command deletes data, and so needs `--yes` in a script. */
   readonly destroys: boolean;
   readonly #command: AnyCommand;
@@ -103,6 +105,7 @@ export class Verb {
     this.#command = command;
     this.name = command.name;
     this.summary = command.summary;
+    this.formText = command.form?.text;
     this.destroys = 'yes' in command.options && !command.deletesNothing;
     const inputs = Object.entries({ ...command.arguments, ...command.options }).filter(
       ([, one]) => !one.shellOnly,
@@ -139,18 +142,28 @@ export class Verb {
       defaults.private && !present
         ? await client?.clusterSettings().catch(() => undefined)
         : undefined;
-    return { ...defaults, ...(settings?.closed && { private: 'yes' }), ...values, ...present };
+    const preselected = {
+      ...(settings?.closed && { private: 'yes' }),
+      ...this.#command.form?.values,
+    };
+    return { ...defaults, ...preselected, ...values, ...present };
   }
 
   /**
    * Validates a submitted form and returns the command, ready to run. Fields that still have their
    * initial (`current`) value are not sent, so they cannot overwrite another user's change.
-   * `target` is the screen's broker, for the commands that are shown.
+   * `target` is the screen's broker, for the commands that are shown. `flags` sets flags that have
+   * no field.
    * @throws FieldError
    */
-  prepare(values: Values, current: Values = {}, target: Target = {}): PreparedVerb {
+  prepare(
+    values: Values,
+    current: Values = {},
+    target: Target = {},
+    flags: readonly string[] = [],
+  ): PreparedVerb {
     const command = this.#command;
-    const given = new Map<string, string>();
+    const given = new Map(flags.map((name) => [name, 'yes']));
     for (const { name, label, initial, required } of this.fields) {
       const typed = values[name];
       if (required && !typed?.trim()) {

@@ -22,12 +22,13 @@ import * as schedule from './schedules/schedule-commands.ts';
 import { type LoggedIn, login, logout, register } from './session/session-commands.ts';
 import * as sub from './subscriptions/sub-commands.ts';
 import * as token from './token/token-commands.ts';
+import { previewDeletion } from './topics/deletion-plan.ts';
 import * as topic from './topics/topic-commands.ts';
 import * as user from './users/user-commands.ts';
 import { Verb } from './verb.ts';
 
 // These read and write the values of single verbs, for the screen's forms.
-export { type LoggedIn, messageValues, parseDuration, publishTimeName };
+export { type LoggedIn, messageValues, parseDuration, previewDeletion, publishTimeName };
 
 /**
  * Wraps CLI commands for the terminal UI, keyed by their full name. `prefix` is its start, such as

@@ -102,23 +102,9 @@ test('a topic is created, subscribed to and deleted, and a subscription is moved
     assert.match(await ui.press('Sworkers<enter>'), /\[3 subs \(1\)\].*▸ +workers +sales\/#/s);
     await ui.press(':sub seek<enter>earliest<enter><down><enter>');
     await ui.until(/\[ready 1\]/);
-    assert.match(await ui.press('2d'), '✖ The subscription workers reads sales. Delete it first');
-    assert.is(ui.screen.pages.length, 1, 'no question is open');
-    await ui.press('3d<down><enter>');
-    await ui.until(/No subscriptions yet/);
-    await ui.press('2d<down><enter>');
+    assert.match(await ui.press('2d'), /and 1 subscription.*▸ Keep/s);
+    await ui.press('<down><enter>');
     await ui.until(/No topics yet/);
-  }));
-
-test('a subscription whose owner may not read the topic does not prevent the question', () =>
-  withScreen({ view: 'topics' }, async (ui, admin, node) => {
-    await using ana = await connect({ nodes: node.url, token: await node.tokenOf('ana') });
-    await admin.topics.create({ name: 'pay', private: true });
-    await admin.grants.put('ana', 'pay', ['consume']);
-    await ana.subscriptions.put('hers', { filter: 'pay/#' });
-    assert.match(await ui.press('<ctrl-r>d'), 'The subscription hers reads pay.');
-    await admin.grants.remove('ana', 'pay');
-    assert.match(await ui.press('d'), /Delete topic pay.*▸ Keep/s);
   }));
 
 test('a protected context asks before every change, and Enter alone changes nothing', () =>

@@ -8,7 +8,7 @@ import {
   type Values,
   type VerbOutcome,
 } from '../commands/verb.ts';
-import { parseDuration, type VerbName, verbs } from '../commands/verbs.ts';
+import { parseDuration, previewDeletion, type VerbName, verbs } from '../commands/verbs.ts';
 import { defined } from '../operations/defined.ts';
 import { aimCommands } from '../text/command-line.ts';
 import { optionName } from '../text/option-text.ts';
@@ -17,7 +17,6 @@ import { errorText } from './broker-connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
 import { ask, askIfProtected, declining, protectedText } from './dialogs/question.ts';
 import { showSecret } from './dialogs/secret.ts';
-import { allPages } from './lists/all-pages.ts';
 import type { Action } from './page.ts';
 import type { PollCall, Reading } from './polls.ts';
 import type { Screen } from './screen.ts';
@@ -120,7 +119,7 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
   const keepsDraft = fields.some(({ name }) => name === 'payload');
   openForm(screen, {
     title: form.title ?? verb.summary,
-    text: form.text,
+    text: form.text ?? verb.formText,
     focus: form.focus,
     fields: fields.flatMap((field) =>
       field.name === 'password' ? [field, repeatedPassword] : [field],
@@ -194,12 +193,10 @@ const needsName = ({ connection }: Screen, { isProtected, verb }: VerbUse): bool
   isProtected ?? (verbs[verb].destroys && connection.mark.protected === true);
 
 /** Asks the verb's question, if it has one, and goes on with the chosen answer. */
-async function confirm(screen: Screen, first: Prepared, signal: AbortSignal): Promise<void> {
-  const { alternatives = [], isConfirmed, key, label, verb } = first.use;
-  const { reopenForm } = first;
-  if (verb === 'topic rm') {
-    await refuseIfSubscribed(screen, first.values.topic!.trim(), signal);
-  }
+async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal): Promise<void> {
+  const { alternatives = [], isConfirmed, key, label, verb } = prepared.use;
+  const { reopenForm } = prepared;
+  const first = verb === 'topic rm' ? await withSubscriptions(screen, prepared, signal) : prepared;
   const others = alternatives.map((use) => ({
     use,
     values: use.values ?? {},
@@ -347,29 +344,19 @@ async function execute(
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/**
- * Throws if the node would refuse to delete the topic. If that is not certain, the node decides
- * later.
- */
-async function refuseIfSubscribed(
-  { client }: Screen,
-  topic: string,
+/** Adds --with-subscriptions to `topic rm` if the topic needs it. The question then counts them. */
+async function withSubscriptions(
+  { client, connection }: Screen,
+  prepared: Prepared,
   signal: AbortSignal,
-): Promise<void> {
-  const all = await allPages('subscriptions', (page) =>
-    client.subscriptions.list(page, { signal }),
-  );
-  const reader = all.find(({ filter }) => filter.split('/', 1)[0] === topic);
-  if (reader === undefined) {
-    return;
+): Promise<Prepared> {
+  const { use, values } = prepared;
+  const preview = await previewDeletion(client, values.topic!.trim(), { signal });
+  if (!preview?.isInUse) {
+    return prepared;
   }
-  // A subscription whose owner may not read the topic is deleted with it.
-  const query = { username: reader.owner, action: 'browse', name: reader.filter } as const;
-  const access = await client.grants.explain(query, { signal }).catch(() => undefined);
-  const wayOut = 'Delete it first: press 3, then d. :topic purge deletes only the messages.';
-  if (access?.decisions.some(({ allowed }) => allowed)) {
-    throw new Error(`The subscription ${reader.name} reads ${topic}. ${wayOut}`);
-  }
+  const call = verbs[use.verb].prepare(values, {}, connection.target, ['withSubscriptions']);
+  return { ...prepared, call };
 }
 
 /**

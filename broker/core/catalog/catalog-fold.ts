@@ -1,6 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { assert } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
@@ -84,6 +85,11 @@ export class CatalogFold extends CatalogContents implements Fold {
   /** Finds a queue or subscription that was deleted recently. */
   deletedGroup(id: number): GroupRecord | undefined {
     return this.#recent.lastOf(id)?.removed;
+  }
+
+  /** Finds the deletion of a subscription by its name, if that was recent. */
+  deletionOf(subscription: string): RecentChange | undefined {
+    return this.#recent.lastRemovalOf(subscription);
   }
 
   // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one flat list of all kinds
@@ -213,7 +219,8 @@ export class CatalogFold extends CatalogContents implements Fold {
       return;
     }
     this.#remove(group);
-    this.#recent.add({ offset, id: group.id, removedBy: by ?? '', removed: group });
+    const withTopic = removed.withTopic ? this.topics.get(firstLevel(group.filter)) : undefined;
+    this.#recent.add({ offset, id: group.id, removedBy: by ?? '', removed: group, withTopic });
   }
 
   #removeTopic(offset: number, removed: NonNullable<IEntry['topicRemoved']>): void {

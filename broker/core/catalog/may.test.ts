@@ -47,6 +47,7 @@ const expected: Readonly<Record<Action, readonly string[]>> = {
   redrive: change,
   deleteMessage: change,
   delete: change,
+  deleteWithSubscriptions: owned,
   changePrivate: owned,
   share: owned,
   manageTokens: own,

@@ -1,4 +1,4 @@
-import type { GroupRecord } from './catalog-record.ts';
+import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 
 /** An entry of the catalog that defined, altered or removed a queue, a topic or a subscription. */
 export interface RecentChange {
@@ -10,6 +10,8 @@ export interface RecentChange {
   readonly removedBy: string | undefined;
   /** The last definition of a removed queue or subscription. */
   readonly removed?: GroupRecord;
+  /** The topic with which a subscription was removed. */
+  readonly withTopic?: TopicRecord | undefined;
   /** The connection of a changed MQTT session: its node's process, and its number there. */
   readonly process?: string;
   readonly serial?: number;
@@ -64,6 +66,13 @@ export class RecentChanges {
 
   lastOf(id: number): RecentChange | undefined {
     return this.#changes.findLast((change) => change.id === id);
+  }
+
+  /** Finds the latest removal of a subscription of this name. */
+  lastRemovalOf(subscription: string): RecentChange | undefined {
+    return this.#changes.findLast(
+      ({ removed }) => removed?.kind === 'subscription' && removed.name === subscription,
+    );
   }
 
   forget(): void {

@@ -258,6 +258,13 @@ export const apiExamples = {
   Topic: topic,
   TopicPage: { topics: [topic] } satisfies topics.TopicPage,
   TopicOptionsPatch: { retentionMs: 2_592_000_000 } satisfies topics.TopicOptionsPatch,
+  TopicDeletion: {
+    subscriptions: 2,
+    hidden: 1,
+    named: [{ name: 'eu-orders', owner: 'ann', messages: 6 }],
+    isInUse: true,
+    asOf: 15,
+  } satisfies topics.TopicDeletion,
   TopicMessages: { messages: [{ ...published, offset: 88 }] } satisfies topics.TopicMessages,
   AddressPage: { rows: [], start: 0, total: 0, addresses: 0, incomplete: 'reading' },
   RouteExplanation: {

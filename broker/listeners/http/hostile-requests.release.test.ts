@@ -158,6 +158,13 @@ const easyRouter: EdgeScript['router'] = {
     delete: async () => {},
   },
   topics: {
+    previewDeletion: async () => ({
+      subscriptions: 0,
+      hidden: 0,
+      named: [],
+      isInUse: false,
+      asOf: 1,
+    }),
     create: async () => topic,
     get: async () => topic,
     list: async () => ({ items: [topic], cursor: undefined }),

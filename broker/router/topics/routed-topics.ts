@@ -2,18 +2,18 @@ import {
   type AddressesQuery,
   type AddressPage,
   CreateTopic,
+  type DeleteTopicQuery,
+  type TopicDeletion,
   TopicOptionsPatch,
 } from '../../../proto/http/topics.ts';
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { TopicOptions } from '../../../proto/options.ts';
 import { newTopicOptions, withDefaults } from '../../../proto/options.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { SubscriptionRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { mayAdopt } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { isShownTo, ownerMayRead } from '../../core/catalog/resource-access.ts';
-import { type Directory, isInternalUser } from '../directory.ts';
+import type { Directory } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import type { ListPage, ListRequest, Page, SearchedPage } from '../lists/list-types.ts';
 import { listPage } from '../lists/listing.ts';
@@ -24,6 +24,7 @@ import { readOwnPart } from '../messages/read-messages.ts';
 import { AddressTree } from './address-tree.ts';
 import { topicUpdate } from './automatic-topics.ts';
 import { readRetained } from './read-retained.ts';
+import { deleteTopic, previewDeletion } from './topic-deletion.ts';
 import type * as api from './topic-types.ts';
 
 export class RoutedTopics implements api.TopicCalls {
@@ -85,20 +86,12 @@ export class RoutedTopics implements api.TopicCalls {
     return (await topicViews(this.#directory.ports, [record]))[0]!;
   }
 
-  delete(actor: Actor, name: string): Promise<void> {
-    return this.#directory.remove(actor, 'topic', name, async (topic) => {
-      const { id } = topic;
-      await this.#removeReaders(actor, topic);
-      const keepsPrivate = this.#directory.catalog.featureLevel >= teamsFeatureLevel;
-      const offset = await this.#directory.append({
-        topicRemoved: { id, by: actor.user, keepsPrivate },
-      });
-      // The catalog ignores the removal if a new subscription came first in the log.
-      if (this.#directory.catalog.topicById(id) !== undefined) {
-        this.#mustBeUnused(actor, this.#directory.catalog.subscriptionOf(name));
-      }
-      return offset;
-    });
+  delete(actor: Actor, name: string, options: DeleteTopicQuery = {}): Promise<void> {
+    return deleteTopic(this.#directory, actor, name, options);
+  }
+
+  previewDeletion(actor: Actor, name: string): Promise<TopicDeletion> {
+    return previewDeletion(this.#directory, actor, name);
   }
 
   purge(actor: Actor, name: string): Promise<{ dropped: number }> {
@@ -188,45 +181,5 @@ export class RoutedTopics implements api.TopicCalls {
     const detail =
       'MQTT clients already use it with one partition, and that number cannot change. Create it with one partition, or let an admin delete it first.';
     throw new BrokerError('topic_exists', { detail });
-  }
-
-  /**
-   * Deletes a topic's subscriptions. Throws, and deletes none, if one of them protects the topic.
-   */
-  async #removeReaders(actor: Actor, topic: TopicRecord): Promise<void> {
-    const directory = this.#directory;
-    const readers = [...directory.catalog.subscriptions.withKey(topic.name)];
-    const protector = readers.find((reader) => this.#protects(reader, topic));
-    this.#mustBeUnused(actor, protector);
-    const remove = async (reader: SubscriptionRecord) => {
-      await directory.append({ groupRemoved: { id: reader.id, by: actor.user } });
-      directory.noteLoss('deleted', actor, reader);
-    };
-    await Promise.all(readers.map(remove));
-  }
-
-  /**
-   * Whether a subscription prevents its topic's deletion. Not if it serves `$share`, or its owner
-   * lost the right to read.
-   */
-  #protects(reader: SubscriptionRecord, topic: TopicRecord): boolean {
-    if (isInternalUser(reader.owner)) {
-      return false;
-    }
-    return ownerMayRead(this.#directory.catalog, reader, topic);
-  }
-
-  /**
-   * Throws if the topic has a `reader`. Deleting the topic would destroy that subscriber's
-   * messages.
-   */
-  #mustBeUnused(actor: Actor, reader: SubscriptionRecord | undefined): void {
-    if (reader === undefined) {
-      return;
-    }
-    const detail = isShownTo(this.#directory.catalog, actor)(reader)
-      ? `The subscription ${reader.name} reads it.`
-      : "Another user's private subscription reads it. An admin can delete that.";
-    throw new BrokerError('topic_in_use', { detail });
   }
 }

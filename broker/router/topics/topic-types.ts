@@ -1,4 +1,9 @@
-import type { AddressesQuery, AddressPage } from '../../../proto/http/topics.ts';
+import type {
+  AddressesQuery,
+  AddressPage,
+  DeleteTopicQuery,
+  TopicDeletion,
+} from '../../../proto/http/topics.ts';
 import type { TopicOptions } from '../../../proto/options.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ListPage, ListRequest, Page, SearchedPage } from '../lists/list-types.ts';
@@ -35,7 +40,9 @@ export interface TopicCalls {
     name: string,
     options: Partial<Omit<TopicOptions, 'private'>>,
   ): Promise<TopicView>;
-  delete(actor: Actor, name: string): Promise<void>;
+  delete(actor: Actor, name: string, options?: DeleteTopicQuery): Promise<void>;
+  /** Describes the subscriptions that would be deleted with a topic. */
+  previewDeletion(actor: Actor, name: string): Promise<TopicDeletion>;
   /**
    * Drops all messages of a topic, once no subscription is replaying them. Subscriptions keep their
    * backlogs.

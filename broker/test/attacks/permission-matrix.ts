@@ -248,6 +248,7 @@ const table: Readonly<Record<string, Row>> = {
   publishToTopic: { needs: 'publish', json: () => messages },
   updateTopic: { needs: 'admin', json: () => ({ retentionMs: 2_000 }) },
   purgeTopic: { needs: 'admin' },
+  previewTopicDeletion: { needs: 'admin' },
   putSubscription: {
     needs: 'to subscribe',
     name: ({ subscription }, caller) => `${subscription}-of-${caller}`,

@@ -167,7 +167,10 @@ export class RandomHistory {
   async delete(): Promise<void> {
     const thing = this.#thing();
     const player = this.#player(thing);
-    if (!thing || !(await this.#call(player, 'DELETE', `${paths[thing.kind]}/${thing.name}`)).ok) {
+    const isForced = thing?.kind === 'topic' && this.#random.chance(0.5);
+    const query = isForced ? '?withSubscriptions=true' : '';
+    const path = thing && `${paths[thing.kind]}/${thing.name}${query}`;
+    if (!path || !(await this.#call(player, 'DELETE', path)).ok) {
       return;
     }
     assert.ok(this.#model.has(player, 'admin', thing), 'a stranger deleted it');
@@ -175,6 +178,10 @@ export class RandomHistory {
     const readers = [...this.#model.things].filter(
       ({ filter }) => filter?.split('/')[0] === thing.name,
     );
+    for (const reader of thing.kind === 'topic' ? readers : []) {
+      const mayGo = this.#model.mayDeleteWithTopic(player, thing, reader, isForced);
+      assert.ok(mayGo, `the subscription ${reader.name} was lost with its topic`);
+    }
     for (const gone of [...(thing.kind === 'topic' ? readers : []), thing]) {
       this.#model.delete(gone);
     }

@@ -109,6 +109,22 @@ export class RightsModel {
     );
   }
 
+  /** Whether a caller who may delete a topic may delete one of its subscriptions with it. */
+  mayDeleteWithTopic(
+    caller: Caller,
+    topic: Thing,
+    subscription: Thing,
+    withSubscriptions: boolean,
+  ): boolean {
+    // A subscription whose owner may have lost the right to read does not protect its topic.
+    if (topic.isPrivate && ![this.#admin, topic.owner].includes(subscription.owner)) {
+      return true;
+    }
+    const isInCharge = !caller.scope && [this.#admin, topic.owner].includes(caller.user);
+    const isOwn = subscription.owner === caller.user && this.has(caller, 'admin', subscription);
+    return withSubscriptions && (isInCharge || isOwn);
+  }
+
   mayGrant(by: string, pattern: string): boolean {
     return by === this.#admin || this.#namedBy(pattern).some(({ owner }) => owner === by);
   }

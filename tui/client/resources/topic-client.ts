@@ -159,10 +159,11 @@ export class TopicClient<Payload = unknown> {
   }
 
   /**
-   * Deletes the topic with its messages.
+   * Deletes the topic with its messages. `withSubscriptions` also deletes the subscriptions whose
+   * filter names it. For those of other users, you must be logged in as its owner or an admin.
    * @throws ChasquiError `topic_in_use` while a subscription reads only this topic, `forbidden`.
    */
-  remove(options?: CallOptions): Promise<void> {
+  remove(options?: CallOptions & { readonly withSubscriptions?: boolean }): Promise<void> {
     return this.#topics.remove(this.name, options);
   }
 }

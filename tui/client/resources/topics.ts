@@ -6,14 +6,17 @@ import type {
   AddressesQuery,
   AddressPage,
   CreateTopic,
+  DeleteTopicQuery,
   ListNamesQuery,
   ReadTopicQuery,
   RetainedQuery,
   Topic,
+  TopicDeletion,
   TopicMessages,
   TopicOptionsPatch,
   TopicPage,
 } from '../../../proto/http/topics.ts';
+import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -100,15 +103,36 @@ export class Topics extends RestCalls {
   }
 
   /**
-   * Deletes the topic with its messages.
+   * Deletes the topic with its messages. `withSubscriptions` also deletes the subscriptions whose
+   * filter names it. For those of other users, you must be logged in as its owner or an admin.
    * @throws ChasquiError `topic_in_use` while a subscription reads only this topic, `forbidden`.
    */
-  async remove(name: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.call({
+  async remove(name: string, options: CallOptions & DeleteTopicQuery = {}): Promise<void> {
+    const { withSubscriptions, asOf, ...rest } = options;
+    // An older node refuses these parameters, even with the value false.
+    const query = { withSubscriptions: withSubscriptions || undefined, asOf };
+    await this.calls
+      .call({
+        ...rest,
+        method: 'DELETE',
+        path: topicPaths.one(name),
+        query,
+        repeatable: false,
+      })
+      .catch(explainOlderNode);
+  }
+
+  /**
+   * Counts the subscriptions that `remove` would delete with the topic. Give it the result's
+   * `asOf`, so that it deletes no newer subscription.
+   * @throws ChasquiError `topic_not_found`, `forbidden`.
+   */
+  previewRemove(name: string, options: CallOptions = {}): Promise<TopicDeletion> {
+    return this.calls.ask({
       ...options,
-      method: 'DELETE',
-      path: topicPaths.one(name),
-      repeatable: false,
+      method: 'GET',
+      path: topicPaths.deletion(name),
+      repeatable: true,
     });
   }
 
@@ -187,4 +211,14 @@ export class Topics extends RestCalls {
       repeatable: true,
     });
   }
+}
+
+/** Throws an error again. A node that does not know `withSubscriptions` gives `upgrade_needed`. */
+function explainOlderNode(cause: unknown): never {
+  const issues = cause instanceof ChasquiError ? cause.issues : undefined;
+  if (!issues?.some(({ path }) => path === '/query/withSubscriptions')) {
+    throw cause;
+  }
+  const detail = 'This node cannot delete a topic with its subscriptions. Nothing was deleted.';
+  throw new ChasquiError('upgrade_needed', { detail, cause });
 }

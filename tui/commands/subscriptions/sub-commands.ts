@@ -90,6 +90,10 @@ export const create = defineCommand({
     "chasqui sub create created '*/*/created' --start 2h --max-attempts 3",
   ],
   client: true,
+  form: {
+    text: 'Private: only you, admins and people you allow can use it. Otherwise every user can receive and ack its messages.',
+    values: { private: 'yes' },
+  },
   view: () => text(subscribedText),
   async run({ args: { name, filter }, options, context }) {
     const { subscriptions } = await context.client();

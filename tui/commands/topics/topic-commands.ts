@@ -32,6 +32,7 @@ import { instantOf, unixTime } from '../parse/instant.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import { details, table, text } from '../print/view.ts';
 import { type Creatable, type ResourceKind, right } from '../resource-commands.ts';
+import { planDeletion } from './deletion-plan.ts';
 
 const topicArgument: Argument<string> = one('Name of the topic', 'topic');
 
@@ -86,8 +87,14 @@ export const topicKind: ResourceKind<Topic> & Creatable = {
   },
   rm: {
     details:
-      'Refused while a subscription names this topic in its filter. Delete the subscription first. A subscription whose owner may no longer read the topic is deleted with it.',
+      "Refused while a subscription names this topic in its filter, unless you add --with-subscriptions. Only the logged-in owner or an admin may delete other users' subscriptions that way. A subscription whose owner may no longer read the topic is always deleted with it. Subscriptions whose filter begins with a wildcard stay.",
+    options: {
+      withSubscriptions: flag('Also delete its subscriptions, with their messages', {
+        shellOnly: true,
+      }),
+    },
   },
+  planRemoval: planDeletion,
   calls: (client) => client.topics,
   table: () => topicTable,
   details: topicDetails,

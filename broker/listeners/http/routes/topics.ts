@@ -56,11 +56,22 @@ export const topicRoutes = [
   route('DELETE /v1/topics/:name', 'deleteTopic', {
     summary: 'Delete a topic and its messages',
     description:
-      'Refused while the filter of a subscription names this topic. A subscription whose owner may no longer read the topic is deleted with it. Subscriptions whose filter begins with a wildcard keep their messages.',
+      "Refused while the filter of a subscription names this topic, unless `withSubscriptions` is true. Only the logged-in owner or an admin may delete other users' subscriptions that way: no token and no grant allows it. A subscription whose owner may no longer read the topic is always deleted with it. Subscriptions whose filter begins with a wildcard stay, and keep their messages.",
     permission: owner,
+    querystring: schemas.DeleteTopicQuery,
     answers: { 204: { description: 'Deleted' } },
     errors: ['topic_in_use'],
-    handle: ({ router }, { identity, params }) => router.topics.delete(identity, params.name),
+    handle: ({ router }, { identity, params, query }) =>
+      router.topics.delete(identity, params.name, query),
+  }),
+
+  route('GET /v1/topics/:name/deletion', 'previewTopicDeletion', {
+    summary: 'Count the subscriptions that would be deleted with a topic',
+    description: 'Nothing is deleted.',
+    permission: owner,
+    answers: { 200: { description: 'The preview', schema: schemas.TopicDeletion } },
+    handle: ({ router }, { identity, params }) =>
+      router.topics.previewDeletion(identity, params.name),
   }),
 
   route('POST /v1/topics/:name/purge', 'purgeTopic', {

@@ -1,0 +1,60 @@
+import type { CallOptions, Chasqui, TopicDeletion } from '../../client/client.ts';
+import { hasCode } from '../../operations/has-code.ts';
+import { countText } from '../../text/numbers.ts';
+import type { CommandContext } from '../command.ts';
+import { CommandError } from '../command-error.ts';
+import type { RemovalPlan } from '../resource-commands.ts';
+
+/** Fetches the preview of a topic's deletion. Undefined if the node is too old to give one. */
+export function previewDeletion(
+  { topics }: Chasqui,
+  name: string,
+  call: CallOptions,
+): Promise<TopicDeletion | undefined> {
+  return topics.previewRemove(name, call).catch((error: unknown) => {
+    if (hasCode(error, 'route_not_found')) {
+      return undefined;
+    }
+    throw error;
+  });
+}
+
+/** Counts the subscriptions that `topic rm` would delete, and limits the deletion to them. */
+export async function planDeletion(
+  name: string,
+  { withSubscriptions }: Readonly<Record<string, unknown>>,
+  { client, call }: CommandContext,
+): Promise<RemovalPlan | undefined> {
+  const preview = await previewDeletion(await client(), name, call);
+  // Without the option, the node refuses to delete a topic that is in use.
+  if (preview === undefined || (preview.isInUse && !withSubscriptions)) {
+    return undefined;
+  }
+  if (preview.refusal !== undefined) {
+    throw new CommandError('forbidden', preview.refusal);
+  }
+  return {
+    alsoDeleted: preview.subscriptions > 0 ? subscriptionsText(preview) : undefined,
+    conditions: withSubscriptions ? { asOf: preview.asOf } : {},
+  };
+}
+
+function subscriptionsText({ subscriptions, hidden, named }: TopicDeletion): string {
+  const all = countText(subscriptions, 'subscription');
+  if (hidden === subscriptions) {
+    return `${all} that you may not see`;
+  }
+
+  const parts = named.map(({ name, owner, messages }) => {
+    const content = messages === undefined ? 'its messages' : countText(messages, 'message');
+    return `${name} of ${owner} with ${content}`;
+  });
+  const unnamed = subscriptions - hidden - named.length;
+  if (unnamed > 0) {
+    parts.push(`${unnamed} more`);
+  }
+  if (hidden > 0) {
+    parts.push(`${hidden} that you may not see`);
+  }
+  return `${all} (${parts.join(', ')})`;
+}

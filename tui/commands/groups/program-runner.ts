@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { Socket } from 'node:net';
+import { closeSync } from 'node:fs';
+import { Socket } from 'node:net';
 import { stripVTControlCharacters } from 'node:util';
 import { exceptionIn, firstLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -11,6 +12,7 @@ import { countText, durationText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { outgoingPayload } from '../parse/outgoing-payload.ts';
+import { type Pipe, RealPipes } from './real-pipes.ts';
 
 interface RunnerOptions {
   /** Most messages to process. */
@@ -53,6 +55,7 @@ export class ProgramRunner {
   readonly #program: readonly string[];
   readonly #options: RunnerOptions;
   readonly #stop = new AbortController();
+  readonly #pipes = new RealPipes();
   #cancelIdle: () => void = () => {};
   #running = 0;
   #taken = 0;
@@ -122,6 +125,7 @@ export class ProgramRunner {
    */
   finish(): void {
     this.#cancelIdle();
+    this.#pipes.close();
     const { context, timeout } = this.#options;
     if (this.#failure !== undefined) {
       throw this.#failure;
@@ -177,6 +181,7 @@ export class ProgramRunner {
       stdin,
       env,
       keepsOutput,
+      stderr: this.#pipes.take(),
       stop: signal,
       killsLate,
       kill: forced,
@@ -252,6 +257,8 @@ interface ProgramRun {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Whether stdout is collected instead of passed on. */
   readonly keepsOutput: boolean;
+  /** The pipe for stderr. Without one, the program gets a socket. */
+  readonly stderr: Pipe | undefined;
   /** Aborting it sends SIGTERM to the program. */
   readonly stop: AbortSignal;
   /** Whether SIGKILL follows that SIGTERM if the program goes on. */
@@ -308,18 +315,30 @@ const reasons: Readonly<Record<string, string>> = {
   EACCES: 'it is not executable',
 };
 
+/** Starts a program in its own process group, so that Ctrl-C at the terminal does not reach it. */
+function startProgram({ command, args, env, keepsOutput, stderr: pipe }: ProgramRun) {
+  const reader = pipe && new Socket({ fd: pipe.reading, readable: true, writable: false });
+  try {
+    const child = spawn(command, args, {
+      stdio: ['pipe', keepsOutput ? 'pipe' : 'inherit', pipe?.writing ?? 'pipe'],
+      env,
+      detached: true,
+    });
+    return { child, stderr: reader ?? (child.stderr as Socket) };
+  } finally {
+    if (pipe !== undefined) {
+      closeSync(pipe.writing);
+    }
+  }
+}
+
 /**
- * Runs a program with our stdout and stderr. It gets its own process group, so Ctrl-C at the
- * terminal does not reach it.
+ * Runs a program with our stdout and stderr.
  * @throws CommandError `failure` when it cannot be started
  */
 async function runProgram(program: ProgramRun): Promise<ProgramEnd> {
-  const { command, args, stdin, env, keepsOutput, stop, killsLate, kill } = program;
-  const child = spawn(command, args, {
-    stdio: ['pipe', keepsOutput ? 'pipe' : 'inherit', 'pipe'],
-    env,
-    detached: true,
-  });
+  const { command, stdin, stop, killsLate, kill } = program;
+  const { child, stderr } = startProgram(program);
   let output = Buffer.alloc(0);
   child.stdout?.on('data', (chunk: Buffer) => {
     // One byte beyond the limit shows that the output is too large.
@@ -353,7 +372,7 @@ async function runProgram(program: ProgramRun): Promise<ProgramEnd> {
       ),
     );
   });
-  const findException = watchStderr(child.stderr as Socket);
+  const findException = watchStderr(stderr);
   const outputEnded = new Promise((done) =>
     child.stdout ? child.stdout.once('close', done) : done(undefined),
   );

@@ -110,6 +110,24 @@ test('the exception of a Python traceback is the error, and stderr is passed on'
     assert.is(message.error, 'KeyError: amount (exit code 1)');
   }));
 
+test('each program can open /dev/stderr by its path, and its exception is still found', () =>
+  withCommands(async (rig) => {
+    const count = 20;
+    await fill(rig, ...Array.from({ length: count }, (_, n) => `${n}`));
+    const script = `echo 'Traceback (most recent call last):\n  File "job.py", line 3' > /dev/stderr
+      echo "KeyError: $(cat)" > /dev/stderr; exit 1`;
+    await rig.run('queue update q --retry-delay 1h');
+
+    const { ended, err } = work('--count', `${count}`, '--', 'sh', '-ec', script);
+    assert.is(await ended, 0, err());
+
+    const { rows } = await rig.run(`queue browse q --state retrying --count ${count}`);
+    assert.equal(
+      rows.map(({ error }) => error),
+      Array.from({ length: count }, (_, n) => `KeyError: ${n} (exit code 1)`),
+    );
+  }));
+
 test('with concurrency programs run at the same time', () =>
   withCommands(async (rig) => {
     await fill(rig, '1', '2');

@@ -6,6 +6,7 @@ import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
 import { Definitions } from './definitions/definitions.ts';
 import { knownOptions } from './known-options.ts';
+import { CallbackRuns } from './receive/callback-runs.ts';
 import {
   type FeedMessage,
   type FeedOf,
@@ -430,9 +431,11 @@ export class Chasqui implements AsyncDisposable {
   /**
    * Stops receiving, releases unsettled messages, waits for handlers, sends and settlements, and
    * disconnects. Inside a handler, it only starts these steps and resolves at once, because it
-   * would otherwise wait for that handler.
+   * would otherwise wait for that handler. It also waits for `onDone` and `onDead`, except for the
+   * one that has called it.
    */
   close(): Promise<void> {
+    CallbackRuns.forgetCallerOf(this.#closing.signal);
     this.#closed ??= this.#leave();
     return JobRun.isCallerOf(this.#closing.signal) ? Promise.resolve() : this.#closed;
   }

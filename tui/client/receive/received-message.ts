@@ -58,15 +58,10 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     return message.#end({ kind: 'ack', lease: message.lease, message, onSent });
   }
 
-  /**
-   * Calls `action` once the node has confirmed that this settled message has the outcome `wanted`.
-   */
-  static whenConfirmed(
-    message: ReceivedMessage,
-    wanted: 'acked' | 'dead',
-    action: () => void,
-  ): void {
-    message.#ending?.then(({ outcome }) => outcome === wanted && action()).catch(() => {});
+  /** Whether the node confirms the settlement that has begun with this outcome. Never rejects. */
+  static async endsAs(message: ReceivedMessage, wanted: 'acked' | 'dead'): Promise<boolean> {
+    const settled = await message.#ending?.catch(() => undefined);
+    return settled?.outcome === wanted;
   }
 
   /** The text with which the program has nacked or rejected a message. */

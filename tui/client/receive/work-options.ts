@@ -30,7 +30,8 @@ export interface WorkOptions extends ReceiveOptions {
   /**
    * How long running handlers may continue after a stop, in ms. After that time, their signal is
    * aborted and their messages are released. By default the signal is aborted at once, and the
-   * message of a handler that returns is still acked.
+   * message of a handler that returns is still acked. A stop waits for `onDone` and `onDead`
+   * within this time too, and by default for five seconds.
    */
   readonly stopGraceMs?: number | undefined;
   /**

@@ -12,6 +12,7 @@ import { rejection } from '../test/rejection.ts';
 import { problem } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { withClient } from '../test/with-client.ts';
+import { withClock } from '../test/with-clock.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 import { withWorker } from '../test/with-worker.ts';
 
@@ -114,6 +115,94 @@ test('onDone follows the answer to an ack, also to one of the handler, and follo
     },
   );
 });
+
+test('close() waits for onDone and onDead, and they can still send', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'jobs' });
+    await client.queues.create({ name: 'notes' });
+    await client.queue('jobs').send({ payload: 'good' });
+    await client.queue('jobs').send({ payload: 'bad' });
+    const closing = gate();
+    const sent: unknown[] = [];
+    let called = 0;
+    const note = async (message: { json(): unknown }) => {
+      called += 1;
+      await closing.opened;
+      await client.queue('notes').info();
+      await client.queue('notes').send({ payload: 1 });
+      sent.push(message.json());
+    };
+
+    void client.queue('jobs').work((message) => message.json() === 'bad' && message.reject('no'), {
+      onDone: note,
+      onDead: note,
+    });
+    await waitUntil('both callbacks run', () => called === 2);
+    const closed = client.close();
+    closing.open();
+    await closed;
+
+    assert.equal(sent.sort(), ['bad', 'good']);
+  }));
+
+for (const [stopGraceMs, waitMs] of [
+  [undefined, 5_000],
+  [2_000, 2_000],
+  [8_000, 8_000],
+] as const) {
+  test(`with stopGraceMs ${stopGraceMs}, a stop waits ${waitMs} ms for a callback that hangs`, () => {
+    const queue = new ScriptedQueue('jobs');
+    queue.push(1);
+    return withClient(queue.script, async ({ client }) => {
+      const called = gate();
+      const onDone = () => {
+        called.open();
+        return gate().opened;
+      };
+      const worker = client.queue('jobs').work(() => {}, { stopGraceMs, onDone });
+      await called.opened;
+
+      await withClock(async (pass) => {
+        let hasStopped = false;
+        void worker.stop().then(() => (hasStopped = true));
+        await pass(waitMs - 500);
+        assert.not.ok(hasStopped);
+        await pass(1_500);
+        assert.ok(hasStopped);
+      });
+    });
+  });
+}
+
+for (const call of ['stop', 'close'] as const) {
+  test(`${call}() in a callback waits for the other callbacks, but not for those that call it`, () => {
+    const queue = new ScriptedQueue('jobs');
+    queue.push('one', 'other', 'slow');
+    return withClient(queue.script, async ({ client }) => {
+      const allRun = gate();
+      const heard: string[] = [];
+      let called = 0;
+      const onDone = async (message: { json(): unknown }) => {
+        if (++called === 3) {
+          allRun.open();
+        }
+        await allRun.opened;
+        if (message.json() === 'slow') {
+          await client.queue('jobs').info();
+        } else {
+          await (call === 'stop' ? worker.stop() : client.close());
+        }
+        heard.push(`${message.json()}`);
+      };
+      const options = { concurrency: 3, stopGraceMs: 60_000, onDone };
+      const worker = client.queue('jobs').work(() => {}, options);
+
+      await waitUntil('all callbacks have ended', () => heard.length === 3);
+      await worker;
+      assert.is(heard[0], 'slow');
+    });
+  });
+}
 
 test('a handler can wait for close(), and its job is acked', () => {
   const queue = new ScriptedQueue('jobs');

@@ -22,7 +22,8 @@ export interface WorkerControls {
   /**
    * Takes no more messages, and resolves when the running jobs have ended and are acked. It aborts
    * them only after `stopGraceMs`, if that option is set. Inside a handler of this worker, it
-   * resolves at once.
+   * resolves at once. It also waits for `onDone` and `onDead`, except for the one that has called
+   * it: within `stopGraceMs`, or else for five seconds.
    */
   stop(): Promise<void>;
 }

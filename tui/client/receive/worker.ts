@@ -8,6 +8,7 @@ import { traceJob } from '../tracing.ts';
 import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { after, eitherSignal, holdProcess, onAbort, sleep, soon } from '../transport/timers.ts';
+import { CallbackRuns, callbackGraceMs } from './callback-runs.ts';
 import { failureText } from './failure-text.ts';
 import { interruption, JobContext, type JobEnd, JobRun } from './job.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
@@ -106,7 +107,10 @@ export class Worker implements WorkerControls {
   readonly #taking = new AbortController();
   /** Whether a stop has begun that will abort the running jobs. */
   #willInterrupt = false;
+  readonly #callbacks: CallbackRuns;
   /** Resolves when the worker has stopped and its jobs have ended. */
+  #jobsEnded: Promise<void> | undefined;
+  /** Resolves when the callbacks of these jobs have ended too, or their time is up. */
   #ended: Promise<void> | undefined;
   /** Ends the open poll. */
   #poll = new Aborter();
@@ -128,6 +132,7 @@ export class Worker implements WorkerControls {
     this.#handler = handler;
     this.#options = options;
     this.#concurrency = options.concurrency ?? 1;
+    this.#callbacks = new CallbackRuns(options.closing);
   }
 
   get state(): WorkerState {
@@ -172,15 +177,22 @@ export class Worker implements WorkerControls {
     } else if (!this.#stopping) {
       this.#stop(undefined);
     }
-    // A handler would wait for itself.
-    if (![...this.#jobs.values()].some(({ isCaller }) => isCaller)) {
+
+    // A handler or a callback would wait for itself.
+    if ([...this.#jobs.values()].some(({ isCaller }) => isCaller)) {
+      return;
+    }
+    if (CallbackRuns.noteStop()) {
+      await this.#jobsEnded;
+      await this.#callbacks.othersEnded();
+    } else {
       await this.#ended;
     }
   }
 
   /**
-   * Works until it is stopped. Then releases prefetched messages and waits for the running handlers
-   * and their acks.
+   * Works until it is stopped. Then releases prefetched messages and waits for the running handlers,
+   * their acks and their callbacks.
    * @throws ChasquiError
    */
   run(): Promise<void> {
@@ -189,7 +201,10 @@ export class Worker implements WorkerControls {
     leaving.add(leave);
     // A paused worker has no open call that would keep the process alive.
     const releaseProcess = holdProcess();
-    const work = this.#work().finally(() => {
+    const jobs = this.#work();
+    this.#jobsEnded = jobs.catch(() => {});
+    const work = jobs.finally(async () => {
+      await this.#waitForCallbacks();
       leaving.delete(leave);
       releaseProcess();
     });
@@ -216,8 +231,13 @@ export class Worker implements WorkerControls {
       }
       await this.#parts?.settler.idle();
       stopListening();
-      this.#cancelGrace?.();
     }
+  }
+
+  async #waitForCallbacks(): Promise<void> {
+    this.#cancelGrace ??= after(callbackGraceMs, () => this.#callbacks.giveUp());
+    await this.#callbacks.allEnded();
+    this.#cancelGrace();
   }
 
   #stopTaking(): void {
@@ -243,6 +263,7 @@ export class Worker implements WorkerControls {
       this.#isInterrupted = true;
       if (stopGraceMs !== undefined) {
         this.#parts?.settler.hurry(releaseTimeoutMs);
+        this.#callbacks.giveUp();
       }
       for (const job of this.#jobs.values()) {
         if (stopGraceMs !== undefined) {
@@ -493,12 +514,12 @@ export class Worker implements WorkerControls {
       );
     }
     if (onDone) {
-      ReceivedMessage.whenConfirmed(message, 'acked', () => onDone(message, end.result));
+      const isDone = ReceivedMessage.endsAs(message, 'acked');
+      void this.#callbacks.call(isDone, () => onDone(message, end.result));
     }
     if (onDead) {
-      ReceivedMessage.whenConfirmed(message, 'dead', () =>
-        onDead(message, causeOfDeath(message, end)),
-      );
+      const isDead = ReceivedMessage.endsAs(message, 'dead');
+      void this.#callbacks.call(isDead, () => onDead(message, causeOfDeath(message, end)));
     }
     return settling;
   }

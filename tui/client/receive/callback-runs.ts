@@ -1,0 +1,105 @@
+// A stop waits for `onDone` and `onDead`. But such a callback may itself stop its worker or close its
+// client, and await that. So these calls find out which callback has made them.
+
+/** How long a worker without `stopGraceMs` waits for its callbacks after its last job. */
+export const callbackGraceMs = 5_000;
+
+interface CallbackRun {
+  readonly owner: CallbackRuns;
+  /** Whether the callback has called `stop()`, and may be waiting for it. */
+  hasStopped: boolean;
+}
+
+const AsyncStore = globalThis.process?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage;
+/** The callback that has led to the running code. */
+const runningCallback = AsyncStore && new AsyncStore<CallbackRun>();
+/** The callback on the stack. Browsers can tell no more than that. */
+let callbackOnStack: CallbackRun | undefined;
+
+const caller = (): CallbackRun | undefined => callbackOnStack ?? runningCallback?.getStore();
+
+function callAs(run: CallbackRun, callback: () => unknown): unknown {
+  callbackOnStack = run;
+  try {
+    return runningCallback ? runningCallback.run(run, callback) : callback();
+  } finally {
+    callbackOnStack = undefined;
+  }
+}
+
+/** The calls of a worker's `onDone` and `onDead` that have not ended. */
+export class CallbackRuns {
+  readonly #closing: AbortSignal;
+  readonly #runs = new Set<CallbackRun>();
+  readonly #waiters: (() => void)[] = [];
+  #hasGivenUp = false;
+
+  /** `closing` is the signal of the worker's client. */
+  constructor(closing: AbortSignal) {
+    this.#closing = closing;
+  }
+
+  /** Stops waiting for the caller, if it is a callback of the client with the signal `closing`. */
+  static forgetCallerOf(closing: AbortSignal): void {
+    const run = caller();
+    if (run !== undefined && run.owner.#closing === closing) {
+      run.owner.#forget(run);
+    }
+  }
+
+  /** Notes that the caller has called `stop()`. Returns false if it is no running callback. */
+  static noteStop(): boolean {
+    const run = caller();
+    if (run === undefined || !run.owner.#runs.has(run)) {
+      return false;
+    }
+    run.hasStopped = true;
+    run.owner.#wake();
+    return true;
+  }
+
+  /** Calls `callback` if `isDue` resolves with true. Neither may reject. */
+  async call(isDue: Promise<boolean>, callback: () => unknown): Promise<void> {
+    const run = { owner: this, hasStopped: false };
+    this.#runs.add(run);
+    try {
+      if (await isDue) {
+        await callAs(run, callback);
+      }
+    } finally {
+      this.#forget(run);
+    }
+  }
+
+  /** Resolves when all callbacks have ended, or after `giveUp`. */
+  allEnded(): Promise<void> {
+    return this.#until(() => this.#runs.size === 0);
+  }
+
+  /** Like `allEnded`, but does not wait for the callbacks that have called `stop()`. */
+  othersEnded(): Promise<void> {
+    return this.#until(() => [...this.#runs].every(({ hasStopped }) => hasStopped));
+  }
+
+  giveUp(): void {
+    this.#hasGivenUp = true;
+    this.#wake();
+  }
+
+  async #until(isOver: () => boolean): Promise<void> {
+    while (!this.#hasGivenUp && !isOver()) {
+      await new Promise<void>((resolve) => this.#waiters.push(resolve));
+    }
+  }
+
+  #forget(run: CallbackRun): void {
+    this.#runs.delete(run);
+    this.#wake();
+  }
+
+  #wake(): void {
+    for (const wake of this.#waiters.splice(0)) {
+      wake();
+    }
+  }
+}

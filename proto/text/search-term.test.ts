@@ -95,4 +95,22 @@ test('other ways to write a field lead to its json term', () => {
   }
 });
 
+test('a term with a character that is never printed has an escape, and finds its message', () => {
+  const hidden = /\p{Default_Ignorable_Code_Point}/u;
+  for (const odd of ['\u{e0100}', '\u034f', '\u3164', '\u115f', '\u180b', '\u17b4', '\u00ad']) {
+    const name = `葛${odd}城`;
+    const headers = [name, 'chasqui-name'].map((header) => ({ name: header, value: name }));
+    const message = { ...jsonMessage({ [name]: name }), key: name, address: name, headers };
+    const terms = [
+      searchTerm({ json: [name] }, JSON.stringify(name)),
+      searchTerm({ header: name }, undefined)?.slice(1),
+      ...(['key', 'address', 'name', { header: name }] as const).map((at) => searchTerm(at, name)),
+    ];
+    for (const term of terms) {
+      assert.not.match(term!, hidden);
+      assert.ok(finds(term!, message), term);
+    }
+  }
+});
+
 test.run();

@@ -117,8 +117,13 @@ function itemOf(step: string): PathStep['item'] {
 
 const isIndex = (step: string): boolean => /^\d+$/.test(step);
 
-/** Characters that a terminal does not show as they are. */
-const invisible = /[\p{C}\p{Zl}\p{Zp}]/gu;
+/**
+ * Characters that a terminal does not show as they are, or that the commands replace when they
+ * print. The first 16 variation selectors are printed, because many emoji have one.
+ */
+const invisible = /[\p{C}\p{Zl}\p{Zp}[\p{Default_Ignorable_Code_Point}--[\ufe00-\ufe0f]]]/gv;
+
+const hasInvisible = (text: string): boolean => text.search(invisible) >= 0;
 
 /**
  * The step of a path that stands for every item of a list. The string `*` is a field of that name.
@@ -151,7 +156,10 @@ const hexOf = (text: string, digits: number): string =>
 function encodeName(name: string): string {
   const encode = (odd: string) =>
     odd.isWellFormed() ? encodeURIComponent(odd) : `%u${hexOf(odd, 4)}`;
-  return name.replace(/[%:"\s\p{C}]/gu, encode).replaceAll('.', '%2E');
+  return name
+    .replace(/[%:"\s]/g, encode)
+    .replace(invisible, encode)
+    .replaceAll('.', '%2E');
 }
 
 export type SearchField =
@@ -190,7 +198,7 @@ export function searchTerm(field: SearchField, value: string | undefined): strin
   if (value.startsWith('"')) {
     return ifShort(`${name}:${stringValue(JSON.parse(value))}`);
   }
-  return /[\s\p{C}]/u.test(value) ? undefined : ifShort(`${name}:${value}`);
+  return /\s/.test(value) || hasInvisible(value) ? undefined : ifShort(`${name}:${value}`);
 }
 
 function textTerm(field: string | { readonly header: string }, value: string | undefined): string {
@@ -209,9 +217,9 @@ function textTerm(field: string | { readonly header: string }, value: string | u
  * value.
  */
 function textField(field: string | { readonly header: string }, value: string): string {
-  const needsEscapes = value.search(invisible) >= 0;
+  const needsEscapes = hasInvisible(value);
   if (typeof field !== 'string') {
-    const isOdd = needsEscapes || /[\s:"\p{C}]/u.test(field.header);
+    const isOdd = needsEscapes || /[\s:"]/.test(field.header) || hasInvisible(field.header);
     return isOdd ? `exact.header.${encodeName(field.header)}` : `header.${field.header}`;
   }
   if (field === 'address' && (needsEscapes || filterSyntax.test(value))) {
@@ -289,7 +297,8 @@ function stringValue(text: string): string {
   return isPlain(text) && !looksLikeOtherType ? text : quote(text, 'json');
 }
 
-const isPlain = (value: string): boolean => /^[\p{L}\p{N}_@%+=:,./-]+$/u.test(value);
+const isPlain = (value: string): boolean =>
+  /^[\p{L}\p{N}_@%+=:,./-]+$/u.test(value) && !hasInvisible(value);
 
 function quote(value: string, field: string): string {
   const quoted = `"${value.replace(/["\\]/g, '\\$&')}"`;
@@ -312,4 +321,18 @@ export function meantJsonTerm(typed: string): string | undefined {
     return undefined;
   }
   return `${mark}json.${name.replace(/^(?:json|\$)\./i, '')}:${comparison}${value}`;
+}
+
+/** Writes the term that selects the messages which a negated term excludes. */
+export function withoutNegation({ text, value = '' }: Term): string {
+  return text.startsWith('!!') ? quote(value, 'key') : text.slice(1);
+}
+
+/**
+ * Joins two searches into one that needs both to hold. A first search that ends in an unfinished
+ * term stays alone, so that it is refused: the second could close its quotation mark.
+ */
+export function bothSearches(first: string, second: string): string {
+  const isUnfinished = termsOf(first).some(({ value }) => value === undefined);
+  return isUnfinished ? first : `${first} ${second}`;
 }

@@ -30,6 +30,7 @@ export { ReceivedMessage } from './receive/received-message.ts';
 export { Settler } from './receive/settler.ts';
 export { ackWithResult, nackBackoff, Reject } from './receive/worker.ts';
 export { askPatiently } from './resources/ask-patiently.ts';
+export { matchPages } from './resources/group-matches.ts';
 export type { GroupMessages } from './resources/group-messages.ts';
 export type { Groups } from './resources/groups.ts';
 export { endText } from './resources/results.ts';

@@ -55,6 +55,8 @@ export interface Option<V> extends FormHints {
   readonly names?: NamedThing;
   /** Whether the option may be given more than once. The command then gets a list of values. */
   readonly repeatable?: boolean;
+  /** Makes one value of an option that is given twice. Default: the last value counts. */
+  readonly join?: (earlier: string, later: string) => string;
   /** The value if the option is not given. */
   readonly absent: V;
   /** Parses the text that the user typed as the option's value. @throws CommandError `usage` */
@@ -82,7 +84,7 @@ export const flag = (
 export const text = (
   placeholder: string,
   describe: string,
-  more: FormHints & { short?: string; names?: NamedThing } = {},
+  more: FormHints & Pick<Option<unknown>, 'short' | 'names' | 'join'> = {},
 ): Maybe<string> => ({
   describe,
   placeholder,

@@ -297,6 +297,9 @@ function parserOf(
 ): (typed: string, previous: unknown) => unknown {
   return (typed, previous) => {
     const value = located(`--${optionName(key)}`, () => option.parse(typed));
+    if (option.join && typeof previous === 'string') {
+      return option.join(previous, typed);
+    }
     return option.repeatable === true
       ? [...((previous as unknown[] | undefined) ?? []), value]
       : value;

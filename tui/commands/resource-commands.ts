@@ -12,7 +12,7 @@ import { optionSummary } from '../text/option-text.ts';
 import { safeText } from '../text/safe-text.ts';
 import { type CommandContext, defineCommand, type Need } from './command.ts';
 import { usageError } from './command-error.ts';
-import { namesOptions } from './common-options.ts';
+import { namesOptions, wordsOption } from './common-options.ts';
 import { confirmFlag, planOnce } from './confirm.ts';
 import { noteRemains } from './groups/remains.ts';
 import {
@@ -154,7 +154,7 @@ export const ls = (kind: ResourceKind) =>
     options: {
       ...namesOptions,
       owner: textOption('user', `Only ${kind.word}s of this user; me for your own`),
-      search: textOption('words', listSearchHelp),
+      search: wordsOption(listSearchHelp),
       sort: choice('by', kind.noun === 'topic' ? topicSorts : groupSorts, 'Order by; default name'),
       order: choice('way', ['asc', 'desc'], 'Smallest or largest first'),
       ...kind.ls.options,

@@ -6,6 +6,7 @@ import * as context from './contexts/context-commands.ts';
 import * as cause from './diagnosis/cause-commands.ts';
 import { explain } from './explain/explain.ts';
 import * as grant from './grant/grant-commands.ts';
+import { listedByName } from './groups/idle-terms.ts';
 import { deleteMessages, pause, publishTimeName, purge, resume } from './groups/manage-commands.ts';
 import { postpone } from './groups/postpone.ts';
 import { redrive, retry } from './groups/redrive.ts';
@@ -28,7 +29,14 @@ import * as user from './users/user-commands.ts';
 import { Verb } from './verb.ts';
 
 // These read and write the values of single verbs, for the screen's forms.
-export { type LoggedIn, messageValues, parseDuration, previewDeletion, publishTimeName };
+export {
+  type LoggedIn,
+  listedByName,
+  messageValues,
+  parseDuration,
+  previewDeletion,
+  publishTimeName,
+};
 
 /**
  * Wraps CLI commands for the terminal UI, keyed by their full name. `prefix` is its start, such as

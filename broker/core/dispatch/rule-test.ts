@@ -14,7 +14,7 @@ export interface Untested extends Candidate {
  * turns.
  */
 export interface RuleTest {
-  readonly rule: Pick<PostponeRule, 'offset' | 'search' | 'since'>;
+  readonly rule: Pick<PostponeRule, 'offset' | 'search' | 'isCorrected' | 'since'>;
   readonly messages: readonly Untested[];
 }
 

@@ -6,6 +6,8 @@ import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
  */
 export interface PostponeRule {
   readonly search: string;
+  /** Absent in a rule that was set below feature level 9. Its search matches as in 0.5.0. */
+  readonly isCorrected?: true;
   /**
    * The rate at which matches run, such as `5/s`. If it is empty, they wait until the rule ends.
    */
@@ -35,6 +37,7 @@ export function decodePostponeRule(
   }
   return {
     search: stored.search,
+    ...(stored.isCorrected && { isCorrected: true }),
     rate: stored.rate ?? '',
     partitions: stored.partitions ?? 1,
     by: stored.by ?? '',

@@ -1,4 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
+import { correctedSearchFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IPostponeRule } from '../../../proto/log/log-messages.ts';
 import { rateOf } from '../../../proto/text/typed-rate.ts';
 import { BrokerError } from '../broker-error.ts';
@@ -123,8 +124,10 @@ export class Postponing extends PartitionPart {
       if (fault !== undefined) {
         return void leader.refuse(id, 'invalid_search', fault);
       }
+      const isCorrected = leader.featureLevel() >= correctedSearchFeatureLevel;
       const last = this.#appendRule(group, {
         search,
+        ...(isCorrected && { isCorrected }),
         rate,
         partitions,
         by,

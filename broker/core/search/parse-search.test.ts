@@ -178,6 +178,58 @@ test('error finds a part of the error, and cause finds the errors that differ on
   );
 });
 
+const movedLetter = (facts: Readonly<Record<string, string>>): SearchedMessage => ({
+  id: '2-9',
+  timestamp: now,
+  message: {
+    headers: Object.entries(facts).map(([fact, value]) => ({
+      name: `chasqui-dead-${fact}`,
+      value,
+    })),
+  },
+});
+
+test('a word matches an id only as a whole, also the id that a moved letter had', () => {
+  check(order, '7-1234 | !123', '123 | 7-123 | 7- | !7-1234');
+  check(movedLetter({ id: '5-4712' }), '5-4712 | 2-9 | !471', '471 | !5-4712');
+});
+
+test('a word matches the raw or the unescaped text', () => {
+  check(
+    withPayload(String.raw`{"to":"AT\u0026T","at":"a\/b","is":"Jos\u00C9 \ud83d\ude00 \"x\""}`),
+    String.raw`at&t | AT\u0026T | a/b | josé | 😀 | "\"x\""`,
+    '!AT&T | !a/b | AT&&T',
+  );
+  check(withPayload(String.raw`"AT\\u0026T"`), String.raw`AT\u0026T`, 'AT&T');
+  check(withPayload(celeryMessage('mail', ['a"b'], {}), 'text/plain'), 'a"b', '!a"b');
+  check({ ...order, error: String.raw`{"no":"AT\u0026T"}` }, 'AT&T', '!AT&T');
+});
+
+test('an escape is read wherever the steps cut the payload', () => {
+  for (let length = stepBytes - 24; length <= stepBytes; length++) {
+    const payload = `${'x'.repeat(length)}${String.raw`A\ud83d\ude00\\u0041\/B`}`;
+    check(withPayload(payload), String.raw`a😀\u0041/b`, 'a/b');
+  }
+});
+
+test('error also reads the error and the reason of a moved letter', () => {
+  const moved = movedLetter({ reason: 'attempts_exhausted', error: 'Timeout', attempts: '3' });
+  check(moved, 'error:timeout | error:exhausted | !error:card', '!error:timeout | error:card');
+  check(moved, 'error:"" | !error:*', 'error:*');
+  check({ ...moved, reason: 'rejected', error: 'card' }, 'error:timeout error:card', 'error:""');
+});
+
+test('a failed message whose error is forgotten matches neither error:TEXT nor its negation', () => {
+  const failed = { ...order, hasFailed: true, reason: undefined, error: undefined };
+  check(failed, `error:"" | !error:* | cause:${causeIdOf('')}`, 'error:card | !error:card');
+  check({ ...failed, reason: 'expired' }, 'error:expired', '!error:card');
+  check(movedLetter({ reason: 'expired', attempts: '1' }), 'error:expired', '!error:card');
+
+  check({ ...failed, hasFailed: false }, '!error:card', 'error:card');
+  check({ ...failed, reason: 'nacked' }, '!error:card', 'error:card');
+  check(movedLetter({ reason: 'expired', attempts: '0' }), '!error:card', 'error:card');
+});
+
 test('exact. tells a number from a string, and a value from a list of it', () => {
   check(
     withPayload(

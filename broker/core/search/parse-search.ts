@@ -1,7 +1,6 @@
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
 import { exactSearchFeatureLevel, firstFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { finishAtOnce } from '../../../proto/steps.ts';
 import { decimalOf } from '../../../proto/text/decimal.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
@@ -18,12 +17,14 @@ import { timeOf } from '../../../proto/text/typed-time.ts';
 import { BrokerError } from '../broker-error.ts';
 import { addressTest } from '../routing/address-test.ts';
 import { withoutMark } from '../routing/filter.ts';
+import { errorTest } from './error-test.ts';
 import { jsonTest } from './json-test.ts';
 import {
-  failureOf,
+  movedFact,
   type Search,
   type SearchedMessage,
   type SearchInSteps,
+  type SearchRules,
 } from './searched-message.ts';
 import { numberTest, rangeTest, textTest, type WholeTerm } from './value-tests.ts';
 import { wordsTest } from './words-test.ts';
@@ -35,13 +36,17 @@ import { wordsTest } from './words-test.ts';
  *
  * @throws BrokerError `invalid_search`, with the position
  */
-export function parseSearchInSteps(text: string, now: number): SearchInSteps {
+export function parseSearchInSteps(
+  text: string,
+  now: number,
+  rules: SearchRules = {},
+): SearchInSteps {
   const terms = termsOf(text).map((term, index) => checked(term, index, text));
   const tests = terms.flatMap((term) => {
     if (term.field === undefined) {
       return [];
     }
-    const test = fieldTest(term, term.field, now);
+    const test = fieldTest(term, term.field, now, rules);
     if (typeof test === 'string') {
       throw wrong(term.at, test);
     }
@@ -49,7 +54,7 @@ export function parseSearchInSteps(text: string, now: number): SearchInSteps {
   });
   const words = terms.filter(({ field }) => field === undefined);
   if (words.length > 0) {
-    tests.push({ test: wordsTest(words), isInverse: false });
+    tests.push({ test: wordsTest(words, rules), isInverse: false });
   }
   return function* (searched) {
     for (const [index, { test, isInverse }] of tests.entries()) {
@@ -114,12 +119,21 @@ function wrong(at: number, what: string): BrokerError {
 }
 
 /** Builds the test for a term, or returns what is wrong with the term's value. */
-type TestBuilder = (term: WholeTerm, now: number) => Search | SearchInSteps | string;
+type TestBuilder = (
+  term: WholeTerm,
+  now: number,
+  rules: SearchRules,
+) => Search | SearchInSteps | string;
 
-function fieldTest(term: WholeTerm, field: string, now: number): ReturnType<TestBuilder> {
+function fieldTest(
+  term: WholeTerm,
+  field: string,
+  now: number,
+  rules: SearchRules,
+): ReturnType<TestBuilder> {
   const build = builderOf(field);
   if (build !== undefined) {
-    return build(term, now);
+    return build(term, now, rules);
   }
   if (/^exact\./i.test(field)) {
     return `there is no ${field}. After exact. comes json, key, address or header.`;
@@ -197,17 +211,7 @@ const byAddress: TestBuilder = ({ value }) => {
   return ({ message: { address } }) => Boolean(address) && fits(address!);
 };
 
-/**
- * `error:` finds its text anywhere in the error, so a closing `*` adds nothing. `error:""` finds
- * messages without one.
- */
-const byError: TestBuilder = ({ value, isQuoted }) => {
-  const wanted = (isQuoted ? value : value.replace(/\*$/, '')).toLowerCase();
-  return (searched) => {
-    const failure = failureOf(searched).trim().toLowerCase();
-    return value === '' || failure === '' ? value === failure : failure.includes(wanted);
-  };
-};
+const byError: TestBuilder = (term, _now, rules) => errorTest(term, rules);
 
 /**
  * The messages whose error has left the history have the cause of the empty text. A moved dead
@@ -217,10 +221,10 @@ const byCause: TestBuilder = ({ value }) => {
   if (!/^[\da-f]{8}$/.test(value)) {
     return `${value} is not the id of a cause, which \`why\` prints. To find a text, write error:TEXT`;
   }
-  return ({ reason, error, message }) => {
-    const moved = (fact: string) =>
-      message.headers?.find(({ name }) => name === deadHeaderPrefix + fact)?.value;
-    return causeIdOf(error || reason || moved('error') || moved('reason') || '') === value;
+  return (searched) => {
+    const { reason, error } = searched;
+    const text = error || reason || movedFact(searched, 'error') || movedFact(searched, 'reason');
+    return causeIdOf(text) === value;
   };
 };
 

@@ -1,4 +1,5 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
+import { deadHeaderPrefix } from '../../../proto/options.ts';
 import type { Steps } from '../../../proto/steps.ts';
 
 /** The state of a message in one queue or subscription. A message of a topic has none. */
@@ -8,6 +9,8 @@ export interface SearchedDelivery {
   /** The error text of its last consumer. */
   readonly error?: string | undefined;
   readonly attempts?: number | undefined;
+  /** Whether an attempt has failed. The error of that attempt may be forgotten. */
+  readonly hasFailed?: boolean | undefined;
   /** The consumer that holds the message. */
   readonly consumer?: string | undefined;
 }
@@ -27,3 +30,17 @@ export type SearchInSteps = (searched: SearchedMessage) => Steps<boolean>;
 /** Why a message failed: the broker's reason and the consumer's error. */
 export const failureOf = ({ reason = '', error = '' }: SearchedMessage): string =>
   `${reason} ${error}`;
+
+/** A fact about the dead letter that was moved here as this message. Empty for other messages. */
+export const movedFact = (
+  { message }: SearchedMessage,
+  fact: 'id' | 'reason' | 'error' | 'attempts',
+): string => message.headers?.find(({ name }) => name === deadHeaderPrefix + fact)?.value ?? '';
+
+export interface SearchRules {
+  /**
+   * Whether to match as 0.5.0 did, for a rule that was stored below feature level 9. A word then
+   * matches a part of an id, and no unescaped text. `error:` reads no moved letter's error.
+   */
+  readonly isUncorrected?: boolean;
+}

@@ -12,7 +12,7 @@ export function* testRule(
   { rule, messages }: RuleTest,
   rows: readonly ReadRow[],
 ): Steps<RuleResult> {
-  const search = parseSearchInSteps(rule.search, rule.since);
+  const search = parseSearchInSteps(rule.search, rule.since, { isUncorrected: !rule.isCorrected });
   const untested = new Map(messages.map((message) => [message.offset, message]));
   const matches: RuleMatch[] = [];
   for (const { offset, bytes } of rows) {

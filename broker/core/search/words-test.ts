@@ -1,29 +1,55 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { deadHeaderPrefix } from '../../../proto/options.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import { mayBeWrapped, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
 import { JsonReader, stepBytes } from '../../../proto/text/json-reader.ts';
 import { withoutMark } from '../routing/filter.ts';
-import { failureOf, type SearchedMessage, type SearchInSteps } from './searched-message.ts';
+import {
+  failureOf,
+  movedFact,
+  type SearchedMessage,
+  type SearchInSteps,
+  type SearchRules,
+} from './searched-message.ts';
+import { Unescaper } from './unescaper.ts';
 import type { WholeTerm } from './value-tests.ts';
 
 /**
  * Builds the test of the terms without a field. Each is looked for in all texts of a message,
- * whatever the case.
+ * whatever the case, and with or without JSON's escapes. An id matches only as a whole.
  */
-export function wordsTest(terms: readonly WholeTerm[]): SearchInSteps {
+export function wordsTest(
+  terms: readonly WholeTerm[],
+  { isUncorrected = false }: SearchRules,
+): SearchInSteps {
   const words = terms.map(({ value, isInverse }) => ({ word: value.toLowerCase(), isInverse }));
   return function* (searched) {
-    const finder = new WordFinder(words.map(({ word }) => word));
+    const finder = new WordFinder(
+      words.map(({ word }) => word),
+      isUncorrected ? undefined : new Unescaper(),
+    );
+
+    for (const id of [searched.id, movedFact(searched, 'id')]) {
+      if (isUncorrected) {
+        finder.readText(`${id}\n`);
+      } else {
+        finder.missing.delete(id.toLowerCase());
+      }
+    }
     finder.readText(textBesidePayload(searched));
     yield* finder.readPayload(searched.message.payload ?? new Uint8Array());
+
     return words.every(({ word, isInverse }) => finder.missing.has(word) === isInverse);
   };
 }
 
+/** The texts of a message, except for its payload and its ids. */
 function textBesidePayload(searched: SearchedMessage): string {
   const { address, headers, key } = searched.message;
-  const named = (headers ?? []).flatMap(({ name, value }) => [name, value]);
-  return [searched.id, key, withoutMark(address ?? ''), failureOf(searched), ...named].join('\n');
+  const named = (headers ?? []).flatMap(({ name, value }) =>
+    name === `${deadHeaderPrefix}id` ? [name] : [name, value],
+  );
+  return [key, withoutMark(address ?? ''), failureOf(searched), ...named].join('\n');
 }
 
 const isInsideCharacter = (byte: number | undefined): boolean =>
@@ -34,22 +60,38 @@ class WordFinder {
   /** The words that have not been found yet. */
   readonly missing: Set<string>;
   readonly #longest: number;
-  /** The end of the text so far, where a word may have begun. */
-  #tail = '';
+  readonly #unescaper: Unescaper | undefined;
+  /** The ends of the raw and the unescaped text so far, where a word may have begun. */
+  #rawTail = '';
+  #unescapedTail = '';
 
-  constructor(words: readonly string[]) {
+  /** Without an `unescaper`, it looks only in the raw text. */
+  constructor(words: readonly string[], unescaper: Unescaper | undefined) {
     this.missing = new Set(words);
     this.#longest = Math.max(...words.map(({ length }) => length));
+    this.#unescaper = unescaper;
   }
 
   readText(piece: string): void {
-    const text = this.#tail + piece.toLowerCase();
+    const raw = this.#rawTail + piece;
+    const unescaped = this.#unescapedTail + (this.#unescaper?.read(piece) ?? piece);
+
+    this.#lookIn(raw);
+    if (unescaped !== raw) {
+      this.#lookIn(unescaped);
+    }
+
+    this.#rawTail = raw.slice(-this.#longest);
+    this.#unescapedTail = unescaped.slice(-this.#longest);
+  }
+
+  #lookIn(text: string): void {
+    const lowerCase = text.toLowerCase();
     for (const word of this.missing) {
-      if (text.includes(word)) {
+      if (lowerCase.includes(word)) {
         this.missing.delete(word);
       }
     }
-    this.#tail = text.slice(-this.#longest);
   }
 
   *readPayload(payload: Uint8Array): Steps<void> {

@@ -50,7 +50,8 @@ export async function browseGroup(
       const shown = browsed(source, group, row, state, causes.get(row.offset));
       // The column of attempts counts a running one, too.
       const attempts = shown.attempts + Number(shown.leaseUntil !== undefined);
-      if (!(await isFound(row, { ...shown, attempts }))) {
+      const hasFailed = shown.attempts > 0 || group.retrying.has(row.offset);
+      if (!(await isFound(row, { ...shown, attempts, hasFailed }))) {
         continue;
       }
       page.rows.push(shown);

@@ -120,6 +120,7 @@ async function searchAmong(
       timestamp,
       message: message ?? {},
       attempts,
+      hasFailed: Boolean(attempts) || group.retrying.has(offset),
       reason,
       error: error || undefined,
     };

@@ -48,7 +48,7 @@ export interface RetryOptions extends RetryRequest, CallOptions {
 }
 
 interface IdSelection {
-  readonly state: 'scheduled' | 'retrying' | 'dead';
+  readonly state: 'ready' | 'scheduled' | 'retrying' | 'dead';
   readonly search: string | undefined;
 }
 

@@ -1,7 +1,9 @@
+import { bothSearches } from '../../../proto/text/search-term.ts';
 import type { Matches } from '../../client/client.ts';
 import { counted } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
+import { searchOption } from '../common-options.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import type { GroupKind } from './group-kind.ts';
 
@@ -19,6 +21,15 @@ export async function countMatches(
     progress.show(looked, Math.max(total, looked), `${counted(looked, 'message')} looked at`);
   return await group.countMatches(search, { ...context.call, state, onLooked });
 }
+
+/**
+ * The --search option of a command that refuses an empty search. It refuses an empty one beside
+ * another too, because a script's variable may be unset.
+ */
+export const requiredSearchOption: typeof searchOption = {
+  ...searchOption,
+  join: (earlier, later) => (earlier.trim() && later.trim() ? bothSearches(earlier, later) : ''),
+};
 
 /** Returns a search that is not empty. `whole` is the command that acts on all messages. */
 export function requiredSearch(search: string | undefined, whole: string): string {

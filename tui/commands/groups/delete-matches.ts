@@ -8,6 +8,7 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { noteNoMatch } from '../print/search-progress.ts';
 import { countMatches, requiredSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
+import { noteIdleTerms, withIdleTerms } from './idle-terms.ts';
 
 /**
  * The messages that `delete --search` is for. `args` is the object that its question and its run
@@ -15,6 +16,8 @@ import type { GroupKind } from './group-kind.ts';
  */
 interface Selection extends Pick<Matches, 'search' | 'state'> {
   readonly args: { readonly name: string };
+  /** Whether the command asks no question. */
+  readonly yes: boolean;
 }
 
 export interface DeletedMatches extends Pick<Matches, 'state'> {
@@ -34,13 +37,14 @@ interface Choices {
   readonly search: string | undefined;
   readonly state: Matches['state'] | undefined;
   readonly ifDead: boolean;
+  readonly yes: boolean;
 }
 
 /** The search of a `delete`. Undefined if the command names its messages by id. */
 export function selectionOf(
   { noun }: GroupKind,
   args: Selection['args'] & { readonly id: readonly string[] },
-  { search, state, ifDead }: Choices,
+  { search, state, ifDead, yes }: Choices,
 ): Selection | undefined {
   if (search === undefined) {
     if (state !== undefined) {
@@ -57,7 +61,7 @@ export function selectionOf(
   if (ifDead) {
     throw usageError('With --search, write --state dead instead of --if-dead.');
   }
-  return { args, search: requiredSearch(search, `${noun} purge`), state: state ?? 'ready' };
+  return { args, yes, search: requiredSearch(search, `${noun} purge`), state: state ?? 'ready' };
 }
 
 function matchesOf(
@@ -79,7 +83,9 @@ export async function deletionQuestion(
 ) {
   const { count, looked } = await matchesOf(kind, selection, context);
   const found = `${thousandsText(count)} of ${counted(looked, nounOf(selection.state))} match.`;
-  const question = `${found} Delete them from ${kind.word} ${selection.args.name}?`;
+  const { name } = selection.args;
+  const asked = `${found} Delete them from ${kind.word} ${name}?`;
+  const question = await withIdleTerms(kind, { ...selection, name }, context, asked);
   const examples = context.screen ? await exampleLines(kind, selection, context) : [];
   return [question, ...examples].join('\n');
 }
@@ -127,6 +133,9 @@ export async function deleteMatches(
       context.note(`  ${line}`);
     }
     await context.confirm();
+  }
+  if (selection.yes) {
+    await noteIdleTerms(kind, { name, search, state }, context);
   }
   let deleted = 0;
   const soFar = () =>

@@ -5,12 +5,12 @@ import { hasCode } from '../../operations/has-code.ts';
 import { countText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { any, choice, flag } from '../option.ts';
 import type { Refused } from '../print/report-error.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
+import { requiredSearchOption } from './count-matches.ts';
 import {
   type DeletedMatches,
   deletedStates,
@@ -20,6 +20,7 @@ import {
   selectionOf,
 } from './delete-matches.ts';
 import type { GroupKind } from './group-kind.ts';
+import { listedByName, withIdleTerms } from './idle-terms.ts';
 import { noteRemains } from './remains.ts';
 
 const scopes = ['waiting', 'dead', 'all'] as const;
@@ -106,7 +107,7 @@ export const deleteMessages = (kind: GroupKind) =>
     options: {
       yes: confirmFlag,
       ifDead: flag('Check each message first, and leave it if it is not a dead letter'),
-      search: searchOption,
+      search: requiredSearchOption,
       state: choice(
         'state',
         deletedStates,
@@ -125,7 +126,9 @@ export const deleteMessages = (kind: GroupKind) =>
       if (selection) {
         return deletionQuestion(kind, selection, context);
       }
-      return `Delete ${id.length === 1 ? `message ${id[0]}` : `${id.length} messages`} of ${kind.word} ${name}?`;
+      const what = id.length === 1 ? `message ${id[0]}` : `${id.length} messages`;
+      const listed = { name, search: context.screen?.values[listedByName], state: 'dead' } as const;
+      return withIdleTerms(kind, listed, context, `Delete ${what} of ${kind.word} ${name}?`);
     },
     sentence: (rows: readonly Deleted[]) =>
       rows.length === 1 ? rowText(rows[0]!) : `${rows.length} messages deleted.`,

@@ -133,4 +133,79 @@ test('a caller that waits for a postponed job hears of its end', () =>
     );
   }));
 
+/** Creates q with mails and texts for a big and a small customer. */
+async function sendOrders({ run }: CommandRig): Promise<void> {
+  const stdin = ['big', 'small']
+    .flatMap((customer) => ['mail', 'text'].map((kind) => JSON.stringify({ customer, kind })))
+    .join('\n');
+  succeeded(await run('queue create q'));
+  succeeded(await run('queue send q --lines -', { stdin }));
+}
+
+test('--search given twice means that both must hold, and an empty or unfinished one is refused', () =>
+  withCommands(async (rig) => {
+    await sendOrders(rig);
+    const deleteBoth = (first: string, second: string) =>
+      rig.run(['queue', 'delete', 'q', '--yes', '--search', first, '--search', second]);
+
+    assert.is((await deleteBoth('', 'mail')).exitCode, 2);
+    assert.is((await deleteBoth('mail', '')).exitCode, 2);
+    assert.is((await deleteBoth('!"a', 'b"')).exitCode, 2);
+    assert.is(
+      succeeded(await deleteBoth('json.customer:big', 'json.kind:mail')).rows[0].deleted,
+      1,
+    );
+    assert.is(succeeded(await rig.run('queue browse q --search big --search text')).rows.length, 1);
+    assert.is(succeeded(await rig.run('queue ls --search other --search q')).rows.length, 0);
+  }));
+
+test('each verb that changes messages names the negated terms that exclude nothing', () =>
+  withCommands(async (rig) => {
+    await sendOrders(rig);
+    const errOf = async (verb: string, search: string) =>
+      succeeded(await rig.run(['queue', ...verb.split(' '), '--search', search])).err;
+    const typo = 'The term !json.custmer:small excludes no message.\n';
+
+    for (const verb of ['redrive q', 'retry q', 'postpone q --yes']) {
+      assert.match(await errOf(verb, '!json.custmer:small'), typo, verb);
+    }
+    succeeded(await rig.run('queue retry q --postponed'));
+    assert.match(
+      await errOf('delete q --yes', 'big !text !json.kind:text !small !!mail'),
+      'The terms !small and !!mail exclude no message.\n',
+    );
+    assert.not.match(await errOf('delete q --yes', '!small'), 'exclude');
+    assert.match((await rig.run('queue retry q --search !a --search b:c')).err, 'character 4');
+  }));
+
+test('!error:TEXT keeps a message that is ready again after a failure, and counts as excluding it', () =>
+  withCommands(async (rig) => {
+    await sendOrders(rig);
+    const [{ id, lease }] = succeeded(await rig.run('queue receive q')).rows;
+    succeeded(await rig.run(['queue', 'nack', 'q', lease, '--error', 'timeout', '--delay', '0']));
+
+    assert.is(succeeded(await rig.run('queue browse q --search !error:timeout')).rows.length, 3);
+    const { rows, err } = succeeded(await rig.run('queue delete q --search !error:timeout --yes'));
+    assert.is(rows[0].deleted, 3);
+    assert.not.match(err, 'exclude');
+    assert.is(succeeded(await rig.run('queue browse q')).rows[0].id, id);
+  }));
+
+for (const [maxFeatureLevel, postponed] of [
+  [8, 1],
+  [9, 0],
+] as const) {
+  test(`a rule that is stored at feature level ${maxFeatureLevel} matches by the rules of that level`, () =>
+    withCommands(
+      async ({ run }) => {
+        succeeded(await run('queue create q'));
+        const [{ id }] = succeeded(await run('queue send q {}')).rows;
+        const partOfId = id.slice(0, id.indexOf('-') + 1);
+        const ran = succeeded(await run(['queue', 'postpone', 'q', '--search', partOfId, '--yes']));
+        assert.is(ran.rows[0].postponed, postponed);
+      },
+      { maxFeatureLevel },
+    ));
+}
+
 test.run();

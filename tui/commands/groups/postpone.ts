@@ -6,7 +6,6 @@ import { counted, durationText, thousandsText } from '../../text/numbers.ts';
 import { clockText, ruleText } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { targetOf } from '../connection/target-of.ts';
 import { duration, type Option } from '../option.ts';
@@ -14,8 +13,9 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { noteNoMatch } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
-import { countMatches, requiredSearch } from './count-matches.ts';
+import { countMatches, requiredSearch, requiredSearchOption } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
+import { noteIdleTerms, withIdleTerms } from './idle-terms.ts';
 
 const rate: Option<string | undefined> = {
   describe: 'Matches run at this rate, such as 5/s or 30/m; default: they wait until the rule ends',
@@ -32,6 +32,8 @@ const rate: Option<string | undefined> = {
 
 const allAtOnce = 'Without --rate, they then return all at once.';
 
+const asRule = { state: 'ready', isRule: true } as const;
+
 type Postponed = Postponement & { readonly name: string; readonly undo: string };
 
 export const postpone = (kind: GroupKind) =>
@@ -41,7 +43,7 @@ export const postpone = (kind: GroupKind) =>
     details: `It covers the ready messages, and those that become ready during --for. They count as scheduled, and not as failed. Leased messages are left alone. A ${kind.word} has one such rule, and a second one replaces it. \`${kind.noun} retry --postponed\` undoes it.`,
     arguments: { name: kind.argument },
     options: {
-      search: { ...searchOption, required: true },
+      search: { ...requiredSearchOption, required: true },
       rate,
       for: duration('How long the rule covers further matches; default 1h', {
         min: 1_000,
@@ -64,6 +66,7 @@ export const postpone = (kind: GroupKind) =>
         ? `will run at ${options.rate}.`
         : `will wait until that time is over. ${allAtOnce}`;
       return [
+        await withIdleTerms(kind, { name, search, ...asRule }, context),
         rule && `This replaces the rule ${ruleText(rule)}. Its other messages keep their times.`,
         `${thousandsText(count)} of ${counted(looked, 'waiting message')} match.`,
         `They, and matches that arrive in the next ${period}, ${fate} Go on?`,
@@ -77,6 +80,9 @@ export const postpone = (kind: GroupKind) =>
       const search = requiredSearch(options.search, `${kind.noun} pause`);
       const group = kind.group(await context.client(), name);
       await context.confirm();
+      if (options.yes) {
+        await noteIdleTerms(kind, { name, search, ...asRule }, context);
+      }
       const undo = writeCommand(targetOf(context), `${kind.noun} retry`, [name], ['--postponed']);
       const state = await withProgress(context, undo, (onProgress) =>
         group.postpone(search, {

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { rateOf } from '../../../proto/text/typed-rate.ts';
-import type { RedriveResult, RedriveStep, RetryOptions } from '../../client/client.ts';
+import type { Matches, RedriveResult, RedriveStep, RetryOptions } from '../../client/client.ts';
 import type { GroupMessages } from '../../client/internal.ts';
 import { countText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
@@ -12,6 +12,7 @@ import { noteNoMatch } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
+import { noteIdleTerms, withIdleTerms } from './idle-terms.ts';
 import { noteTakenIds, takenIdsText } from './taken-ids.ts';
 
 const rate: Option<number | undefined> = {
@@ -47,7 +48,8 @@ export const redrive = (kind: GroupKind) =>
         kind.noun === 'queue' ? await takenIdsText(name, { ids, search }, context) : undefined;
       const lead = warning === undefined ? '' : `${warning} `;
       if (search !== undefined) {
-        return `${lead}Redrive the dead letters of ${name} that match ${search}?`;
+        const question = `${lead}Redrive the dead letters of ${name} that match ${search}?`;
+        return withIdleTerms(kind, { name, search, state: 'dead' }, context, question);
       }
       const count =
         ids.length ||
@@ -65,6 +67,7 @@ export const redrive = (kind: GroupKind) =>
       }
       const client = await context.client();
       const { messages } = kind.calls(client);
+      await noteIdleTerms(kind, { name, search, state: 'dead' }, context);
       if (kind.noun === 'queue') {
         await noteTakenIds(name, { ids, search }, context);
       }
@@ -106,6 +109,8 @@ function checkChoices(
   }
 }
 
+const retriedState = (delayed: boolean): Matches['state'] => (delayed ? 'scheduled' : 'retrying');
+
 export const retry = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} retry`,
@@ -122,6 +127,11 @@ export const retry = (kind: GroupKind) =>
     ],
     client: true,
     needs: right(kind, 'redrive'),
+    async question({ args: { name }, options: { search, delayed }, context }) {
+      const searched = { name, search, state: retriedState(delayed) };
+      const warning = await withIdleTerms(kind, searched, context);
+      return warning === '' ? undefined : `${warning} Retry the matches in ${name} now?`;
+    },
     view: () =>
       text(
         ({ retried }: { readonly retried: number }) =>
@@ -133,12 +143,13 @@ export const retry = (kind: GroupKind) =>
       if (postponed) {
         return { name, retried: await retryPostponed(group, context) };
       }
+      const state = retriedState(delayed);
+      await noteIdleTerms(kind, { name, search, state }, context);
       const retried = await followRetry(
         group,
         { ids: id.length > 0 ? id : undefined, search, delayed },
         context,
       );
-      const state = delayed ? 'scheduled' : 'retrying';
       if (retried === 0) {
         await noteNoMatch(context, search, (page) =>
           group.browse({ ...page, state }, context.call),

@@ -7,6 +7,7 @@ import { countText, durationText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { type CommandContext, defineCommand, type Invocation } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
+import { wordsOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { any, choice, integer, one, text as textOption } from '../option.ts';
 import { parseDuration } from '../parse/duration.ts';
@@ -55,10 +56,7 @@ export const ls = defineCommand({
   options: {
     user: textOption('name', 'Only the clients of this user'),
     state: choice('state', ['connected', 'away'], 'Only clients in this state'),
-    search: textOption(
-      'words',
-      'Only clients whose user or id contains all these words; ! negates one',
-    ),
+    search: wordsOption('Only clients whose user or id contains all these words; ! negates one'),
     count: integer('Show at most this many; default all'),
   },
   examples: ['chasqui client ls', 'chasqui client ls --state away --search sensor'],

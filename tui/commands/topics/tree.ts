@@ -7,8 +7,9 @@ import { paceText } from '../../text/numbers.ts';
 import { payloadText } from '../../text/payload-text.ts';
 import { incompleteText } from '../../text/route-text.ts';
 import { defineCommand } from '../command.ts';
+import { wordsOption } from '../common-options.ts';
 import { storedForm } from '../messages/send-options.ts';
-import { integer, optional, text } from '../option.ts';
+import { integer, optional } from '../option.ts';
 import { table } from '../print/view.ts';
 
 const valueText = ({ values: [value], addresses }: AddressRow): string =>
@@ -19,7 +20,7 @@ export const tree = defineCommand({
   summary: 'Show the addresses of all topics with their latest values, retained or not',
   arguments: { address: optional('Show only this topic or address, and the addresses below it') },
   options: {
-    search: text('words', 'Only addresses that contain all these words; ! negates one'),
+    search: wordsOption('Only addresses that contain all these words; ! negates one'),
     count: integer('Show at most this many rows; default all'),
   },
   examples: [

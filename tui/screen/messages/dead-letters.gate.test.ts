@@ -159,6 +159,15 @@ test('redriving all matches includes the letters that are not loaded', () =>
     assert.equal(await readyAndDead(client), [2_100, 700]);
   }));
 
+test('the questions about listed letters name a negated term that excludes nothing', () =>
+  withLetters(orders(8), async (ui) => {
+    const warning = 'The term !json.ordr:1001 excludes no message.';
+    await ui.press('D/!json.ordr:1001<enter>');
+    assert.match(await ui.press('M'), warning);
+    assert.match(await ui.press('<escape><ctrl-x>'), warning);
+    assert.match(await ui.press('<escape>d<down><down>'), warning);
+  }));
+
 test('a letter that is about to be deleted cannot be redriven or resent, but its neighbour can', () =>
   withScreen(
     { view: 'queues', undoMs: 600_000, given: (client) => givenDeadLetters(client, orders(3)) },

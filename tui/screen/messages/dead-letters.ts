@@ -1,9 +1,10 @@
 import { type ErrorGroup, groupByCause } from '../../../proto/diagnosis/error-pattern.ts';
 import { errorWords } from '../../../proto/diagnosis/words.ts';
+import { listedByName } from '../../commands/verbs.ts';
 import { reasonText } from '../../text/event-text.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import type { Action, Page, Placed } from '../page.ts';
-import { type VerbUse, verbAction } from '../run-verb.ts';
+import type { VerbUse } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/box.ts';
 import { clickable, span } from '../terminal/line.ts';
@@ -14,6 +15,7 @@ import {
   deleteMatchesAction,
   idsOf,
   redriveMany,
+  redriveMatchesAction,
   repairActions,
   selectionOf,
 } from './repair-actions.ts';
@@ -208,7 +210,7 @@ class DeadLetters implements Page {
             { search },
           )
         : redriveMany(this.#group, count, { id: idsOf(rows) }, this.#loader.hasMore ? note : '');
-    return verbAction(this.#screen, {
+    return redriveMatchesAction(this.#screen, this.#group, this.#listedSearch, {
       ...use,
       key: 'redriveAll',
       name: 'redrive all',
@@ -224,7 +226,12 @@ class DeadLetters implements Page {
       : {
           verb: `${noun} delete`,
           label: `${label} listed`,
-          values: { name, ...selectionOf(this.#list.rows), ifDead: 'yes' },
+          values: {
+            name,
+            ...selectionOf(this.#list.rows),
+            ifDead: 'yes',
+            [listedByName]: this.#listedSearch,
+          },
         };
   }
 

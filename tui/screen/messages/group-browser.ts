@@ -18,6 +18,7 @@ import {
   editAction,
   idsOf,
   redriveMany,
+  redriveMatchesAction,
   repairActions,
   takeBackAction,
 } from './repair-actions.ts';
@@ -138,7 +139,9 @@ export class GroupBrowser {
     const hidesRetrying = this.#tab === 'scheduled' && Boolean(this.#counts.retrying);
     const onKey = { key: 'redriveAll', label: 'redrive matches', inFooter: true } as const;
     return [
-      ...(this.#tab === 'dead' && search ? [verbAction(screen, { ...redrive, ...onKey })] : []),
+      ...(this.#tab === 'dead' && search
+        ? [redriveMatchesAction(screen, this.#group, search, { ...redrive, ...onKey })]
+        : []),
       deleteMatchesAction(
         screen,
         this.#group,

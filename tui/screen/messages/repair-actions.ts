@@ -2,6 +2,7 @@
 
 import type { Values } from '../../commands/verb.ts';
 import { messageValues, publishTimeName, verbs } from '../../commands/verbs.ts';
+import { idleTermsText } from '../../operations/idle-terms.ts';
 import { counted } from '../../text/numbers.ts';
 import type { Action } from '../page.ts';
 import { runVerb, type VerbUse, verbAction } from '../run-verb.ts';
@@ -43,6 +44,25 @@ export function redriveMany(
     isConfirmed: true,
     isJob: true,
   };
+}
+
+/**
+ * The action for a use of `redriveMany` on the matches of a search. Its form names the negated
+ * terms that exclude nothing.
+ */
+export function redriveMatchesAction(
+  screen: Screen,
+  { noun, name }: GroupName,
+  search: string,
+  use: VerbUse & Omit<Action, 'run'>,
+): Action {
+  const run: Action['run'] = async (signal) => {
+    const { messages } = noun === 'queue' ? screen.client.queues : screen.client.subscriptions;
+    const warning = await idleTermsText(messages, { name, search, state: 'dead' }, { signal });
+    const text = [warning, use.form?.text].filter(Boolean).join('\n');
+    return runVerb(screen, { ...use, form: { ...use.form, text } }, signal);
+  };
+  return { ...verbAction(screen, use), run };
 }
 
 /**

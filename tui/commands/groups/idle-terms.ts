@@ -1,0 +1,34 @@
+import { idleTermsText, type SearchedGroup } from '../../operations/idle-terms.ts';
+import type { CommandContext } from '../command.ts';
+import type { GroupKind } from './group-kind.ts';
+
+/**
+ * The name of the value in which the screen passes the search that has listed some dead letters, if
+ * it names them by their ids.
+ */
+export const listedByName = 'listed by';
+
+/** Puts the negated terms that exclude nothing before a question. Empty if both are missing. */
+export async function withIdleTerms(
+  kind: GroupKind,
+  searched: SearchedGroup,
+  context: CommandContext,
+  question = '',
+): Promise<string> {
+  const { messages } = kind.calls(await context.client());
+  const warning = await idleTermsText(messages, searched, context.call);
+  return [warning, question].filter(Boolean).join(' ');
+}
+
+/** Prints the negated terms that exclude nothing, for a command that asks no question. */
+export async function noteIdleTerms(
+  kind: GroupKind,
+  searched: SearchedGroup,
+  context: CommandContext,
+): Promise<void> {
+  const isSilent = context.screen !== undefined || context.common.quiet;
+  const warning = isSilent ? '' : await withIdleTerms(kind, searched, context);
+  if (warning !== '') {
+    context.note(warning);
+  }
+}

@@ -1,0 +1,81 @@
+// A negated term with a typo excludes nothing, and its search then selects too much. So the verbs
+// that change messages name such terms first.
+import { type Term, termsOf, withoutNegation } from '../../proto/text/search-term.ts';
+import type { CallOptions, Matches } from '../client/client.ts';
+import { type GroupMessages, matchPages } from '../client/internal.ts';
+import { hasCode } from './has-code.ts';
+
+/** The messages of a queue or subscription that a verb selects by a search. */
+export interface SearchedGroup extends Pick<Matches, 'state'> {
+  readonly name: string;
+  readonly search?: string | undefined;
+  /** Whether the search becomes a rule of postponement, which a forgotten error does not stop. */
+  readonly isRule?: boolean;
+}
+
+/** Counts the matches of some terms. It may stop once it has found `enough`. */
+type Count = (terms: readonly string[], enough?: number) => Promise<number>;
+
+/**
+ * Names the negated terms that exclude none of the messages which the terms without `!` select.
+ * Undefined if there is no such term. It searches once for each negated term, until its first find.
+ */
+export async function idleTermsText(
+  messages: GroupMessages,
+  { name, state, search = '', isRule = false }: SearchedGroup,
+  call: CallOptions,
+): Promise<string | undefined> {
+  const count: Count = async (terms, enough = Number.POSITIVE_INFINITY) => {
+    const read = messages.idReader(name, { state, search: terms.join(' ') }, call);
+    let found = 0;
+    for await (const { ids } of matchPages(read)) {
+      found += ids.length;
+      if (found >= enough) {
+        break;
+      }
+    }
+    return found;
+  };
+
+  const idle = await idleTerms(termsOf(search), count, isRule).catch((error: unknown) => {
+    // The verb itself reports a wrong search, with the right position.
+    if (hasCode(error, 'invalid_search')) {
+      return [];
+    }
+    throw error;
+  });
+
+  if (idle.length === 0) {
+    return undefined;
+  }
+  return idle.length === 1
+    ? `The term ${idle[0]} excludes no message.`
+    : `The terms ${idle.join(' and ')} exclude no message.`;
+}
+
+async function idleTerms(terms: readonly Term[], count: Count, isRule: boolean): Promise<string[]> {
+  if (terms.some(({ value }) => value === undefined)) {
+    return [];
+  }
+  const selecting = terms.filter(({ isInverse }) => !isInverse).map(({ text }) => text);
+
+  const excludesAny = async (term: Term) => {
+    if ((await count([...selecting, withoutNegation(term)], 1)) > 0) {
+      return true;
+    }
+    if (isRule || term.field?.toLowerCase() !== 'error') {
+      return false;
+    }
+    // `!error:TEXT` also excludes the messages whose error is forgotten. No term finds them.
+    const selected = await count(selecting);
+    return (await count([...selecting, term.text], selected)) < selected;
+  };
+
+  const idle = new Set<string>();
+  for (const term of terms.filter(({ isInverse }) => isInverse)) {
+    if (!(await excludesAny(term))) {
+      idle.add(term.text);
+    }
+  }
+  return [...idle];
+}

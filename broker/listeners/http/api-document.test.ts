@@ -81,6 +81,13 @@ test('every choice is an enum, and every integer that may exceed 32 bits is int6
     assert.ok(large > 0);
   }));
 
+test('the document begins with sending', () =>
+  withDocument((document) => {
+    const { tags, paths } = document as typeof document & { tags: { name: string }[] };
+    assert.is(tags[0]!.name, 'messages');
+    assert.is(Object.keys(paths)[0], '/v1/queues/{name}/messages');
+  }));
+
 test('every route says what it does, who may call it, and what it answers, errors included', () =>
   withDocument(({ paths }) => {
     const ids = new Set<string>();

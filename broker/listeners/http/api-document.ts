@@ -26,7 +26,9 @@ import { toProblem } from './error-responses.ts';
 import { inGeneratorForms } from './generator-forms.ts';
 
 const mebibyte = 1024 * 1024;
-const description = `A durable message broker. Send a token as \`Authorization: Bearer …\`. The command \`chasqui token create NAME --publish --consume --admin\` makes one, also for the first admin, who has no password.
+const description = `A durable message broker. Send a message with \`POST /v1/queues/{name}/messages\`, receive it with \`POST /v1/queues/{name}/receive\`, and ack it with \`POST /v1/queues/{name}/settle\`.
+
+Send a token as \`Authorization: Bearer …\`. The command \`chasqui token create NAME --publish --consume --admin\` makes one, also for the first admin, who has no password.
 
 A user with a password can log in with \`POST /v1/sessions\` and send the \`accessToken\`. That token expires after ${limits.accessTokenMs / 60_000} minutes; \`POST /v1/sessions/refresh\` gives another. Each call states the permission that it needs.
 
@@ -44,14 +46,14 @@ Errors are \`application/problem+json\` with a stable \`code\`. \`X-Request-Id\`
 
 /** The sections of the REST API reference (OpenAPI tags), in order. */
 const tags = {
-  users: 'Accounts and sessions.',
-  access: 'Grants give users extra rights. Service tokens give programs limited rights.',
+  messages: 'Send, publish, look up and watch messages.',
   queues: 'Each message of a queue goes to one consumer, which settles it.',
   topics: 'A topic keeps published messages. Each message has an address: the topic and a path.',
   subscriptions:
     'A subscription gets the messages whose address matches its filter. It is consumed like a queue.',
-  messages: 'Send, publish, look up and watch messages.',
   schedules: 'A schedule sends a message to a queue by a cron expression, or at an interval.',
+  users: 'Accounts and sessions.',
+  access: 'Grants give users extra rights. Service tokens give programs limited rights.',
   clients: 'The MQTT clients of all nodes.',
   cluster: 'Nodes, partitions and statistics.',
   operations: 'For supervisors and tools; no token is needed.',
@@ -81,6 +83,14 @@ function completeBodies(paths: Record<string, Record<string, Operation>>, schema
     requestBody.required = schemas[name]?.required !== undefined;
     Object.assign(json, exampleOf(name));
   }
+}
+
+/** The paths with which the reference page opens. */
+const sendPaths = ['/v1/queues/{name}/messages', '/v1/topics/{name}/messages', '/v1/messages'];
+
+function sendsFirst<Path>(paths: Record<string, Path>): Record<string, Path> {
+  const first = sendPaths.filter((path) => path in paths).map((path) => [path, paths[path]]);
+  return { ...Object.fromEntries(first), ...paths };
 }
 
 function examples(): Record<string, { value: unknown }> {
@@ -177,7 +187,8 @@ function documentOptions(version: string): SwaggerOptions {
       ).openapiObject;
       completeBodies(paths, components.schemas);
       // A relative URL also works behind a proxy's base path.
-      return { ...(document as { openapiObject: object }).openapiObject, servers: [{ url: './' }] };
+      const { openapiObject } = document as { openapiObject: object };
+      return { ...openapiObject, paths: sendsFirst<never>(paths), servers: [{ url: './' }] };
     },
   };
 }

@@ -17,7 +17,7 @@ import {
 import { exitCodes } from './exit-codes.ts';
 import { byGroup, commandGroups, groupOf, verbGroups } from './help-groups.ts';
 import type { Argument, Option, OptionSet } from './option.ts';
-import { suggestCommand, withGoodGuesses } from './suggest-command.ts';
+import { suggestCommand, suggestOption, withGoodGuesses } from './suggest-command.ts';
 
 /** A parsed command line. */
 export type Parsed =
@@ -52,6 +52,8 @@ export function parseArguments(
 ): Parsed {
   let parsed: Parsed | undefined;
   let output = '';
+  /** The options of the command that has refused the command line. */
+  let flags: string[] = [];
   const write = (text: string): void => {
     output += text;
   };
@@ -67,7 +69,9 @@ export function parseArguments(
       writeErr: write,
       getOutHelpWidth: () => columns,
       getErrHelpWidth: () => columns,
-      outputError: () => {},
+      outputError: () => {
+        flags = level.options.flatMap(({ long }) => long ?? []);
+      },
     });
   });
   try {
@@ -84,7 +88,7 @@ export function parseArguments(
     if (error.code === 'commander.help') {
       return { kind: 'help', text: output, exitCode: 2 };
     }
-    throw usageError(sentenceOf(error, argv, namesOf(catalogue)));
+    throw usageError(sentenceOf(error, argv, namesOf(catalogue), flags));
   }
   return parsed!;
 }
@@ -343,18 +347,26 @@ function sentenceOf(
   error: CommanderError,
   argv: readonly string[],
   names: readonly string[],
+  flags: readonly string[],
 ): string {
   const message = error.message
     .replace(/^error: /, '')
     .replaceAll('\n', ' ')
     .replace(/\.$/, '');
   // A synonym is a better guess than a similar spelling.
-  const hint = hintOf(error, argv, names);
+  const hint = optionHintOf(error, flags) ?? hintOf(error, argv, names);
   const said = hint === '' ? withGoodGuesses(message) : message.replace(/ \(Did you mean.*/, '');
   const typed = argv.slice(0, 2).join(' ');
   const known = names.find((name) => name === typed || name === argv[0]);
   const noun = names.some((name) => name.startsWith(`${argv[0]} `)) ? `${argv[0]} ` : '';
   return `${said[0]!.toUpperCase()}${said.slice(1)}${hint}; see chasqui ${known === undefined ? noun : `${known} `}--help.`;
+}
+
+/** Suggests our option for an unknown one of another tool, in brackets. */
+function optionHintOf({ code, message }: CommanderError, flags: readonly string[]) {
+  const typed = code === 'commander.unknownOption' && /'(-[\w-]+)['=]/.exec(message)?.[1];
+  const hint = typed ? suggestOption(typed, flags) : undefined;
+  return hint && ` (${hint})`;
 }
 
 /** Suggests a correction, in brackets. Empty if there is none. */

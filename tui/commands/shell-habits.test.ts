@@ -18,6 +18,14 @@ test('the words of other tools lead to the command that does their job', async (
     ['queue recieve', '(Did you mean receive?)'],
     ['queue browse q --stat dead', '(Did you mean --state?)'],
     ['user delete bob', '(Did you mean rm?)'],
+    ['qeueu ls', '(Did you mean queue?)'],
+    ['queue create q --retries 3', '(Did you mean --max-attempts?)'],
+    ['queue create q --visibility-timeout=30', '(Did you mean --lease?)'],
+    ['serve --port 80', '(Did you mean --listen http://HOST:PORT?)'],
+    ['up --host a', '(Did you mean --listen http://HOST:PORT?)'],
+    ['queue ls --host a', '(Did you mean --url http://HOST:PORT?)'],
+    ['--host a queue ls', '(Did you mean --url http://HOST:PORT?)'],
+    ['queue rm q -f', '(Did you mean --yes?)'],
   ] as const) {
     const { exitCode, err } = await runCommandLine(typed);
     assert.is(exitCode, 2);
@@ -25,8 +33,20 @@ test('the words of other tools lead to the command that does their job', async (
   }
 });
 
+test('delete without messages names the command that deletes the whole', async () => {
+  for (const noun of ['queue', 'sub']) {
+    assert.match((await runCommandLine(`${noun} delete q`)).err, `itself, use ${noun} rm.`);
+  }
+});
+
 test('a word that only half resembles a command or an option gets no suggestion', async () => {
-  for (const typed of ['queue drop', 'queue test', 'lint', 'queue send q --body 1']) {
+  for (const typed of [
+    'queue drop',
+    'queue test',
+    'lint',
+    'queue send q --body 1',
+    'queue ls --retries 1',
+  ]) {
     assert.not.match((await runCommandLine(typed)).err, 'Did you mean', typed);
   }
 });

@@ -71,9 +71,48 @@ export function suggestCommand(
 }
 
 /**
+ * The options of other brokers and tools, with ours that do their job. The first of ours that the
+ * command has is suggested.
+ */
+const optionSynonyms: readonly (readonly [typed: RegExp, ours: readonly string[]])[] = [
+  [/^(?:(?:max-)?(?:retries|retry|tries)|attempts|max-receive-count)$/, ['--max-attempts']],
+  [
+    /^(?:p|(?:http-)?port|host(?:name)?|bind|addr(?:ess)?|server|broker|endpoint(?:-url)?|uri)$/,
+    ['--listen http://HOST:PORT', '--url http://HOST:PORT'],
+  ],
+  [/^(?:db|database)(?:-url)?$|^dsn$/, ['--store']],
+  [/^(?:dir|folder|datadir)$/, ['--data']],
+  [/^(?:visibility(?:-timeout)?|ack-wait|lock-duration)$/, ['--lease']],
+  [/^(?:dlq|dlx|dead-letters?(?:-queue)?)$/, ['--dead-to']],
+  [/^backoff$/, ['--retry-delay']],
+  [/^(?:expir(?:e|es|y|ation)|message-ttl)$/, ['--ttl']],
+  [/^fifo$/, ['--ordered']],
+  [/^(?:filter|grep|query|where)$/, ['--search']],
+  [/^(?:n|limit|max)$/, ['--count']],
+  [/^(?:parallel|workers|threads)$/, ['--concurrency']],
+  [/^(?:f|force)$/, ['--yes']],
+  [/^(?:o|output|format)$/, ['--json']],
+  [/^profile$/, ['--context']],
+  [/^(?:verbose|debug)$/, ['--log-level debug']],
+];
+
+/**
+ * Suggests one of a command's `flags` for an option of another tool, such as `--max-attempts` for
+ * `--retries`.
+ */
+export function suggestOption(typed: string, flags: readonly string[]): string | undefined {
+  const name = typed.replace(/^--?/, '');
+  const [, ours = []] = optionSynonyms.find(([pattern]) => pattern.test(name)) ?? [];
+  const meant = ours.find((usage) => flags.includes(usage.split(' ')[0]!));
+  return meant && `Did you mean ${meant}?`;
+}
+
+const lettersOf = (word: string): string => [...word].sort().join('');
+
+/**
  * Keeps only the good guesses in the argument parser's error message. The parser suggests any word
- * that is half the same, such as `send` for `dead`. A good guess is one typo away, or one word
- * begins with the other.
+ * that is half the same, such as `send` for `dead`. A good guess is one typo away, or has the same
+ * letters in another order, or one word begins with the other.
  */
 export function withGoodGuesses(message: string): string {
   return message.replace(
@@ -81,7 +120,10 @@ export function withGoodGuesses(message: string): string {
     (_, typed: string, guesses: string) => {
       const [word = ''] = typed.split('=');
       const isGood = (guess: string) =>
-        isSimilar(guess, word) || guess.startsWith(word) || word.startsWith(guess);
+        isSimilar(guess, word) ||
+        lettersOf(guess) === lettersOf(word) ||
+        guess.startsWith(word) ||
+        word.startsWith(guess);
       const good = guesses.split(', ').filter(isGood);
       return good.length === 0 ? `'${typed}'` : `'${typed}' (Did you mean ${good.join(', ')}?)`;
     },

@@ -42,7 +42,7 @@ interface Choices {
 
 /** The search of a `delete`. Undefined if the command names its messages by id. */
 export function selectionOf(
-  { noun }: GroupKind,
+  { noun, word }: GroupKind,
   args: Selection['args'] & { readonly id: readonly string[] },
   { search, state, ifDead, yes }: Choices,
 ): Selection | undefined {
@@ -51,7 +51,9 @@ export function selectionOf(
       throw usageError(`--state needs --search. For all messages, use ${noun} purge.`);
     }
     if (args.id.length === 0) {
-      throw usageError('Name the messages by their ids, or find them with --search.');
+      throw usageError(
+        `Name the messages by their ids, or find them with --search. To delete the ${word} itself, use ${noun} rm.`,
+      );
     }
     return undefined;
   }

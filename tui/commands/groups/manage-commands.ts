@@ -101,8 +101,7 @@ export const deleteMessages = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} delete`,
     summary: 'Delete single messages, by their ids or by a search',
-    details:
-      'With --search, it first shows the count and three examples. It deletes only the counted messages, and no running job.',
+    details: `With --search, it first shows the count and three examples. It deletes only the counted messages, and no running job. \`${kind.noun} rm\` deletes the ${kind.word} itself.`,
     arguments: { name: kind.argument, id: any('Ids of messages') },
     options: {
       yes: confirmFlag,

@@ -1,5 +1,5 @@
-// A stop waits for `onDone` and `onDead`. But such a callback may itself stop its worker or close its
-// client, and await that. So these calls find out which callback has made them.
+// A stop waits for `onDone` and `onDead`. But such a callback may itself stop its worker or close
+// its client, and await that. So these calls find out which callback has made them.
 
 /** How long a worker without `stopGraceMs` waits for its callbacks after its last job. */
 export const callbackGraceMs = 5_000;

@@ -153,24 +153,25 @@ for (const [stopGraceMs, waitMs] of [
   test(`with stopGraceMs ${stopGraceMs}, a stop waits ${waitMs} ms for a callback that hangs`, () => {
     const queue = new ScriptedQueue('jobs');
     queue.push(1);
-    return withClient(queue.script, async ({ client }) => {
-      const called = gate();
-      const onDone = () => {
-        called.open();
-        return gate().opened;
-      };
-      const worker = client.queue('jobs').work(() => {}, { stopGraceMs, onDone });
-      await called.opened;
+    return withClock((pass) =>
+      withClient(queue.script, async ({ client }) => {
+        const called = gate();
+        const onDone = () => {
+          called.open();
+          return gate().opened;
+        };
+        const worker = client.queue('jobs').work(() => {}, { stopGraceMs, onDone });
+        await called.opened;
 
-      await withClock(async (pass) => {
         let hasStopped = false;
         void worker.stop().then(() => (hasStopped = true));
-        await pass(waitMs - 500);
+        await pass(waitMs - 100);
         assert.not.ok(hasStopped);
-        await pass(1_500);
+
+        await pass(500);
         assert.ok(hasStopped);
-      });
-    });
+      }),
+    );
   });
 }
 

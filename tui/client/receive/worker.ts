@@ -191,8 +191,8 @@ export class Worker implements WorkerControls {
   }
 
   /**
-   * Works until it is stopped. Then releases prefetched messages and waits for the running handlers,
-   * their acks and their callbacks.
+   * Works until it is stopped. Then releases prefetched messages and waits for the running
+   * handlers, their acks and their callbacks.
    * @throws ChasquiError
    */
   run(): Promise<void> {

@@ -193,7 +193,7 @@ export const errorCatalogue = {
   queue_full: kind(
     429,
     9,
-    'The queue has reached its maxLength or maxBytes; receive from it, or raise the limit.',
+    'The queue has reached its maxLength or maxBytes; receive from it, or have its owner raise the limit.',
     true,
   ),
   quota_exceeded: kind(429, 9, "A user's quota is full.", true),
@@ -255,6 +255,8 @@ export function isErrorCode(text: string): text is ErrorCode {
 export const loginDetails = {
   otherStore:
     'This login belongs to another store. The node at this address has other users and other data.',
+  disabled: 'The user is disabled.',
+  deleted: 'The user is deleted.',
   /** The node has only a refresh token, which does not tell who issued it. */
   unknown: 'This login is unknown here: it has ended, or it belongs to another store.',
 } as const;

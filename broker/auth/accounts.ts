@@ -266,7 +266,7 @@ export class Accounts {
       assertFree(fold, user.name);
       if (fold.users.size >= limits.usersMax) {
         throw new BrokerError('limit_reached', {
-          detail: `There are ${limits.usersMax} users, which is the limit. Deleted users count until their names are freed: chasqui user ls --deleted`,
+          detail: `There are ${limits.usersMax} users, which is the limit. Deleted users count until an admin frees their names. An admin lists them with: chasqui user ls --deleted`,
         });
       }
       const id = await env.catalog.append({ userDefined: { ...user, createdAt: env.clock.now() } });

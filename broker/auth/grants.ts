@@ -161,12 +161,7 @@ function mustShare(fold: CatalogFold, by: Actor, pattern: string): void {
   if (mayShare(fold, by, pattern)) {
     return;
   }
-  if (pattern === '' || by.scope !== undefined) {
-    throw refusalOf(by, 'manageGrants');
-  }
-  const detail =
-    'Ask an admin. You manage grants only for the exact names that you own, and for addresses in your topics.';
-  throw new BrokerError('forbidden', { detail });
+  throw refusalOf(by, pattern === '' ? 'manageGrants' : 'share');
 }
 
 /**

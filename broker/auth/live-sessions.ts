@@ -21,7 +21,6 @@ const endReasons = {
   expired: 'The session has expired.',
   tokenRemoved: 'The token was deleted.',
 } as const;
-const disabled = 'The user is disabled.';
 /** The details for a session that ended at another node, or before this node restarted. */
 const forgottenReasons = {
   session:
@@ -102,10 +101,10 @@ export class LiveSessions {
     const name = claims?.user ?? session?.user;
     const user = name === undefined ? undefined : catalog.fold.user(name);
     if (user?.deleted) {
-      return 'The user is deleted.';
+      return loginDetails.deleted;
     }
     if (user?.disabled) {
-      return disabled;
+      return loginDetails.disabled;
     }
     if (session !== undefined && session.expiresAt <= clock.now()) {
       return endReasons.expired;

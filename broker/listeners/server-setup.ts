@@ -6,6 +6,7 @@ import { ServerResponse } from 'node:http';
 import { type AddressInfo, isIPv4, isIPv6, type Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
 import { textOf } from '../../proto/text/text-file.ts';
+import { withoutSecrets } from '../../proto/text/without-secrets.ts';
 import { ListenError, type ListenerContext, type TlsFiles } from './listener.ts';
 
 const defaultPorts: Readonly<Record<string, number>> = {
@@ -51,7 +52,7 @@ export function toListenAddress(
   if (!bare) {
     throw new ListenError(
       'bad_url',
-      `A listen address has a host and a port, nothing else: not ${url.href}`,
+      `A listen address has a host and a port, nothing else: not ${withoutSecrets(url.href)}`,
     );
   }
   const host = url.hostname.replace(/^\[|\]$/g, '');

@@ -1,4 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
+import { withoutSecrets } from '../../proto/text/without-secrets.ts';
 
 export interface PeerAddress {
   /** Host name or IP address, without the brackets of IPv6. */
@@ -15,7 +16,7 @@ export function parsePeerAddress(text: string): PeerAddress {
   if (host === undefined || port > 65_535 || (bracketed !== undefined && !isIPv6(bracketed))) {
     throw new PeerNetworkError(
       'bad_address',
-      `The address of a node is HOST:PORT, as in 10.0.0.1:7471: not ${text}`,
+      `The address of a node is HOST:PORT, as in 10.0.0.1:7471: not ${withoutSecrets(text)}`,
     );
   }
   return { host, port };

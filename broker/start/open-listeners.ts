@@ -1,3 +1,4 @@
+import { withoutSecrets } from '../../proto/text/without-secrets.ts';
 import type { CertificateRenewal } from '../config/certificate-renewal.ts';
 import { ListenError, type OpenListener } from '../listeners/listener.ts';
 import type { MqttContext } from '../listeners/mqtt/mqtt-context.ts';
@@ -42,7 +43,7 @@ export function findListener(address: string, plugins: readonly PluginListener[]
   const known = schemes.map((scheme) => `${scheme}://`).join(', ');
   throw new ListenError(
     'bad_url',
-    `No listener speaks "${address}"; an address begins with one of ${known}`,
+    `No listener speaks "${withoutSecrets(address)}"; an address begins with one of ${known}`,
   );
 }
 

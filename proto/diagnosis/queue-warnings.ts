@@ -44,8 +44,9 @@ export const warningRows = [
     sentence: ({ node, max, ready }) =>
       `Webhook waits for a connection: all webhooks of ${node} share ${countWords(max)}. ${countWords(ready)} waiting.`,
     title: 'Webhooks wait for a connection',
-    advise: () => ({
+    advise: ({ own }) => ({
       look: ['cluster', 'events'],
+      alsoLook: own('info'),
       text: 'Repair the slow targets, or raise --webhook-connections.',
     }),
   }),

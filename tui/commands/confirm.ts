@@ -1,4 +1,5 @@
 import { type AccessRule, accessTable } from '../../proto/access-table.ts';
+import { noTokenText, refusalText } from '../../proto/text/refusal-text.ts';
 import { safeText } from '../text/safe-text.ts';
 import type { AnyCommand, CommandContext, Invocation, Need } from './command.ts';
 import { CommandError } from './command-error.ts';
@@ -78,14 +79,10 @@ export async function refusalOf(
   if (rights === undefined || rights.actions.includes(action)) {
     return undefined;
   }
-  if (rights.token !== undefined) {
-    return `The token ${rights.token} may not do this. Log in as a user.`;
+  if (rights.token === undefined) {
+    // The node leaves the owner out if there is none, or if the user may not see the thing.
+    const owner = rights.owner ?? (rights.actions.includes('see') ? '' : undefined);
+    return refusalText(action, { name: name ?? '', owner });
   }
-  if (who === 'admin') {
-    return 'Only an admin may do this.';
-  }
-  if (right === undefined) {
-    return `Only the owner of ${name} or an admin may do this.`;
-  }
-  return `You lack the ${right} right to ${name}. Ask ${rights.owner ?? 'its owner'} or an admin.`;
+  return right === undefined ? noTokenText(action) : `The token ${rights.token} may not do this.`;
 }

@@ -219,7 +219,7 @@ function parseHeaders(
   for (const pair of pairs) {
     const at = pair.indexOf('=');
     if (at < 1) {
-      throw usageError(`${place}"${pair}" is not name=value.`);
+      throw usageError(`${place}"${startOf(pair)}" is not name=value.`);
     }
     const name = pair.slice(0, at);
     if (headers.has(name)) {
@@ -245,3 +245,6 @@ function headerPairs(typed: string): string[] {
     ([name, value]) => `${name.trim()}=${unquoted(value)}`,
   );
 }
+
+/** The start of a malformed header, for an error. The rest may be a secret, such as a token. */
+const startOf = (pair: string): string => pair.replace(/([:= ]|^.{16}).+/s, '$1…');

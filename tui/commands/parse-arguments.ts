@@ -5,6 +5,7 @@ import {
   Help as CommanderHelp,
   Option as CommanderOption,
 } from 'commander';
+import { withoutOptionValues } from '../../proto/text/without-secrets.ts';
 import { optionName } from '../text/option-text.ts';
 import { type AnyCommand, nounAndVerb, optionsOf } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
@@ -88,7 +89,7 @@ export function parseArguments(
     if (error.code === 'commander.help') {
       return { kind: 'help', text: output, exitCode: 2 };
     }
-    throw usageError(sentenceOf(error, argv, namesOf(catalogue), flags));
+    throw usageError(withoutOptionValues(sentenceOf(error, argv, namesOf(catalogue), flags)));
   }
   return parsed!;
 }
@@ -330,7 +331,7 @@ function located<T>(place: string, parse: () => T): T {
     return parse();
   } catch (error) {
     if (error instanceof CommandError) {
-      throw new CommandError(error.code, `${place}: ${error.message}`);
+      throw new CommandError(error.code, `${place}: ${withoutOptionValues(error.message)}`);
     }
     throw error;
   }

@@ -100,7 +100,7 @@ test('a missing right is said before any question, in the same words on the scre
   withCommands(async ({ run, url }) => {
     await run('queue create q');
     await using bob = await connect({ context: 'bob' });
-    const refusal = 'You lack the admin right to q. Ask ana or an admin.';
+    const refusal = 'q belongs to ana, so you may not do this. Ask ana or an admin.';
     assert.is(await verbs['queue rm'].refusal(bob, { name: 'q' }), refusal);
     const { shell, ended } = startCommandLine('queue rm q --context bob', {
       terminal: { stdin: true, stderr: true },

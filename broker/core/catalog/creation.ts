@@ -1,6 +1,8 @@
 // The rules for creating names on an open or closed broker, and for automatic topics.
+
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
+import { refusalText } from '../../../proto/text/refusal-text.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import type { TopicRecord } from './catalog-record.ts';
@@ -27,7 +29,7 @@ export function mustTakeName(catalog: CatalogFold, actor: Actor, name: string): 
   if (mayTakeName(catalog, actor, name)) {
     return;
   }
-  const closed = `This broker is closed. To create ${name}, ask an admin for a grant with the admin right to that name.`;
+  const closed = refusalText('create', { name });
   throw new BrokerError('forbidden', {
     detail: name === reservedTopic ? `Only an admin creates ${name}.` : closed,
   });

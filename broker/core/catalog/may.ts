@@ -6,6 +6,7 @@ import {
   rights,
 } from '../../../proto/access-table.ts';
 import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
+import { noTokenText, refusalText } from '../../../proto/text/refusal-text.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { Levels } from '../routing/filter.ts';
 import { covers, overlap, patternLevels } from './address-grants.ts';
@@ -95,25 +96,37 @@ export function ruleFor(actor: Actor, action: Action, thing: Thing, part?: strin
 /** Throws BrokerError `forbidden` unless the actor may do the action. */
 export function mustBeAllowed(actor: Actor, action: Action, thing?: Thing): void {
   if (!may(actor, action, thing)) {
-    throw refusalOf(actor, action);
+    throw refusalOf(actor, action, thing);
   }
 }
 
-export function refusalOf({ scope }: Actor, action: Action): BrokerError {
-  const { who, right }: AccessRule = accessTable[action];
-  if (right !== undefined && scope !== undefined && !hasRight(scope, action)) {
-    return new BrokerError('forbidden', { detail: `This token lacks the right ${right}.` });
+/** The error for an action that `may` has refused. */
+export const refusalOf = (...refused: Parameters<typeof may>): BrokerError =>
+  new BrokerError('forbidden', { detail: whyRefused(...refused) });
+
+/** Tells why `may` has refused an action. It names the owner only if the actor may see it. */
+export function whyRefused(
+  actor: Actor,
+  action: Action,
+  thing: Thing = cluster,
+  part?: string,
+): string {
+  const { scope } = actor;
+  if (scope !== undefined && !gives(scope, actor, action, thing, part)) {
+    return whyTokenFails(scope, action);
   }
-  if (right !== undefined) {
-    return new BrokerError('forbidden');
+  const owner = may(actor, 'see', thing) ? thing.owner : undefined;
+  return refusalText(action, { name: part ?? thing.name, owner });
+}
+
+function whyTokenFails(scope: AccessGrant, action: Action): string {
+  const { right }: AccessRule = accessTable[action];
+  if (right === undefined) {
+    return noTokenText(action);
   }
-  if (scope !== undefined) {
-    return new BrokerError('forbidden', { detail: 'No token may do this: log in as a user.' });
-  }
-  return new BrokerError(
-    'forbidden',
-    who === 'admin' ? { detail: 'Only an admin may do this.' } : {},
-  );
+  return hasRight(scope, action)
+    ? `This token is only for ${scope.pattern}.`
+    : `This token lacks the right ${right}.`;
 }
 
 /**

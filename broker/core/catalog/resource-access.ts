@@ -31,7 +31,7 @@ export function allowed<R extends AnyRecord>(
 ): R {
   const known = withTopicPrivacy(catalog, record);
   if (!passesTable(catalog, actor, action, known)) {
-    throw refusalOf(actor, action);
+    throw refusalOf(actor, action, known as Thing);
   }
   const isRead = action === 'receive' || action === 'browse' || action === 'watch';
   if (isRead && known.kind === 'subscription' && known.options.private) {
@@ -176,7 +176,7 @@ export function mustReadAll(actor: Actor, topic: Thing | undefined, filter: stri
     throw refusalOf(actor, 'browse');
   }
   const detail = topic
-    ? `A subscription needs the right to consume its whole filter, ${filter}.`
+    ? `A subscription needs the right to consume its whole filter, ${filter}. Ask the topic's owner or an admin.`
     : 'This token reads only what its pattern names.';
   throw new BrokerError('forbidden', { detail });
 }

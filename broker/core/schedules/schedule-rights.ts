@@ -1,4 +1,5 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { refusalText } from '../../../proto/text/refusal-text.ts';
 import type { CatalogFold } from '../catalog/catalog-fold.ts';
 import { type Actor, may } from '../catalog/may.ts';
 import { storedActor } from '../catalog/resource-access.ts';
@@ -32,6 +33,19 @@ export function mayUseSchedule(
   }
   const queue = queueOf(catalog, schedule);
   return action !== 'alter' && queue !== undefined && may(actor, action, queue);
+}
+
+/** Tells why `mayUseSchedule` has refused an action. */
+export function whyScheduleRefused(
+  catalog: CatalogFold,
+  actor: Actor,
+  schedule: ScheduleRecord,
+): string {
+  if (actor.scope !== undefined) {
+    return 'This token may not do this to the schedule.';
+  }
+  const owner = mayUseSchedule(catalog, actor, 'browse', schedule) ? schedule.owner : undefined;
+  return refusalText('alter', { name: `The schedule ${schedule.name}`, owner });
 }
 
 /**

@@ -112,10 +112,14 @@ export function readBody(body: Buffer, read: ReadJson): unknown {
 }
 
 function parse(json: Buffer): unknown {
+  const text = json.toString('utf8');
   try {
-    return JSON.parse(json.toString('utf8'));
+    return JSON.parse(text);
   } catch (cause) {
-    throw new BrokerError('invalid_json', { detail: (cause as SyntaxError).message, cause });
+    // The parser's message quotes the text around the fault.
+    const { message } = cause as SyntaxError;
+    const mayQuoteSecret = message.includes('"') && /password|secret|token|webhook/i.test(text);
+    throw new BrokerError('invalid_json', mayQuoteSecret ? {} : { detail: message, cause });
   }
 }
 

@@ -7,7 +7,7 @@ import { hashText, partitionOfTopicMessage } from '../../../proto/log/partition-
 import { deliveryOptionsOf } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { may } from '../../core/catalog/may.ts';
+import { may, whyRefused } from '../../core/catalog/may.ts';
 import type {
   Producer,
   PublishMessage,
@@ -73,8 +73,9 @@ export async function sendMessages(
     await sendAfterCatchUp(send, areKnown);
   }
   messages.forEach((message, index) => {
-    if ('error' in results[index]! && isForbidden(directory, actor, message)) {
-      results[index] = refusal('forbidden');
+    const why = 'error' in results[index]! && whyForbidden(directory, actor, message);
+    if (why) {
+      results[index] = refusal('forbidden', why);
     }
   });
   return results;
@@ -142,15 +143,18 @@ function noteToken(batches: readonly PartitionBatch[], { id }: { readonly id: st
 }
 
 /** Whether a message's queue or topic exists, but the caller has no right to send to it. */
-function isForbidden(
+function whyForbidden(
   { catalog }: Directory,
   actor: Actor,
   { queue, topic }: MessageToSend,
-): boolean {
+): string | undefined {
   // Such a message is routed as if its destination did not exist, so it uses up its sequence
   // number. Only the answer differs.
   const record = topic === undefined ? catalog.queues.get(queue) : catalog.topics.get(topic.name);
-  return record !== undefined && !may(actor, 'send', record, topic && addressOf(topic));
+  const address = topic && addressOf(topic);
+  return record === undefined || may(actor, 'send', record, address)
+    ? undefined
+    : whyRefused(actor, 'send', record, address);
 }
 
 const addressOf = ({ name, path }: { name: string; path: string }) =>

@@ -177,7 +177,7 @@ async function explainFilter(
 
 function wildcardAdvice(user: string, granted: readonly string[]): string {
   const more = granted.length > 0 ? `, and what address grants allow: ${granted.join(', ')}` : '';
-  return `It gets the topics that ${user} may consume${more}. To add one: chasqui grant add ${user} TOPIC --consume`;
+  return `It gets the topics that ${user} may consume${more}. The owner of a topic or an admin adds one with: chasqui grant add ${user} TOPIC --consume`;
 }
 
 async function compareWithLatest(

@@ -17,6 +17,7 @@ import {
   mayUseSchedule,
   queueOf,
   type ScheduleAction,
+  whyScheduleRefused,
 } from '../../core/schedules/schedule-rights.ts';
 import type { LastRun } from '../../core/schedules/schedule-table.ts';
 import { ambiguityOf, threeTimes } from '../../runtime/schedules/cron-times.ts';
@@ -199,7 +200,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
       throw new BrokerError('schedule_not_found');
     }
     if (!mayUseSchedule(catalog, actor, action, record)) {
-      throw new BrokerError('forbidden');
+      throw new BrokerError('forbidden', { detail: whyScheduleRefused(catalog, actor, record) });
     }
     return record;
   }

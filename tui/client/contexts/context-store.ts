@@ -222,6 +222,11 @@ function damaged(file: string, why: string): ChasquiError {
  * @throws (rejects with) ChasquiError `invalid_request` when there is none in the file
  */
 export async function readAuthority(file: string): Promise<string> {
+  if (file.includes('-----BEGIN')) {
+    const detail = 'Give the file of the CA certificate, not its content.';
+    throw new ChasquiError('invalid_request', { detail });
+  }
+
   try {
     const text = textOf(await readFile(file));
     new X509Certificate(text);

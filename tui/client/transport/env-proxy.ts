@@ -1,3 +1,4 @@
+import { ChasquiError } from '../chasqui-error.ts';
 import { isLoopback } from './node-address.ts';
 
 /**
@@ -15,7 +16,13 @@ export function proxyFor(origin: string, env = process.env): string | undefined 
     return undefined;
   }
   const secure = url.protocol === 'https:' ? (env.https_proxy ?? env.HTTPS_PROXY) : undefined;
-  return secure || (env.http_proxy ?? env.HTTP_PROXY) || undefined;
+  const proxy = secure || (env.http_proxy ?? env.HTTP_PROXY) || undefined;
+  // The error of `new URL` would carry the proxy's password.
+  if (proxy !== undefined && !URL.canParse(proxy)) {
+    const detail = 'The proxy in HTTP_PROXY or HTTPS_PROXY is not a valid URL.';
+    throw new ChasquiError('invalid_request', { detail });
+  }
+  return proxy;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { Node } from './node.ts';
 import { mayLearn, type NodeAddress, parseNodeAddress } from './node-address.ts';
@@ -256,9 +257,10 @@ function toAddress(text: string): NodeAddress {
     return address;
   }
   throw new ChasquiError('invalid_request', {
-    detail: `${JSON.stringify(text)} is not the address of a node: write ${withScheme(text) ?? 'http://HOST:PORT'}.`,
+    detail: `${JSON.stringify(withoutSecrets(text))} is not the address of a node: write ${withScheme(text) ?? 'http://HOST:PORT'}.`,
   });
 }
 
 /** Prefixes an invalid node address with `http://` to suggest a correction. Most lack only that. */
-const withScheme = (text: string): string | undefined => parseNodeAddress(`http://${text}`)?.url;
+const withScheme = (text: string): string | undefined =>
+  withoutSecrets(text) === text ? parseNodeAddress(`http://${text}`)?.url : undefined;

@@ -1,9 +1,11 @@
+import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import {
   type Context,
   type ContextColor,
   type ContextMark,
   type ContextStore,
   markOf,
+  parseNodeAddress,
 } from '../../client/internal.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { authorityOf } from '../connection/open-client.ts';
@@ -30,12 +32,14 @@ export function checkContextName(name: string): void {
   }
 }
 
-/** Checks that a node address is an http(s) URL. @throws CommandError `usage` */
+/** Checks that a node address is one that a client accepts. @throws CommandError `usage` */
 export function checkNodeAddress(node: string): void {
-  if (URL.canParse(node) && /^https?:$/.test(new URL(node).protocol)) {
+  if (parseNodeAddress(node) !== undefined) {
     return;
   }
-  throw usageError(`"${node}" is not the address of a node: write http://HOST:PORT.`);
+  throw usageError(
+    `"${withoutSecrets(node)}" is not the address of a node: write http://HOST:PORT.`,
+  );
 }
 
 interface ContextAddresses {

@@ -75,7 +75,7 @@ test('diff and a dry run change nothing, and a refusal of the node names its lin
     assert.is((await run(`defs diff ${file} --exit-code`)).exitCode, 6);
     const refused = await run(`defs apply ${file} --context bob`);
     assert.equal(
-      [refused.exitCode, refused.err.includes(`${file}:2: queue jobs: Only the owner`)],
+      [refused.exitCode, refused.err.includes(`${file}:2: queue jobs: jobs belongs to admin`)],
       [5, true],
     );
     assert.is((await run(`defs apply ${file}`)).err, '1 created, 1 updated.\n');

@@ -3,6 +3,7 @@
 
 import { followedBy } from '../../../proto/diagnosis/advice.ts';
 import type { Advice, Command } from '../../../proto/diagnosis/cause-row.ts';
+import type { RightsQuery } from '../../../proto/http/users.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
 import { targetOf } from '../connection/target-of.ts';
@@ -28,10 +29,41 @@ export function commandLine(context: CommandContext, words: Command): string {
   return writeCommand(targetOf(context), name, words.slice(2, end), words.slice(end));
 }
 
+/** The rights of the user who reads an advice. */
+export interface Reader {
+  /** Whether the user may repair the queue or subscription. */
+  readonly mayChange: boolean;
+  readonly isAdmin: boolean;
+}
+
+/** Asks for the user's rights. If the node does not tell them, no advice is held back. */
+export async function readerOf(context: CommandContext, group: RightsQuery = {}): Promise<Reader> {
+  const { users } = await context.client();
+  const rights = await users.rights(group, context.call).catch(() => undefined);
+  return {
+    mayChange: rights?.actions.includes('redrive') ?? true,
+    isAdmin: rights?.actions.includes('manageNodes') ?? true,
+  };
+}
+
+/** Leaves out the commands that the reader may not run, and says whom to ask instead. */
+function adviceFor({ mayChange, isAdmin }: Reader, advice: Advice): Advice {
+  const mayRun = ([noun, verb]: Command) =>
+    isAdmin || (noun === 'user' ? mayChange : !(noun === 'cluster' && verb === 'events'));
+  const [look, alsoLook] = [advice.look, advice.alsoLook].filter((words) => words && mayRun(words));
+  const looks = { look, ...(alsoLook && { alsoLook }) };
+  if (mayChange || advice.repair === undefined) {
+    return { ...looks, text: advice.text, repair: advice.repair };
+  }
+  return { ...looks, text: `${advice.text} Ask the owner or an admin for the repair.`.trim() };
+}
+
 export function printedAdvice(
-  { look, alsoLook, text, repair }: Advice,
+  advice: Advice,
   context: CommandContext,
+  reader: Reader,
 ): PrintedAdvice {
+  const { look, alsoLook, text, repair } = adviceFor(reader, advice);
   const looks = [look, alsoLook]
     .filter((words) => words !== undefined)
     .map((words) => commandLine(context, words));

@@ -5,7 +5,7 @@ import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
-import { adviceLines, type PrintedAdvice, printedAdvice } from './advice-lines.ts';
+import { adviceLines, type PrintedAdvice, printedAdvice, type Reader } from './advice-lines.ts';
 
 /**
  * `repair` is the advice of an error whose messages must not be tried again before it was followed.
@@ -18,9 +18,14 @@ type AdvisedReason = Omit<Reason, 'causes'> &
  * Adds the advice to a reason and to each of its errors. The reason gets the advice of its
  * commonest error.
  */
-export function withAdvice(reason: Reason, group: Named, context: CommandContext): AdvisedReason {
+export function withAdvice(
+  reason: Reason,
+  group: Named,
+  context: CommandContext,
+  reader: Reader,
+): AdvisedReason {
   const advise = (failure?: FailureCause) =>
-    printedAdvice(adviceOf(reason, group, failure), context);
+    printedAdvice(adviceOf(reason, group, failure), context, reader);
   const { causes: failures, ...plain } = reason;
   const causes = failures?.map((failure) => {
     const printed = advise(failure);

@@ -332,7 +332,7 @@ function allowed(wanted: readonly AffectedGroup[]): {
   if (others.length === 0) {
     return { groups: wanted, leftOut: [] };
   }
-  const sentence = `You lack the admin right to ${countGroups(others)} of this cause`;
+  const sentence = `You may not change ${countGroups(others)} of this cause`;
   if (others.length === wanted.length) {
     throw new CommandError('forbidden', `${sentence}. Ask an owner or an admin.`);
   }

@@ -12,7 +12,13 @@ import {
 import { thousandsText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
-import { adviceLines, commandLine, type PrintedAdvice, printedAdvice } from './advice-lines.ts';
+import {
+  adviceLines,
+  commandLine,
+  type PrintedAdvice,
+  printedAdvice,
+  readerOf,
+} from './advice-lines.ts';
 
 /** The most queues and subscriptions whose verdicts are asked for. */
 const examinedMax = 10;
@@ -48,7 +54,8 @@ export async function withFindings(
     );
   });
   await Promise.all(asked);
-  return causes.map((cause) => advised(cause, verdicts, context));
+  const { isAdmin } = await readerOf(context);
+  return causes.map((cause) => advised(cause, verdicts, isAdmin, context));
 }
 
 /**
@@ -74,9 +81,14 @@ function worstGroups(causes: readonly BrokerCause[]): AffectedGroup[] {
 function advised(
   listed: BrokerCause,
   verdicts: Map<string, readonly Reason[]>,
+  isAdmin: boolean,
   context: CommandContext,
 ): AdvisedCause {
-  const print = (advice: Advice) => printedAdvice(advice, context);
+  const printFor = (groups: readonly AffectedGroup[]) => {
+    const mayChange = groups.length === 0 || groups.some((group) => group.mayChange);
+    return (advice: Advice) => printedAdvice(advice, context, { mayChange, isAdmin });
+  };
+  const print = printFor(listed.affected);
   const ofBroker = adviceOfBroker(listed);
   if (ofBroker) {
     return { ...listed, steps: [print(ofBroker)], commands: print(ofBroker).look };
@@ -87,7 +99,9 @@ function advised(
   const cause = withExamined(listed, examined);
   const affected = cause.affected.map((group, index): AdvisedGroup => {
     const found = examined[index];
-    return found ? { ...group, findings: found.findings, steps: found.advice.map(print) } : group;
+    return found
+      ? { ...group, findings: found.findings, steps: found.advice.map(printFor([group])) }
+      : group;
   });
   const [worst] = affected;
   const isAlone = cause.queues + cause.subscriptions === 1;

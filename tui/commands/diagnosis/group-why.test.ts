@@ -142,8 +142,12 @@ const tokenOf = async (run: (line: string) => Promise<{ out: string }>): Promise
 
 test('if the comparison takes too long, why prints the causes without it, and says so', () => {
   const reason = { cause: 'falling_behind', severity: 'warning', sentence: 'Late.', facts: {} };
-  const answer = ({ path }: Asked) =>
-    path.includes('compare') ? problem('timed_out') : { body: [reason] };
+  const answer = ({ path }: Asked) => {
+    if (path.includes('rights')) {
+      return problem('route_not_found');
+    }
+    return path.includes('compare') ? problem('timed_out') : { body: [reason] };
+  };
   return withCluster(1, answer, async ({ nodes: [node] }) => {
     const { exitCode, rows, err } = await runCommandLine(
       `queue why q --url ${node!.url} --token x`,

@@ -4,6 +4,7 @@ import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { defineCommand } from '../command.ts';
 import type { GroupKind } from '../groups/group-kind.ts';
 import { text } from '../print/view.ts';
+import { readerOf } from './advice-lines.ts';
 import { reasonText, withAdvice } from './cause-advice.ts';
 
 export const why = (kind: GroupKind) =>
@@ -39,8 +40,9 @@ export const why = (kind: GroupKind) =>
           );
           return uncompared;
         });
+      const reader = await readerOf(context, { kind: kind.word, name });
       for (const reason of reasons) {
-        yield withAdvice(reason, { noun: kind.noun, name }, context);
+        yield withAdvice(reason, { noun: kind.noun, name }, context, reader);
       }
     },
   });

@@ -112,7 +112,7 @@ const nextSteps: Partial<Record<ErrorCode, string>> = {
   unauthenticated: logIn,
   invalid_refresh_token: logIn,
   forbidden_address:
-    'For a receiver on this machine, stop the node and start it with `chasqui up --webhook-allow 127.0.0.1`.',
+    'If the node is yours and the receiver is on its machine, restart the node with `chasqui up --webhook-allow 127.0.0.1`.',
   queue_not_found: '`chasqui queue ls` lists them, `chasqui queue create` makes one.',
   topic_not_found: '`chasqui topic ls` lists them, `chasqui topic create` makes one.',
   subscription_not_found: '`chasqui sub ls` lists them, `chasqui sub create` makes one.',
@@ -123,6 +123,9 @@ const nextSteps: Partial<Record<ErrorCode, string>> = {
 function nextStep(code: ErrorCode, detail: string | undefined): string | undefined {
   if (detail === loginDetails.otherStore) {
     return logInToOtherStore;
+  }
+  if (detail === loginDetails.disabled || detail === loginDetails.deleted) {
+    return 'Ask an admin.';
   }
   if (code !== 'unreachable') {
     return detail?.includes('`chasqui ') ? undefined : nextSteps[code];

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { ClusterSettings } from '../../../broker/config/cluster-settings.ts';
 import { copiesMax } from '../../../proto/copies.ts';
 import { clusterSettingTable, clusterDefaults as defaults } from '../../../proto/node-settings.ts';
+import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { usageError } from '../command-error.ts';
 import type { ValuesOf } from '../option.ts';
 import { settingFlags } from './setting-rows.ts';
@@ -27,7 +28,7 @@ export function clusterSettings(
   }
   if (!coordinator.startsWith('zookeeper://')) {
     throw usageError(
-      `"${coordinator}" is no coordinator; write standalone: or zookeeper://HOST,HOST/PATH.`,
+      `"${withoutSecrets(coordinator)}" is no coordinator; write standalone: or zookeeper://HOST,HOST/PATH.`,
     );
   }
   if (given.node === undefined) {

@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeSettings } from '../../../broker/main.ts';
 import { defaultUrl, settingTable, storeSettingTable } from '../../../proto/node-settings.ts';
+import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
@@ -265,7 +266,9 @@ function listenUrl(address: string): URL {
   if (URL.canParse(address)) {
     return new URL(address);
   }
-  throw usageError(`"${address}" is not an address to listen on; write ${defaultUrl}.`);
+  throw usageError(
+    `"${withoutSecrets(address)}" is not an address to listen on; write ${defaultUrl}.`,
+  );
 }
 
 function isLoopback(hostname: string): boolean {

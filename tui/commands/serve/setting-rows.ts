@@ -1,5 +1,6 @@
 // Turns the rows of proto/node-settings.ts into flags, their values into a node's settings, and
 // those back into values.
+
 import { isIP } from 'node:net';
 import {
   type ListItem,
@@ -10,6 +11,7 @@ import {
   settingHeadings,
   settingTable,
 } from '../../../proto/node-settings.ts';
+import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { optionName } from '../../text/option-text.ts';
 import { usageError } from '../command-error.ts';
 import { byHeading } from '../help-groups.ts';
@@ -118,7 +120,7 @@ function parseSite(option: string, typed: string): string {
     return origin;
   }
   throw usageError(
-    `--${option}: "${typed}" is not a web site; write https://dashboard.example.com.`,
+    `--${option}: "${withoutSecrets(typed)}" is not a web site; write https://dashboard.example.com.`,
   );
 }
 
@@ -155,6 +157,6 @@ export function parseOrigin(text: string): string {
     return url.origin;
   }
   throw usageError(
-    `--allow-origin: "${text}" is not an origin. Name each web site without a path or *, such as https://app.example.com.`,
+    `--allow-origin: "${withoutSecrets(text)}" is not an origin. Name each web site without a path or *, such as https://app.example.com.`,
   );
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { User } from '../../client/client.ts';
+import type { ChasquiError, User } from '../../client/client.ts';
 import { ContextStore, repeatIfLost } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { writeCommand } from '../../text/command-line.ts';
@@ -64,7 +64,10 @@ export const register = defineCommand({
       if (!token || !hasCode(error, 'registration_closed')) {
         throw error;
       }
-      return await registerWith(await context.client());
+      // A saved login that has ended is not the reason why the user cannot register.
+      return await registerWith(await context.client()).catch((second: ChasquiError) => {
+        throw second.status === 401 ? error : second;
+      });
     }
   },
 });

@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { bytesText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
@@ -6,6 +5,7 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { text } from '../print/view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';
+import { backupFile } from './backup-file.ts';
 import { withoutPassword } from './without-password.ts';
 
 interface BackedUp {
@@ -38,7 +38,7 @@ export const backup = defineCommand({
     const { data, store } = await locateStore(options, context.shell.env);
     const { refuseOutdatedStore } = await import('../../../broker/offline/stopped-store.ts');
     await unlessRefused(refuseOutdatedStore(store, data));
-    const file = resolve(args.file);
+    const file = backupFile(args.file);
     const { backUpStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number) => progress.show(done, of, file);

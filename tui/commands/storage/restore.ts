@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import type { RestoredStore } from '../../../broker/offline/backups.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
@@ -7,6 +6,7 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { details, text } from '../print/view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';
+import { backupFile } from './backup-file.ts';
 
 type Restored = RestoredStore & { readonly store: string; readonly file: string };
 
@@ -27,7 +27,7 @@ export const restore = defineCommand({
   view: () => text(restoredText),
   async run({ args, options, context }): Promise<Restored> {
     const { data, store } = await locateStore(options, context.shell.env);
-    const file = resolve(args.file);
+    const file = backupFile(args.file);
     const { restoreStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number) => progress.show(done, of, file);

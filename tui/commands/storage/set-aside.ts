@@ -3,6 +3,7 @@ import { usageError } from '../command-error.ts';
 import { text } from '../print/view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';
+import { withoutPassword } from './without-password.ts';
 
 export const setAside = defineCommand({
   name: 'storage set-aside',
@@ -30,7 +31,7 @@ export const setAside = defineCommand({
       return { file };
     }
     throw usageError(
-      `There is no store at ${store}. Name the node's folder with --data, or its settings with --config.`,
+      `There is no store at ${withoutPassword(store)}. Name the node's folder with --data, or its settings with --config.`,
     );
   },
 });

@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import type { VerifiedPartition } from '../../../broker/offline/verify-store.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
@@ -8,6 +7,7 @@ import type { Refused } from '../print/report-error.ts';
 import { namingCommands, table } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';
+import { backupFile } from './backup-file.ts';
 
 type Verified = Omit<VerifiedPartition, 'damage'>;
 
@@ -34,7 +34,7 @@ export const verify = defineCommand({
       ]),
     ),
   async *run({ args: { file }, options, context }) {
-    const store = file === undefined ? options.store : `sqlite:${resolve(file)}`;
+    const store = file === undefined ? options.store : `sqlite:${backupFile(file)}`;
     const place = await prepareStore({ ...options, store }, context.shell.env);
     const found = await verified(place.store, context);
     yield* found;

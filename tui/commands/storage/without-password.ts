@@ -7,7 +7,8 @@ const url = /^([a-z][a-z0-9+.-]*:\/\/)(?:([^/?#]*)@)?([^/?#]*)(.*)$/is;
 export function withoutPassword(store: string): string {
   const [, scheme, credentials, host = '', rest = ''] = url.exec(store) ?? [];
   if (scheme === undefined) {
-    return store;
+    // A URL whose scheme was forgotten still has its password.
+    return store.replace(/^(?!sqlite:)([^:/]*):.*@/s, '$1@');
   }
   if (/[@#]|password=/i.test(rest) || (credentials === undefined && host.includes(':'))) {
     return `${scheme}…`;

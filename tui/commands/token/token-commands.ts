@@ -49,7 +49,9 @@ function idNamed(tokens: readonly ServiceToken[], word: string): string {
 const notFound = (word: string) =>
   new CommandError(
     'token_not_found',
-    `You have no token with the id, name or accessKeyId ${word}.`,
+    /^(?:cq_|eyJ).{40}/.test(word)
+      ? 'This is the token itself. Give its name or id, which chasqui token ls shows.'
+      : `You have no token with the id, name or accessKeyId ${word}.`,
   );
 
 export const ls = defineCommand({

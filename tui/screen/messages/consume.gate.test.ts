@@ -96,7 +96,7 @@ test('a user without the right is refused before the question', () =>
     await admin.grants.put('ana', 'orders', ['watch']);
     await using client = await connect({ nodes: node.url, token });
     await using ui = new TestScreen(client, { view: 'queues' });
-    assert.match(await ui.press('C'), 'You lack the consume right to orders.');
+    assert.match(await ui.press('C'), 'orders is private, and you lack the consume right to it.');
   }));
 
 test('a view without a list of messages receives and acks in place, and shares its leases with the queues', () =>

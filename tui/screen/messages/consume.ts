@@ -1,6 +1,7 @@
 // Consuming by push: a page on which the messages of a queue or subscription arrive by themselves.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { refusalText } from '../../../proto/text/refusal-text.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { errorText } from '../broker-connection.ts';
@@ -30,9 +31,13 @@ export async function askToConsume(
   signal: AbortSignal,
 ): Promise<void> {
   const kind = group.noun === 'sub' ? 'subscription' : 'queue';
-  const { actions } = await screen.client.users.rights({ kind, name: group.name }, { signal });
+  const { actions, owner, token } = await screen.client.users.rights(
+    { kind, name: group.name },
+    { signal },
+  );
   if (!actions.includes('receive')) {
-    throw new Error(`You lack the consume right to ${group.name}. Ask its owner.`);
+    const forUser = refusalText('receive', { name: group.name, owner });
+    throw new Error(token === undefined ? forUser : `The token ${token} may not do this.`);
   }
   const isProtected = screen.connection.mark.protected === true;
   const start = (acksAll: boolean) => () => {

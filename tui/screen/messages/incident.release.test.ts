@@ -72,7 +72,7 @@ test('marks give a user no right to retry or delete', () =>
     await ui.until(/\[retrying 12\]/);
     await ui.press('<tab>*');
     for (const key of 'Rd') {
-      assert.match(await ui.press(key), /12 marked.*You lack the admin right to orders/s);
+      assert.match(await ui.press(key), /12 marked.*orders belongs to \w+, so you may not/s);
     }
     assert.is((await client.queues.info('orders')).retrying, 12);
   }));

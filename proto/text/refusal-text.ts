@@ -1,0 +1,39 @@
+import { type AccessRule, type Action, accessTable } from '../access-table.ts';
+
+/** The facts about a queue, topic, subscription or schedule that a refused user may know. */
+export interface RefusedThing {
+  readonly name: string;
+  /** Absent if the user may not see the thing. */
+  readonly owner?: string | undefined;
+}
+
+/** Tells a logged-in user why an action is refused, and whom to ask. */
+export function refusalText(action: Action, { name, owner }: RefusedThing): string {
+  const { who, right }: AccessRule = accessTable[action];
+  if (who === 'admin') {
+    return 'Only an admin may do this.';
+  }
+  if (action === 'create') {
+    return `This broker is closed. To create ${name}, ask an admin for a grant with the admin right to that name.`;
+  }
+  if (action === 'share') {
+    return 'Ask an admin. You manage grants only for the exact names that you own, and for addresses in your topics.';
+  }
+
+  // Automatic topics and MQTT's shared groups belong to no user.
+  const isOwnerless = owner === '' || owner?.startsWith('$');
+  const ask = isOwnerless ? 'Ask an admin.' : `Ask ${owner ?? 'its owner'} or an admin.`;
+  if (who === 'owner') {
+    const whose = isOwnerless ? 'has no owner' : `belongs to ${owner ?? 'another user'}`;
+    return `${name} ${whose}, so you may not do this. ${ask}`;
+  }
+  const lack = right === 'any' ? 'have no right' : `lack the ${right} right`;
+  return `${name} is private, and you ${lack} to it. ${ask}`;
+}
+
+/** Tells the holder of a token who may do an action that no token may do. */
+export function noTokenText(action: Action): string {
+  const { who }: AccessRule = accessTable[action];
+  const whom = { everyone: 'a user', owner: 'the owner or an admin', admin: 'an admin' }[who];
+  return `No token may do this. It needs the login of ${whom}.`;
+}

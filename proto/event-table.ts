@@ -154,6 +154,10 @@ export const eventTable = {
     level: 'info',
     text: '{by} deleted the matches of a search in the {kind} {name}.',
   },
+  options_delete: {
+    level: 'warn',
+    text: '{by} set {options} of the {kind} {name}. That deletes {loss}.',
+  },
   postponed: {
     level: 'info',
     text: '{by} postponed the matches of a search in the {kind} {name}.',
@@ -293,7 +297,9 @@ export function eventHelp(code: string): string | undefined {
   if (code === 'settings_changed' || code === 'option_ignored') {
     return 'cluster.md#settings';
   }
-  if (['deleted', 'purged', 'message_deleted', 'matches_deleted'].includes(code)) {
+  if (
+    ['deleted', 'purged', 'message_deleted', 'matches_deleted', 'options_delete'].includes(code)
+  ) {
     return 'cluster.md#who-deleted-or-purged';
   }
   if (code === 'postponed' || code === 'postponed_retried') {

@@ -356,6 +356,32 @@ export const topicOptions = {
   },
 } as const satisfies OptionTable;
 
+const { ttlMs, expiredTo, deadTtlMs, deadTo, maxLength, maxBytes, overflow } = groupOptions;
+const { retentionMs, retentionBytes } = changeableTopicOptions;
+
+/** The options whose change can delete messages that a queue or subscription holds. */
+export const deletingGroupOptions = {
+  ttlMs,
+  expiredTo,
+  deadTtlMs,
+  deadTo,
+  maxLength,
+  maxBytes,
+  overflow,
+};
+/** The same for a topic. Its time to live applies only to new messages. */
+export const deletingTopicOptions = { retentionMs, retentionBytes };
+
+/** Picks the options of a change that can delete messages. Undefined if it has none. */
+export function deletingOptionsIn(
+  kind: 'queue' | 'subscription' | 'topic',
+  patch: object | undefined,
+): Record<string, string | number> | undefined {
+  const table = kind === 'topic' ? deletingTopicOptions : deletingGroupOptions;
+  const picked = mapOptions(table, (_, name) => (patch as Record<string, string | number>)?.[name]);
+  return Object.keys(picked).length > 0 ? picked : undefined;
+}
+
 /** Everything that can be chosen when a topic is created. */
 export const newTopicOptions = {
   partitions: {

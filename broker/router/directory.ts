@@ -302,10 +302,14 @@ export class Directory {
   }
 
   /** Reports who deleted, purged or postponed something, as an event of the cluster. */
-  noteLoss(code: UserDeed, { user, token }: Actor, { kind, name }: Named): void {
+  noteLoss(code: UserDeed, actor: Actor, thing: Named): void {
+    this.runtime.events.note(code, this.factsOfDeed(actor, thing));
+  }
+
+  /** The facts of an event that say who acted, and on what. */
+  factsOfDeed({ user, token }: Actor, { kind, name }: Named) {
     const by = token === undefined ? user : `${user} (token ${token.name})`;
-    const facts = { by, kind, name, user, ...(token && { token: token.name }) };
-    this.runtime.events.note(code, facts);
+    return { by, kind, name, user, ...(token && { token: token.name }) };
   }
 
   /**
@@ -365,7 +369,7 @@ export class Directory {
 
   /**
    * Changes the settings of a queue, topic or subscription, and waits until its partitions have the
-   * change.
+   * change. `onCommitted` is called before that wait, which may fail.
    */
   async alter<K extends Kind>(
     actor: Actor,
@@ -373,6 +377,7 @@ export class Directory {
     kind: K,
     name: string,
     entryFor: (before: RecordOf<K>) => IEntry,
+    onCommitted?: () => void,
   ): Promise<RecordOf<K>> {
     // `entryFor` must get the newest definition, or it would undo another change.
     await this.catchUp();
@@ -388,8 +393,9 @@ export class Directory {
     const isOvertaken =
       record.catalogOffset !== offset && record.catalogOffset !== before.catalogOffset;
     if (entry.groupDefined?.ifDefinedAt && isOvertaken) {
-      return this.alter(actor, action, kind, name, entryFor);
+      return this.alter(actor, action, kind, name, entryFor, onCommitted);
     }
+    onCommitted?.();
     await this.propagate(record);
     return seenBy(this.runtime, actor, record);
   }

@@ -55,6 +55,7 @@ import { MqttTopics } from './mqtt/mqtt-topics.ts';
 import { RoutedClients } from './mqtt/routed-clients.ts';
 import { ShareGroups } from './mqtt/share-groups.ts';
 import { SharedSubscriptions } from './mqtt/shared-subscriptions.ts';
+import { changeOptions, type OptionChange, previewChange } from './option-changes.ts';
 import { expectReply, plainActor } from './partition-ports.ts';
 import { UserQuotas } from './quotas/user-quotas.ts';
 import type { Router } from './router.ts';
@@ -163,10 +164,15 @@ export class NodeRouter implements Router {
     patch: GroupPatch,
     isSqs?: boolean,
   ): Promise<QueueView> {
-    const record = await this.#directory.alter(actor, 'alter', 'queue', name, (before) =>
+    const change = { kind: 'queue', name, patch } as const;
+    const record = await changeOptions(this.#directory, actor, change, (before) =>
       optionsUpdate(this.#directory, actor, before, patch, isSqs),
     );
     return (await groupViews(this.#directory.ports, [record]))[0]!;
+  }
+
+  previewChange(actor: Actor, change: OptionChange) {
+    return previewChange(this.#directory, actor, change);
   }
 
   deleteQueue(actor: Actor, name: string, { ifEmpty } = { ifEmpty: false }): Promise<void> {

@@ -2,6 +2,7 @@ import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-ca
 import type { ClusterSettings, ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery, RouteExplanation } from '../../proto/http/explain.ts';
 import type { CancelResult } from '../../proto/http/jobs.ts';
+import type { UpdatePreview } from '../../proto/http/update-preview.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { Contact } from '../runtime/membership/reach.ts';
@@ -30,6 +31,7 @@ import type {
 } from './messages/message-types.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
 import type { ClientCalls } from './mqtt/client-types.ts';
+import type { OptionChange } from './option-changes.ts';
 import type { QuotaCalls } from './quotas/user-quotas.ts';
 import type { ScheduleCalls } from './schedules/schedule-types.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
@@ -103,6 +105,8 @@ export interface Router {
   correct(actor: Actor, correction: Correction): Promise<Corrected>;
   cancelJob(actor: Actor, queue: string, dedupId: string): Promise<CancelResult>;
   explainRoute(actor: Actor, query: ExplainQuery): Promise<RouteExplanation>;
+  /** Counts the messages that new options of a queue, subscription or topic would delete. */
+  previewChange(actor: Actor, change: OptionChange): Promise<UpdatePreview>;
   /** Lists the causes of all problems that the caller may see, the worst first. */
   causes(actor: Actor, query: BrokerCausesQuery, signal?: AbortSignal): Promise<BrokerCauses>;
   stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView>;

@@ -69,6 +69,8 @@ export interface Symptoms {
     readonly runMs: number;
     readonly leaseMs: number;
   }[];
+  /** For each partition: the messages that expired or were dropped lately. */
+  lost?: readonly RecentLoss[];
   rateUsedUp?: true;
   postponeRule?: Readonly<
     Record<'search' | 'rate' | 'by', string> & Record<'since' | 'until', number>
@@ -103,6 +105,9 @@ export interface Symptoms {
   changes?: Changes | undefined;
   changesSinceHeld?: Changes | undefined;
 }
+
+/** The numbers of messages that expired or that a size limit dropped, and the time of the last. */
+export type RecentLoss = Readonly<Record<'expired' | 'dropped' | 'lastAt', number>>;
 
 interface Tries {
   /** The rates of failed and acked attempts, per second. */
@@ -248,7 +253,7 @@ function mergeSymptoms(all: readonly Symptoms[]): Symptoms {
       Object.assign(symptoms, { [name]: found.at(name === 'held' ? 0 : -1) });
     }
   }
-  for (const name of ['tries', 'lateAcks', 'deadErrors', 'moved'] as const) {
+  for (const name of ['tries', 'lateAcks', 'deadErrors', 'moved', 'lost'] as const) {
     Object.assign(symptoms, { [name]: all.flatMap((one): readonly unknown[] => one[name] ?? []) });
   }
   symptoms.hotKey = all.find((one) => one.hotKey)?.hotKey;

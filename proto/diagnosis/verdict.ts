@@ -9,6 +9,7 @@ import {
 } from './cause-row.ts';
 import { listedCausesMax } from './failure-causes.ts';
 import type { Health } from './health.ts';
+import { lostMessagesRow } from './lost-messages.ts';
 import { postponedRow } from './postponing.ts';
 import { failureRows } from './queue-failures.ts';
 import { keepingUp } from './queue-pace.ts';
@@ -17,7 +18,7 @@ import { instantOf } from './words.ts';
 
 export type { Reason, Severity };
 
-const problemRows = [...failureRows, ...warningRows, postponedRow];
+const problemRows = [...failureRows, ...warningRows, postponedRow, lostMessagesRow];
 
 /** The rows of all causes of a queue or subscription, the worst first. */
 export const queueRows = [...problemRows, keepingUp];

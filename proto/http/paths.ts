@@ -32,6 +32,7 @@ function groupPaths(root: string) {
   return {
     all: root,
     one,
+    updatePreview: (name: string) => `${one(name)}/update-preview`,
     purge: (name: string) => `${one(name)}/purge`,
     pause: (name: string) => `${one(name)}/pause`,
     resume: (name: string) => `${one(name)}/resume`,
@@ -75,6 +76,7 @@ export const topicPaths = {
   addresses: '/v1/addresses',
   explain: '/v1/route',
   one: (name: string) => `/v1/topics/${segment(name)}`,
+  updatePreview: (name: string) => `/v1/topics/${segment(name)}/update-preview`,
   deletion: (name: string) => `/v1/topics/${segment(name)}/deletion`,
   purge: (name: string) => `/v1/topics/${segment(name)}/purge`,
   history: (name: string) => `/v1/topics/${segment(name)}/history`,

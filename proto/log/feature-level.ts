@@ -159,6 +159,8 @@ export const severitySortFeatureLevel = 8;
 
 /** The feature level from which the catalog says that a subscription was deleted with its topic. */
 export const deletedWithTopicFeatureLevel = 9;
+/** The feature level from which every leader counts the messages that new options would delete. */
+export const lossCountFeatureLevel = 9;
 
 /** The size of the largest payload that a cluster at this feature level takes. */
 export function payloadBytesMaxAt(level: number): number {

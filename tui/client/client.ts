@@ -102,6 +102,7 @@ export type {
   TopicOptionsPatch,
   TopicPage,
 } from '../../proto/http/topics.ts';
+export type { UpdatePreview } from '../../proto/http/update-preview.ts';
 export type {
   AlteredUser,
   Credentials,

@@ -122,6 +122,11 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
    */
   question?(invocation: Invocation<A, O>): string | undefined | Promise<string | undefined>;
   /**
+   * The label of the answer that runs the command, if it asks only when it would delete messages.
+   * The terminal UI then preselects Cancel.
+   */
+  readonly lossAnswer?: string;
+  /**
    * Fetches the current values of the settings that the command changes, to prefill its form in the
    * terminal UI.
    */

@@ -3,7 +3,7 @@
 import type { Action } from '../../proto/access-table.ts';
 import type { OptionTable } from '../../proto/option-spec.ts';
 import { groupSorts, listSearchHelp, topicSorts } from '../../proto/text/list-search.ts';
-import type { CallOptions, Chasqui } from '../client/client.ts';
+import type { CallOptions, Chasqui, UpdatePreview } from '../client/client.ts';
 import { repeatIfLost } from '../client/internal.ts';
 import { defined } from '../operations/defined.ts';
 import { hasCode } from '../operations/has-code.ts';
@@ -25,6 +25,7 @@ import {
   text as textOption,
 } from './option.ts';
 import { flagsOf, forUpdate, readFlags, typedValues } from './option-flags.ts';
+import { lossAnswer, lossQuestion, warnOfLoss } from './option-loss.ts';
 import { type TableView, text } from './print/view.ts';
 
 interface Resource {
@@ -61,6 +62,7 @@ export interface ResourceKind<View extends Resource = Resource> {
     list(query: object, call: CallOptions): Promise<{ readonly cursor?: string | undefined }>;
     info(name: string, call: CallOptions): Promise<View>;
     update(name: string, patch: object, call: CallOptions): Promise<View>;
+    previewUpdate(name: string, patch: object, call: CallOptions): Promise<UpdatePreview>;
     remove(name: string, call: CallOptions): Promise<void>;
   };
   /**
@@ -207,6 +209,11 @@ export const update = (kind: ResourceKind) =>
     examples: kind.update.examples ?? [`chasqui ${kind.noun} update ${kind.example} --lease 2m`],
     client: true,
     needs: right(kind, 'alter'),
+    lossAnswer,
+    async question({ args, options, context: { client, call } }) {
+      const patch = readFlags(kind.update.table, options);
+      return lossQuestion(kind.calls(await client()).previewUpdate(nameIn(args), patch, call));
+    },
     current: async (args, { client, call }) =>
       typedValues(
         kind.update.table,
@@ -224,7 +231,10 @@ export const update = (kind: ResourceKind) =>
           context.screen ? 'No option was changed.' : 'Name an option to change, such as --ttl.',
         );
       }
-      return kind.calls(await context.client()).update(nameIn(args), patch, context.call);
+
+      const calls = kind.calls(await context.client());
+      const preview = () => calls.previewUpdate(nameIn(args), patch, context.call);
+      return warnOfLoss(context, preview, () => calls.update(nameIn(args), patch, context.call));
     },
   });
 

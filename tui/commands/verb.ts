@@ -97,6 +97,8 @@ export class Verb {
   readonly fields: readonly Field[];
   /** A text for the top of the command's form. */
   readonly formText: string | undefined;
+  /** The label of the answer that runs the command, if its question is about a loss. */
+  readonly lossAnswer: string | undefined;
   /** Whether the command deletes data, and so needs `--yes` in a script. */
   readonly destroys: boolean;
   readonly #command: AnyCommand;
@@ -106,6 +108,7 @@ export class Verb {
     this.name = command.name;
     this.summary = command.summary;
     this.formText = command.form?.text;
+    this.lossAnswer = command.lossAnswer;
     this.destroys = 'yes' in command.options && !command.deletesNothing;
     const inputs = Object.entries({ ...command.arguments, ...command.options }).filter(
       ([, one]) => !one.shellOnly,

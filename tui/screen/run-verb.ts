@@ -134,7 +134,10 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
       }
       return confirm(
         screen,
-        { ...prepare(typed), reopenForm: keepsDraft ? screen.bookmark() : undefined },
+        {
+          ...prepare(typed),
+          reopenForm: keepsDraft || verb.lossAnswer ? screen.bookmark() : undefined,
+        },
         submitted,
       );
     },
@@ -179,7 +182,7 @@ interface Prepared {
   readonly call: PreparedVerb;
   /** The secret that the form has made for a new webhook. */
   readonly secret?: string | undefined;
-  /** Returns from a question to the form, so that a typed payload is not lost. */
+  /** Returns from a question to the form, so that the typed values are not lost. */
   readonly reopenForm?: (() => void) | undefined;
 }
 
@@ -230,9 +233,14 @@ async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal):
       : change.run(signal)));
   }
   const deletes = key === 'delete' || verbs[verb].destroys || verb.endsWith(' rm');
-  const isRisky = deletes || key === 'resend' || screen.connection.mark.protected === true;
+  const { lossAnswer } = verbs[verb];
+  const isRisky =
+    deletes ||
+    lossAnswer !== undefined ||
+    key === 'resend' ||
+    screen.connection.mark.protected === true;
   const keep = isRisky ? [declining(screen, deletes ? 'Keep' : 'Cancel', reopenForm)] : [];
-  const all = [...keep, ...answers];
+  const all = [...keep, ...answers.map((one) => ({ ...one, label: lossAnswer ?? one.label }))];
   ask(screen, {
     title: capitalized(label),
     text: questions[0],

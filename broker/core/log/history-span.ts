@@ -48,6 +48,12 @@ export class HistorySampler {
     )?.offset;
   }
 
+  /** The number of entries that `trim` would take from the history. */
+  countBelow(below: number): number {
+    const firstKept = this.#samples.find((sample) => sample.offset >= below);
+    return this.count - (firstKept ? this.#count - firstKept.count : 0);
+  }
+
   trim(below: number): void {
     const kept = this.#samples.findIndex((sample) => sample.offset >= below);
     this.#samples.splice(0, kept < 0 ? this.#samples.length : kept);

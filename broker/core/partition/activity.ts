@@ -1,3 +1,5 @@
+import type { RecentLoss } from '../../../proto/diagnosis/health.ts';
+import { lossRememberedMs } from '../../../proto/diagnosis/lost-messages.ts';
 import { sqsGivenBack } from '../../../proto/diagnosis/sqs-workers.ts';
 import { FailureShare } from '../diagnosis/failure-share.ts';
 import { AckTimes } from '../dispatch/ack-times.ts';
@@ -40,6 +42,7 @@ export interface Meters {
   failed?: RateMeter;
   share?: FailureShare;
   lastError?: string;
+  lost?: RecentLoss;
   ackTimes?: AckTimes;
   /**
    * Whether the queue, subscription or topic is already listed as active. This saves a set lookup
@@ -114,6 +117,16 @@ export class Activity {
   addDeadLetters(id: number, count: number): void {
     this.of(id).died += count;
     this.newDeadLetters.set(id, (this.newDeadLetters.get(id) ?? 0) + count);
+  }
+
+  addLoss(id: number, kind: 'expired' | 'dropped', count: number, now: number): void {
+    const before = this.recentLossOf(id, now) ?? { expired: 0, dropped: 0 };
+    this.of(id).lost = { ...before, [kind]: before[kind] + count, lastAt: now };
+  }
+
+  recentLossOf(id: number, now: number): RecentLoss | undefined {
+    const lost = this.meters.get(id)?.lost;
+    return lost && now - lost.lastAt < lossRememberedMs ? lost : undefined;
   }
 
   addFailures(id: number, messages: readonly Failure[], now: number): void {

@@ -1,4 +1,5 @@
 import { Outcome } from '../../../proto/log/log-messages.ts';
+import { deadKeptMs } from '../groups/deleting-options.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Exception } from '../groups/exception-set.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -26,11 +27,6 @@ interface Watch {
   listedAt: number;
 }
 
-/** How long a group keeps a dead letter, in ms. Undefined if it keeps them for ever. */
-function keptMs({ definition }: DeliveryGroup): number | undefined {
-  return definition.deadTo === undefined ? definition.deadTtlMs : undefined;
-}
-
 /**
  * Deletes the dead letters of groups with `deadTtlMs`. The fold knows the entry of each death but
  * not its time, so the leader reads the entries of the oldest deaths. A clock that went back makes
@@ -55,7 +51,7 @@ export class DeadExpiry extends PartitionPart {
   watch(group: DeliveryGroup | undefined): void {
     if (
       group === undefined ||
-      keptMs(group) === undefined ||
+      deadKeptMs(group.definition) === Number.POSITIVE_INFINITY ||
       group.dead.isEmpty ||
       this.#watches.has(group)
     ) {
@@ -143,7 +139,7 @@ export class DeadExpiry extends PartitionPart {
     const present = letters.filter(
       ({ offset, at }) => group.dead.get(offset)?.at === at && deaths.has(at),
     );
-    const deadlineOf = ({ at }: Exception) => deaths.get(at)! + keptMs(group)!;
+    const deadlineOf = ({ at }: Exception) => deaths.get(at)! + deadKeptMs(group.definition);
     const due = present.filter((letter) => deadlineOf(letter) <= leader.earliest);
     const nextAt = Math.max(
       now + pauseMs,

@@ -512,15 +512,24 @@ export class QueuePartition {
       return;
     }
     if (outcome !== Outcome.ACKED) {
-      this.totals.failures[failureOf(outcome)] += count ?? 0;
-      if (outcome === Outcome.DEAD) {
-        this.activity.addDeadLetters(group ?? 0, count ?? 0);
-      }
+      this.#countFailures(group ?? 0, outcome, count ?? 0);
       this.activity.addFailures(group ?? 0, dead ?? [], this.#leader.now);
       return;
     }
     this.activity.addAcks(group ?? 0, count ?? 0, this.#leader.now);
     this.totals.out.add(count ?? 0, this.#leader.now);
+  }
+
+  #countFailures(group: number, outcome: ISettled['outcome'], count: number): void {
+    const kind = failureOf(outcome);
+    this.totals.failures[kind] += count;
+    if (kind === 'dead') {
+      this.activity.addDeadLetters(group, count);
+    } else if (kind === 'expired') {
+      this.activity.addLoss(group, kind, count, this.#leader.now);
+    } else if (outcome === Outcome.DROPPED_OVERFLOW) {
+      this.activity.addLoss(group, 'dropped', count, this.#leader.now);
+    }
   }
 
   #returnedCommitted({ group, messages }: IReturned): void {

@@ -6,7 +6,7 @@ import {
 } from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
-import { HistorySampler } from '../log/history-span.ts';
+import { type HistoryLimits, HistorySampler } from '../log/history-span.ts';
 
 export interface TopicDefinition
   extends DefinitionIdentity,
@@ -94,14 +94,23 @@ export class TopicStream {
 
   /** The offset below which messages exceed the retention, or undefined if none do. */
   trimBelow(now: number): number | undefined {
+    const { retentionMs, retentionBytes } = this.definition;
+    return this.#endBeyond({ bytes: retentionBytes, ms: retentionMs }, now);
+  }
+
+  /** The number of messages that a trim at this time would delete under another retention. */
+  countBeyond(retention: HistoryLimits, at: number): number {
+    return this.#span.countBelow(this.#endBeyond(retention, at) ?? 0);
+  }
+
+  #endBeyond(retention: HistoryLimits, now: number): number | undefined {
     if (!this.hasMessages) {
       return undefined;
     }
-    const { retentionMs, retentionBytes } = this.definition;
-    if (now - this.#newestAt > retentionMs) {
+    if (now - this.#newestAt > retention.ms) {
       return this.nextMatchFrom;
     }
-    const below = this.#span.lastBeyond({ bytes: retentionBytes, ms: retentionMs }, now);
+    const below = this.#span.lastBeyond(retention, now);
     return below !== undefined && below > this.trimmed ? below : undefined;
   }
 

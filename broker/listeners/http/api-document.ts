@@ -18,6 +18,7 @@ import * as schedules from '../../../proto/http/schedules.ts';
 import * as shared from '../../../proto/http/shared.ts';
 import * as subscriptions from '../../../proto/http/subscriptions.ts';
 import * as topics from '../../../proto/http/topics.ts';
+import * as updatePreview from '../../../proto/http/update-preview.ts';
 import * as users from '../../../proto/http/users.ts';
 import { limits } from '../../../proto/limits.ts';
 import { apiExamples } from './api-examples.ts';
@@ -123,6 +124,7 @@ export function describeApi(app: FastifyInstance, version: string): void {
     subscriptions,
     topics,
     users,
+    updatePreview,
   ].flatMap(Object.values);
   for (const schema of exported) {
     if (schema.$id !== undefined) {

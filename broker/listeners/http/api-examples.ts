@@ -258,6 +258,11 @@ export const apiExamples = {
   Topic: topic,
   TopicPage: { topics: [topic] } satisfies topics.TopicPage,
   TopicOptionsPatch: { retentionMs: 2_592_000_000 } satisfies topics.TopicOptionsPatch,
+  UpdatePreview: {
+    messages: { atLeast: 50, atMost: 50 },
+    deadLetters: { atLeast: 0, atMost: 0 },
+    warning: 'This change deletes 50 messages of the queue orders.',
+  },
   TopicDeletion: {
     subscriptions: 2,
     hidden: 1,

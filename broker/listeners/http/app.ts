@@ -49,6 +49,7 @@ import { scheduleRoutes } from './routes/schedules.ts';
 import { sendRoutes } from './routes/send.ts';
 import { subscriptionRoutes } from './routes/subscriptions.ts';
 import { topicRoutes } from './routes/topics.ts';
+import { updatePreviewRoutes } from './routes/update-previews.ts';
 import { userRoutes } from './routes/users.ts';
 import { CallSockets } from './socket-upgrade.ts';
 import { limitAnswers } from './unsent-answers.ts';
@@ -146,6 +147,7 @@ const routes = [
   queueRoutes,
   jobRoutes,
   topicRoutes,
+  updatePreviewRoutes,
   subscriptionRoutes,
   groupRoutes,
   matchRoutes,

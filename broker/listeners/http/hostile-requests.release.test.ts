@@ -130,6 +130,7 @@ const easyRouter: EdgeScript['router'] = {
   listQueues: async () => ({ items: [queue], cursor: undefined }),
   updateQueue: async () => queue,
   deleteQueue: async () => {},
+  previewChange: async () => ({}),
   overview: {
     why: async () => [],
     list: async () => ({ items: [], cursor: undefined }),

@@ -16,6 +16,7 @@ import { listPage } from '../lists/listing.ts';
 import type { SubscriptionStart, SubscriptionView } from '../lists/view-types.ts';
 import { groupViews, sumFields } from '../lists/views.ts';
 import { broker, membersInSessions, membersOf } from '../mqtt/share-members.ts';
+import { changeOptions } from '../option-changes.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { AutomaticTopics } from '../topics/automatic-topics.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
@@ -92,7 +93,8 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
   }
 
   async update(actor: Actor, name: string, options: GroupPatch): Promise<SubscriptionView> {
-    const record = await this.#directory.alter(actor, 'alter', kind, name, (before) =>
+    const change = { kind, name, patch: options } as const;
+    const record = await changeOptions(this.#directory, actor, change, (before) =>
       optionsUpdate(this.#directory, actor, before, this.#inheritPrivacy(before.filter, options)),
     );
     return (await groupViews(this.#directory.ports, [record]))[0]!;

@@ -21,6 +21,7 @@ import type { TopicView } from '../lists/view-types.ts';
 import { topicView, topicViews } from '../lists/views.ts';
 import { checkSearch } from '../messages/check-search.ts';
 import { readOwnPart } from '../messages/read-messages.ts';
+import { changeOptions } from '../option-changes.ts';
 import { AddressTree } from './address-tree.ts';
 import { topicUpdate } from './automatic-topics.ts';
 import { readRetained } from './read-retained.ts';
@@ -74,7 +75,8 @@ export class RoutedTopics implements api.TopicCalls {
     name: string,
     patch: Partial<Omit<TopicOptions, 'private'>>,
   ): Promise<TopicView> {
-    const record = await this.#directory.alter(actor, 'alter', 'topic', name, (before) => {
+    const change = { kind: 'topic', name, patch } as const;
+    const record = await changeOptions(this.#directory, actor, change, (before) => {
       const adopter = mayAdopt(this.#directory.catalog, actor, before)
         ? before.owner || actor.user
         : undefined;

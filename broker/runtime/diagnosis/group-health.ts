@@ -210,6 +210,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     timingSymptoms(source, group),
     { hotKey: hotKey(source, group) },
     ruleSymptom(group),
+    lossSymptom(source, group),
   );
   if (leader.isRateUsedUp(group, now)) {
     symptoms.rateUsedUp = true;
@@ -224,6 +225,11 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
 
 const ruleSymptom = ({ postponeRule }: DeliveryGroup): Symptoms =>
   postponeRule ? { postponeRule } : {};
+
+function lossSymptom({ leader, now }: QuerySource, { id }: DeliveryGroup): Symptoms {
+  const lost = leader?.activity.recentLossOf(id, now);
+  return lost ? { lost: [lost] } : {};
+}
 
 function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms {
   const { consumer, offset, deadline } = lease;

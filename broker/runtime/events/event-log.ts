@@ -46,6 +46,7 @@ const maxByCode: Partial<Record<EventCode, number>> = {
   purged: 100,
   message_deleted: 50,
   matches_deleted: 50,
+  options_delete: 50,
   postponed: 50,
   postponed_retried: 50,
   topic_created: 20,

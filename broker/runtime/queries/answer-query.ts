@@ -12,6 +12,7 @@ import {
 } from '../lists/partition-counts.ts';
 import { answerRanking, measureQueue } from '../lists/rank-queues.ts';
 import { browseGroup } from '../messages/browse-group.ts';
+import { groupLoss, topicLoss } from '../messages/count-loss.ts';
 import { findJob } from '../messages/find-job.ts';
 import { finishedMessages, historyStart } from '../messages/finished-messages.ts';
 import { readLatest } from '../messages/latest-messages.ts';
@@ -54,6 +55,8 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   postponement: postponementOf,
   finished: finishedMessages,
   historyStart,
+  groupLoss,
+  topicLoss,
   failureSample: sampleFailures,
   waitSample: sampleWaits,
   status: messageStatus,

@@ -1,4 +1,5 @@
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
+import type { CountRange } from '../../../proto/http/update-preview.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
 import type { GroupSort } from '../../../proto/text/list-search.ts';
 import type { Actor } from '../../core/catalog/may.ts';
@@ -7,7 +8,9 @@ import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
 import type { WaitQuestion, WaitSample } from '../../core/diagnosis/wait-sample.ts';
 import type { Work } from '../../core/diagnosis/what-changed.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { DeletingOptions } from '../../core/groups/deleting-options.ts';
 import type { PostponeRule } from '../../core/groups/postpone-rule.ts';
+import type { HistoryLimits } from '../../core/log/history-span.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import type {
   Located,
@@ -194,6 +197,10 @@ export type PartitionQuery =
       readonly until: PageLimits;
     })
   | { readonly type: 'historyStart' }
+  /** Counts the messages of a group that these options would delete. Needs feature level 9. */
+  | { readonly type: 'groupLoss'; readonly group: number; readonly options: DeletingOptions }
+  /** Counts the messages of a topic that this retention would delete. Needs feature level 9. */
+  | { readonly type: 'topicLoss'; readonly topic: number; readonly retention: HistoryLimits }
   /**
    * Samples a group's failed messages and their neighbours, or else its messages of a `period`.
    * `share` is this partition's part of the sample, from 0 to 1. Needs feature level 7.
@@ -564,6 +571,9 @@ export interface PageOf<Row> {
   readonly next: number | undefined;
 }
 
+/** The messages and dead letters that a change of options deletes. */
+export type Loss = Readonly<Record<'messages' | 'deadLetters', CountRange>>;
+
 export interface Answers extends AddressAnswers {
   /** The statistics of the requested groups that exist in this partition. */
   readonly groups: readonly GroupPart[];
@@ -612,6 +622,8 @@ export interface Answers extends AddressAnswers {
   readonly postponement: PostponementPart;
   readonly finished: PageOf<FinishedRow>;
   readonly historyStart: number;
+  readonly groupLoss: Loss;
+  readonly topicLoss: Loss;
   readonly failureSample: FailureSample;
   readonly waitSample: WaitSample;
   readonly status: { readonly bytes: Uint8Array; readonly groups: readonly StatusInGroup[] };

@@ -76,6 +76,7 @@ const groupRows = (noun: 'Queue' | 'Subscription'): Record<string, Row> => ({
   [`resume${noun}`]: { needs: 'admin' },
   [`get${noun}`]: { needs: 'see' },
   [`update${noun}`]: { needs: 'admin', json: () => ({ leaseMs: 2_000 }) },
+  [`preview${noun}Update`]: { needs: 'admin' },
   [`takeBack${noun}Message`]: { needs: 'admin', json: () => ({}), answer: 'not_leased' },
   [`delete${noun}Message`]: { needs: 'admin' },
   [`list${noun}Matches`]: { needs: 'consume' },
@@ -248,6 +249,7 @@ const table: Readonly<Record<string, Row>> = {
   publishToTopic: { needs: 'publish', json: () => messages },
   updateTopic: { needs: 'admin', json: () => ({ retentionMs: 2_000 }) },
   purgeTopic: { needs: 'admin' },
+  previewTopicUpdate: { needs: 'admin' },
   previewTopicDeletion: { needs: 'admin' },
   putSubscription: {
     needs: 'to subscribe',

@@ -29,8 +29,8 @@ export interface PlanOptions extends CallOptions {
    */
   readonly prune?: boolean | undefined;
   /**
-   * Called with a warning for each existing schedule whose cron expression is ambiguous. Default:
-   * `console.warn`.
+   * Called with a warning for each existing schedule whose cron expression is ambiguous, and by
+   * `apply` for each change that deletes messages. Default: `console.warn`.
    */
   readonly onWarning?: ((text: string) => void) | undefined;
 }
@@ -98,7 +98,29 @@ export class Definitions {
       const times = this.#api.schedules.times(everyMs ? { everyMs } : { cron, timezone }, options);
       Object.assign(change, await times.catch(ignoring('route_not_found')).catch(asConflict));
     }
+    for (const batch of batchesOf(plan)) {
+      await Promise.all(batch.map((change) => this.#addWarning(change, options)));
+    }
     return plan;
+  }
+
+  /** Gives an update its `warning`, if the new options delete messages. */
+  async #addWarning(change: Change, options: CallOptions): Promise<void> {
+    const { action, kind, name, fields } = change;
+    if (action !== 'update' || (kind !== 'queue' && kind !== 'subscription' && kind !== 'topic')) {
+      return;
+    }
+
+    const patch = Object.fromEntries(fields.map(({ field, to }) => [field, to]));
+    // An older node has no preview. If a node refuses the change, the update itself says why.
+    const preview = await this.#api[`${kind}s`]
+      .previewUpdate(name, patch, options)
+      .catch((error: unknown) =>
+        error instanceof ChasquiError ? undefined : Promise.reject(error),
+      );
+    if (preview?.warning) {
+      Object.assign(change, { warning: preview.warning });
+    }
   }
 
   /**
@@ -108,7 +130,7 @@ export class Definitions {
    */
   async apply(
     wanted: DefinitionSet,
-    { prune, onWarning, ...options }: PlanOptions = {},
+    { prune, onWarning = console.warn, ...options }: PlanOptions = {},
   ): Promise<Change[]> {
     const done: Change[] = [];
     for await (const change of this.carryOut(
@@ -116,6 +138,9 @@ export class Definitions {
       options,
     )) {
       done.push(change);
+      if (change.warning !== undefined) {
+        printRejection('onWarning', onWarning(change.warning));
+      }
     }
     return done.filter(({ action }) => prune || action !== 'keep');
   }

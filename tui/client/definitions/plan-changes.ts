@@ -38,6 +38,8 @@ export interface Change {
   readonly fields: readonly FieldChange[];
   /** The reason for a conflict, or for a `keep` while pruning. */
   readonly reason?: string;
+  /** A sentence about the messages that an update deletes. Absent if it deletes none. */
+  readonly warning?: string;
   /** The next three times of a schedule that gets a new timing. */
   readonly nextTimes?: readonly string[];
   /** The definition's place in the input, as a JSON pointer. */

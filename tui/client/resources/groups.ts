@@ -10,12 +10,15 @@ import type {
   WorkerInfo,
   WorkerList,
 } from '../../../proto/http/queues.ts';
+import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
+import { deletingOptionsIn } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
+import { previewUpdate } from './preview-update.ts';
 
 export interface WhyOptions extends CallOptions {
   /**
@@ -122,6 +125,19 @@ export class Groups<View> extends RestCalls {
       body,
       repeatable: true,
     });
+  }
+
+  /**
+   * Counts the messages that `update` would delete with these options. Changes nothing.
+   * @throws ChasquiError `forbidden`, and `route_not_found` from an older node.
+   */
+  previewUpdate(
+    name: string,
+    patch: QueueOptionsPatch,
+    options: CallOptions = {},
+  ): Promise<UpdatePreview> {
+    const query = deletingOptionsIn('queue', patch);
+    return previewUpdate(this.calls, this.paths.updatePreview(name), query, options);
   }
 
   /**

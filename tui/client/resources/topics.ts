@@ -16,11 +16,14 @@ import type {
   TopicOptionsPatch,
   TopicPage,
 } from '../../../proto/http/topics.ts';
+import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
+import { deletingOptionsIn } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
+import { previewUpdate } from './preview-update.ts';
 
 /** REST calls that manage and read topics. */
 export class Topics extends RestCalls {
@@ -100,6 +103,19 @@ export class Topics extends RestCalls {
       body,
       repeatable: true,
     });
+  }
+
+  /**
+   * Counts the messages that `update` would delete with these options. Changes nothing.
+   * @throws ChasquiError `forbidden`, and `route_not_found` from an older node.
+   */
+  previewUpdate(
+    name: string,
+    patch: TopicOptionsPatch,
+    options: CallOptions = {},
+  ): Promise<UpdatePreview> {
+    const query = deletingOptionsIn('topic', patch);
+    return previewUpdate(this.calls, topicPaths.updatePreview(name), query, options);
   }
 
   /**

@@ -51,6 +51,7 @@ export function rowText(row: ChangeRow): string {
       }
       return `    ${field}: ${from === undefined ? '' : `${valueText(field, from)} → `}${valueText(field, to)}`;
     }),
+    ...('warning' in row ? [`    warning: ${row.warning}`] : []),
     ...('nextTimes' in row ? [`    next runs: ${row.nextTimes?.join(', ')}`] : []),
   ]
     .map(safeText)

@@ -97,6 +97,10 @@ export const apply = defineCommand({
     }
     const done = yield* carryOut(source, plan, context);
     context.note(`${countsText(done, true) || 'Nothing to change'}.`);
+    const losses = done.filter(({ warning }) => warning !== undefined).length;
+    if (losses > 0) {
+      context.note(`Warning: messages are deleted by ${countText(losses, 'update')}.`);
+    }
     if (done.some(lacksPassword)) {
       context.note(
         'New users without a password cannot log in until `chasqui user passwd NAME` gives them one.',

@@ -19,6 +19,7 @@ import {
 import { storedForm } from '../messages/send-options.ts';
 import { flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
+import { lossAnswer, lossQuestion, warnOfLoss } from '../option-loss.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import { startOption } from './start-position.ts';
@@ -94,6 +95,12 @@ export const create = defineCommand({
     text: 'Private: only you, admins and people you allow can use it. Otherwise every user can receive and ack its messages.',
     values: { private: 'yes' },
   },
+  lossAnswer,
+  // If the subscription exists, the command changes its options.
+  async question({ args: { name }, options, context: { client, call } }) {
+    const { subscriptions } = await client();
+    return lossQuestion(subscriptions.previewUpdate(name, readFlags(groupOptions, options), call));
+  },
   view: () => text(subscribedText),
   async run({ args: { name, filter }, options, context }) {
     const { subscriptions } = await context.client();
@@ -103,7 +110,11 @@ export const create = defineCommand({
         ...defined({ start: options.start }),
         ...readFlags(groupOptions, options),
       };
-      const made = await subscriptions.put(name, request, context.call);
+      const made = await warnOfLoss(
+        context,
+        () => subscriptions.previewUpdate(name, request, context.call),
+        () => subscriptions.put(name, request, context.call),
+      );
       if (!/[/*+#]/.test(filter)) {
         context.note(
           `This leaves out messages with a path; ${shellWord(`${filter}/#`)} matches all of ${filter}.`,

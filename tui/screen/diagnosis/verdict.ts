@@ -25,13 +25,13 @@ export const severityLooks: Readonly<Record<Severity, VerdictLook>> = {
   fine: { sign: '✔', token: 'ok' },
 };
 
-const oldDeadLetters: VerdictLook = { sign: '·', token: 'muted' };
+const pastTrouble: VerdictLook = { sign: '·', token: 'muted' };
 
 /** The sign and colour of a finding. */
 export function lookOf(reason: Reason): VerdictLook {
   const severity = severityOf(reason);
-  return severity === 'fine' && reason.cause === 'dead_letters'
-    ? oldDeadLetters
+  return severity === 'fine' && ['dead_letters', 'messages_lost'].includes(reason.cause)
+    ? pastTrouble
     : severityLooks[severity];
 }
 

@@ -20,7 +20,10 @@ export function isFlowing(group: Queue | Subscription, seconds: number): boolean
     counts.acked >= 10 &&
     (consumers > 0 || options.webhook !== undefined || rates.outPerSecond >= 1);
   const isStuck =
-    paused || !why.every(({ cause }) => ['keeping_up', 'dead_letters', 'failing'].includes(cause));
+    paused ||
+    !why.every(({ cause }) =>
+      ['keeping_up', 'dead_letters', 'failing', 'messages_lost'].includes(cause),
+    );
   return (
     rates.inPerSecond > 0 && isConsumed && !isStuck && counts.ready <= seconds * rates.outPerSecond
   );

@@ -144,6 +144,10 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     health: { symptoms: { forgetsIds: { partition: 1, since, earlyMs: 60_000 } } },
     says: 'Too many dedup ids: they are forgotten 1m early.',
   },
+  messages_lost: {
+    health: { symptoms: { lost: [{ expired: 50, dropped: 1, lastAt: since }] } },
+    says: 'Deleted: 50 messages expired and 1 message dropped at a size limit, the last 2m ago.',
+  },
   keeping_up: { health: {}, says: 'Keeps up.' },
 };
 

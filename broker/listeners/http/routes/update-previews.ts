@@ -1,0 +1,24 @@
+import {
+  GroupUpdateQuery,
+  TopicUpdateQuery,
+  UpdatePreview,
+} from '../../../../proto/http/update-preview.ts';
+import { routesOf } from '../describe-route.ts';
+import { groupKinds } from './group.ts';
+
+const kinds = [...groupKinds, { noun: 'topic', Noun: 'Topic', tag: 'topics' }] as const;
+
+/** The routes that tell which messages a change of options would delete. */
+export const updatePreviewRoutes = kinds.map(({ noun, Noun, tag }) =>
+  routesOf(tag)(`GET /v1/${tag}/:name/update-preview`, `preview${Noun}Update`, {
+    summary: `Count the messages that new options of a ${noun} would delete`,
+    description:
+      'Nothing is changed. A message counts if the new options would delete it within a minute, or before it is due. For a large backlog the answer is a range.',
+    permission: `the owner of the ${noun} or an admin`,
+    querystring: noun === 'topic' ? TopicUpdateQuery : GroupUpdateQuery,
+    answers: { 200: { description: 'The preview', schema: UpdatePreview } },
+    errors: ['invalid_options'],
+    handle: ({ router }, { identity, params: { name }, query }) =>
+      router.previewChange(identity, { kind: noun, name, patch: query }),
+  }),
+);

@@ -1,0 +1,163 @@
+// Changes the options of queues, subscriptions and topics, and finds out which messages a change
+// deletes.
+import { countWords } from '../../proto/diagnosis/words.ts';
+import { TopicOptionsPatch } from '../../proto/http/topics.ts';
+import type { CountRange, UpdatePreview } from '../../proto/http/update-preview.ts';
+import { lossCountFeatureLevel } from '../../proto/log/feature-level.ts';
+import type { IEntry } from '../../proto/log/log-messages.ts';
+import { deletingOptionsIn } from '../../proto/options.ts';
+import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
+import type { Actor } from '../core/catalog/may.ts';
+import { tighteningOf } from '../core/groups/deleting-options.ts';
+import { exactly, sumOf } from '../runtime/messages/count-loss.ts';
+import type { Loss } from '../runtime/queries/partition-query.ts';
+import type { Directory, Kind, RecordOf } from './directory.ts';
+import { toGroupOptions } from './groups/group-options.ts';
+import { checkFields } from './input-checks.ts';
+import type { PartitionPort } from './partition-ports.ts';
+import { ignoreRefusal } from './topics/retry.ts';
+
+/** A change of the options of one queue, subscription or topic. */
+export interface OptionChange<K extends Kind = Kind> {
+  readonly kind: K;
+  readonly name: string;
+  readonly patch: object;
+}
+
+/** Counts the loss in one partition. */
+type LossCounter = (port: PartitionPort) => Promise<Loss>;
+
+/** Makes a change with the entry of `entryFor`, and reports an event if it deletes messages. */
+export async function changeOptions<K extends Kind>(
+  directory: Directory,
+  actor: Actor,
+  change: OptionChange<K>,
+  entryFor: (before: RecordOf<K>) => IEntry,
+): Promise<RecordOf<K>> {
+  const { kind, name, patch } = change;
+  const deleting = deletingOptionsIn(kind, patch);
+  // The count comes first, because afterwards the messages are gone. If the change is not valid,
+  // `alter` refuses it.
+  const preview = deleting && (await previewChange(directory, actor, change).catch(ignoreRefusal));
+
+  const noteLoss = () => {
+    if (preview?.warning === undefined) {
+      return;
+    }
+    const facts = { ...directory.factsOfDeed(actor, change), loss: lossText(preview) };
+    const options = Object.keys(deleting!).join(', ');
+    directory.runtime.events.note('options_delete', { ...facts, options });
+  };
+  return directory.alter(actor, 'alter', kind, name, entryFor, noteLoss);
+}
+
+/** Counts the messages that a change would delete. Changes nothing. */
+export async function previewChange(
+  directory: Directory,
+  actor: Actor,
+  { kind, name, patch }: OptionChange,
+): Promise<UpdatePreview> {
+  await directory.catchUp();
+  const record = directory.find(actor, 'alter', kind, name);
+  const deleting = deletingOptionsIn(kind, patch) ?? {};
+  const canCount = directory.catalog.featureLevel >= lossCountFeatureLevel;
+  const count =
+    record.kind === 'topic'
+      ? topicCounter(record, deleting, canCount)
+      : groupCounter(record, deleting, canCount);
+
+  const ports = directory.ports.ofRecord(record);
+  const parts = count ? await Promise.all(ports.map(count)).catch(ignoreRefusal) : [];
+  if (parts === undefined) {
+    return {
+      warning: `This change may delete messages of the ${kind} ${name}. They cannot be counted now.`,
+    };
+  }
+
+  const messages = sumOf(parts.map((part) => part.messages));
+  const deadLetters = sumOf(parts.map((part) => part.deadLetters));
+  const loss = { messages, deadLetters };
+  if (messages.atMost + deadLetters.atMost === 0) {
+    return loss;
+  }
+  return { ...loss, warning: `This change deletes ${lossText(loss)} of the ${kind} ${name}.` };
+}
+
+const upTo = (atMost: number): CountRange => ({ atLeast: 0, atMost });
+
+/**
+ * Returns undefined if the new options delete no more than the old ones. Unless the leaders
+ * `canCount`, the counter takes all messages that a stricter option concerns.
+ */
+function groupCounter(
+  { kind, id, options: before }: GroupRecord,
+  patch: object,
+  canCount: boolean,
+): LossCounter | undefined {
+  const { webhook: _secret, ...options } = toGroupOptions(kind, patch, 1, before);
+  const { expiry, deadExpiry, size } = tighteningOf(before, options, kind === 'subscription');
+  if (!expiry && !deadExpiry && !size) {
+    return undefined;
+  }
+  if (canCount) {
+    return (port) => port.query({ type: 'groupLoss', group: id, options });
+  }
+
+  return async (port) => {
+    const [part] = await port.query({ type: 'groups', ids: [id] });
+    const { ready = 0, leased = 0, scheduled = 0, dead = 0 } = part?.counts ?? {};
+    const isTooLong = ready + leased + scheduled > (options.maxLength || Infinity);
+    const isTooLarge = (part?.bytes ?? 0) > (options.maxBytes || Infinity);
+    const mayLose = expiry || (size && (isTooLong || isTooLarge));
+    return {
+      messages: upTo(mayLose ? ready + scheduled : 0),
+      deadLetters: upTo(deadExpiry ? dead : 0),
+    };
+  };
+}
+
+/** Like `groupCounter`, for the retention of a topic. */
+function topicCounter(
+  { id, options: before }: TopicRecord,
+  patch: object,
+  canCount: boolean,
+): LossCounter | undefined {
+  const after = { ...before, ...checkFields(TopicOptionsPatch, patch) };
+  const ifLower = (name: 'retentionMs' | 'retentionBytes') =>
+    after[name] < before[name] ? after[name] : Number.MAX_SAFE_INTEGER;
+  const retention = { ms: ifLower('retentionMs'), bytes: ifLower('retentionBytes') };
+  const isShorter = retention.ms < before.retentionMs;
+  if (!isShorter && retention.bytes >= before.retentionBytes) {
+    return undefined;
+  }
+  if (canCount) {
+    return (port) => port.query({ type: 'topicLoss', topic: id, retention });
+  }
+
+  return async (port) => {
+    const [part] = await port.query({ type: 'topics', ids: [id] });
+    const { kept = 0, bytes = 0 } = part ?? {};
+    const mayLose = isShorter || bytes > retention.bytes;
+    return { messages: upTo(mayLose ? kept : 0), deadLetters: exactly(0) };
+  };
+}
+
+/** A loss in words, such as `50 messages and 3 dead letters`. */
+function lossText({ messages, deadLetters }: UpdatePreview): string {
+  if (messages === undefined || deadLetters === undefined) {
+    return 'an unknown number of messages';
+  }
+  const parts = [rangeText(messages, 'message'), rangeText(deadLetters, 'dead letter')];
+  return parts.filter((part) => part !== undefined).join(' and ');
+}
+
+function rangeText({ atLeast, atMost }: CountRange, noun: string): string | undefined {
+  if (atMost === 0) {
+    return undefined;
+  }
+  const most = `${countWords(atMost)} ${noun}${atMost === 1 ? '' : 's'}`;
+  if (atLeast === atMost) {
+    return most;
+  }
+  return atLeast === 0 ? `up to ${most}` : `${countWords(atLeast)} to ${most}`;
+}

@@ -1,0 +1,19 @@
+import { type Static, Type } from 'typebox';
+import { deletingGroupOptions, deletingTopicOptions } from '../options.ts';
+import { Counter, component, exact, optionalString, optionInputs } from './shared.ts';
+
+export const GroupUpdateQuery = exact(optionInputs(deletingGroupOptions));
+export const TopicUpdateQuery = exact(optionInputs(deletingTopicOptions));
+
+const countRange = (description: string) =>
+  exact({ atLeast: Counter, atMost: Counter }, { description });
+export type CountRange = Static<ReturnType<typeof countRange>>;
+
+export const UpdatePreview = component('UpdatePreview', {
+  messages: Type.Optional(countRange('The messages that would be deleted. Absent if unknown')),
+  deadLetters: Type.Optional(countRange('The same for dead letters')),
+  warning: optionalString({
+    description: 'A sentence about the loss. Absent if the change deletes nothing',
+  }),
+});
+export type UpdatePreview = Static<typeof UpdatePreview>;

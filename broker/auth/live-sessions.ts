@@ -47,8 +47,8 @@ export class LiveSessions {
    */
   readonly #loggedOut = new Map<string, number>();
 
-  /** Why each recently ended log-in session ended, by session id, oldest first. */
-  readonly #reasons = new Map<string, string>();
+  /** The reason and the user of each recently ended session, by session id, oldest first. */
+  readonly #reasons = new Map<string, { reason: string; user: string | undefined }>();
 
   constructor(env: AuthEnvironment) {
     this.#env = env;
@@ -83,7 +83,8 @@ export class LiveSessions {
     reason: keyof typeof endReasons,
   ): Promise<void> {
     for (const { id } of sessions) {
-      this.#reasons.set(id, endReasons[reason]);
+      const user = this.#env.catalog.fold.sessions.get(id)?.user;
+      this.#reasons.set(id, { reason: endReasons[reason], user });
       if (this.#reasons.size > reasonsMax) {
         this.#reasons.delete(this.#reasons.keys().next().value as string);
       }
@@ -98,7 +99,8 @@ export class LiveSessions {
   whyEnded(sessionId: string, claims?: AccessClaims): string {
     const { catalog, clock } = this.#env;
     const session = catalog.fold.sessions.get(sessionId);
-    const name = claims?.user ?? session?.user;
+    const remembered = this.#reasons.get(sessionId);
+    const name = claims?.user ?? session?.user ?? remembered?.user;
     const user = name === undefined ? undefined : catalog.fold.user(name);
     if (user?.deleted) {
       return loginDetails.deleted;
@@ -109,9 +111,9 @@ export class LiveSessions {
     if (session !== undefined && session.expiresAt <= clock.now()) {
       return endReasons.expired;
     }
-
-    const remembered = this.#reasons.get(sessionId);
-    return remembered ?? (claims ? reasonFromAge(claims, clock.now()) : loginDetails.unknown);
+    return (
+      remembered?.reason ?? (claims ? reasonFromAge(claims, clock.now()) : loginDetails.unknown)
+    );
   }
 
   logOutUnrecorded(sessionId: string, tokenExpiresAt: number): void {

@@ -503,6 +503,7 @@ test('another node tells why a session has ended, if it gets the last access tok
     await auth.alterUser(admin, 'ana', { disabled: true });
     clock.time += limits.accessTokenMs;
     assert.is(await why(accessToken), 'The user is disabled.');
+    assert.is((await refusal(() => auth.refresh(refreshToken!))).detail, 'The user is disabled.');
     assert.is(await why(), loginDetails.unknown);
     assert.is(await why('no token'), loginDetails.unknown);
 

@@ -110,7 +110,7 @@ const logIn =
 
 const nextSteps: Partial<Record<ErrorCode, string>> = {
   unauthenticated: logIn,
-  invalid_refresh_token: logIn,
+  invalid_refresh_token: '`chasqui login` logs in again.',
   forbidden_address:
     'If the node is yours and the receiver is on its machine, restart the node with `chasqui up --webhook-allow 127.0.0.1`.',
   queue_not_found: '`chasqui queue ls` lists them, `chasqui queue create` makes one.',

@@ -143,4 +143,39 @@ testCluster(
   },
 );
 
+testCluster(
+  'every node counts the messages that new options delete, and learns why a subscription is gone',
+  async (cluster) => {
+    const { actor } = cluster;
+    const published = { ...message, queue: '', topic: { name: 'news', path: '1' }, dueAt: 0 };
+    await cluster.at('n2', ({ topics }) => topics.create(actor, 'news', { partitions: 3 }));
+    await cluster.at('n2', ({ subscriptions }) =>
+      subscriptions.put(actor, 'news', { filter: 'news/#' }, {}),
+    );
+    const two = [published, published].map((one) => ({ ...one, sequence: undefined }));
+    await cluster.at('n2', (router) => router.send(actor, two));
+
+    const changes = [
+      { kind: 'subscription', name: 'news', patch: { ttlMs: 1_000 } },
+      { kind: 'topic', name: 'news', patch: { retentionMs: 1_000 } },
+    ] as const;
+    for (const node of cluster.nodes.keys()) {
+      for (const change of changes) {
+        const { messages } = await cluster.at(node, (router) =>
+          router.previewChange(actor, change),
+        );
+        assert.equal(messages, { atLeast: 2, atMost: 2 });
+      }
+    }
+
+    await cluster.at('n2', ({ topics }) =>
+      topics.delete(actor, 'news', { withSubscriptions: true }),
+    );
+    const detail = await cluster.at('n3', ({ subscriptions }) =>
+      subscriptions.get(actor, 'news').catch((error) => error.detail),
+    );
+    assert.match(detail, 'deleted it together with its topic news');
+  },
+);
+
 test.run();

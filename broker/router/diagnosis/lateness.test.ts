@@ -132,6 +132,13 @@ scenario('a queue without consumers is late only if the option is set', {}, asyn
     [await rig.causes(), (await rig.metrics()).wait!.isLate],
     [['no_consumers', 'falling_behind'], true],
   );
+
+  const { causes } = await rig.router.causes(ann, {});
+  assert.equal(
+    causes.map(({ kind }) => kind),
+    ['no_consumers'],
+    'the broker lists it once',
+  );
 });
 
 scenario(

@@ -205,7 +205,12 @@ class ProblemSorter {
   #addReasons(record: GroupRecord, parts: readonly GroupPart[], reasons: readonly Reason[]): void {
     const byError = this.#addErrors(record, parts, reasons);
     const isRefusing = reasons.some(({ cause }) => cause === 'not_enough_copies');
+    const lacksConsumers = reasons.some(({ cause }) => cause === 'no_consumers');
     for (const reason of reasons) {
+      // A queue is late because it has no consumers. That is one cause, not two.
+      if (reason.cause === 'falling_behind' && lacksConsumers) {
+        continue;
+      }
       // A sick node delays most queues. Only those that fall behind are listed under it, and each
       // of them once.
       if (reason.cause === 'sick_node' && (reason.facts.ready === undefined || isRefusing)) {

@@ -17,6 +17,8 @@ export interface Examined {
   readonly since: string | null;
   /** The lines below the group's sentence. */
   readonly findings: readonly string[];
+  /** The findings of a comparison. They may name the messages of a search, or a worker. */
+  readonly compared: readonly { sentence: string; search?: string; name?: string }[];
   /** The advice, never empty. An error with retries and dead letters has one for each. */
   readonly advice: readonly Advice[];
 }
@@ -50,6 +52,7 @@ export function examine(
     group: { ...group, sentence: reason.sentence, ...(isCounted && { messages }) },
     since: reason.since,
     findings: findingsOf(reason),
+    compared: reason.findings ?? [],
     advice: [adviceOf(reason, groupNameOf(group))],
   };
 }
@@ -85,6 +88,7 @@ function examineError(
     },
     since: found.find(({ reason }) => reason.cause === group.problem)?.reason.since ?? null,
     findings: [...new Set(found.flatMap(({ reason, failure }) => findingsOf(reason, failure)))],
+    compared: found.flatMap(({ failure }) => [...failure.shared, ...failure.workers]),
     advice: found.map(({ reason, failure }) => adviceOf(reason, groupNameOf(group), failure)),
   };
 }

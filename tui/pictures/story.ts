@@ -51,13 +51,19 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
     }
   };
   const show = (view: ViewName) => terminal.type(String(views.indexOf(view)));
+  /** Waits for a cause and for the demo's fix, and gives the cause the focus. */
+  const goToCause = async (finding: RegExp): Promise<void> => {
+    await terminal.until(finding, patienceMs);
+    await show('home');
+    await terminal.until(/M redrives them/, patienceMs);
+  };
   /** Presses the key of a repair, confirms its question, and waits until all is well. */
   const repair = async (key: string, caption: string): Promise<void> => {
     await terminal.type(key);
     await terminal.until(/Enter confirm/, patienceMs);
     await film(1.5, caption);
     await terminal.press('Enter');
-    await terminal.until(/╭ ✔ Nothing needs attention|✔ Nothing needs attention\./, patienceMs);
+    await terminal.until(/✔ Nothing needs attention/, patienceMs);
   };
 
   await terminal.type('T');
@@ -68,10 +74,10 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await film(3.5, 'Jobs are late, and Chasqui names the customer who floods the queue');
   await repair('P', 'P postpones that customer');
   await film(1.5, 'The other customers go first');
-  await terminal.until(/15 dead letters\..*All 15 have currency JPY.*M redrives them/s, patienceMs);
+  await goToCause(/15 dead letters\..*All 15 have currency JPY/s);
   await film(3.5, 'Orders fail, and Chasqui finds what they share');
   await repair('M', 'The bug is fixed, and M delivers the orders again');
-  await terminal.until(/All 15 failures were on mailer-3.*M redrives them/s, patienceMs);
+  await goToCause(/All 15 failures were on mailer-3/);
   await film(3.5, 'Mails fail, and Chasqui names the sick worker');
   await repair('M', 'The worker is repaired, and M delivers the mails again');
   await terminal.until(/That was all/, patienceMs);

@@ -4,6 +4,7 @@ import { demoOf } from './demo.ts';
 import { openHelp, openPalette } from './dialogs/finder.ts';
 import { openLog } from './dialogs/log.ts';
 import { ask } from './dialogs/question.ts';
+import { leasesOf } from './messages/leases.ts';
 import type { Action, Page } from './page.ts';
 import type { Screen } from './screen.ts';
 import { isTooSmall } from './terminal/box.ts';
@@ -14,6 +15,11 @@ import { spanAction } from './views/queues/chart-pane.ts';
 
 /** All actions of a page, the most specific first. A key runs the first one that is not refused. */
 export function actionsHere(screen: Screen, page: Page = screen.page): Action[] {
+  if (page.hidesViews) {
+    const pane = screen.focused(page)?.actions?.() ?? [];
+    return [...pane, ...basicActions(screen, page), ...terminalActions(screen)];
+  }
+
   const job = page.isDialog ? undefined : screen.activity.running;
   const { activity } = screen;
   const inFooter = activity.undoable !== undefined && screen.focused(page)?.edit === undefined;
@@ -23,6 +29,7 @@ export function actionsHere(screen: Screen, page: Page = screen.page): Action[] 
     ...paneActions(screen, page),
     ...(page.isDialog ? [] : globalActions(screen, page)),
   ];
+  const own = [...(screen.focused(page)?.actions?.() ?? []), ...(page.actions?.() ?? [])];
   return [
     ...(job?.progress
       ? [
@@ -35,18 +42,25 @@ export function actionsHere(screen: Screen, page: Page = screen.page): Action[] 
           } as const,
         ]
       : []),
-    ...(screen.focused(page)?.actions?.() ?? []),
-    ...(page.actions?.() ?? []),
+    ...own,
+    ...(page.isDialog ? [] : settlingActions(screen, own)),
     ...common.map((action) => ({ ...action, isInstant: true })),
-    // Leaving the alternate screen and returning to it draws everything again.
-    {
-      key: 'redraw',
-      label: 'redraw',
-      isInstant: true,
-      run: () => screen.terminal.lend(async () => {}),
-    },
-    { key: 'suspend', label: 'suspend', isInstant: true, run: () => screen.terminal.lend(suspend) },
+    ...terminalActions(screen),
   ];
+}
+
+function terminalActions({ terminal }: Screen): Action[] {
+  return [
+    // Leaving the alternate screen and returning to it draws everything again.
+    { key: 'redraw', label: 'redraw', isInstant: true, run: () => terminal.lend(async () => {}) },
+    { key: 'suspend', label: 'suspend', isInstant: true, run: () => terminal.lend(suspend) },
+  ];
+}
+
+/** The actions on the message received last, on the keys that the page leaves free. */
+function settlingActions(screen: Screen, own: readonly Action[]): Action[] {
+  const isFree = ({ key }: Action) => !own.some((action) => action.key === key);
+  return screen.keep(leasesOf).actionsOnNewest().filter(isFree);
 }
 
 function paneActions(screen: Screen, page: Page): Action[] {
@@ -96,13 +110,15 @@ function globalActions(screen: Screen, page: Page): Action[] {
     },
     logOutAction(screen),
     { key: 'refresh', label: 'refresh', run: () => connection.polls.refresh() },
-    {
-      key: 'help',
-      label: 'all keys',
-      name: 'help',
-      inFooter: true,
-      run: () => openHelp(screen, here),
-    },
+    ...basicActions(screen, page),
+  ];
+}
+
+/** The actions that need no login. */
+function basicActions(screen: Screen, page: Page): Action[] {
+  const help = () => openHelp(screen, () => actionsHere(screen, page));
+  return [
+    { key: 'help', label: 'all keys', name: 'help', inFooter: true, run: help },
     { key: 'quit', label: 'quit', inFooter: true, run: (signal) => quit(screen, signal) },
   ];
 }

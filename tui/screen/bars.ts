@@ -33,11 +33,10 @@ export function topLine(screen: Screen): Line {
     totals === undefined || error !== undefined ? [] : inAndOut(totals, totals.traffic);
   const health = healthLine(connection);
   const short = [...context, ...health];
-  const long = [
-    ...context,
-    span(` ${client.answeringNode.replace(/^http:\/\//, '')}`, 'muted'),
-    ...health,
-  ];
+  const address = client.answeringNode.replace(/^http:\/\//, '');
+  // A context that was made from a URL has the address as its name.
+  const isInName = name.endsWith(address.replace(/^https:\/\//, ''));
+  const long = isInName ? short : [...context, span(` ${address}`, 'muted'), ...health];
   const charts = rateLine(series, width < 100 ? 5 : 8);
   const left = [long, short].find((line) => lineWidth(line) + lineWidth(charts) < width);
   const right = left === undefined ? rateLine(series, 0) : charts;
@@ -78,7 +77,7 @@ function healthLine(connection: BrokerConnection): Line {
     ];
   }
   if (isLoggedOut(error)) {
-    return [span('  ✖ not logged in', 'danger')];
+    return [span('  ○ not logged in', 'muted')];
   }
   const state = describeError(error).code === 'unreachable' ? 'disconnected' : 'unavailable';
   const age =
@@ -110,7 +109,11 @@ function tab(
  * one.
  */
 export function tabsLine(screen: Screen): Line {
-  const { views, size } = screen;
+  const { views, size, pages } = screen;
+  if (pages.some(({ hidesViews }) => hidesViews)) {
+    return [];
+  }
+
   const fits = (line: Line) => lineWidth(line) <= size.width;
   const tabs = (format?: (count: number) => string) =>
     views.map((view, index) => tab(screen, view, index, format));
@@ -183,10 +186,7 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
       : undefined,
     job && { tone: job.dueAt ? 'note' : 'busy', text: truncateText(jobText(job), width - 4) },
     unlessHealed(activity.notice, connection),
-    error !== undefined && {
-      tone: 'error',
-      text: isLoggedOut(error) ? 'Not logged in. :login logs you in.' : errorText(error),
-    },
+    error !== undefined && !isLoggedOut(error) && { tone: 'error', text: errorText(error) },
   ];
   const report = reports.find((each) => !!each);
   const isFree = reports.every(
@@ -225,15 +225,16 @@ function jobText({ command, dueAt, progress }: BackgroundJob): string {
 
 /** The keys that end the footer and always fit. */
 const lastKeys: readonly Meaning[] = ['undo', 'back', 'help', 'quit'];
-/** The keys that all lists have. They come after the page's keys. */
-const commonKeys: readonly Meaning[] = ['copy', 'search', 'palette', ...lastKeys];
+/** The keys that most lists have. They come after the page's keys. */
+const commonKeys: readonly Meaning[] = ['feed', 'copy', 'search', 'palette', ...lastKeys];
 
 /** The most useful keys that work now, as many as fit. */
 export function footerLine(screen: Screen, press: (key: string) => void): Line {
   const working = actionsHere(screen).filter(
     (action) => action.key !== undefined && screen.refusalOf(action) === undefined,
   );
-  const { footerKeys = [] } = screen.page;
+  // A received message comes first, because its lease runs out.
+  const footerKeys: readonly Meaning[] = ['ack', ...(screen.page.footerKeys ?? [])];
   const place = (key: Meaning) =>
     footerKeys.includes(key)
       ? footerKeys.indexOf(key)

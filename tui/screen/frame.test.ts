@@ -41,7 +41,7 @@ test('a screen reader hears the names and values of a chart, and no Braille', ()
   };
   return withScreen({ views: [view] }, async (ui) => {
     assert.match(ui.text, /⣿/);
-    assert.match(ui.frame.spoken(), /waiting 7/);
+    assert.match(ui.frame.spoken(), /backlog 7/);
     assert.not.match(ui.frame.spoken(), /[\u2800-\u28ff]/);
   });
 });

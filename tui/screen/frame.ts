@@ -1,4 +1,7 @@
+import { actionsHere } from './actions.ts';
 import { footerLine, statusLines, tabsLine, topLine } from './bars.ts';
+import { keysOf } from './keys.ts';
+import type { Page } from './page.ts';
 import type { Screen } from './screen.ts';
 import {
   type Area,
@@ -9,6 +12,7 @@ import {
   smallestSize,
   withBorder,
 } from './terminal/box.ts';
+import { keyLabel } from './terminal/input.ts';
 import {
   fitLine,
   type Line,
@@ -102,9 +106,22 @@ function drawPanes(screen: Screen): DrawnPane[] {
     const { isDialog = false } = page;
     // A list keeps its cursor under the prompt of its search, because ↓ moves it.
     const hasCursor = pane === focused || (dialog < 0 && pane === screen.focused(page));
-    const box = pane.draw(insideOf(area), hasCursor);
+    const box = withWorkingKeys(screen, page, pane.draw(insideOf(area), hasCursor));
     return { ...(index < dialog ? dimmed(box) : box), area, isFocused: pane === focused, isDialog };
   });
+}
+
+/** Blanks the rows of a pane that teach a key which does not work now. */
+function withWorkingKeys(screen: Screen, page: Page, box: Box): Box {
+  if (!box.lines.some(([first]) => first?.teaches)) {
+    return box;
+  }
+
+  const working = actionsHere(screen, page)
+    .filter((action) => screen.refusalOf(action) === undefined)
+    .flatMap(({ key }) => keysOf(key).map(keyLabel));
+  const isWrong = ([first]: Line) => first?.teaches && !working.includes(first.teaches);
+  return { ...box, lines: box.lines.map((line) => (isWrong(line) ? [] : line)) };
 }
 
 /** The cell of the screen at which typed text appears, if the focused pane has a field. */

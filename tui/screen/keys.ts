@@ -40,7 +40,7 @@ export const keyTable = {
     meaning: 'Pause a queue, subscription, schedule or feed, or stop a local node',
   },
   resume: { keys: ['Z'], meaning: 'Resume a queue, subscription, schedule, feed or node' },
-  subscribe: { keys: ['S'], meaning: 'Subscribe to the topic' },
+  subscribe: { keys: ['S'], meaning: 'Subscribe to the queue or topic' },
   explain: { keys: ['W'], meaning: 'Say who would get a message to an address' },
   useContext: { keys: ['U'], meaning: 'Make the context the default of shells' },
 
@@ -141,7 +141,8 @@ const keysByPlace: Readonly<Record<string, readonly Meaning[]>> = {
     'deadLetters',
     'redriveAll',
   ],
-  'on a topic (2)': ['subscribe', 'explain'],
+  'on a queue (1) or a topic (2)': ['subscribe'],
+  'on a topic (2)': ['explain'],
   'on a context (6)': ['useContext'],
   'on a message that you have received with r': ['ack', 'nack', 'reject', 'extend', 'release'],
   'on a dead letter (D)': ['redrive'],

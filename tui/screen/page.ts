@@ -22,6 +22,8 @@ export interface Action {
    * old rows.
    */
   readonly isInstant?: boolean;
+  /** Whether the action does the same wherever the cursor is, so that a jump cannot mislead it. */
+  readonly ignoresCursor?: boolean;
   /**
    * Runs the action. Further keys wait for a returned promise, and Esc aborts `signal`. An error is
    * shown and drops those keys. A promise of `false` only drops them.
@@ -60,13 +62,16 @@ export interface Page {
   layout(area: Area): readonly Placed[];
   /** The actions that work in all panes of the page. */
   actions?(): readonly Action[];
-  /** The pane that has the focus, for a page that moves it by itself until the user has used it. */
-  preferredPane?(): Pane | undefined;
   /**
-   * Ties the focus to its pane, because the user acts in it. Returns false if the focus has only
-   * just jumped there.
+   * Chooses the pane with the focus, for a page whose panes come and go. `current` is undefined
+   * when the page has just been opened.
    */
-  holdFocus?(): boolean;
+  chooseFocus?(current: Pane | undefined): Pane | undefined;
+  /**
+   * Ties the focus to its pane, because the user clicks or runs an action there. Returns false if
+   * the action may be meant for the place where the focus was before.
+   */
+  holdFocus?(action: Action | undefined): boolean;
   /** The keys that start the footer whenever they work, in this order. */
   readonly footerKeys?: readonly Meaning[];
   /**
@@ -74,6 +79,8 @@ export interface Page {
    * dialog.
    */
   readonly isDialog?: boolean;
+  /** Whether the page takes the place of all views. It has no tabs, and Esc does not close it. */
+  readonly hidesViews?: boolean;
   /**
    * Whether letters and Tab do nothing until the page has been drawn. Pasted text then cannot
    * choose an answer.

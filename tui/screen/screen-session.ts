@@ -27,6 +27,9 @@ const keysWithoutCursor: readonly Action['key'][] = [
   'suspend',
 ];
 
+const usesCursor = ({ key, ignoresCursor }: Action): boolean =>
+  !ignoresCursor && typeof key !== 'number' && !keysWithoutCursor.includes(key);
+
 /** Runs a screen: takes input in order, runs actions and draws frames. It needs no terminal. */
 export class ScreenSession {
   readonly screen: Screen;
@@ -249,8 +252,7 @@ export class ScreenSession {
   #run(action: Action): void {
     const running = new AbortController();
     const refusal = this.screen.refusalOf(action);
-    const usesCursor = typeof action.key !== 'number' && !keysWithoutCursor.includes(action.key);
-    const hasJumped = usesCursor && !this.#hold();
+    const hasJumped = usesCursor(action) && !this.#hold(action);
     try {
       if (hasJumped && action.changes && action.key !== 'create') {
         throw new Error(
@@ -273,10 +275,10 @@ export class ScreenSession {
    * Ties the focus and the cursor to their places. Returns false if one of them has only just
    * jumped there.
    */
-  #hold(): boolean {
+  #hold(action?: Action): boolean {
     const { screen } = this;
     const wasRowSeen = screen.focused()?.holdCursor?.() ?? true;
-    return (screen.page.holdFocus?.() ?? true) && wasRowSeen;
+    return (screen.page.holdFocus?.(action) ?? true) && wasRowSeen;
   }
 
   async #await(result: Promise<unknown>, running: AbortController): Promise<void> {

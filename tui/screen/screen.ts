@@ -207,7 +207,8 @@ export class Screen {
 
   /** The pane that gets the keys. It keeps the focus when another pane appears before it. */
   focused(page: Page = this.page): Pane | undefined {
-    const wanted = page.preferredPane?.() ?? this.#focus.get(page);
+    const current = this.#focus.get(page);
+    const wanted = page.chooseFocus?.(current) ?? current;
     const panes = this.focusable(page);
     const pane = panes.find((each) => each === wanted) ?? panes[0];
     if (pane !== undefined) {

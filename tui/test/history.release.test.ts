@@ -56,7 +56,7 @@ test('the chart goes on when a node is killed, with its mark, and the node has t
       Promise.all(names.map((name) => client.queue(name).send({ payload: 1 })));
     await withScreen(cluster, 'home', async (terminal) => {
       await sendToAll();
-      await terminal.until(/waiting +12 /);
+      await terminal.until(/backlog +12 /);
       // A clean stop writes a checkpoint, so after the kill n3 cannot count the first messages from
       // its log.
       await cluster.kill('n3', 'SIGTERM');
@@ -68,7 +68,7 @@ test('the chart goes on when a node is killed, with its mark, and the node has t
       await untilCounted(client, 24);
       // The backlog has no hole after it has risen: the lowest row of its curve has no zero and no
       // unknown time.
-      await terminal.until(/waiting +24 [^└]* ·*[⢀⣀]*[^ ⣀·]{2,}└ 0/);
+      await terminal.until(/backlog +24 [^└]* ·*[⢀⣀]*[^ ⣀·]{2,}└ 0/);
       await startAndLead(cluster);
       await untilCounted(client, 24);
     });

@@ -18,10 +18,9 @@ test('a new user creates an account on the screen, and tries the demo', () =>
     const env = { CHASQUI_CONFIG_DIR: `${folder}/config`, LANG: 'C.UTF-8' };
     const command = `${chasqui} ui; echo left $?; ${chasqui} whoami; cat`;
     await withTmuxTerminal({ size: narrow, command, env }, async (terminal) => {
-      await terminal.until(/✖ not logged in[\s\S]*Log in to new[\s\S]*User/);
-      await terminal.type(`carla\t${password}\r`);
-      await terminal.until(/│ ✖ /);
-      await terminal.type(`\t${password}\r`);
+      await terminal.until(/not logged in[\s\S]*▸ Log in[\s\S]*Register/);
+      await terminal.press('Down', 'Enter');
+      await terminal.type(`carla\t${password}\t${password}\r`);
       await terminal.until(/● live[\s\S]*No queues yet/);
       await terminal.type('T');
       await terminal.until(/demo\.thumbnails/);
@@ -36,7 +35,7 @@ test('a user whose local node is down can connect to another broker', () =>
     withTemporaryFolder(async (folder) => {
       const nodes = [`http://127.0.0.1:${(await freePorts(1))[0]}`];
       await new ContextStore(folder).save('local', { nodes }, { makeCurrent: true });
-      const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+      const env = { CHASQUI_CONFIG_DIR: folder, CHASQUI_NODE_LISTEN: nodes[0]!, LANG: 'C.UTF-8' };
       await withTmuxTerminal(
         { size: narrow, command: `${chasqui} ui; echo left $?; cat`, env },
         async (terminal) => {
@@ -46,7 +45,8 @@ test('a user whose local node is down can connect to another broker', () =>
           await terminal.type(`ctest\t${url}\r`);
           await terminal.until(/✔ Context test added/);
           await terminal.press('Enter');
-          await terminal.until(/Log in to test/);
+          await terminal.until(/You are not logged in to test/);
+          await terminal.press('Enter');
           await terminal.type(`ana\t${password}\r`);
           await terminal.until(/^ chasqui \w+@test .*● live[\s\S]*No queues yet/);
           await quit(terminal);

@@ -103,7 +103,7 @@ export function expectOnScreen(incident: { readonly name: string }, scene: Scene
     await waitUntil(`the details say ${names}`, () => names.test(detailsOf(ui)), {
       seen: () => ui.text,
     });
-    assert.match(ui.text, /Needs attention.*▸.*Queues.*Topics.*Live feed/s);
+    assert.match(ui.text, /▸ [✖!].*Queues.*Topics/s);
     assert.ok(keyEvents(keys).length <= 3);
     for (const key of keys.match(/<\w+>|./g)!) {
       await ui.press(key);

@@ -385,6 +385,13 @@ export const rooms: readonly Room[] = [
     packages: [],
     node: true,
   },
+  // The screen stresses the culprit in a finding, and so needs the node's words for it.
+  {
+    at: ['tui/screen/diagnosis/'],
+    ours: ['tui/screen/', ...belowScreen, 'broker/core/diagnosis/trait-words.ts'],
+    packages: [],
+    node: true,
+  },
   { at: ['tui/screen/'], ours: belowScreen, packages: [], node: true },
   {
     at: ['tui/testing/', 'tui/pictures/', 'tui/compile-cache.ts', 'tui/run-with-newer-node.ts'],

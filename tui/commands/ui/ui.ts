@@ -2,8 +2,8 @@ import { ContextStore } from '../../client/internal.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { contextOf } from '../connection/context-of.ts';
-import { openAnonymousClient } from '../connection/open-client.ts';
+import { contextOf, leadsTo } from '../connection/context-of.ts';
+import { openAnonymousClient, openClient } from '../connection/open-client.ts';
 import { targetOf } from '../connection/target-of.ts';
 import { choice, flag, optionalChoice, type ValuesOf } from '../option.ts';
 import { plain } from '../print/view.ts';
@@ -25,7 +25,7 @@ export const ui = defineCommand({
   name: 'ui',
   summary: 'Open the screen on the current context',
   details:
-    'This is the default command. If no broker is running, it offers to start one. You can log in or register on the screen.',
+    'This is the default command. Without a context, it looks for a node on the default port, or offers to start one. You can log in or register on the screen.',
   arguments: { view: optionalChoice(viewNames, 'The view to open, as with --view') },
   options: {
     view: choice('name', viewNames, 'The view to open; flow and map are the same'),
@@ -70,16 +70,66 @@ export const ui = defineCommand({
       noMouse: shown.noMouse,
       hasBell: shown.bell,
     };
-    if (!(await needsNode(context))) {
-      await openOnContext(context, chosen);
-    } else if (await wantsNode(context)) {
-      await upOnScreen(localPlan(context), context, chosen);
-    } else {
-      await openOnContexts(context, chosen);
-    }
+    await openOnBroker(context, chosen);
     return undefined;
   },
 });
+
+/**
+ * Opens the screen on the selected connection. Without one that runs, it looks for a node on
+ * the default port, and then offers to start one.
+ */
+async function openOnBroker(context: CommandContext, shown: ScreenFlags): Promise<void> {
+  if (!(await needsNode(context))) {
+    return await openOnContext(context, shown);
+  }
+
+  const found = await findNode(context);
+  if (found !== undefined) {
+    await openOnFound(found, context, shown);
+  } else if (await wantsNode(context)) {
+    await upOnScreen(localPlan(context), context, shown);
+  } else {
+    await openOnContexts(context, shown);
+  }
+}
+
+/** Opens the screen on a node that the user has not named, with a saved login if there is one. */
+async function openOnFound(
+  found: FoundContext,
+  { common, note, shell }: CommandContext,
+  shown: ScreenFlags,
+): Promise<void> {
+  await using client = found.isSaved
+    ? await openClient({ ...common, context: found.name }, shell.env, note)
+    : await openAnonymousClient(found.context, common, note);
+  await openScreen({ client, contextName: found.name, unsaved: found, note, ...shown });
+}
+
+interface FoundContext extends NamedContext {
+  readonly isSaved: boolean;
+}
+
+/**
+ * Looks for a node at the address where `chasqui up` would start one, and returns its context.
+ * Undefined if none runs there.
+ */
+async function findNode(context: CommandContext): Promise<FoundContext | undefined> {
+  const { common, shell } = context;
+  const isFixedRest = (address: string) => /^https?:.*:[1-9]\d*$/.test(address);
+  const url = localPlan(context).settings.listen.find(isFixedRest);
+  if (url === undefined || !(await isRunning({ nodes: [url] }))) {
+    return undefined;
+  }
+
+  const store = new ContextStore();
+  const { contexts } = await store.read();
+  const saved = Object.entries(contexts).find(([, each]) => leadsTo(each, url));
+  if (saved !== undefined) {
+    return { name: saved[0], context: saved[1], isSaved: true };
+  }
+  return { ...(await contextOf({ ...common, url }, shell.env, store)), isSaved: false };
+}
 
 /** Opens the terminal UI on the selected connection. The UI asks for a login if needed. */
 async function openOnContext(context: CommandContext, shown: ScreenFlags): Promise<void> {

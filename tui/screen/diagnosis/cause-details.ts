@@ -1,5 +1,6 @@
-// The pane that shows the selected cause large.
+// The details of a cause: its counts, findings and advice, an example, and its curve.
 
+import { traitWords } from '../../../broker/core/diagnosis/trait-words.ts';
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { rowOf } from '../../../proto/diagnosis/verdict.ts';
 import { deadLetterWords, errorWords } from '../../../proto/diagnosis/words.ts';
@@ -10,18 +11,16 @@ import { counted, shortDurationText, thousandsText, timeOfDayText } from '../../
 import { keysOf } from '../keys.ts';
 import { groupClient, toMessage } from '../messages/message.ts';
 import { summaryLine } from '../messages/payload.ts';
-import type { Pane } from '../page.ts';
 import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
-import type { Size } from '../terminal/box.ts';
+import type { Box, Size } from '../terminal/box.ts';
 import { type Chart, chartLines, sparkLine } from '../terminal/charts.ts';
 import { keyLabel } from '../terminal/input.ts';
-import { type Line, lineWidth, paragraph, span } from '../terminal/line.ts';
+import { type Line, lineWidth, paragraph, paragraphWith, span } from '../terminal/line.ts';
 import { textWidth, truncateText } from '../terminal/text-width.ts';
 import { safetyOf } from '../views/cluster/safety.ts';
 import { readChart } from '../views/queues/chart-pane.ts';
 import { openAction, readExamined, repairsOf } from './cause-actions.ts';
-import type { CauseList } from './cause-list.ts';
 import { isOfCluster } from './causes.ts';
 import { severityLooks } from './verdict.ts';
 
@@ -40,43 +39,41 @@ const exampleEveryMs = 10_000;
 /** The parts up to this need say what the cause is, and what to do. Home makes room for them. */
 const essential = 2;
 
-export interface CauseDetails extends Pane {
-  /** The rows that the selected cause's title, counts, findings and advice need at a width. */
-  rowsNeeded(width: number): number;
+/** The rows that a cause needs at a width: for its essential parts, and for all with the curve. */
+export function detailRows(screen: Screen, cause: BrokerCause, width: number) {
+  const parts = partsOf(screen, cause, width);
+  const rowsOf = (some: readonly Part[]) => some.flatMap(({ lines }) => lines).length;
+  return {
+    least: rowsOf(parts.filter(({ need }) => need <= essential)),
+    all: rowsOf(parts) + (cause.affected.length > 0 ? 1 : 0),
+  };
 }
 
-/** The details of the list's selected cause. They name keys only while the list has the focus. */
-export const causeDetails = (screen: Screen, list: CauseList): CauseDetails => ({
-  rowsNeeded: (width) =>
-    partsOf(screen, list.selected!, width)
-      .filter(({ need }) => need <= essential)
-      .reduce((rows, { lines }) => rows + lines.length, 0),
-  draw: (size) => {
-    const cause = list.selected!;
-    const { sign, token } = severityLooks[cause.severity];
-    const isLit = screen.focused(screen.pages[0]) === list;
-    const [worst] = cause.affected;
-    const chart = worst && readChart(screen, undefined, worst);
-    const series = chart?.series.filter(({ name }) =>
-      isCharted(name, cause, size.height >= roomyHeight),
-    );
-    // The sentence above the curve counts the messages already.
-    const waitingText = worst?.messages === undefined ? undefined : '';
-    const curve = chart && { ...chart, series: series!, waitingText };
-    return {
-      title: [
-        span(`${sign} `, token),
-        span(isTitleCut(cause, size.width) ? 'Cause' : cause.title, 'title'),
-      ],
-      lines: arranged(partsOf(screen, cause, size.width), curve, worst?.name ?? '', size),
-      foot: isLit
-        ? keysLine(screen, cause, size.width - 2)
-        : [span('0', 'key'), span(' goes to the causes', 'muted')],
-    };
-  },
-});
+/** Draws the details of a cause. They name its keys only while the causes have the focus. */
+export function detailsBox(screen: Screen, cause: BrokerCause, size: Size, hasFocus: boolean): Box {
+  const { sign, token } = severityLooks[cause.severity];
+  const [worst] = cause.affected;
+  const chart = worst && readChart(screen, undefined, worst);
+  const series = chart?.series.filter(({ name }) =>
+    isCharted(name, cause, size.height >= roomyHeight),
+  );
+  // The sentence above the curve counts the messages already.
+  const waitingText = worst?.messages === undefined ? undefined : '';
+  const curve = chart && { ...chart, series: series!, waitingText };
 
-const isTitleCut = ({ title }: BrokerCause, width: number): boolean => textWidth(title) + 4 > width;
+  return {
+    title: [
+      span(`${sign} `, token),
+      span(isTitleCut(cause, size.width) ? 'Cause' : cause.title, 'title'),
+    ],
+    lines: arranged(partsOf(screen, cause, size.width), curve, worst?.name ?? '', size),
+    foot: hasFocus
+      ? keysLine(screen, cause, size.width - 2)
+      : [span('0', 'key'), span(' goes to the causes', 'muted')],
+  };
+}
+
+const isTitleCut = ({ title }: BrokerCause, width: number): boolean => textWidth(title) + 6 > width;
 
 function partsOf(screen: Screen, listed: BrokerCause, width: number): Part[] {
   const { cause, worst: examined } = readExamined(screen, listed);
@@ -88,17 +85,14 @@ function partsOf(screen: Screen, listed: BrokerCause, width: number): Part[] {
   const since = firstError || examined?.since;
   const where = cause.queues + cause.subscriptions > 1 ? `In ${worst!.name}: ` : '';
   const findings = examined?.findings.flatMap((sentence) =>
-    paragraph(where + sentence, width, 'title'),
+    paragraphWith(where + sentence, width, culpritIn(sentence, examined)),
   );
   const measured = cause.details ? paragraph(cause.details.join(' '), width) : [];
   const start =
     since && `Since ${timeOfDayText(Date.parse(since))}, ${agoText(screen, since)} ago.`;
-  const summary = [
-    ...paragraph(summaryText(cause), width),
-    ...(start ? paragraph(start, width) : []),
-  ];
+  const summary = paragraph([summaryText(cause), start].filter(Boolean).join(' '), width);
   return [
-    { need: 2, lines: isTitleCut(cause, width) ? paragraph(cause.title, width, 'title') : [] },
+    { need: 2, lines: isTitleCut(cause, width) ? paragraph(cause.title, width) : [] },
     { need: 0, lines: measured },
     { need: 0, lines: summary },
     { need: 2, lines: safetyLines(screen, cause, width) },
@@ -107,6 +101,12 @@ function partsOf(screen: Screen, listed: BrokerCause, width: number): Part[] {
     { need: 1, lines: worst ? adviceLines(cause, examined, width) : [] },
     { need: 5, lines: worst ? exampleLines(screen, cause, worst, width) : [] },
   ];
+}
+
+/** The words that name the culprit in a finding, such as `customer Megacorp`. */
+function culpritIn(sentence: string, { compared }: Examined): string | undefined {
+  const { search, name } = compared.find((finding) => finding.sentence === sentence) ?? {};
+  return search === undefined ? name : traitWords(search).object;
 }
 
 const agoText = ({ connection }: Screen, since: string): string =>
@@ -225,13 +225,10 @@ function groupLines(
   return more > 0 ? [...lines, [span(` and ${thousandsText(more)} more`, 'muted')]] : lines;
 }
 
-/**
- * The way out: that of the worst queue, once its verdict is known. A repair that is safe now is
- * green.
- */
+/** The way out: that of the worst queue, once its verdict is known. */
 function adviceLines(cause: BrokerCause, examined: Examined | undefined, width: number): Line[] {
-  const { text = cause.advice, repair } = examined?.advice[0] ?? {};
-  return text === '' ? [] : paragraph(text, width, repair?.isSafe ? 'ok' : 'muted');
+  const text = examined?.advice[0]?.text ?? cause.advice;
+  return text === '' ? [] : paragraph(text, width);
 }
 
 /** One message of the cause, if the user may read it. */

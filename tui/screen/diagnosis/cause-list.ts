@@ -3,51 +3,95 @@ import { counted } from '../../text/numbers.ts';
 import { List } from '../lists/list.ts';
 import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
-import { fitLine, type Line, span } from '../terminal/line.ts';
+import type { Box, Size } from '../terminal/box.ts';
+import { fitLine, type Line, lineWidth, span } from '../terminal/line.ts';
 import { textWidth, truncateName } from '../terminal/text-width.ts';
 import { causeActions, readWorstGroup } from './cause-actions.ts';
+import { detailsBox } from './cause-details.ts';
 import { readCauses, scopeText } from './causes.ts';
 import { severityLooks } from './verdict.ts';
 
 /** The time after a move of the cursor for which the rows keep their order. */
 const steadyMs = 5_000;
 
-/** The list of the broker's causes, one in each row, the worst first. */
+/** The causes in the order in which the user sees them. */
+class ShownCauses {
+  /** The time at which the user last moved the cursor. */
+  movedAt = -Infinity;
+  readonly #screen: Screen;
+  #shown: readonly BrokerCause[] = [];
+
+  constructor(screen: Screen) {
+    this.#screen = screen;
+  }
+
+  read(): Reading<readonly BrokerCause[]> {
+    const screen = this.#screen;
+    const { value, ...reading } = readCauses(screen);
+    // A dialog such as the help can run an action on the cause that was selected when it opened.
+    const isFrozen = screen.page.isDialog && this.#shown.length > 0;
+    if (!isFrozen) {
+      const arrange = screen.steadyNow() - this.movedAt < steadyMs ? inOrderOf : withoutSwaps;
+      this.#shown = arrange(this.#shown, value?.causes ?? []);
+    }
+
+    const hasFailed = this.#shown.length === 0 && reading.error !== undefined;
+    const isUnknown = value === undefined || hasFailed;
+    // A repair removes its row. The same key, pressed twice, must not repair the next row unseen.
+    return { ...reading, value: isUnknown ? undefined : this.#shown, isUnasked: true };
+  }
+}
+
+/**
+ * The pane of the broker's causes: one in each row, the worst first. A single cause needs no list,
+ * so the pane then shows its details.
+ */
 export class CauseList extends List<BrokerCause> {
   readonly #screen: Screen;
+  readonly #shown: ShownCauses;
 
   constructor(screen: Screen, onMove: () => void) {
-    let movedAt = -Infinity;
-    let shown: readonly BrokerCause[] = [];
-    const rows = (): Reading<readonly BrokerCause[]> => {
-      const { value, ...reading } = readCauses(screen);
-      const arrange = screen.steadyNow() - movedAt < steadyMs ? inOrderOf : withoutSwaps;
-      shown = arrange(shown, value?.causes ?? []);
-      const isUnknown = value === undefined || (shown.length === 0 && reading.error !== undefined);
-      // A repair removes its row. The same key, pressed twice, must not repair the next row unseen.
-      return { ...reading, value: isUnknown ? undefined : shown, isUnasked: true };
-    };
+    const shown = new ShownCauses(screen);
     super(screen, {
       title: () => titleOf(screen),
       noun: 'cause',
       isRanking: true,
       isUrgent: () => true,
       id: ({ id }) => id,
-      rows,
+      rows: () => shown.read(),
       total: () =>
-        this.search === '' ? shown.length + (readCauses(screen).value?.unlisted ?? 0) : 0,
+        this.search === '' ? this.all.length + (readCauses(screen).value?.unlisted ?? 0) : 0,
       searchText: ({ title, affected }) => `${title} ${affected.map(({ name }) => name).join(' ')}`,
       lines: { line: rowLine, spoken: spokenRow },
-      empty: () => ['✔ Nothing needs attention.'],
-      emptyToken: 'ok',
+      empty: () => [],
       copy: ({ title }) => [title, 'the cause'],
       onMove: (by) => {
-        movedAt = by === -Infinity ? -Infinity : screen.steadyNow();
+        shown.movedAt = by === -Infinity ? -Infinity : screen.steadyNow();
         onMove();
       },
       actions: (cause) => (cause ? causeActions(screen, cause) : []),
     });
     this.#screen = screen;
+    this.#shown = shown;
+  }
+
+  /** The causes, also those that the filter hides. */
+  get all(): readonly BrokerCause[] {
+    return this.#shown.read().value ?? [];
+  }
+
+  get isKnown(): boolean {
+    return this.#shown.read().value !== undefined;
+  }
+
+  /** Whether the pane is needed: there are causes, or nobody knows that there are none. */
+  get isShown(): boolean {
+    return !this.isKnown || this.all.length > 0;
+  }
+
+  /** Whether the pane shows the details of its only cause. */
+  get isSingle(): boolean {
+    return this.all.length === 1 && this.search === '';
   }
 
   /** Keys also wait for the selected cause's queue, because some of them act on its messages. */
@@ -55,6 +99,19 @@ export class CauseList extends List<BrokerCause> {
     const { selected } = this;
     const worst = selected && readWorstGroup(this.#screen, selected);
     return super.isLoading() || (worst?.isLoading === true && worst.error === undefined);
+  }
+
+  override draw(size: Size, isFocused: boolean): Box {
+    if (!this.isSingle) {
+      return super.draw(size, isFocused);
+    }
+
+    const cause = this.selected!;
+    const box = detailsBox(this.#screen, cause, size, isFocused);
+    const title = [span(isFocused ? '▸ ' : ''), ...box.title];
+    const scope = span(`  ${scopeText(cause)}`.trimEnd());
+    const hasRoom = lineWidth([...title, scope]) <= size.width - 2;
+    return { ...box, title: hasRoom ? [...title, scope] : title };
   }
 }
 
@@ -92,13 +149,19 @@ function titleOf(screen: Screen): Line {
 const spokenRow = (cause: BrokerCause): string =>
   `${cause.severity}: ${cause.title} ${scopeText(cause)}`;
 
+/** The width up to which a title or a scope is not cut for the sake of the other. */
+const wholeWidth = 14;
+
 /**
- * A cause's title, and its scope at the right end. The title is cut first, because the details show
- * all of it.
+ * A cause's title, and its scope at the right end. A long title is cut first, because the details
+ * show all of it.
  */
 function rowLine(cause: BrokerCause, width: number): Line {
   const { sign, token } = severityLooks[cause.severity];
-  const scope = truncateName(scopeText(cause), Math.max(14, width - 4 - textWidth(cause.title)));
+  const room = width - 4;
+  const titleWidth = textWidth(cause.title);
+  const scopeWidthMin = Math.min(wholeWidth, room - Math.min(titleWidth, wholeWidth));
+  const scope = truncateName(scopeText(cause), Math.max(scopeWidthMin, room - titleWidth));
   const end = scope && `  ${scope}`;
   return [
     ...fitLine([span(`${sign} `, token), span(cause.title)], width - textWidth(end)),

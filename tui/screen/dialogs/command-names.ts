@@ -119,6 +119,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   tail: ['follow', 'watch'],
   feed: ['follow', 'watch', 'tail'],
   work: ['consume', 'push'],
+  'queue work': ['queue subscribe'],
   'sub create': ['subscribe', 'topic subscribe'],
   'sub rm': ['unsub', 'unsubscribe'],
   'user passwd': ['password'],

@@ -28,7 +28,7 @@ export interface Column<Row> {
    * Offers the column under `s`, with a row's value or with the name of the node's order. Numbers
    * sort downwards.
    */
-  readonly sort?: string | ((row: Row) => string | number);
+  readonly sort?: string | ((row: Row) => string | number) | undefined;
 }
 
 /** The dim sign for zero. */

@@ -8,7 +8,6 @@ import type { Screen } from '../screen.ts';
 import { type Box, clamp, type Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, type Span, span } from '../terminal/line.ts';
 import { truncateText } from '../terminal/text-width.ts';
-import type { Token } from '../terminal/theme.ts';
 import { type Column, nothing, tableLines } from './columns.ts';
 import { matcher, openPrompt, underlined } from './search.ts';
 
@@ -57,8 +56,6 @@ export type ListSpec<Row> = ListSource<Row> & {
    * The paragraphs of an empty list. One that starts with a key and two spaces teaches that key.
    */
   empty(): readonly string[];
-  /** The colour of these paragraphs. */
-  readonly emptyToken?: Token;
   actions?(row: Row | undefined): readonly Action[];
   /** The content that `y` copies, and its name in the answer. The default for both is the id. */
   copy?(row: Row): readonly [content: string | Uint8Array, name: string];
@@ -578,8 +575,8 @@ export class List<Row> implements Pane {
     const lines = texts.flatMap((text): Line[] => {
       const [, key, rest] = /^(\S+)( {2}.*)/.exec(text) ?? [];
       return key === undefined
-        ? paragraph(text, width, this.#search === '' ? this.#spec.emptyToken : undefined)
-        : [[span(` ${key}`, 'key'), span(rest!)]];
+        ? paragraph(text, width)
+        : [[{ ...span(` ${key}`, 'key'), teaches: key }, span(rest!)]];
     });
     return lines.length < height ? [[], ...lines] : lines;
   }

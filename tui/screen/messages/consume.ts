@@ -6,6 +6,7 @@ import { writeCommand } from '../../text/command-line.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { errorText } from '../broker-connection.ts';
 import { ask, declining, protectedText } from '../dialogs/question.ts';
+import type { Meaning } from '../keys.ts';
 import type { Action } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { span } from '../terminal/line.ts';
@@ -22,6 +23,12 @@ const ackedMax = 100;
  * an attempt.
  */
 const waitMs = 1_000;
+
+/** The ways to settle a message that make no sense on this page, each with the reason. */
+const needless: Partial<Record<Meaning, string>> = {
+  release: 'The message would come back at once. Esc gives all messages back.',
+  extend: 'The leases are extended automatically here.',
+};
 
 /** Asks how to ack, and then consumes until the page is closed. */
 export async function askToConsume(
@@ -141,11 +148,10 @@ class Consumer {
       },
       columns: () => [age, attempts, ...(noun === 'sub' ? [address] : [])],
       empty: () => [this.#error ?? `Waiting for a message of ${name}.`, 'Esc  stop consuming'],
-      // A released message would come back at once, and leases are extended without a key.
       actions: (messages, onDone) =>
         this.#leases
           .actions(this.#group, messages, onDone, 'This message is already acked.')
-          .filter(({ key }) => key !== 'release' && key !== 'extend'),
+          .map((action) => ({ ...action, refusal: needless[action.key!] ?? action.refusal })),
     });
   }
 

@@ -190,13 +190,34 @@ export class Leases {
     return [...own, ...listed.filter(({ id }) => !own.some((each) => each.id === id))];
   }
 
-  /** The actions that settle the user's own leases among `messages`. */
+  /** The actions that settle the message which the user received last, wherever the cursor is. */
+  actionsOnNewest(): Action[] {
+    const newest = [...this.#held.values()].at(-1);
+    if (newest === undefined) {
+      return [];
+    }
+    const { group, message } = newest;
+    return this.actions(group, [message]).map((action) => ({
+      ...action,
+      label: action.key === 'ack' ? `ack ${message.id}` : action.label,
+      inFooter: action.key === 'ack' || action.key === 'nack',
+    }));
+  }
+
+  /**
+   * The actions that settle the user's own leases among `messages`. If none of these is leased, the
+   * keys are left to a message that the user has received elsewhere.
+   */
   actions(
     group: GroupName,
     messages: readonly Message[],
     onDone?: () => void,
     ifNotHeld = 'Receive a message first: press r.',
   ): Action[] {
+    if (this.#held.size > 0 && !messages.some(({ state }) => state === 'leased')) {
+      return [];
+    }
+
     const own = messages.filter(({ lease = '' }) => this.#held.has(lease));
     const holder = messages[0]?.consumer;
     const refusal = holder ? `Only ${holder} can settle this message.` : ifNotHeld;
@@ -207,6 +228,7 @@ export class Leases {
         key,
         label: key,
         inFooter: true,
+        ignoresCursor: true,
         refusal: own.length === 0 && refusal,
         values: { name: group.name, lease: own.map(({ lease }) => lease).join('\n') },
         ...(settlements[key] && { form: { title: `${settlements[key]} ${what}` } }),

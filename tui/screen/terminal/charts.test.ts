@@ -36,7 +36,7 @@ test('each curve has its own round top, zero is a thin line, and unknown steps a
     samples: one.samples.flatMap((sample) => [sample, sample]),
   }));
   assert.equal(draw({ ...chart, series: doubled }, 28, 5).slice(0, 4), [
-    ' waiting    49 ⣀⣿⣿·⣿┌ 50',
+    ' backlog    49 ⣀⣿⣿·⣿┌ 50',
     ' in        0/s ⣀⣿⣀·⣀┌ 100/s',
     ' done    0.3/s ⣀⣿⣤·⣀┌ 50/s',
     ' failed    0/s ⣀⣀⣀·⣀┌ 1/s',

@@ -159,7 +159,7 @@ function describe({ stepSeconds, waitingText }: Chart, { name, samples }: Chart[
   const top = roundUp(highest(samples) || 1);
   const nowText = now === null ? '?' : shortText(now, isRate) + unit;
   return {
-    label: isRate ? name : 'waiting',
+    label: isRate ? name : 'backlog',
     now: isRate ? nowText : (waitingText ?? nowText),
     top,
     topText: (top < 1 ? String(top) : shortText(top).replace('.0', '')) + unit,

@@ -7,6 +7,8 @@ import { type Styled, showsOnBlanks, styleChange, styleOf, type Token } from './
 export interface Span extends Styled {
   readonly text: string;
   readonly onClick?: () => void;
+  /** The key that the span's row teaches. The row is left blank while that key does not work. */
+  readonly teaches?: string;
 }
 
 /** One row of the screen. */
@@ -128,6 +130,28 @@ export const clickable = (line: Line, onClick: () => void): Line =>
 /** Wraps prose to `width` columns, with a margin of one column on both sides. */
 export const paragraph = (text: string, width: number, token?: Token): Line[] =>
   wrapWords(text, width - 2).map((row) => [span(` ${row}`, token)]);
+
+/** Wraps prose like `paragraph`, and makes the first occurrence of `stressed` stand out. */
+export function paragraphWith(text: string, width: number, stressed: string | undefined): Line[] {
+  const rows = wrapWords(text, width - 2);
+  const phrase = rowText(stressed ?? '');
+  const found = phrase === '' ? -1 : rows.join(' ').indexOf(phrase);
+  if (found < 0) {
+    return paragraph(text, width);
+  }
+
+  let rowStart = 0;
+  return rows.map((row) => {
+    const from = Math.max(0, found - rowStart);
+    const to = Math.max(0, found + phrase.length - rowStart);
+    rowStart += row.length + 1;
+    return [
+      span(` ${row.slice(0, from)}`),
+      span(row.slice(from, to), 'title'),
+      span(row.slice(to)),
+    ];
+  });
+}
 
 /** Puts `right` at the end of the line, if both parts fit. */
 export function spread(left: Line, right: Line, width: number): Line {

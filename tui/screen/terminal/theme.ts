@@ -34,7 +34,7 @@ const styles = {
   'chart-backlog': [cyan],
   changed: [green, bold],
   'chart-in': [green],
-  'chart-out': [magenta],
+  'chart-out': [blue],
   'chart-failed': [red],
   'json-name': [cyan],
   'json-string': [green],
@@ -72,13 +72,14 @@ export interface Styled {
 type Palette = Readonly<Record<number, string>>;
 
 const palettes = {
-  /** The terminal's own colours, which follow its theme. Its plain red and magenta are too dark. */
-  dark: { [red]: '91', [green]: '32', [yellow]: '33', [magenta]: '95', [cyan]: '36' },
+  /** The terminal's own colours, which follow its theme. Some plain ones are too dark. */
+  dark: { [red]: '91', [green]: '32', [yellow]: '33', [blue]: '94', [magenta]: '95', [cyan]: '36' },
   /** Pale colours for the grey of the selected row. */
   darkSelected: {
     [red]: '38;5;210',
     [green]: '38;5;114',
     [yellow]: '38;5;221',
+    [blue]: '38;5;111',
     [magenta]: '38;5;213',
     [cyan]: '38;5;80',
   },
@@ -86,11 +87,12 @@ const palettes = {
     [red]: '38;5;160',
     [green]: '38;5;28',
     [yellow]: '38;5;130',
+    [blue]: '38;5;61',
     [magenta]: '38;5;127',
     [cyan]: '38;5;24',
   },
   /** Of the terminal's own colours, only red, blue and magenta can be read on white. */
-  light16: { [red]: '31', [yellow]: '35', [magenta]: '35', [cyan]: '34' },
+  light16: { [red]: '31', [yellow]: '35', [blue]: '34', [magenta]: '35', [cyan]: '34' },
 } satisfies Record<string, Palette>;
 
 /**
@@ -110,7 +112,7 @@ const badges: Readonly<Record<number, readonly string[]>> = {
 const gradients: Partial<Record<Token, Record<'dark' | 'light', readonly number[]>>> = {
   'chart-backlog': { dark: [32, 38, 44, 45, 87], light: [32, 31, 25, 24, 19] },
   'chart-in': { dark: [35, 41, 77, 113, 155], light: [65, 64, 29, 28, 22] },
-  'chart-out': { dark: [98, 134, 170, 206, 212], light: [134, 128, 127, 91, 54] },
+  'chart-out': { dark: [67, 68, 104, 110, 111], light: [67, 62, 61, 60, 18] },
   'chart-failed': { dark: [196, 202, 203, 209, 215], light: [167, 196, 160, 124, 88] },
 };
 
@@ -127,7 +129,8 @@ export function styleOf(styled: Styled, look: Look): string[] {
   return isMatch ? [...style, String(underline)] : style;
 }
 
-function usualStyleOf({ token = 'plain', shade }: Styled, look: Look): string[] {
+function usualStyleOf(styled: Styled, look: Look): string[] {
+  const { token = 'plain' } = styled;
   if (look.colors === 0) {
     return inPalette(token, {});
   }
@@ -146,9 +149,17 @@ function usualStyleOf({ token = 'plain', shade }: Styled, look: Look): string[] 
     const hasColor = hue !== undefined && hue in palettes.light16;
     return hasColor ? style.filter((parameter) => parameter !== String(bold)) : style;
   }
+  return styleIn256(styled, theme);
+}
+
+function styleIn256({ token = 'plain', shade }: Styled, theme: 'dark' | 'light'): string[] {
   const gradient = gradients[token]?.[theme];
   if (gradient && shade !== undefined) {
     return [`38;5;${gradient[Math.floor(shade * gradient.length)]}`];
+  }
+  // Healthy traffic fills much of the screen, and must be quieter than a warning.
+  if (token === 'chart-out') {
+    return [`38;5;${gradient![0]}`];
   }
   // Labels get a grey, because dim text is too faint in some themes.
   if (token === 'muted') {

@@ -35,7 +35,9 @@ export const clickableText = ({ rows }: Frame): string =>
 
 /** The words in home's details of the selected cause, without line breaks. */
 export function detailsOf({ frame }: TestScreen): string {
-  const { title, lines, foot = [] } = frame.picture.panes[1]!;
+  const [first, second] = frame.picture.panes;
+  const hasList = lineText(first!.title).startsWith('Needs attention');
+  const { title, lines, foot = [] } = hasList ? second! : first!;
   return [title, ...lines, foot].map(lineText).join(' ').replace(/ +/g, ' ');
 }
 
@@ -114,9 +116,14 @@ export class TestScreen implements AsyncDisposable {
     return this.until(/./);
   }
 
+  /** Moves the steady clock, and draws nothing. */
+  advance(ms: number): void {
+    this.#steadyMs += ms;
+  }
+
   /** Lets time pass in which the user does nothing. */
   pass(ms: number): Promise<string> {
-    this.#steadyMs += ms;
+    this.advance(ms);
     this.session.update();
     return this.until(/./);
   }

@@ -5,7 +5,7 @@ import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { withNodeAndClient } from '../../../client/test/with-node.ts';
 import { password, withCommands } from '../../../commands/test/with-commands.ts';
 import { isLoggedOut } from '../../broker-connection.ts';
-import { TestScreen, withScreen } from '../../test/with-screen.ts';
+import { type Setup, TestScreen, withScreen } from '../../test/with-screen.ts';
 
 const shellContext = async () => (await new ContextStore().read()).current;
 
@@ -27,13 +27,10 @@ test('Enter connects only this screen, and U makes a context the default of shel
       assert.match(await ui.press('jd<down><enter>'), 'Type bob to confirm.');
       assert.match(
         await ui.press(`<escape>1cours<enter>6cother<tab>${url}<enter><enter>`),
-        'Log in to other',
+        /You are not logged in to other.*▸ Log in.*Register/s,
       );
-      assert.match(await ui.press(`carla<tab>${password}<enter>`), /│ ✖ /);
-      assert.match(
-        await ui.press(`<tab>${password}<enter>1y`),
-        /^ chasqui carla@other .*▸ +theirs/s,
-      );
+      assert.match(await ui.press(`<down><enter>carla<tab>${password}<enter>`), /│ ✖ /);
+      assert.match(await ui.press(`${password}<enter>1y`), /^ chasqui carla@other .*▸ +theirs/s);
       assert.equal([ui.copied, await shellContext()], [['theirs'], 'ana']);
       assert.match(
         await ui.press('@'),
@@ -71,16 +68,44 @@ test('a login as another user gets a context of its own, with the same protectio
     ]);
   }));
 
-test('a screen without a session opens with the login form, and saves its connection', () =>
+/** Opens a screen on a node to which the user has never logged in. */
+const withWelcome = (body: (ui: TestScreen) => Promise<void>, setup: Setup = {}) =>
   withCommands(async ({ url }) => {
     await using client = await connect({ nodes: url });
-    await using ui = new TestScreen(client, {
-      contextName: 'new',
-      unsaved: { name: 'new', context: { nodes: [url] } },
-    });
-    await ui.until(/✖ not logged in.*Log in to new/s);
-    assert.match(await ui.press(`bob<tab>${password}<enter>`), /● live.*connected to new as bob/s);
+    const unsaved = { name: new URL(url).host, context: { nodes: [url] } };
+    await using ui = new TestScreen(client, { contextName: unsaved.name, unsaved, ...setup });
+    await ui.until(/Welcome to Chasqui/);
+    await body(ui);
+  });
+
+test('before a login, the screen shows only a welcome, whichever view was asked for', () =>
+  withWelcome(
+    async (ui) => {
+      for (const keys of ['', '<escape>', '1', ':']) {
+        const text = await ui.press(keys);
+        assert.match(text, /not logged in.*▸ Log in.*Register/s);
+        assert.not.match(text, /✖|token|Queues|0 home/);
+      }
+      assert.is(ui.text.match(/127\.0\.0\.1/g)?.length, 1, 'the address stands once');
+      assert.match(await ui.resize(60, 16), /Your messages.*Use another broker/s);
+    },
+    { view: 'queues' },
+  ));
+
+test('the welcome logs in, and saves the connection without making it the default of shells', () =>
+  withWelcome(async (ui) => {
+    assert.not.match(await ui.press('<enter>'), 'Repeat');
+    assert.match(await ui.press(`bob<tab>${password}<enter>`), /● live.*connected to \S+ as bob/s);
+    assert.is(ui.text.split('\n')[0]!.match(/127\.0\.0\.1/g)?.length, 1);
     assert.is(await shellContext(), 'ana');
+  }));
+
+test('the welcome registers a user, and leads to the other brokers and back', () =>
+  withWelcome(async (ui) => {
+    assert.match(await ui.press('G<enter>'), /\[6 contexts\].*ana/s);
+    assert.match(await ui.press('0'), '▸ Log in');
+    const text = await ui.press(`<down><enter>carla<tab>${password}<tab>${password}<enter>`);
+    assert.match(text, /carla@.*● live.*\[0 home\]/s);
   }));
 
 test('L ends the session at the node after giving messages back, and the screen offers to log in', () =>
@@ -92,10 +117,10 @@ test('L ends the session at the node after giving messages back, and the screen 
     assert.match(await ui.press('rLj<enter>'), /● live.*Nothing was changed/s);
     const { accessToken } = (await new ContextStore().get('ana')).context;
     await ui.press('L<down><enter>');
-    assert.not.match(await ui.until(/✖ not logged in.*Log in to ana.*✔ Logged out/s), 'secrets');
+    assert.not.match(await ui.until(/not logged in.*▸ Log in.*✔ Logged out/s), 'secrets');
     await using copy = await connect({ nodes: url, token: accessToken! });
     assert.ok(await copy.users.me().then(() => false, isLoggedOut), 'the token has ended');
-    assert.match(await ui.press(`ana<tab>${password}<enter>1`), /● live.*\[ready 1\]/s);
+    assert.match(await ui.press(`<enter>ana<tab>${password}<enter>1`), /● live.*\[ready 1\]/s);
     assert.is((await run('queue browse secrets')).rows[0].attempts, 0);
   }));
 
@@ -109,11 +134,11 @@ test('the first admin can set a password before logging out, and is not logged i
       /first admin has no\W+password.*▸ Stay logged in/s,
     );
     await ui.press('<down><enter>a new password<tab>a new password<enter>');
-    await ui.until(/✖ not logged in.*Log in to local/s);
+    await ui.until(/not logged in.*▸ Log in/s);
     assert.is(ownerLogins, 0);
     await using fresh = await connect({ nodes: url });
     await fresh.sessions.logIn({ username: 'admin', password: 'a new password' });
-    assert.match(await ui.press('<escape>q'), 'Programs may use this broker.');
+    assert.match(await ui.press('q'), 'Programs may use this broker.');
   }));
 
 test('the commands that the screen offers name its broker', () =>

@@ -1,20 +1,19 @@
-import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/internal.ts';
-import { FieldError, type Values } from '../../../commands/verb.ts';
-import { type LoggedIn, verbs } from '../../../commands/verbs.ts';
 import {
   type ListedContext,
   listContexts,
   markOfContext,
 } from '../../../operations/saved-contexts.ts';
-import { asOwner, isLoggedOut } from '../../broker-connection.ts';
-import { formField, openForm } from '../../dialogs/form.ts';
+import { isLoggedOut } from '../../broker-connection.ts';
+import { ask } from '../../dialogs/question.ts';
 import { nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { type Action, type Page, withSpare } from '../../page.ts';
+import { type Action, withSpare } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { overviewPane } from '../home/overview-pane.ts';
+import { connectTo, loginChoices, openLogin } from './log-in.ts';
+import { welcomeWatcher } from './welcome.ts';
 
 export const contextsView: ScreenView = {
   name: 'contexts',
@@ -26,7 +25,7 @@ export const contextsView: ScreenView = {
       select: (name) => list.select(name),
     };
   },
-  watch: (screen) => screen.keep(loginWatcher)(),
+  watch: (screen) => screen.keep(welcomeWatcher)(),
   commands: (screen, typed) => [
     addAction(screen),
     { name: 'login', label: 'log in', run: () => openLogin(screen, shownName(screen)) },
@@ -112,9 +111,15 @@ function contextActions(
   { name, current, protected: isProtected = false }: ListedContext,
 ): Action[] {
   const common = { ...local(screen), values: { context: name } };
+  const askToLogIn = () =>
+    ask(screen, {
+      title: 'Connect',
+      text: `You are not logged in to ${name}.`,
+      answers: loginChoices(screen, name),
+    });
   const go: Action['run'] = (signal) =>
     connectTo(screen, name, signal).catch((error: unknown) =>
-      isLoggedOut(error) ? openLogin(screen, name) : Promise.reject(error),
+      isLoggedOut(error) ? askToLogIn() : Promise.reject(error),
     );
   const showMark = async (): Promise<void> => {
     screen.connection.mark = await markOfContext(shownName(screen));
@@ -147,94 +152,4 @@ function contextActions(
     }),
     { name: 'login', label: 'log in', run: () => openLogin(screen, name) },
   ];
-}
-
-/** Connects this screen to a saved context. The default of shells stays as it is. */
-async function connectTo(screen: Screen, contextName: string, signal: AbortSignal): Promise<void> {
-  screen.activity.mustBeIdle();
-  const own = contextName === screen.options.contextName ? screen.options : undefined;
-  await asOwner(async () => {
-    const client = await connect({ context: contextName, onOutage() {} });
-    try {
-      const { username } = await client.users.me({ signal, timeoutMs: 5_000 });
-      const mark = await markOfContext(contextName);
-      const { current = contextName } = await new ContextStore().read();
-      signal.throwIfAborted();
-      void screen.connect({ ...own, client, contextName, mark, close: () => client.close() });
-      if (screen.view === contextsView || screen.options.view === undefined) {
-        screen.view = undefined;
-      }
-      const shells =
-        current === contextName ? '' : ` Shells stay with ${current}. 6 lists all contexts.`;
-      screen.activity.tell(
-        'ok',
-        `This screen is connected to ${contextName} as ${username}.${shells}`,
-      );
-    } catch (error) {
-      await client.close();
-      throw error;
-    }
-  }, own?.logInAsOwner);
-}
-
-/**
- * Returns a check that opens the login form once when the session ends, and closes it after a login
- * from a shell.
- */
-function loginWatcher(screen: Screen): () => void {
-  let form: Page | undefined;
-  return () => {
-    const { error } = screen.connection.totals();
-    if (isLoggedOut(error) && screen.view !== contextsView && !screen.page.isDialog) {
-      form ??= openLogin(screen, shownName(screen));
-    }
-    if (error !== undefined || form === undefined) {
-      return;
-    }
-    if (!form.hasUnsentText?.()) {
-      screen.close(form);
-    }
-    form = undefined;
-  };
-}
-
-/** Opens the form that logs in, and that creates the account first if the password is repeated. */
-function openLogin(screen: Screen, context: string, isNew = false): Page {
-  const { unsaved } = screen.options;
-  const opened = unsaved?.name === context ? unsaved.context : undefined;
-  const submit = async ({ repeated, ...values }: Values, signal: AbortSignal): Promise<void> => {
-    if ((repeated || isNew) && repeated !== values.password) {
-      throw new FieldError('repeated', 'The two passwords differ.');
-    }
-    const isSaved = (await saved()).some(({ name }) => name === context);
-    const where = {
-      signal,
-      context,
-      ...(!isSaved && { url: opened?.nodes.join(','), ca: opened?.ca }),
-    };
-    let used = context;
-    for (const verb of repeated ? [verbs.register, verbs.login] : [verbs.login]) {
-      const call = verb.prepare(values);
-      const { sentence, rows } = await call.run(undefined, where);
-      if (verb === verbs.login) {
-        used = (rows[0] as LoggedIn).context;
-      }
-      screen.activity.record({
-        tone: 'ok',
-        text: sentence,
-        command: `${call.shellText} --context ${used}`,
-      });
-    }
-    await connectTo(screen, used, signal);
-  };
-  return openForm(screen, {
-    title: isNew ? `Create an account on ${context}` : `Log in to ${context}`,
-    text: isNew ? undefined : 'To create a new account, repeat the password.',
-    fields: [
-      ...verbs.login.fields,
-      formField('repeated', 'Repeat', 'Only for a new account', { kind: 'secret' }),
-    ],
-    values: { username: (!isNew && opened?.username) || '' },
-    submit,
-  });
 }

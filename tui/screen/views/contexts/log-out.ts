@@ -65,10 +65,11 @@ async function logOut(screen: Screen, signal: AbortSignal): Promise<void> {
   };
   // Received messages and the demo's queues can be given back only while the session lasts.
   await screen.connect(broker);
-  // The second connection has none of the user's data.
-  await runVerb(
-    screen,
-    { verb: 'logout', label: 'log out', onDone: () => screen.connect(broker) },
-    signal,
-  );
+
+  // The second connection has none of the user's data, and the next user starts on home.
+  const onDone = () => {
+    screen.view = undefined;
+    return screen.connect(broker);
+  };
+  await runVerb(screen, { verb: 'logout', label: 'log out', onDone }, signal);
 }

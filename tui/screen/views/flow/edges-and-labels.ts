@@ -74,7 +74,7 @@ export function backlogLine(group: ListedGroup, width: number, token: Token): Li
   const waiting = waitingIn(group);
   const limit = group.options.maxLength * ('filter' in group ? group.partitions.length : 1);
   const share = limit > 0 ? waiting / limit : Math.log(1 + waiting) / Math.log(fullBacklog);
-  const word = width >= 19 ? ' waiting' : '';
+  const word = width >= 19 ? ' backlog' : '';
   const cells = Math.max(0, width - word.length - 5);
   const filled = clamp(Math.round(share * cells), Math.min(waiting, cells, 1), cells);
   return [

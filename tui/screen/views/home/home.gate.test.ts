@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../client/client.ts';
+import { lineText } from '../../terminal/line.ts';
 import { createShop } from '../../test/shop.ts';
 import { detailsOf, withScreen } from '../../test/with-screen.ts';
 
@@ -52,8 +53,8 @@ test('a full quota is one problem however many queues it stops, and Enter shows 
     await client.users.update('admin', { maxBytes: 1 });
   };
   await withScreen({ given }, async (ui) => {
-    const text = await ui.until(/Needs attention.*The quota of admin is full/s);
-    assert.is(text.match(/▸ ✖ The quota.*1 of 1 /s)?.length, 1);
+    const text = await ui.until(/The quota of admin is full/);
+    assert.match(text, '╭ ▸ ✖ The quota');
     await ui.press('<enter>');
     await ui.until(/Users.*full quota +the retention: \d+ B, most in the topic shop/s);
   });
@@ -89,31 +90,23 @@ test('a new cause takes an unused cursor, also after a look at the help, and a u
     assert.is((await ui.until(/▸ ! No consumers +orders/)).split('▸').length, 2);
     await ui.press('<tab>');
     await client.queue('bills').send({ payload: 2 });
-    const text = await ui.until(/ {2}! No consumers +2 queues/);
+    const text = await ui.until(/╭ ! No consumers +2 queues/);
     assert.match(text, /▸ [ !] {2}bills/);
     assert.is(text.split('▸').length, 2);
   }));
 
-test('the queues, the topics and the feed stay in their places when trouble comes and goes', () =>
+test('in a large terminal, the lists and the feed stay in their places when trouble comes', () =>
   withScreen({ given: createTraffic }, async (ui, client) => {
     const places = () =>
       ui.frame.picture.panes
-        .filter(({ title }) => /^(Queues|Topics|Live)/.test(title[0]!.text))
+        .filter(({ title }) => /^(Queues|Topics|Live)/.test(lineText(title)))
         .map(({ area }) => area);
-    for (const [width, height] of [
-      [80, 24],
-      [120, 40],
-    ] as const) {
-      await client.queues.purge('orders');
-      await ui.resize(width, height);
-      await ui.press('<ctrl-r>');
-      await ui.until(/Nothing needs attention/);
-      const calm = places();
-      await client.queue('orders').send({ payload: 1 });
-      await ui.press('<ctrl-r>');
-      await ui.until(/No consumers +orders/);
-      assert.equal(places(), calm);
-    }
+    await ui.until(/Nothing needs attention/);
+    const calm = places();
+    await client.queue('orders').send({ payload: 1 });
+    await ui.press('<ctrl-r>');
+    await ui.until(/No consumers +orders/);
+    assert.equal(places(), calm);
   }));
 
 test('the cursor reaches every cause, and a key acts on its queue', () =>
@@ -144,22 +137,5 @@ test('a new cause does not take a used cursor, and a key for a solved cause hits
     await ui.press('1');
     assert.match(await ui.press('0y'), 'Copied calm.');
   }));
-
-test('a while after the last cause was repaired, the chart is back without a key', () =>
-  withScreen(
-    { given: (client) => client.queues.create({ name: 'orders' }) },
-    async (ui, client) => {
-      await ui.resize(80, 24);
-      await client.queue('orders').send({ payload: 1 });
-      await ui.press('<ctrl-r>');
-      await ui.until(/▸ ! No consumers +orders/);
-      await ui.press('g');
-      await client.queues.purge('orders');
-      await ui.press('<ctrl-r>');
-      await ui.until(/Needs attention.*Nothing needs attention\./s);
-      await ui.pass(11_000);
-      await ui.until(/╭ ✔ Nothing needs attention.*▸ +orders/s);
-    },
-  ));
 
 test.run();

@@ -2,19 +2,17 @@
 import { groupNameOf } from '../../../operations/examine-group.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { repairsOf } from '../../diagnosis/cause-actions.ts';
-import { type CauseDetails, causeDetails } from '../../diagnosis/cause-details.ts';
+import { detailRows, detailsBox } from '../../diagnosis/cause-details.ts';
 import { CauseList } from '../../diagnosis/cause-list.ts';
-import { readCauses } from '../../diagnosis/causes.ts';
 import { knownText, troublesIn, waitingToken } from '../../diagnosis/verdict.ts';
 import type { Meaning } from '../../keys.ts';
-import { type Column, countText } from '../../lists/columns.ts';
+import { type Column, countColumn, countText } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { feedAction } from '../../messages/feed-page.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
-import { type Action, type Page, type Pane, type Placed, reactionMs } from '../../page.ts';
+import type { Action, Page, Pane, Placed } from '../../page.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import type { Area } from '../../terminal/box.ts';
-import { span } from '../../terminal/line.ts';
 import { flowPane } from '../flow/flow.ts';
 import { chartPane } from '../queues/chart-pane.ts';
 import {
@@ -28,10 +26,11 @@ import {
 import { createAction, fetchWindow, showResource } from '../resource-page.ts';
 import { topicActions } from '../topics/topics.ts';
 import { announceCauses, bellAction } from './alerts.ts';
-import { homeAreas } from './home-areas.ts';
+import { type Headline, homeAreas } from './home-areas.ts';
+import { HomeFocus } from './home-focus.ts';
 import { type FeedSubject, LatestFeed } from './latest-feed.ts';
-import { overviewPane, welcomePane } from './overview-pane.ts';
-import { type TreeRow, topicTree } from './topic-tree.ts';
+import { calmLine, overviewPane, welcomePane } from './overview-pane.ts';
+import { rowIdOf, type TreeRow, topicTree } from './topic-tree.ts';
 
 export const homeView: ScreenView = {
   name: 'home',
@@ -40,51 +39,56 @@ export const homeView: ScreenView = {
   commands: (screen) => [bellAction(screen)],
 };
 
-/** The time after the last key or cause for which the empty list of causes keeps the focus. */
-const emptyListMs = 10_000;
+/** The screen's width from which the list of queues has room to count postponed messages. */
+const postponedWidthMin = 90;
 
-/** The columns of the view of queues, with one count for all messages that wait. */
-function queueColumns(screen: Screen): Column<ListedGroup>[] {
+/** The columns of the view of queues, with one count for all unsettled messages. */
+function queueColumns(screen: Screen, visible: readonly ListedGroup[]): Column<ListedGroup>[] {
   const all = groupColumns(screen, false);
   const named = (title: string) => all.find((column) => column.title === title)!;
   const text = (queue: ListedGroup) => knownText(queue, countText(waitingIn(queue)));
-  const drops = { 'in/s': 0, 'out/s': 2, dead: 1, 'last 60 s': 3, oldest: 4 };
+  const drops = { 'in/s': 1, 'out/s': 3, dead: 2, 'last 60 s': 4, oldest: 5 };
+  const hasPostponed = visible.some((queue) => queue.postponed);
+  const postponed = countColumn<ListedGroup>('postponed', (queue) => queue.postponed ?? 0, {
+    sort: undefined,
+    drop: 0,
+  });
   return [
     ...['', 'name'].map(named),
     {
       ...named('ready'),
-      title: 'waiting',
+      title: 'backlog',
       minWidth: 7,
       sort: 'depth',
       text,
       token: ({ why }) => waitingToken(why),
     },
+    ...(hasPostponed && screen.size.width >= postponedWidthMin ? [postponed] : []),
     ...Object.entries(drops).map(([title, drop]) => ({ ...named(title), drop })),
   ];
 }
 
-const footerKeys = [
-  'ack',
+const footerKeys: readonly Meaning[] = [
   'retry',
   'resume',
   'create',
   'send',
+  'receive',
   'subscribe',
   'nextPane',
   'flow',
-  'receive',
-] as const;
+];
 
 class Home implements Page {
   readonly #screen: Screen;
   readonly #queues: List<ListedGroup>;
   readonly #topics: List<TreeRow>;
   readonly #causes: CauseList;
-  readonly #details: CauseDetails;
+  readonly #details: Pane;
   readonly #feed: LatestFeed;
   readonly #map: Pane;
   readonly #chart: Pane;
-  readonly #calmChart: Pane;
+  readonly #focus: HomeFocus;
   /**
    * The last list with the focus. Its selection narrows the feed, and gets the keys that are
    * pressed there.
@@ -92,22 +96,6 @@ class Home implements Page {
   #chosen: Pane;
   /** Whether the selection narrows the feed. It does once the user has moved a cursor. */
   #isNarrowed = false;
-  /**
-   * Whether the user has chosen a pane, or acted in one. Until then, the causes have the focus if
-   * there are any.
-   */
-  #isHeld = false;
-  /** The time of the last key, or of the last frame with causes. */
-  #busyAt = 0;
-  /** The time at which the focus went to another pane by itself. */
-  #jumpedAt = -Infinity;
-  /**
-   * Whether the causes have the focus. Their pane outlasts the last one, or the next key would hit
-   * a queue.
-   */
-  #isOnCauses = true;
-  /** Whether the last frame had causes. Undefined while they were loading. */
-  #hadCauses: boolean | undefined;
 
   constructor(screen: Screen) {
     const narrow = (): void => {
@@ -122,50 +110,63 @@ class Home implements Page {
       id: ({ name }) => name,
       window: (query, call) => fetchWindow(screen, 'queue', query, call),
       searchHint,
-      columns: queueColumns(screen),
-      empty: () => ['No queues yet. Each message goes to one consumer.', 'c  create a queue'],
+      columns: (visible) => queueColumns(screen, visible),
+      empty: () => [
+        'No queues yet. Each message goes to one consumer.',
+        this.#chosen === this.#topics ? '' : 'c  create a queue',
+      ],
       onMove: narrow,
       actions: (queue) => (queue ? this.#rowActions(queue) : []),
     });
-    this.#topics = topicTree(screen, (row) => this.#treeActions(row), narrow);
+    this.#topics = topicTree(screen, {
+      actions: (row) => this.#treeActions(row),
+      onMove: narrow,
+      emptyHint: () => this.#hintForTopics,
+    });
     this.#causes = new CauseList(screen, narrow);
-    this.#details = causeDetails(screen, this.#causes);
+    this.#details = {
+      draw: (size) =>
+        detailsBox(screen, this.#causes.selected!, size, screen.focused(this) === this.#causes),
+    };
     this.#feed = new LatestFeed(screen, () => (this.#isNarrowed ? this.#subject : undefined));
     this.#map = flowPane(screen);
     this.#chart = overviewPane(screen);
-    this.#calmChart = overviewPane(screen, [span('✔ Nothing needs attention', 'ok')]);
+    this.#focus = new HomeFocus(screen, {
+      causes: this.#causes,
+      queues: this.#queues,
+      select: (group) => this.#selectGroup(group),
+      selectedIn: (pane) => this.#groupIn(pane),
+    });
     this.#chosen = this.#queues;
   }
 
   get footerKeys(): readonly Meaning[] {
     const cause = this.#screen.focused(this) === this.#causes ? this.#causes.selected : undefined;
     const repairs = cause && repairsOf(this.#screen, cause).map(({ key }) => key!);
-    return repairs ? [...repairs, 'ack', 'open', 'nextPane', 'flow'] : footerKeys;
+    return repairs ? [...repairs, 'open', 'receive', 'send', 'nextPane', 'flow'] : footerKeys;
   }
 
   layout(area: Area): Placed[] {
-    const totals = this.#screen.connection.totals().value;
-    const cause = this.#causes.selected;
-    const trouble = cause && {
-      causes: this.#causes.rows.length,
-      detailRows: this.#details.rowsNeeded,
-    };
-    const isEmpty =
-      totals !== undefined && !totals.queues && !totals.topics && !totals.subscriptions;
-    // The empty list of causes stays while it has the focus, is loading or has failed.
-    const note =
-      cause || this.#isOnCauses || this.#hasCauses ? this.#causes : isEmpty && welcomePane;
-    const areas = homeAreas(area, { totals, trouble, hasNote: note !== false });
+    const screen = this.#screen;
+    const totals = screen.connection.totals().value;
+    const areas = homeAreas(area, totals, this.#headline());
     const queue = areas.spare && this.#queues.selected;
-    const panes: [Pane | false | undefined, Area | undefined][] = [
-      [note, areas.causes],
+    const groups = () => [
+      ...this.#queues.rows,
+      ...this.#topics.rows.flatMap(({ sub }) => sub ?? []),
+    ];
+
+    const panes: [Pane | undefined, Area | undefined][] = [
+      [this.#causes, areas.causes],
       [this.#details, areas.details],
-      [note ? this.#chart : this.#calmChart, areas.chart],
+      [welcomePane, areas.welcome],
+      [calmLine(screen, groups, areas.chart === undefined), areas.calm],
+      [this.#chart, areas.chart],
       [this.#queues, areas.queues],
       [this.#topics, areas.topics],
       [this.#feed.pane, areas.feed],
       [this.#map, areas.map],
-      [queue && chartPane(this.#screen, { kind: 'queue', name: queue.name }), areas.spare],
+      [queue && chartPane(screen, { kind: 'queue', name: queue.name }), areas.spare],
     ];
     return panes.flatMap(([pane, place]): Placed[] => (pane && place ? [[pane, place]] : []));
   }
@@ -173,9 +174,10 @@ class Home implements Page {
   actions(): Action[] {
     const screen = this.#screen;
     const focused = screen.focused(this);
-    this.#isOnCauses = focused === this.#causes;
     if (focused === this.#queues || focused === this.#topics || focused === this.#causes) {
       this.#chosen = focused;
+    } else if (this.#chosen === this.#causes && !this.#causes.isShown) {
+      this.#chosen = this.#queues;
     }
     const showAll = (): void => {
       this.#isNarrowed = false;
@@ -192,8 +194,10 @@ class Home implements Page {
       },
     ];
     // The keys of the selected queue or topic also work in its feed, except the keys that delete
-    // it.
-    const inFeed = focused === this.#feed.pane ? this.#chosen.actions!() : [];
+    // it. In the feed of all, they would seem to act on the queue of the marked message.
+    const { pane: feed } = this.#feed;
+    const isOwnFeed = focused === feed && (this.#isNarrowed || feed.selected === undefined);
+    const inFeed = isOwnFeed ? this.#chosen.actions!() : [];
     const isForFeed = ({ key }: Action) =>
       key === 'send' || key === 'receive' || key === 'subscribe' || key === 'retry';
     return [...actions.filter((action) => action !== false), ...inFeed.filter(isForFeed)];
@@ -207,53 +211,63 @@ class Home implements Page {
     }
     const list = noun === 'queue' ? this.#queues : this.#topics;
     list.select(name);
-    this.#isHeld = true;
-    this.#isOnCauses = false;
+    this.#focus.hold();
     this.#screen.focus(list);
   }
 
   onShow(): void {
     this.#causes.move(-Infinity);
-    this.#isHeld = false;
     this.#isNarrowed = false;
-    this.#hadCauses = undefined;
+    this.#focus.hold();
   }
 
-  preferredPane(): Pane | undefined {
-    if (this.#screen.page !== this) {
-      return undefined;
-    }
-    const hasCauses = this.#hasCauses;
-    if (hasCauses) {
-      this.#busyAt = this.#screen.steadyNow();
-    }
-    if (this.#isOnCauses && this.#screen.steadyNow() - this.#busyAt > emptyListMs) {
-      this.#isHeld = false;
-      this.#hadCauses = true;
-    }
-    if (this.#isHeld) {
-      return undefined;
-    }
-    if (this.#hadCauses !== undefined && hasCauses !== this.#hadCauses) {
-      this.#jumpedAt = this.#screen.steadyNow();
-    }
-    this.#hadCauses = readCauses(this.#screen).value && hasCauses;
-    this.#isOnCauses = hasCauses;
-    return hasCauses ? this.#causes : this.#queues;
+  chooseFocus(current: Pane | undefined): Pane | undefined {
+    return this.#screen.page === this ? this.#focus.choose(current) : undefined;
   }
 
-  holdFocus(): boolean {
-    const wasSeen = this.#screen.steadyNow() - this.#jumpedAt > reactionMs;
-    this.#isHeld = true;
-    this.#busyAt = this.#screen.steadyNow();
-    this.#jumpedAt = -Infinity;
-    return wasSeen;
+  holdFocus(action: Action | undefined): boolean {
+    return this.#focus.holdFor(action, this.#screen.focused(this));
   }
 
-  /** Whether there are causes, or nobody knows that there are none. */
-  get #hasCauses(): boolean {
-    const { value, error } = readCauses(this.#screen);
-    return value === undefined || error !== undefined || value.causes.length > 0;
+  /** The keys that create the first topic from the pane with the focus. */
+  get #hintForTopics(): string {
+    if (this.#chosen === this.#topics) {
+      return 'c  create a topic';
+    }
+    const isNext = this.#screen.focused(this) === this.#queues;
+    return `${isNext ? 'Tab' : '2'}  then c creates one`;
+  }
+
+  #headline(): Headline {
+    const screen = this.#screen;
+    const { isShown, isSingle, selected, rows } = this.#causes;
+    if (selected !== undefined) {
+      const rowsAt = (width: number) => detailRows(screen, selected, width);
+      return isSingle ? { kind: 'cause', rowsAt } : { kind: 'causes', count: rows.length, rowsAt };
+    }
+    if (isShown) {
+      return { kind: 'unknown' };
+    }
+
+    const totals = screen.connection.totals().value;
+    const isEmpty = totals && !totals.queues && !totals.topics && !totals.subscriptions;
+    return { kind: isEmpty ? 'welcome' : 'calm' };
+  }
+
+  #selectGroup(group: ListedGroup): Pane {
+    if ('filter' in group) {
+      this.#topics.select(rowIdOf(group));
+      return this.#topics;
+    }
+    this.#queues.select(group.name);
+    return this.#queues;
+  }
+
+  #groupIn(pane: Pane | undefined): ListedGroup | undefined {
+    if (pane === this.#topics) {
+      return this.#topics.selected?.sub;
+    }
+    return pane === this.#queues ? this.#queues.selected : undefined;
   }
 
   /** The selected queue, subscription or topic of the chosen list. */
@@ -266,7 +280,7 @@ class Home implements Page {
     if (worst !== undefined) {
       return groupNameOf(worst);
     }
-    const group = this.#chosen === this.#queues ? this.#queues.selected : row?.sub;
+    const group = this.#groupIn(this.#chosen);
     return group && { noun: nounOf(group), name: group.name };
   }
 

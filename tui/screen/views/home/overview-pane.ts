@@ -1,34 +1,54 @@
-// The panes about the broker as a whole: its totals and chart, and the welcome of an empty one.
-import { bytesText, counted, shortRateText, shortText } from '../../../text/numbers.ts';
+// The panes about the broker as a whole: its totals and chart, the line of a calm broker, and the
+// welcome of an empty one.
+import type { GroupView } from '../../../operations/group-view.ts';
+import {
+  bytesText,
+  counted,
+  shortRateText,
+  shortText,
+  thousandsText,
+} from '../../../text/numbers.ts';
 import type { Pane } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';
 import { joinFacts, type Line, lineWidth, span } from '../../terminal/line.ts';
+import { truncateName } from '../../terminal/text-width.ts';
 import { readChart, spanTabs } from '../queues/chart-pane.ts';
 
+/** The totals of the broker, the most important first. */
+function totalFacts({ connection }: Screen): Line[] {
+  const totals = connection.totals().value;
+  if (totals === undefined) {
+    return [];
+  }
+
+  const { missingPartitions, messages, dead, redeliveredPerSecond } = totals;
+  const stored = connection.cluster().value?.storage.bytes;
+  const facts = [
+    missingPartitions && `Not counted: ${counted(missingPartitions, 'partition')} without a leader`,
+    `backlog ${thousandsText(messages)}`,
+    counted(dead, 'dead letter'),
+    `redelivered ${shortRateText(redeliveredPerSecond)}/s`,
+    stored !== undefined && `store ${bytesText(stored)}`,
+  ];
+  return facts.flatMap((fact) => (fact ? [[span(fact)]] : []));
+}
+
 /** The totals and the chart of the whole broker. */
-export function overviewPane(screen: Screen, title: Line = [span('Broker', 'title')]): Pane {
-  const { connection } = screen;
+export function overviewPane(screen: Screen): Pane {
+  const title = [span('Broker', 'title')];
   return {
     draw: ({ width, height }) => {
-      const totals = connection.totals().value;
+      const totals = screen.connection.totals().value;
       if (totals === undefined) {
         return { title, lines: [] };
       }
-      const stored = connection.cluster().value?.storage.bytes;
-      const facts = [
-        ...(totals.missingPartitions
-          ? [`Not counted: ${counted(totals.missingPartitions, 'partition')} without a leader`]
-          : []),
-        `${counted(totals.messages, 'message')} waiting`,
-        counted(totals.dead, 'dead letter'),
-        `redelivered ${shortRateText(totals.redeliveredPerSecond)}/s`,
-        ...(stored === undefined ? [] : [`store ${bytesText(stored)}`]),
-      ].map((fact) => [span(fact)]);
+
+      const facts = joinFacts(totalFacts(screen), width - 4 - lineWidth(title));
       const waitingText = totals.missingPartitions ? undefined : shortText(totals.messages);
       const chart = { ...readChart(screen, totals.traffic), waitingText };
       return {
-        title: [...title, span('  '), ...joinFacts(facts, width - 4 - lineWidth(title))],
+        title: [...title, span('  '), ...facts],
         lines:
           height < 4
             ? [[span(' '), ...sparkLine(chart, width - 2)]]
@@ -39,8 +59,33 @@ export function overviewPane(screen: Screen, title: Line = [span('Broker', 'titl
   };
 }
 
+/**
+ * The line that stands in the place of the causes while there are none. It names the `groups` that
+ * have postponed messages, because a backlog without a cause would be a riddle.
+ */
+export function calmLine(
+  screen: Screen,
+  groups: () => readonly GroupView[],
+  hasTotals: boolean,
+): Pane {
+  return {
+    draw: ({ width }) => {
+      const postponing = groups()
+        .filter(({ postponed }) => postponed)
+        .toSorted((a, b) => b.postponed! - a.postponed!)
+        .map(({ name, postponed }) => [
+          span(`${thousandsText(postponed!)} postponed in ${truncateName(name, 24)}`),
+        ]);
+
+      const calm = [span(' ✔ Nothing needs attention', 'ok')];
+      const facts = [calm, ...postponing, ...(hasTotals ? totalFacts(screen) : [])];
+      return { title: [], lines: [joinFacts(facts, width - 1)] };
+    },
+  };
+}
+
 /** A chasqui was a runner who carried messages for the Inca. */
-const runner = ['  -    _o   ', ' --   / /\\/ ', '  -  __/\\   ', '        /   '];
+export const runner = ['  -    _o   ', ' --   / /\\/ ', '  -  __/\\   ', '        /   '];
 
 const firstSteps = [
   ['', 'Your messages, safe on disk.'],

@@ -1,31 +1,38 @@
-import type { Topic } from '../../../client/client.ts';
+import type { Subscription, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
+import type { Listed } from '../../../operations/lists-and-totals.ts';
 import { knownText, lookOf, troublesIn, waitingToken } from '../../diagnosis/verdict.ts';
 import { countText, nameColumn, rateColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
-import type { ListedGroup } from '../queues/queues.ts';
 import { fetchWindow, resourceColumns } from '../resource-page.ts';
 
 /** A topic, or one of the subscriptions below it. */
 export interface TreeRow {
   readonly topic: Topic;
-  readonly sub?: ListedGroup;
+  readonly sub?: Listed['sub'];
 }
 
 /** The most subscriptions that a broker may have for them to stand below their topics. */
 export const subscriptionsMax = 100;
 
-const idOf = ({ topic, sub }: TreeRow): string => (sub ? `${topic.name}/${sub.name}` : topic.name);
+const idOf = ({ topic, sub }: TreeRow): string => (sub ? rowIdOf(sub) : topic.name);
 const troubleOf = ({ sub }: TreeRow) => sub && troublesIn(sub.why).map(lookOf)[0];
 
+/** The id of a subscription's row. */
+export const rowIdOf = ({ filter, name }: Subscription): string =>
+  `${filter.split('/', 1)[0]}/${name}`;
+
+interface TreeSpec {
+  actions(row: TreeRow | undefined): readonly Action[];
+  onMove(): void;
+  /** The row that teaches how to create the first topic. */
+  emptyHint(): string;
+}
+
 /** The topics by name, each followed by the subscriptions whose filter names it. */
-export function topicTree(
-  screen: Screen,
-  actions: (row?: TreeRow) => readonly Action[],
-  onMove: () => void,
-) {
+export function topicTree(screen: Screen, { actions, onMove, emptyHint }: TreeSpec) {
   const inPerSecond = ({ topic, sub }: TreeRow) => (sub?.rates ?? topic).inPerSecond;
   const rate = rateColumn('in/s', inPerSecond, { sort: 'in', drop: 2 });
   return new List<TreeRow>(screen, {
@@ -59,7 +66,7 @@ export function topicTree(
       },
       nameColumn(({ topic, sub }) => (sub ? `└ ${sub.name}` : topic.name), { sort: 'name' }),
       {
-        title: 'waiting',
+        title: 'backlog',
         align: 'right',
         minWidth: 7,
         text: ({ sub }) => (sub ? knownText(sub, countText(waitingIn(sub))) : ' '),
@@ -72,10 +79,7 @@ export function topicTree(
         token: () => 'muted',
       },
     ],
-    empty: () => [
-      'No topics yet. Each subscription gets every message.',
-      'Tab  then c creates one',
-    ],
+    empty: () => ['No topics yet. Each subscription gets every message.', emptyHint()],
     copy: ({ topic, sub }) => [(sub ?? topic).name, (sub ?? topic).name],
     onMove,
     actions,

@@ -51,7 +51,7 @@ test('dropped publishes need attention on home, and Enter opens the view', () =>
     });
     await using client = await connect({ nodes: node.url('http'), token: accessToken });
     await using ui = new TestScreen(client, {});
-    await ui.until(/Needs attention.*Dropped MQTT publishes +ana.*publishes: 1.*vault\/door/s);
+    await ui.until(/Dropped MQTT publishes +ana.*publishes: 1.*vault\/door/s);
     await ui.press('<enter>');
     await ui.until(/No addresses yet/);
   }));

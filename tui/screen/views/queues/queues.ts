@@ -254,15 +254,24 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
   const values = { name };
   const focus =
     group && isFull(group) ? (options?.maxLength ? 'maxLength' : 'maxBytes') : undefined;
+  const consume: Action = {
+    key: 'consume',
+    label: 'consume',
+    name: `${noun} work`,
+    changes: true,
+    inFooter: noun === 'sub',
+    refusal,
+    run: (signal) => askToConsume(screen, { noun, name }, options!.leaseMs, signal),
+  };
+  // A queue needs no subscription, so subscribing to it means to consume it.
+  const subscribe: Action = {
+    ...consume,
+    key: 'subscribe',
+    label: 'subscribe',
+    name: 'queue subscribe',
+    inFooter: true,
+  };
   return [
-    {
-      key: 'consume',
-      label: 'consume',
-      name: `${noun} work`,
-      changes: true,
-      refusal,
-      run: (signal) => askToConsume(screen, { noun, name }, options!.leaseMs, signal),
-    },
     verbAction(screen, {
       verb: `${noun} update`,
       key: 'options',
@@ -289,6 +298,7 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
     postponeAction(screen, { noun, name }),
     undoPostponeAction(screen, { noun, name }, group),
     ...takeBackActions(screen, noun, group),
+    ...(noun === 'queue' ? [subscribe, consume] : [consume]),
     ...(noun === 'sub'
       ? [
           verbAction(screen, {

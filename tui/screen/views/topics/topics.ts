@@ -197,7 +197,7 @@ const readerCount = (readers: readonly Reader[] | undefined): string =>
 const readerColumns: readonly Column<Reader>[] = [
   nameColumn(({ name }) => name, { title: 'subscription' }),
   { title: 'filter', cut: 'end', text: ({ filter }) => filter },
-  countColumn('waiting', ({ waiting }) => waiting),
+  countColumn('backlog', ({ waiting }) => waiting),
 ];
 
 function clientColumns(topic: string): Column<MqttClient>[] {

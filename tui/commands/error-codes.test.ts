@@ -19,7 +19,9 @@ const codes = Object.keys(errorCatalogue) as ErrorCode[];
 
 /** Asserts that a command reported the code with the catalogue's exit code and sentence. */
 function agrees(code: ErrorCode, { exitCode, err }: Ran): void {
-  const { exit, sentence } = errorCatalogue[code];
+  const { exit } = errorCatalogue[code];
+  // A refusal names its reason in place of the general sentence.
+  const sentence = code === 'forbidden' ? 'q belongs to ana' : errorCatalogue[code].sentence;
   const report = JSON.parse(err.trimEnd().split('\n').at(-1)!) as {
     error: { code: string; message: string; exitCode: number };
   };

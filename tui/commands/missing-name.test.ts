@@ -15,7 +15,7 @@ test('an unknown name is repeated, with a similar one that the user may see', ()
       ['topic publish shops/eu 1', 'There is no topic shops. Did you mean shop?'],
       ['sub why audat', 'There is no subscription audat. Did you mean audit?'],
       ['queue info mail', 'There is no queue mail. `chasqui queue ls`'],
-      ['queue info wage --context bob', 'There is no queue wage. `chasqui queue ls`'],
+      ['queue info wage --context bob', 'There is no queue wage. `chasqui queue ls --context bob`'],
     ] as const) {
       const { exitCode, err } = await run(line);
       assert.match(err, sentence);

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { inspect, promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
@@ -117,12 +117,11 @@ test('a node on another machine is reached through HTTP_PROXY, a local one direc
   ));
 
 test('the proxy of a node follows HTTP_PROXY, HTTPS_PROXY and NO_PROXY, if Node is told to use them', () => {
-  const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: 'plain', HTTPS_PROXY: 'secure' };
+  const plain = 'http://plain.example.org';
+  const secure = 'http://secure.example.org';
+  const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: plain, HTTPS_PROXY: secure };
   const origin = 'https://mq.example.org';
-  assert.equal(
-    [proxyFor(origin, env), proxyFor('http://mq.example.org', env)],
-    ['secure', 'plain'],
-  );
+  assert.equal([proxyFor(origin, env), proxyFor('http://mq.example.org', env)], [secure, plain]);
   assert.is(proxyFor(origin, { ...env, NODE_USE_ENV_PROXY: '' }), undefined);
   for (const NO_PROXY of [
     '*',
@@ -134,8 +133,16 @@ test('the proxy of a node follows HTTP_PROXY, HTTPS_PROXY and NO_PROXY, if Node 
     assert.is(proxyFor(origin, { ...env, NO_PROXY }), undefined, NO_PROXY);
   }
   for (const NO_PROXY of ['ample.org', 'example.org:80', ',']) {
-    assert.is(proxyFor(origin, { ...env, NO_PROXY }), 'secure', NO_PROXY);
+    assert.is(proxyFor(origin, { ...env, NO_PROXY }), secure, NO_PROXY);
   }
+});
+
+test('the error about a malformed proxy does not repeat its password', () => {
+  const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: 'http://ana:hunter#2@proxy' };
+  assert.throws(
+    () => proxyFor('http://mq.example.org', env),
+    (error: Error) => /not a valid URL/.test(error.message) && !inspect(error).includes('hunter'),
+  );
 });
 
 test.run();

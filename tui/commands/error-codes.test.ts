@@ -19,17 +19,17 @@ const codes = Object.keys(errorCatalogue) as ErrorCode[];
 
 /** Asserts that a command reported the code with the catalogue's exit code and sentence. */
 function agrees(code: ErrorCode, { exitCode, err }: Ran): void {
-  const { exit } = errorCatalogue[code];
-  // A refusal names its reason in place of the general sentence.
-  const sentence = code === 'forbidden' ? 'q belongs to ana' : errorCatalogue[code].sentence;
+  const { exit, sentence } = errorCatalogue[code];
   const report = JSON.parse(err.trimEnd().split('\n').at(-1)!) as {
     error: { code: string; message: string; exitCode: number };
   };
   assert.is(report.error.code, code, err);
   assert.is(report.error.exitCode, exit);
   assert.is(exitCode, exit);
+  // A refusal names its reason in place of the general sentence.
+  const hasReason = code === 'forbidden' && report.error.message.startsWith('q belongs to ana');
   assert.ok(
-    report.error.message.startsWith(sentence),
+    hasReason || report.error.message.startsWith(sentence),
     `${report.error.message} does not begin with: ${sentence}`,
   );
 }

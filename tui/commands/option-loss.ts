@@ -1,5 +1,5 @@
 // Asks or warns when a change of options deletes messages.
-import { ChasquiError, type UpdatePreview } from '../client/client.ts';
+import type { UpdatePreview } from '../client/client.ts';
 import { hasCode } from '../operations/has-code.ts';
 import type { CommandContext } from './command.ts';
 
@@ -31,9 +31,7 @@ export async function warnOfLoss<Result>(
   }
 
   // If the change is not valid, its own call says why.
-  const found = await preview().catch((error: unknown) =>
-    error instanceof ChasquiError ? undefined : Promise.reject(error),
-  );
+  const found = await preview().catch(() => undefined);
   const result = await change();
   if (found?.warning) {
     note(`Warning: ${found.warning}`);

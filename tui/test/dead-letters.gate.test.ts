@@ -11,6 +11,7 @@ test('a dead letter is found from home and repaired, others are redriven at a ra
     const { terminal } = rig;
     await using chasqui = await connect();
     await givenDeadLetters(chasqui, orders(8));
+    await terminal.until(/✖ card declined/);
     await terminal.type('0');
     await terminal.until(/▸ ✖ card declined +orders.*✖ no stock +orders/s);
     await terminal.type('D');

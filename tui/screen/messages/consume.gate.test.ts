@@ -50,6 +50,14 @@ test('quitting or another context gives back the held messages, and one that arr
     await assertUntouched(client, 3);
   }));
 
+test('the status line says that the queue was deleted, also while messages are held', () =>
+  withOrders(1, async (ui, client) => {
+    await ui.press('C<enter>');
+    await ui.until(/1 held/);
+    await client.queues.remove('orders');
+    await ui.until(/\n ✖ There is no queue/);
+  }));
+
 test('the lease of a held message does not end', () =>
   withOrders(1, async (ui, client) => {
     await client.queues.update('orders', { leaseMs: 3_000 });

@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { refusalText } from '../../../proto/text/refusal-text.ts';
+import { hasCode } from '../../operations/has-code.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { errorText } from '../broker-connection.ts';
@@ -173,10 +174,20 @@ class Consumer {
         await (room > 0 ? this.#receiveOnce(room) : sleep(100));
         this.#error = undefined;
       } catch (error) {
-        this.#error = errorText(error);
+        this.#noteError(error);
         await sleep(waitMs);
       }
     }
+  }
+
+  /** Shows an error in the title. A deletion also goes to the status line, which has room. */
+  #noteError(error: unknown): void {
+    const text = errorText(error);
+    const isDeleted = hasCode(error, 'queue_not_found') || hasCode(error, 'subscription_not_found');
+    if (isDeleted && text !== this.#error && !this.#isStopped) {
+      this.#screen.activity.tell('error', text);
+    }
+    this.#error = text;
   }
 
   async #receiveOnce(max: number): Promise<void> {

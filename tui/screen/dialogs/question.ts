@@ -64,6 +64,20 @@ export function askIfProtected(
   });
 }
 
+/** Draws a row for each choice, with the cursor on `chosen`. A click calls `move`. */
+export function choiceLines(
+  choices: readonly Choice[],
+  chosen: number,
+  move: (by: number) => void,
+  width: number,
+): Line[] {
+  return choices.map(({ label }, index) => {
+    const token = index === chosen ? 'selected' : undefined;
+    const line = fitLine([span(` ${token ? '▸' : ' '} ${label}`, token)], width, token);
+    return clickable(line, () => move(index - chosen));
+  });
+}
+
 /**
  * Opens a question. The cursor and Enter choose an answer, and Esc cancels. No letter answers a
  * question.
@@ -74,22 +88,12 @@ export function ask(screen: Screen, question: Question): void {
   const move = (by: number): void => {
     chosen = clamp(chosen + by, 0, answers.length - 1);
   };
-  const answerLine = ({ label }: Choice, index: number, width: number): Line => {
-    const token = index === chosen ? 'selected' : undefined;
-    return clickable(fitLine([span(` ${token ? '▸' : ' '} ${label}`, token)], width, token), () =>
-      move(index - chosen),
-    );
-  };
   const linesFor = (answer: Choice, width: number, height = Infinity): Line[] => {
     const asked = answer.text ?? text;
     const above = asked === undefined ? [] : [...paragraph(asked, width).slice(0, height - 2), []];
     const top = Math.max(0, above.length + chosen + 1 - height);
     const below = answer.note === undefined ? [] : [[], [span(` ${answer.note}`, 'muted')]];
-    return [
-      ...above,
-      ...answers.map((each, index) => answerLine(each, index, width)).slice(top),
-      ...below,
-    ];
+    return [...above, ...choiceLines(answers, chosen, move, width).slice(top), ...below];
   };
   const confirm: Action['run'] = (signal) => {
     screen.close();

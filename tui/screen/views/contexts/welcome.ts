@@ -1,10 +1,11 @@
 // The page that takes the place of all views until the user has logged in.
 import { hasCode } from '../../../operations/has-code.ts';
 import { errorText, isLoggedOut } from '../../broker-connection.ts';
+import { choiceLines } from '../../dialogs/question.ts';
 import { type Action, moveActions, type Page, type Pane } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { centered, clamp } from '../../terminal/box.ts';
-import { clickable, fitLine, type Line, paragraph, span } from '../../terminal/line.ts';
+import { type Line, paragraph, span } from '../../terminal/line.ts';
 import { runner } from '../home/overview-pane.ts';
 import { loginChoices } from './log-in.ts';
 
@@ -43,16 +44,8 @@ function welcomePage(screen: Screen): Page {
     chosen = clamp(chosen + by, 0, choices.length - 1);
   };
 
-  const choiceLine = (label: string, index: number, width: number): Line => {
-    const token = index === chosen ? 'selected' : undefined;
-    const line = fitLine([span(` ${token ? '▸' : ' '} ${label}`, token)], width, token);
-    return clickable(line, () => move(index - chosen));
-  };
   const linesAt = (width: number, height = Infinity): Line[] => {
-    const lower = [
-      ...reasonLines(screen, width),
-      ...choices.map(({ label }, index) => choiceLine(label, index, width)),
-    ];
+    const lower = [...reasonLines(screen, width), ...choiceLines(choices, chosen, move, width)];
     // On a low screen, the greeting gives way to a long reason.
     return [...greetingLines(), ...lower].slice(-height);
   };

@@ -338,11 +338,11 @@ test('a cause command leaves out the queues that the user may not change', () =>
     await stageMail(client);
     assert.match(
       (await run(`cause retry ${smtp} -y --context bob`)).err,
-      /admin right to 5 queues.*forbidden/,
+      /may not change 5 queues.*forbidden/,
     );
     await run('grant add bob mail-2 --admin');
     const { rows, err } = await run(`cause retry ${smtp} -y --context bob`);
-    assert.match(err, /admin right to 4 queues.*3 messages in 1 queue\./s);
+    assert.match(err, /may not change 4 queues.*3 messages in 1 queue\./s);
     assert.equal(rows, [{ kind: 'queue', name: 'mail-2', retried: 3 }]);
   }));
 

@@ -96,6 +96,14 @@ test('a key does not follow a cause that has passed to another queue', () =>
     assert.equal(await pausedIn(client), []);
   }));
 
+test('a cause that follows another in the same queue takes its key at the first press', () =>
+  withHome(['orders'], async (ui, client) => {
+    await client.queues.pause('orders');
+    await notice(ui, /▸ ! Paused +orders/);
+    await ui.press('Z');
+    assert.equal(await pausedIn(client), []);
+  }));
+
 test('a command that is chosen in a dialog acts on the cause that was marked when it opened', () =>
   withHome(['orders'], async (ui, client) => {
     await ui.press(':queue pause');

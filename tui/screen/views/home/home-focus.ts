@@ -36,9 +36,17 @@ interface SeenCause {
 
 const hasOneGroup = (cause: BrokerCause): boolean => cause.queues + cause.subscriptions === 1;
 
-/** "No consumers" keeps its id when it passes to another queue, but its keys then hit that one. */
-const identityOf = (cause: BrokerCause): string =>
-  hasOneGroup(cause) ? `${cause.id} ${cause.affected[0]?.name}` : cause.id;
+/**
+ * Names a cause by what its keys act on. Its id does not: "No consumers" keeps its id when it
+ * passes to another queue, and "Falling behind" gets a new one when it becomes "Late".
+ */
+function identityOf(cause: BrokerCause): string {
+  const { id, kind, affected } = cause;
+  if (!hasOneGroup(cause)) {
+    return id;
+  }
+  return `${kind === 'error' ? id : kind} ${affected[0]?.name}`;
+}
 
 export class HomeFocus {
   readonly #screen: Screen;
@@ -100,7 +108,8 @@ export class HomeFocus {
 
   /** Whether an action does in this pane what it would have done on the cause. */
   #doesTheSame(action: Action | undefined, cause: SeenCause, pane: Pane | undefined): boolean {
-    const selected = this.#panes.selectedIn(pane);
+    const isOnCauses = pane === this.#panes.causes;
+    const selected = isOnCauses ? this.#seen?.group : this.#panes.selectedIn(pane);
     const isSameGroup = selected !== undefined && selected.name === cause.group?.name;
     return isSameGroup && !cause.repairKeys.includes(action?.key);
   }

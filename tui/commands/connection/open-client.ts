@@ -23,6 +23,8 @@ interface Retries {
   readonly waits?: boolean;
   /** Called after the note on the first retry, if no node could be reached. */
   readonly onUnreachable?: () => void;
+  /** Whether a call fails instead of pausing for a retry, because the command can do without. */
+  readonly isOptional?: boolean;
 }
 
 /** Creates the client that the options and the environment select. Makes no request. */
@@ -98,7 +100,7 @@ export const nodesOf = (url: string): string[] => url.split(',').map((one) => on
 function retryOptions(
   { timeout }: CommonValues,
   note: Note,
-  { waits, onUnreachable }: Retries = {},
+  { waits, onUnreachable, isOptional }: Retries = {},
 ): ConnectOptions {
   const timeoutMs = timeout ?? timeoutMsDefault;
   let told = false;
@@ -109,6 +111,10 @@ function retryOptions(
       if (told || delayMs === 0) {
         return;
       }
+      if (isOptional) {
+        throw error;
+      }
+
       told = true;
       const limit = waits ? '' : ` for up to ${durationText(timeoutMs)}`;
       note(`${error.message.replace(/(; try again)?\.$/, '')}; trying again${limit}`);

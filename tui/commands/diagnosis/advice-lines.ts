@@ -6,6 +6,7 @@ import type { Advice, Command } from '../../../proto/diagnosis/cause-row.ts';
 import type { RightsQuery } from '../../../proto/http/users.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
+import { openClient } from '../connection/open-client.ts';
 import { targetOf } from '../connection/target-of.ts';
 
 /** Advice as a command prints it in JSON. */
@@ -36,10 +37,14 @@ export interface Reader {
   readonly isAdmin: boolean;
 }
 
-/** Asks for the user's rights. If the node does not tell them, no advice is held back. */
+/**
+ * Asks for the user's rights. A node cannot tell them while the catalog has no leader. The advice
+ * is needed most then, so the command does not wait, and holds nothing back.
+ */
 export async function readerOf(context: CommandContext, group: RightsQuery = {}): Promise<Reader> {
-  const { users } = await context.client();
-  const rights = await users.rights(group, context.call).catch(() => undefined);
+  const { common, shell, note, call } = context;
+  await using client = await openClient(common, shell.env, note, { isOptional: true });
+  const rights = await client.users.rights(group, call).catch(() => undefined);
   return {
     mayChange: rights?.actions.includes('redrive') ?? true,
     isAdmin: rights?.actions.includes('manageNodes') ?? true,

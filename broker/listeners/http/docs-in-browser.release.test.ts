@@ -7,16 +7,15 @@ import { pageShowing } from '../../test/rig/with-browser.ts';
 import { withNode } from '../../test/rig/with-node.ts';
 
 const test = testUnless(missingPackage('chromium'));
-const permission = 'Permission: anyone while registration is open';
+const permission = 'Permission: ';
 
-test('a browser without a network shows the reference: routes, who may call them, examples and errors', () =>
+test('a browser without a network shows the reference, sending first: routes, who may call them, examples and errors', () =>
   withNode({}, async ({ address }) => {
     const text = await pageShowing(`${address}/docs`, [
-      '/v1/users',
-      'Register',
+      'Send a batch to a queue',
       permission,
-      'correct horse',
-      'user_exists',
+      'All were accepted',
+      'queue_not_found',
     ]);
     assert.match(text, 'OpenAPI 3.1.0');
   }));

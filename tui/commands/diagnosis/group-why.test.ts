@@ -157,4 +157,16 @@ test('if the comparison takes too long, why prints the causes without it, and sa
   });
 });
 
+test('why does not wait for a node that cannot tell the rights of the user', () => {
+  const reason = { cause: 'no_consumers', severity: 'warning', sentence: 'None.', facts: {} };
+  const answer = ({ path }: Asked) =>
+    path.includes('rights') ? problem('catalog_unavailable') : { body: [reason] };
+  return withCluster(1, answer, async ({ nodes: [node] }) => {
+    const { exitCode, rows, err } = await runCommandLine(
+      `queue why q --url ${node!.url} --token x`,
+    );
+    assert.equal([exitCode, rows[0]?.sentence, err], [0, 'None.', '']);
+  });
+});
+
 test.run();

@@ -61,7 +61,7 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   const repair = async (key: string, caption: string): Promise<void> => {
     await terminal.type(key);
     await terminal.until(/Enter confirm/, patienceMs);
-    await film(1.5, caption);
+    await film(1, caption);
     await terminal.press('Enter');
     await terminal.until(/✔ Nothing needs attention/, patienceMs);
   };
@@ -69,20 +69,20 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await terminal.type('T');
   await terminal.until(/demo\.thumbnails/, patienceMs);
   await pause(6_000);
-  await film(2, 'A healthy broker is quiet');
+  await film(1.5, 'A healthy broker is quiet');
   await terminal.until(/Late:.*have customer.*P postpones its jobs/s, patienceMs);
-  await film(3.5, 'Jobs are late, and Chasqui names the customer who floods the queue');
+  await film(2.5, 'Jobs are late, and Chasqui names the customer who floods the queue');
   await repair('P', 'P postpones that customer');
-  await film(1.5, 'The other customers go first');
+  await film(1, 'The other customers go first');
   await goToCause(/15 dead letters\..*All 15 have currency JPY/s);
-  await film(3.5, 'Orders fail, and Chasqui finds what they share');
+  await film(2.5, 'Orders fail, and Chasqui finds what they share');
   await repair('M', 'The bug is fixed, and M delivers the orders again');
   await goToCause(/All 15 failures were on mailer-3/);
-  await film(3.5, 'Mails fail, and Chasqui names the sick worker');
+  await film(2.5, 'Mails fail, and Chasqui names the sick worker');
   await repair('M', 'The worker is repaired, and M delivers the mails again');
   await terminal.until(/That was all/, patienceMs);
   await show('home');
-  await film(1.5, 'All is well again');
+  await film(1, 'All is well again');
   await show('cluster');
   await terminal.type('jzj');
   await terminal.until(/Kill it/);
@@ -95,7 +95,7 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await pause(8_000);
   await show('home');
   await terminal.until(/▸ ✖ n2 /, patienceMs);
-  await film(2, 'Home names the node, and messages go on flowing');
+  await film(1.5, 'Home names the node, and messages go on flowing');
   return frames;
 }
 

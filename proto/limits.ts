@@ -108,6 +108,11 @@ export const limits = {
    */
   causesListed: 20,
   affectedListed: 10,
+  /** The incidents that a queue or subscription keeps, and for how long after their end. */
+  incidentsKept: 5,
+  incidentKeptMs: 3 * 86_400_000,
+  /** The incidents that the list of the whole broker has by default. */
+  incidentsListed: 20,
   /** The queues with only a few retries that the list of causes searches for a sick worker. */
   suspectsSearched: 10,
   /**

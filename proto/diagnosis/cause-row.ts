@@ -8,6 +8,7 @@
 
 import type { FailureCause } from './failure-causes.ts';
 import type { Health } from './health.ts';
+import type { Incident } from './incidents.ts';
 import type { NodeProblem, Sickness } from './node-problems.ts';
 import type { WaitFinding } from './wait-findings.ts';
 
@@ -30,6 +31,13 @@ export interface Reason {
    * For the worst reason of a wait, if a comparison was asked for: the messages that explain it.
    */
   readonly findings?: readonly WaitFinding[];
+  /**
+   * Set if `causes` or `findings` come from the record of the incident: the time of that look
+   * (RFC 3339). The other fields are live.
+   */
+  readonly examinedAt?: string;
+  /** Only in the first reason of a `why` call: the latest incident that has ended. */
+  readonly lastIncident?: Incident;
 }
 
 /** The weight of a finding. It decides the order, the sign and the colour. */

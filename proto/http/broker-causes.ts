@@ -5,6 +5,7 @@ import {
   Counter,
   component,
   exact,
+  Instant,
   optionalBoolean,
   optionalInteger,
   optionalString,
@@ -46,6 +47,11 @@ export const AffectedGroup = component('AffectedGroup', {
   movedTo: optionalString({
     description:
       'The queue to which its dead letters have moved. They count in `messages`, not in `dead`',
+  }),
+  examinedAt: Type.Optional({
+    ...Instant,
+    description:
+      'Set if the record of an incident has findings about this problem: the time of that look. Its own verdict has them, with `compare` and `recorded`',
   }),
   ...messageCounts,
 });

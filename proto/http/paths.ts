@@ -38,6 +38,7 @@ function groupPaths(root: string) {
     pause: (name: string) => `${one(name)}/pause`,
     resume: (name: string) => `${one(name)}/resume`,
     why: (name: string) => `${one(name)}/why`,
+    incidents: (name: string) => `${one(name)}/incidents`,
     history: (name: string) => `${one(name)}/history`,
     consumers: (name: string) => `${one(name)}/consumers`,
     workers: (name: string) => `${one(name)}/workers`,
@@ -117,7 +118,12 @@ export const pollHeader = 'chasqui-poll';
  */
 export const takesProcessHeader = { name: 'chasqui-takes', value: 'process' } as const;
 
-export const statsPaths = { stats: '/v1/stats', history: '/v1/history', why: '/v1/why' } as const;
+export const statsPaths = {
+  stats: '/v1/stats',
+  history: '/v1/history',
+  why: '/v1/why',
+  incidents: '/v1/incidents',
+} as const;
 export const feedPaths = {
   feed: '/v1/feed',
   latest: '/v1/feed/latest',

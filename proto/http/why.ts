@@ -8,6 +8,10 @@ export const WhyQuery = exact({
     description:
       'true: add `causes` to the reasons `failing` and `dead_letters`, and `findings` to a wait. The node reads a sample of messages',
   }),
+  recorded: optionalBoolean({
+    description:
+      'true, with `compare`: take the comparison from the record of the present incident, and read a sample only if there is none. Use it to poll, or to ask about many queues',
+  }),
 });
 export type WhyQuery = Static<typeof WhyQuery>;
 
@@ -79,11 +83,51 @@ const findings = Type.Array(WaitFinding, {
     'The strongest first. Absent without the right to read the messages, and below feature level 8',
 });
 
+/** The fields of an `Incident`. */
+export const incidentFields = {
+  kind: Type.String({ description: 'late or failing. More may be added' }),
+  since: Instant,
+  until: Type.Optional({ ...Instant, description: 'Absent while the incident lasts' }),
+  examinedAt: {
+    ...Instant,
+    description: 'The time of the look that gave `facts`, `findings` and `causes`',
+  },
+  worstWaitMs: Type.Optional({
+    ...Counter,
+    description: 'For late: the longest wait that was seen',
+  }),
+  worstFailedPercent: Type.Optional({
+    ...Counter,
+    description: 'For failing: the largest share of failed attempts that was seen',
+  }),
+  sentence: Type.String({ description: 'The incident without dates, values or errors' }),
+  summary: optionalString({
+    description:
+      'The cause in a few words. It has values and errors only with the right to read the messages. Absent if no cause was found',
+  }),
+  facts: Verdict.items.properties.facts,
+  findings: Type.Optional(findings),
+  causes: Type.Optional(causes),
+  isErased: optionalBoolean({
+    description: 'true: a purge or a shorter history has removed `findings` and `causes`',
+  }),
+};
+
 export const ComparedVerdict = {
   ...Verdict,
   items: exact({
     ...Verdict.items.properties,
     causes: Type.Optional(causes),
     findings: Type.Optional(findings),
+    examinedAt: Type.Optional({
+      ...Instant,
+      description:
+        'Set if `causes` or `findings` come from the record of the incident: the time of that look. The other fields are live',
+    }),
+    lastIncident: Type.Optional(
+      exact(incidentFields, {
+        description: 'Only in the first item: the latest incident that has ended',
+      }),
+    ),
   }),
 };

@@ -161,6 +161,8 @@ export const severitySortFeatureLevel = 8;
 export const deletedWithTopicFeatureLevel = 9;
 /** The feature level from which every leader counts the messages that new options would delete. */
 export const lossCountFeatureLevel = 9;
+/** The feature level from which leaders examine incidents, and keep a record of them. */
+export const incidentsFeatureLevel = 9;
 
 /** The size of the largest payload that a cluster at this feature level takes. */
 export function payloadBytesMaxAt(level: number): number {

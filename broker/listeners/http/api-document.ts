@@ -9,6 +9,7 @@ import * as cluster from '../../../proto/http/cluster.ts';
 import * as explain from '../../../proto/http/explain.ts';
 import * as feeds from '../../../proto/http/feeds.ts';
 import * as finished from '../../../proto/http/finished.ts';
+import * as incidents from '../../../proto/http/incidents.ts';
 import * as jobs from '../../../proto/http/jobs.ts';
 import * as matches from '../../../proto/http/matches.ts';
 import * as messages from '../../../proto/http/messages.ts';
@@ -113,6 +114,7 @@ export function describeApi(app: FastifyInstance, version: string): void {
     cluster,
     explain,
     feeds,
+    incidents,
     messages,
     queues,
     schedules,

@@ -23,6 +23,16 @@ const message = {
 };
 const published = { ...message, id: '3-88', address: 'shop/eu/orders/created', payload: { n: 1 } };
 const receipt = { id: '7-1234', partition: 7, offset: 1234, copies: 3 };
+const incident = {
+  kind: 'late',
+  since: at('03:02:00'),
+  until: at('03:41:00'),
+  examinedAt: at('03:02:10'),
+  worstWaitMs: 360_000,
+  sentence: 'Late by up to 6m: a flood.',
+  summary: 'a flood with project 88213',
+  facts: { arrivalsBefore: 8, arrivalsAfter: 2_000, arrivalsRoseAt: at('03:02:00') },
+};
 
 const user: users.User = {
   username: 'ann',
@@ -355,6 +365,12 @@ export const apiExamples = {
     },
   },
   RetryPostponedResult: { retried: 10_560, more: false },
+  IncidentList: { incidents: [incident] },
+  BrokerIncidents: {
+    incidents: [{ group: { kind: 'queue', name: 'orders' }, ...incident }],
+    total: 1,
+    missingPartitions: 0,
+  },
   BrokerCauses: {
     causes: [
       {

@@ -132,6 +132,8 @@ const easyRouter: EdgeScript['router'] = {
   deleteQueue: async () => {},
   previewChange: async () => ({}),
   overview: {
+    incidents: async () => [],
+    brokerIncidents: async () => ({ incidents: [], total: 0, missingPartitions: 0 }),
     why: async () => [],
     list: async () => ({ items: [], cursor: undefined }),
     history: async () => ({

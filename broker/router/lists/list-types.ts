@@ -1,5 +1,7 @@
+import type { BrokerIncidents, Incident } from '../../../proto/diagnosis/incidents.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
+import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import type { Traffic } from '../../../proto/http/shared.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
@@ -124,6 +126,17 @@ export interface OverviewCalls {
     query?: WhyQuery,
     signal?: AbortSignal,
   ): Promise<readonly Reason[]>;
+  /** The incidents of a queue or subscription, the newest first. */
+  incidents(
+    actor: Actor,
+    kind: 'queue' | 'subscription',
+    name: string,
+  ): Promise<readonly Incident[]>;
+  brokerIncidents(
+    actor: Actor,
+    query: BrokerIncidentsQuery,
+    signal?: AbortSignal,
+  ): Promise<BrokerIncidents>;
   list<K extends keyof ViewsByKind>(
     actor: Actor,
     kind: K,

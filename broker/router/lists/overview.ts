@@ -2,6 +2,7 @@ import { type AccessRule, type Action, accessTable } from '../../../proto/access
 import { type Reason, recounted } from '../../../proto/diagnosis/verdict.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
+import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { mayTakeName } from '../../core/catalog/creation.ts';
@@ -55,6 +56,18 @@ export class Overview implements OverviewCalls {
       const counted = compared.map((reason) => recounted(reason, figures));
       return explainWaits(survey, record, counted);
     });
+  }
+
+  incidents(actor: Actor, kind: GroupRecord['kind'], name: string) {
+    return this.#directory.use(actor, 'see', kind, name, async () => {
+      await this.#directory.runtime.featureLevel.ensure(incidentsFeatureLevel);
+      return [];
+    });
+  }
+
+  async brokerIncidents() {
+    await this.#directory.runtime.featureLevel.ensure(incidentsFeatureLevel);
+    return { incidents: [], total: 0, missingPartitions: 0 };
   }
 
   list<K extends Kind>(

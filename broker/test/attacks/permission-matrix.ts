@@ -65,6 +65,7 @@ const groupRows = (noun: 'Queue' | 'Subscription'): Record<string, Row> => ({
   [`settle${noun}`]: { needs: 'consume', json: () => ({ ack: ['no lease'] }) },
   [`list${noun}Consumers`]: { needs: 'see' },
   [`list${noun}Workers`]: { needs: 'consume' },
+  [`list${noun}Incidents`]: { needs: 'see' },
   [`explain${noun}`]: { needs: 'see' },
   [`${noun.toLowerCase()}History`]: { needs: 'see' },
   [`browse${noun}`]: { needs: 'consume' },
@@ -156,6 +157,7 @@ const table: Readonly<Record<string, Row>> = {
   },
   me: { needs: 'an account' },
   brokerCauses: { needs: 'an account' },
+  brokerIncidents: { needs: 'an account' },
   stats: { needs: 'an account' },
   cluster: { needs: 'an account' },
   changePassword: {

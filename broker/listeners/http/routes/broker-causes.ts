@@ -1,4 +1,5 @@
 import { BrokerCauses, BrokerCausesQuery } from '../../../../proto/http/broker-causes.ts';
+import { BrokerIncidents, BrokerIncidentsQuery } from '../../../../proto/http/incidents.ts';
 import { whenClientLeaves } from '../client-left.ts';
 import { routesOf } from '../describe-route.ts';
 
@@ -18,5 +19,16 @@ export const brokerCauseRoutes = [
     },
     handle: ({ router }, { identity, query }, reply) =>
       router.causes(identity, query, whenClientLeaves(reply)),
+  }),
+
+  route('GET /v1/incidents', 'brokerIncidents', {
+    summary: 'List the times when queues and subscriptions were late or failed',
+    description:
+      'The answer covers what you may see, and has values and errors only of messages that you may read. It also works while nodes are down.',
+    querystring: BrokerIncidentsQuery,
+    answers: { 200: { description: 'The incidents', schema: BrokerIncidents } },
+    errors: ['upgrade_needed'],
+    handle: ({ router }, { identity, query }, reply) =>
+      router.overview.brokerIncidents(identity, query, whenClientLeaves(reply)),
   }),
 ];

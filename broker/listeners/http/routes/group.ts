@@ -3,6 +3,7 @@ import { Type } from 'typebox';
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { EventsHeaders, EventsQuery } from '../../../../proto/http/events.ts';
 import { FinishedPage, FinishedQuery } from '../../../../proto/http/finished.ts';
+import { IncidentList } from '../../../../proto/http/incidents.ts';
 import * as schemas from '../../../../proto/http/messages.ts';
 import { pollHeader, takesProcessHeader } from '../../../../proto/http/paths.ts';
 import {
@@ -269,6 +270,16 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       },
       handle: ({ router }, { identity, params, query }, reply) =>
         router.overview.why(identity, noun, params.name, query, whenClientLeaves(reply)),
+    }),
+
+    route(`GET /v1/${tag}/:name/incidents`, `list${Noun}Incidents`, {
+      summary: `List the times when a ${noun} was late or failed`,
+      description: `A ${noun} keeps its last ${limits.incidentsKept} incidents, for three days. Values and errors are shown only to callers who may read the messages.`,
+      answers: { 200: { description: 'The incidents', schema: IncidentList } },
+      errors: ['upgrade_needed'],
+      handle: async ({ router }, { identity, params }) => ({
+        incidents: await router.overview.incidents(identity, noun, params.name),
+      }),
     }),
 
     route(`GET /v1/${tag}/:name/consumers`, `list${Noun}Consumers`, {

@@ -245,6 +245,11 @@ export const queueMetricTable = {
     help: 'Scheduled messages that have failed and wait for a retry. Left out for the name private, which sums up the private queues.',
     labels: groupLabels,
   },
+  chasqui_queue_messages_postponed: {
+    type: 'gauge',
+    help: 'Scheduled messages that a rule has postponed. Left out for the name private, which sums up the private queues.',
+    labels: groupLabels,
+  },
   chasqui_queue_oldest_message_age_seconds: {
     type: 'gauge',
     help: 'Age of the oldest message that is ready, leased or scheduled; 0 when there is none. Left out for the name private, which sums up the private queues.',

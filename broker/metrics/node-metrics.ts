@@ -259,6 +259,7 @@ export async function queueMetricsText(queues: readonly QueueFigures[]): Promise
     name,
     messages,
     retrying,
+    postponed,
     consumers,
     oldestAgeSeconds,
     wait,
@@ -272,6 +273,7 @@ export async function queueMetricsText(queues: readonly QueueFigures[]): Promise
       metrics.chasqui_queue_messages.set({ ...labels, state }, count);
     }
     setIfKnown(metrics.chasqui_queue_messages_retrying, retrying);
+    setIfKnown(metrics.chasqui_queue_messages_postponed, postponed);
     setIfKnown(metrics.chasqui_queue_consumers, consumers);
     setIfKnown(metrics.chasqui_queue_oldest_message_age_seconds, oldestAgeSeconds);
     setIfKnown(metrics.chasqui_queue_wait_seconds, wait?.seconds);

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { waitUntil } from '../test/rig/wait-until.ts';
 import { withNode } from '../test/rig/with-node.ts';
 import { queueMetricsText } from './node-metrics.ts';
 
@@ -148,7 +149,7 @@ test('quotes, backslashes and line ends in a name are escaped', async () => {
   );
 });
 
-test('messages that wait for a retry have their own metric, which leaves out delayed ones', () =>
+test('retrying and postponed messages have their own metrics, which leave out delayed ones', () =>
   withNode({}, async (node) => {
     await call(node, '/queues', { name: 'bills' });
     await call(node, '/queues/bills/messages', {
@@ -160,9 +161,16 @@ test('messages that wait for a retry have their own metric, which leaves out del
       delayMs: 3_600_000,
     }));
     await call(node, '/queues/bills/settle', { nack });
+    await call(node, '/queues/bills/postpone', { search: 'flood' });
+    await call(node, '/queues/bills/messages', { messages: [{ payload: 'flood' }] });
+    const postponed = 'messages_postponed{kind="queue",name="bills"}';
+    await waitUntil(
+      'the flood waits',
+      async () => (await scrape(node.address)).get(postponed) === 1,
+    );
     const found = await scrape(node.address);
     assert.is(found.get('messages_retrying{kind="queue",name="bills"}'), 1);
-    assert.is(found.get('messages{kind="queue",name="bills",state="scheduled"}'), 2);
+    assert.is(found.get('messages{kind="queue",name="bills",state="scheduled"}'), 3);
   }));
 
 test.run();

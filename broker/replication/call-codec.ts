@@ -439,7 +439,8 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
   retryPostponed: { group: isNatural, by: isText },
   deleteMessages: {
     group: isNatural,
-    state: (value) => ['ready', 'scheduled', 'retrying', 'dead'].includes(value as string),
+    state: (value) =>
+      ['ready', 'scheduled', 'retrying', 'postponed', 'dead'].includes(value as string),
     messages: listOf(having({ offset: isNatural, from: isNatural, size: isNatural })),
     by: isText,
   },

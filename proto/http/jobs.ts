@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
+import { IsPostponed } from './messages.ts';
 import { MessageEnd } from './results.ts';
 import { Counter, component, exact, Instant, oneOf, optionalBoolean } from './shared.ts';
 
@@ -24,6 +25,7 @@ export const Job = component('Job', {
     Type.Integer({ ...Counter, description: 'The failed attempts of an unfinished job' }),
   ),
   dueAt: Type.Optional(Instant),
+  postponed: IsPostponed,
   progress: Type.Optional(
     Type.Unknown({ description: 'The progress that its worker reported last' }),
   ),

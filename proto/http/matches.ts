@@ -14,7 +14,7 @@ import {
   SearchQuery,
 } from './shared.ts';
 
-const states = ['ready', 'scheduled', 'retrying', 'dead'] as const;
+const states = ['ready', 'scheduled', 'retrying', 'postponed', 'dead'] as const;
 
 /** `GET /v1/queues/{name}/matches` */
 export const MatchesQuery = exact({

@@ -328,15 +328,16 @@ const keyOrder = {
 const browseStates = ['ready', 'leased', 'scheduled', 'dead'] as const;
 export const BrowseState = oneOf(browseStates);
 export type BrowseState = Static<typeof BrowseState>;
-const IsPostponed = optionalBoolean({
-  description: 'true: the message is scheduled because it was postponed',
+export const IsPostponed = optionalBoolean({
+  description:
+    'true: the message is scheduled because it was postponed. It may return before `dueAt`, and may have no `dueAt`',
 });
 
 export const BrowseQuery = exact({
   state: Type.Optional(
     oneOf(
-      [...browseStates, 'blocking', 'retrying'],
-      'blocking: holds back others of its key; retrying: failed',
+      [...browseStates, 'blocking', 'retrying', 'postponed'],
+      'blocking: holds back others of its key; retrying and postponed: the parts of scheduled that have failed, or that a rule holds back',
     ),
   ),
   search: Type.Optional(SearchQuery),

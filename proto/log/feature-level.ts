@@ -163,6 +163,8 @@ export const deletedWithTopicFeatureLevel = 9;
 export const lossCountFeatureLevel = 9;
 /** The feature level from which leaders examine incidents, and keep a record of them. */
 export const incidentsFeatureLevel = 9;
+/** The feature level from which every leader knows the state `postponed`. */
+export const postponedStateFeatureLevel = 9;
 
 /** The size of the largest payload that a cluster at this feature level takes. */
 export function payloadBytesMaxAt(level: number): number {

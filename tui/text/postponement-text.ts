@@ -16,3 +16,7 @@ export function clockText(instant: string): string {
 export function ruleText({ search = 'a hidden search', rate, by, until }: Rule): string {
   return `${search}${rate ? ` at ${rate}` : ''}, set by ${by}, until ${clockText(until)}`;
 }
+
+/** The state of a message as a user reads it. The node reports a postponed one as `scheduled`. */
+export const stateWord = ({ state, postponed }: { state: string; postponed?: boolean }): string =>
+  postponed ? 'postponed' : state;

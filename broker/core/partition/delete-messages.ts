@@ -10,6 +10,9 @@ import { settledEntry } from './settle-entries.ts';
  * as ready.
  */
 export function isInState(group: DeliveryGroup, state: UnleasedState, offset: number): boolean {
+  if (state === 'postponed') {
+    return group.scheduled.get(offset)?.isPostponed === true;
+  }
   return state === 'ready' ? group.stateOf(offset) === 'waiting' : group[state].has(offset);
 }
 

@@ -150,9 +150,10 @@ export interface CopiedLetter {
 }
 
 /**
- * A state in which a search can select messages for a change. `retrying` is a part of `scheduled`.
+ * A state in which a search can select messages for a change. `retrying` and `postponed` are parts
+ * of `scheduled`.
  */
-export type UnleasedState = 'ready' | 'scheduled' | 'retrying' | 'dead';
+export type UnleasedState = 'ready' | 'scheduled' | 'retrying' | 'postponed' | 'dead';
 
 /**
  * A message with the facts that its deletion needs. `from` is the offset after the group's previous

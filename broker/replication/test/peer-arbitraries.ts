@@ -219,7 +219,7 @@ const request = fc.oneof(
   record({
     type: of('deleteMessages'),
     group: natural,
-    state: fc.constantFrom('ready', 'scheduled', 'retrying', 'dead'),
+    state: fc.constantFrom('ready', 'scheduled', 'retrying', 'postponed', 'dead'),
     messages: fc.array(record({ offset: natural, from: natural, size: natural })),
     by: text,
   }),

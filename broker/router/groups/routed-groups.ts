@@ -39,7 +39,7 @@ import { checkFields, checkReceive, checkSettle } from '../input-checks.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { ConsumerView, WorkerView } from '../lists/view-types.ts';
 import { consumerViews } from '../lists/views.ts';
-import { checkSearch } from '../messages/check-search.ts';
+import { checkSearch, checkState } from '../messages/check-search.ts';
 import type {
   BrowsedMessage,
   BrowseMessages,
@@ -176,6 +176,7 @@ export class RoutedGroups implements GroupCalls {
       if (query.state === 'retrying') {
         await this.#ensureRetries();
       }
+      await checkState(this.#directory, query.state);
       return browseMessages(target, query, signal);
     });
   }

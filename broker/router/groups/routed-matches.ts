@@ -19,6 +19,7 @@ import type { GroupPart, PostponementPart } from '../../runtime/queries/partitio
 import type { Directory, Target } from '../directory.ts';
 import { checkFields } from '../input-checks.ts';
 import type { GroupView } from '../lists/view-types.ts';
+import { checkState } from '../messages/check-search.ts';
 import { pageOfGroup } from '../messages/read-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 
@@ -50,6 +51,7 @@ export class RoutedMatches {
       checkFields(MatchesQuery, query);
       const { state = 'ready', search = '', limit = limits.matchesMax } = query;
       parseSearchInSteps(search, 0);
+      await checkState(this.#directory, state);
       const selection = { type: 'matches', group: target.record.id, state, search } as const;
       const {
         items,
@@ -84,6 +86,7 @@ export class RoutedMatches {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       checkFields(DeleteMatchesRequest, request);
       mustSelect(request.search);
+      await checkState(this.#directory, request.state);
       if (Number.isNaN(Date.parse(request.newestAt))) {
         throw invalid('newestAt is not a time.');
       }

@@ -1,3 +1,4 @@
+import { postponedStateFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { parseSearch, searchFeatureLevel } from '../../core/search/parse-search.ts';
 import type { Directory } from '../directory.ts';
 
@@ -15,4 +16,11 @@ export async function checkSearch(
   }
   parseSearch(search, 0);
   await runtime.featureLevel.ensure(searchFeatureLevel(search));
+}
+
+/** Throws `upgrade_needed` for the state `postponed` while a leader may not know it. */
+export async function checkState({ runtime }: Directory, state: string): Promise<void> {
+  if (state === 'postponed') {
+    await runtime.featureLevel.ensure(postponedStateFeatureLevel);
+  }
 }

@@ -16,6 +16,7 @@ export interface UnfinishedJob {
   readonly state: 'ready' | 'scheduled' | 'leased';
   readonly attempts: number;
   readonly dueAt?: number | undefined;
+  readonly postponed?: true | undefined;
   readonly progress?: unknown;
 }
 
@@ -81,13 +82,20 @@ async function describe(
   if (ends[0] !== undefined || refused.length > 0) {
     return ends[0];
   }
-  const { state, attempts = 0, dueAt, progress } = status?.groups[0] ?? {};
+  const { state, attempts = 0, dueAt, postponed, progress } = status?.groups[0] ?? {};
   if (state !== 'ready' && state !== 'scheduled' && state !== 'leased') {
     throw new BrokerError('partition_unavailable', {
       detail: 'The job has just changed its state. Ask again.',
     });
   }
-  return { id, state, attempts, dueAt, progress: progress && JSON.parse(progress) };
+  return {
+    id,
+    state,
+    attempts,
+    dueAt,
+    ...(postponed && { postponed }),
+    progress: progress && JSON.parse(progress),
+  };
 }
 
 /**

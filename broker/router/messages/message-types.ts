@@ -205,7 +205,7 @@ export type SettleResult = Exclude<SettleOutcome, Refused> | Refusal;
 
 export interface BrowseMessages {
   /** `blocking` selects the messages that hold back later messages of their key. */
-  readonly state: BrowseState | 'blocking' | 'retrying';
+  readonly state: BrowseState | 'blocking' | 'retrying' | 'postponed';
   readonly withErrors?: boolean; // Reads the last error of each retrying message.
   /**
    * Returns only the messages that match this search expression, for example

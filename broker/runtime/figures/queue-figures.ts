@@ -18,6 +18,7 @@ export interface QueueFigures {
   readonly name: string;
   readonly messages: Readonly<Record<'ready' | 'leased' | 'scheduled' | 'dead', number>>;
   readonly retrying?: number;
+  readonly postponed?: number;
   readonly consumers: number;
   /**
    * The age of the oldest message. Undefined for a sum over hidden queues, or if the store did not
@@ -97,6 +98,7 @@ function sumOf(
   return {
     messages,
     retrying: parts.reduce((total, { retrying = 0 }) => total + retrying, 0),
+    postponed: parts.reduce((total, { postponed = 0 }) => total + postponed, 0),
     consumers: new Set(parts.flatMap(({ consumers }) => consumers)).size,
     oldestAgeSeconds: isEmpty ? 0 : oldest && ageOf(oldest, now),
     wait: messages.ready === 0 ? { seconds: 0, isLate: false } : oldest && waitOf(oldest, now),

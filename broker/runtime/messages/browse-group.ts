@@ -116,8 +116,8 @@ function browsed(
       ? leader?.dispatcher(group.id)?.leases.get(offset)
       : undefined;
   const unleased = group.scheduled.has(offset) ? 'scheduled' : 'ready';
-  const state =
-    asked === 'retrying' ? 'scheduled' : asked !== 'blocking' ? asked : lease ? 'leased' : unleased;
+  const listed = asked === 'retrying' || asked === 'postponed' ? 'scheduled' : asked;
+  const state = listed !== 'blocking' ? listed : lease ? 'leased' : unleased;
   const keyOrder = placeOf(partition, group, { offset, bytes });
   const exception =
     group.returned.get(offset) ?? group.scheduled.get(offset) ?? group.dead.get(offset);
@@ -151,6 +151,9 @@ export async function offsetsInState(
   if (state === 'leased') {
     const leased = [...(leases?.keys() ?? [])].filter((offset) => offset >= from);
     return leased.sort((a, b) => a - b).slice(0, limit);
+  }
+  if (state === 'postponed') {
+    return group.scheduled.postponedFrom(from, limit);
   }
   if (state !== 'ready') {
     return take(group[state], from, limit);

@@ -154,7 +154,7 @@ export type PartitionQuery =
   | {
       readonly type: 'browse';
       readonly group: number;
-      readonly state: BrowseState | 'blocking' | 'retrying';
+      readonly state: BrowseState | 'blocking' | 'retrying' | 'postponed';
       readonly withErrors?: boolean | undefined;
       readonly from: number;
       readonly until: PageLimits;
@@ -443,7 +443,7 @@ export interface ConsumerPart {
 
 /** A stored message and its delivery state in one group, as listed by browsing. */
 export interface BrowsedRow extends ReadRow, DeliveryProgress {
-  /** The message's delivery state. Set only in a list of blocking or retrying messages. */
+  /** The message's delivery state. Set only in a list of blocking, retrying or postponed messages. */
   readonly state?: BrowseState;
   readonly keyOrder?: KeyOrder;
   readonly postponed?: true;

@@ -15,6 +15,7 @@ import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions, RestCall } from '../transport/call.ts';
 import { sleep } from '../transport/timers.ts';
+import { explainOlderNode } from './older-node.ts';
 
 /** The ids of some matches, and the number of messages that were examined to find them. */
 export interface IdPage {
@@ -118,13 +119,16 @@ export class GroupMatches {
 
   /** Returns one page of the ids of matches. */
   page(group: string, query: MatchesQuery, options: CallOptions = {}): Promise<MatchesPage> {
-    return this.#ask({
-      ...options,
-      method: 'GET',
-      path: this.#paths.matches(group),
-      query,
-      repeatable: true,
-    });
+    return this.#ask(
+      {
+        ...options,
+        method: 'GET',
+        path: this.#paths.matches(group),
+        query,
+        repeatable: true,
+      },
+      query.state,
+    );
   }
 
   async count(group: string, search: string, given: CountOptions = {}): Promise<Matches> {
@@ -174,7 +178,7 @@ export class GroupMatches {
     for (const { ids } of pages) {
       signal?.throwIfAborted();
       const body = encodeJson({ search, state, ids, newestAt });
-      deleted += (await this.#ask<{ deleted: number }>({ ...call, body })).deleted;
+      deleted += (await this.#ask<{ deleted: number }>({ ...call, body }, state)).deleted;
       tried += ids.length;
       printRejection('onProgress', onProgress?.({ deleted, tried }));
     }
@@ -239,11 +243,13 @@ export class GroupMatches {
     return { retried };
   }
 
-  /** Makes a call. A node of an older release lacks these routes. */
-  #ask<Answer>(call: RestCall): Promise<Answer> {
+  /** Makes a call. A node of an older release lacks these routes, or the `state`. */
+  #ask<Answer>(call: RestCall, state?: string): Promise<Answer> {
     return this.#calls.ask<Answer>(call).catch((cause: unknown) => {
-      const isOld = cause instanceof ChasquiError && cause.code === 'route_not_found';
-      throw isOld ? new ChasquiError('upgrade_needed', { cause }) : cause;
+      if (cause instanceof ChasquiError && cause.code === 'route_not_found') {
+        throw new ChasquiError('upgrade_needed', { cause });
+      }
+      return explainOlderNode(cause, state);
     });
   }
 }

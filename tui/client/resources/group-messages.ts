@@ -25,7 +25,14 @@ import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions, OwnCallOptions, RestCall } from '../transport/call.ts';
 import type { MessageCall } from '../transport/message-call.ts';
-import { GroupMatches, type IdPage, matchPages, type PageRequest } from './group-matches.ts';
+import {
+  GroupMatches,
+  type IdPage,
+  type Matches,
+  matchPages,
+  type PageRequest,
+} from './group-matches.ts';
+import { explainOlderNode } from './older-node.ts';
 
 export interface SearchOptions extends CallOptions {
   /** State of the messages to search. Default: ready. */
@@ -48,7 +55,7 @@ export interface RetryOptions extends RetryRequest, CallOptions {
 }
 
 interface IdSelection {
-  readonly state: 'ready' | 'scheduled' | 'retrying' | 'dead';
+  readonly state: Matches['state'];
   readonly search: string | undefined;
 }
 
@@ -221,7 +228,9 @@ export class GroupMessages {
    */
   browse(group: string, query: BrowseQuery = {}, options: CallOptions = {}): Promise<BrowsePage> {
     const path = this.#paths.messages(group);
-    return this.#calls.ask({ ...options, method: 'GET', path, query, repeatable: true });
+    return this.#calls
+      .ask<BrowsePage>({ ...options, method: 'GET', path, query, repeatable: true })
+      .catch((cause: unknown) => explainOlderNode(cause, query.state));
   }
 
   /**

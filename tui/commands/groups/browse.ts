@@ -10,6 +10,7 @@ import { choice, integer } from '../option.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import { type TableColumn, table, type View } from '../print/view.ts';
 import type { GroupKind } from './group-kind.ts';
+import { noteOtherMatches } from './other-matches.ts';
 
 const countDefault = 100;
 
@@ -21,8 +22,8 @@ export const browse = (kind: GroupKind) =>
     options: {
       state: choice(
         'state',
-        ['ready', 'leased', 'scheduled', 'retrying', 'dead', 'blocking', 'finished'],
-        'State of the messages; default ready. A retrying message is scheduled after a failure. A blocking message holds back others of its key. Finished messages are acked, expired or dropped, and the newest come first',
+        ['ready', 'leased', 'scheduled', 'retrying', 'postponed', 'dead', 'blocking', 'finished'],
+        'State of the messages; default ready. A retrying message is scheduled after a failure, and a postponed one by a rule. A blocking message holds back others of its key. Finished messages are acked, expired or dropped, and the newest come first',
       ),
       search: searchOption,
       count: integer(`Maximum number to list; default ${countDefault}`),
@@ -66,6 +67,8 @@ export const browse = (kind: GroupKind) =>
       });
       if (isMore) {
         context.note(`There are more; raise --count to see them.`);
+      } else if (search !== undefined) {
+        await noteOtherMatches(kind, 'browse', { name, search, state }, context);
       }
       if (since !== undefined) {
         context.note(`The history has the messages sent since ${since}, ${ageText(since)} ago.`);
@@ -76,10 +79,11 @@ export const browse = (kind: GroupKind) =>
 type Listed = BrowsedMessage | FinishedMessage;
 
 /** The most messages that a search in each state has to read. */
-function countsOf({ counts, retrying = 0 }: GroupView) {
+function countsOf({ counts, retrying = 0, postponed = 0 }: GroupView) {
   return {
     ...counts,
     retrying,
+    postponed,
     blocking: counts.ready,
     finished: counts.acked + counts.expired + counts.dropped,
   };
@@ -162,5 +166,6 @@ const stateColumns = {
   ],
   scheduled: [due, isPostponed, lastError],
   retrying: [{ title: 'ERROR', cell: errorOf }, due],
+  postponed: [{ ...due, title: 'DUE WITHIN', isLeftOutIfEmpty: true }],
   dead: [{ title: 'CAUSE', cell: causeOf }],
 } as const;

@@ -14,8 +14,8 @@ export async function countMatches(
   context: CommandContext,
 ): Promise<Matches> {
   const group = kind.group(await context.client(), name);
-  const { counts, retrying = 0 } = await group.info(context.call);
-  const total = { ...counts, retrying }[state];
+  const { counts, retrying = 0, postponed = 0 } = await group.info(context.call);
+  const total = { ...counts, retrying, postponed }[state];
   using progress = new ProgressLine(context);
   const onLooked = (looked: number) =>
     progress.show(looked, Math.max(total, looked), `${counted(looked, 'message')} looked at`);

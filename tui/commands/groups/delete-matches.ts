@@ -9,6 +9,7 @@ import { noteNoMatch } from '../print/search-progress.ts';
 import { countMatches, requiredSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
 import { noteIdleTerms, withIdleTerms } from './idle-terms.ts';
+import { noteOtherMatches } from './other-matches.ts';
 
 /**
  * The messages that `delete --search` is for. `args` is the object that its question and its run
@@ -26,7 +27,7 @@ export interface DeletedMatches extends Pick<Matches, 'state'> {
   readonly deleted: number;
 }
 
-export const deletedStates = ['ready', 'scheduled', 'retrying', 'dead'] as const;
+export const deletedStates = ['ready', 'scheduled', 'retrying', 'postponed', 'dead'] as const;
 
 const examplesShown = 3;
 const exampleLength = 60;
@@ -158,6 +159,7 @@ export async function deleteMatches(
     context.note(`${soFar()}; ${rest}.`);
     throw error;
   }
+  await noteOtherMatches(kind, 'delete', { name, search, state }, context);
   return { name, state, matched: matches.count, deleted } satisfies DeletedMatches;
 }
 

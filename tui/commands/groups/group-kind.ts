@@ -45,6 +45,13 @@ const countColumn = (state: keyof GroupView['counts']): TableColumn<GroupView> =
   cell: ({ counts }) => String(counts[state]),
 });
 
+const postponedColumn: TableColumn<GroupView> = {
+  title: 'POSTPONED',
+  align: 'right',
+  isLeftOutIfEmpty: true,
+  cell: ({ postponed }) => String(postponed ?? ''),
+};
+
 /** The output of `ls`. `own` are the columns that differ between queues and subscriptions. */
 export function groupTable<View extends GroupView>(
   empty: string,
@@ -55,7 +62,9 @@ export function groupTable<View extends GroupView>(
       { title: 'NAME', cell: ({ name }) => name },
       { title: 'OWNER', cell: ({ owner }) => owner },
       ...own,
-      ...(['ready', 'leased', 'scheduled', 'dead'] as const).map(countColumn),
+      ...(['ready', 'leased', 'scheduled'] as const).map(countColumn),
+      postponedColumn,
+      countColumn('dead'),
       { title: 'IN/S', align: 'right', cell: ({ rates }) => rateText(rates.inPerSecond) },
       { title: 'OUT/S', align: 'right', cell: ({ rates }) => rateText(rates.outPerSecond) },
       { title: 'CONSUMERS', align: 'right', cell: ({ consumers }) => String(consumers) },

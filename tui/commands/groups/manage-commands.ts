@@ -2,7 +2,7 @@ import type { ErrorCode, MessageStatus, PurgeResult } from '../../client/client.
 import { ChasquiError } from '../../client/internal.ts';
 import { waitingIn } from '../../operations/group-view.ts';
 import { hasCode } from '../../operations/has-code.ts';
-import { countText } from '../../text/numbers.ts';
+import { countText, thousandsText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
@@ -30,7 +30,7 @@ export const purge = (kind: GroupKind) =>
     name: `${kind.noun} purge`,
     summary: `Delete all messages, and keep the ${kind.word}`,
     details:
-      'Waiting messages are those that are ready, leased or scheduled; dead letters are kept unless --scope says so.',
+      'Waiting messages are those that are ready, leased or scheduled, also the postponed ones; dead letters are kept unless --scope says so.',
     arguments: { name: kind.argument },
     options: {
       yes: confirmFlag,
@@ -49,7 +49,9 @@ export const purge = (kind: GroupKind) =>
       const view = await kind.calls(await context.client()).info(name, context.call);
       const count =
         (scope === 'dead' ? 0 : waitingIn(view)) + (scope === 'waiting' ? 0 : view.counts.dead);
-      return `Delete ${countText(count, scope === 'dead' ? 'dead letter' : 'message')} of ${kind.word} ${name}?`;
+      const postponed = scope !== 'dead' && view.postponed;
+      const included = postponed ? `, including ${thousandsText(postponed)} postponed` : '';
+      return `Delete ${countText(count, scope === 'dead' ? 'dead letter' : 'message')} of ${kind.word} ${name}${included}?`;
     },
     view: () =>
       text(
@@ -110,12 +112,12 @@ export const deleteMessages = (kind: GroupKind) =>
       state: choice(
         'state',
         deletedStates,
-        'With --search: the state of the messages; default ready',
+        'With --search: the state of the messages; default ready. The scheduled ones include the retrying and the postponed ones',
       ),
     },
     examples: [
       `chasqui ${kind.noun} delete ${kind.example} 7-1234 --yes`,
-      `chasqui ${kind.noun} delete ${kind.example} --search json.project:88213 --state scheduled`,
+      `chasqui ${kind.noun} delete ${kind.example} --search json.project:88213 --state postponed`,
     ],
     client: true,
     needs: right(kind, 'deleteMessage'),

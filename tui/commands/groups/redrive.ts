@@ -118,7 +118,7 @@ export const retry = (kind: GroupKind) =>
     arguments: { name: kind.argument, id: any('Ids of messages; none means all') },
     options: {
       search: searchOption,
-      delayed: flag('Also take messages that were sent with a delay'),
+      delayed: flag('Also take messages that were sent with a delay, or postponed'),
       postponed: flag('Undo postpone instead: end its rule, and take only the postponed messages'),
     },
     examples: [
@@ -156,7 +156,7 @@ export const retry = (kind: GroupKind) =>
         );
       }
       if (retried < Math.max(1, id.length)) {
-        context.note('Delayed messages need --delayed, and dead letters redrive.');
+        context.note('Delayed and postponed messages need --delayed, and dead letters redrive.');
       }
       return { name, retried };
     },

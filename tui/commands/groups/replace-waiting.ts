@@ -94,10 +94,13 @@ export async function overtakingText(
   return `The correction cannot keep its place: ${countText(count, 'message')} with the key ${queued.message.key} will overtake it.`;
 }
 
-/** The due time that a correction keeps. The pause before a retry is not kept. */
+/**
+ * The due time that a correction keeps. The pause before a retry is not kept. Nor is a
+ * postponement, because the rule tests the correction itself.
+ */
 export function keptDueTime(queued: QueuedMessage | undefined) {
-  const { dueAt, attempts } = queued?.place ?? {};
-  return dueAt !== undefined && attempts === 0 ? { deliverAt: dueAt } : {};
+  const { dueAt, attempts, postponed } = queued?.place ?? {};
+  return dueAt !== undefined && attempts === 0 && !postponed ? { deliverAt: dueAt } : {};
 }
 
 // The rest serves a correction in two steps: for a subscription, or below feature level 8.

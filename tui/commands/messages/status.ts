@@ -2,6 +2,7 @@ import type { MessageStatus } from '../../client/client.ts';
 import { resultOf } from '../../operations/result-of.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
 import { type ResultFields, resultText } from '../../text/payload-text.ts';
+import { stateWord } from '../../text/postponement-text.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
 import { details, text } from '../print/view.ts';
@@ -20,7 +21,6 @@ function placeDetails(
     leaseUntil,
     name,
     reason,
-    state,
   } = place;
   const holder = consumer === undefined ? '' : `, by ${consumer} until ${leaseUntil}`;
   const end = expiresAt === undefined ? '' : `, expires at ${expiresAt}`;
@@ -33,7 +33,7 @@ function placeDetails(
       `${kind} ${name}`,
       movedTo
         ? `dead letter, moved to ${movedTo.queue}`
-        : `${state}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'attempt' : 'attempts'}${end}${why}`,
+        : `${stateWord(place)}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'attempt' : 'attempts'}${end}${why}`,
     ],
     ...(place.progress === undefined
       ? []

@@ -1,5 +1,6 @@
 import type { CancelResult, Job } from '../../client/client.ts';
 import { ageText, countText } from '../../text/numbers.ts';
+import { stateWord } from '../../text/postponement-text.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { noteRemains } from '../groups/remains.ts';
@@ -11,15 +12,16 @@ const jobArguments = {
   dedupId: one('Dedup id of the job'),
 };
 
-function jobText({ id, state, attempts, dueAt, progress, reason, error, result }: Job): string {
+function jobText(job: Job): string {
+  const { id, attempts, dueAt, postponed, progress, reason, error, result } = job;
   const facts = [
-    dueAt && `Due in ${ageText(dueAt, -1)}.`,
+    dueAt && `Due ${postponed ? 'within' : 'in'} ${ageText(dueAt, -1)}.`,
     attempts && `${countText(attempts, 'attempt')} failed.`,
     progress !== undefined && `Progress: ${JSON.stringify(progress)}`,
     (error || reason) && `Reason: ${error || reason}`,
     result !== undefined && `Result: ${JSON.stringify(result)}`,
   ];
-  return [`Job ${id} is ${state}.`, ...facts.filter(Boolean)].join(' ');
+  return [`Job ${id} is ${stateWord(job)}.`, ...facts.filter(Boolean)].join(' ');
 }
 
 export const find = defineCommand({

@@ -46,9 +46,10 @@ function statsText({ at, node, queues }: Stats): string {
     `in ${rateText(inPerSecond)}/s, out ${rateText(outPerSecond)}/s`;
   return [
     `${at}  ${node.queues} queues, ${node.messages} messages, ${node.dead} dead, ${rates(node)}, redelivered ${rateText(node.redeliveredPerSecond)}/s, ${bytesText(node.rssBytes)} of memory`,
-    ...queues.map(({ name, counts, rates: flow }) => {
+    ...queues.map(({ name, counts, postponed, rates: flow }) => {
       const { ready, leased, scheduled, dead } = counts;
-      return `  ${name.padEnd(width)}  ${ready} ready, ${leased} leased, ${scheduled} scheduled, ${dead} dead, ${rates(flow)}`;
+      const part = postponed ? ` (${postponed} postponed)` : '';
+      return `  ${name.padEnd(width)}  ${ready} ready, ${leased} leased, ${scheduled} scheduled${part}, ${dead} dead, ${rates(flow)}`;
     }),
   ].join('\n');
 }

@@ -24,7 +24,7 @@ import {
 } from './repair-actions.ts';
 
 /** A state of messages, or `live` for the messages that pass through. */
-type GroupTab = BrowseState | 'retrying' | 'live' | 'finished';
+type GroupTab = BrowseState | 'retrying' | 'postponed' | 'live' | 'finished';
 type Counts = Partial<Record<GroupTab, number | undefined>>;
 
 const isPostponed = {
@@ -72,6 +72,7 @@ export class GroupBrowser {
       leased: [left, consumer, attempts],
       retrying: [{ ...due, title: 'next in' }, { ...attempts, drop: undefined }, error],
       scheduled: [due, attempts, ...(this.#parent.selected?.postponed ? [isPostponed] : [])],
+      postponed: [age, { ...due, title: 'due within' }, attempts],
       finished: [age, end],
       dead: [age, cause, attempts],
     };
@@ -191,7 +192,7 @@ export class GroupBrowser {
 
   /**
    * The counts of the tabs, in their order. A node of an older version does not count retrying
-   * messages.
+   * messages. The tab `postponed` exists only while it has messages or is open.
    */
   get #counts(): Counts {
     const { selected } = this.#parent;
@@ -199,8 +200,10 @@ export class GroupBrowser {
     const { ready, leased, dead } = known?.counts ?? {};
     const scheduled = known && delayedIn(known);
     const retrying = known?.retrying !== undefined && { retrying: known.retrying };
+    const hasPostponed = Boolean(known?.postponed) || this.#choice?.tab === 'postponed';
+    const postponed = hasPostponed && { postponed: known && (known.postponed ?? 0) };
     // The history decides how many finished messages are left, so they have no count.
-    return { ready, leased, ...retrying, scheduled, finished: undefined, dead };
+    return { ready, leased, ...retrying, scheduled, ...postponed, finished: undefined, dead };
   }
 
   get #liveNote(): string | undefined {
@@ -453,6 +456,7 @@ function emptyTexts(
     scheduled: counts.scheduled
       ? ['Too many retrying messages come first.', '/  search for a scheduled one']
       : ['No message is scheduled.', 'A message with a delay waits here until it is due.'],
+    postponed: ['No message is postponed.', 'P  make the matches of a search wait'],
     finished: [
       'No finished message is in the history.',
       'Acked, expired and dropped messages appear here.',
@@ -462,7 +466,7 @@ function emptyTexts(
       `A message becomes a dead letter if it is rejected or fails ${counted(options.maxAttempts, 'time')}.`,
     ],
   };
-  const others = (['ready', 'leased', 'retrying', 'scheduled'] as const).filter(
+  const others = (['ready', 'leased', 'retrying', 'scheduled', 'postponed'] as const).filter(
     (state) => state !== tab && counts[state],
   );
   const elsewhere = others.map((state) => `${thousandsText(counts[state]!)} ${state}`).join(', ');

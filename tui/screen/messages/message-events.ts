@@ -4,6 +4,7 @@ import { resultOf } from '../../operations/result-of.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
 import { shortDurationText, timeLeftText, timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
 import { resultText } from '../../text/payload-text.ts';
+import { stateWord } from '../../text/postponement-text.ts';
 import { errorText } from '../broker-connection.ts';
 import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
@@ -201,12 +202,12 @@ function stateText(delivery: Delivery, now: number): string {
   const left = (instant: string): string => timeLeftText(Date.parse(instant) - now);
   const attempts = attemptsOf(delivery);
   const facts = [
-    consumer === undefined ? state : `${state} by ${consumer}`,
+    consumer === undefined ? stateWord(delivery) : `${state} by ${consumer}`,
     leaseUntil && `${left(leaseUntil)} left`,
     delivery.progress !== undefined && `progress ${progressText(delivery.progress)}`,
     state === 'scheduled' &&
       dueAt &&
-      `due in ${left(dueAt)} (${dayOf(dueAt)} ${timeOfDayText(Date.parse(dueAt))})`,
+      `due ${delivery.postponed ? 'within' : 'in'} ${left(dueAt)} (${dayOf(dueAt)} ${timeOfDayText(Date.parse(dueAt))})`,
     attempts > 0
       ? `${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`
       : state === 'ready' && !events?.length && 'not delivered yet',

@@ -381,7 +381,11 @@ export function messageColumns({ connection }: Screen) {
       title: 'age',
       text: ({ publishedAt }) => shortDurationText(-until(publishedAt)),
     },
-    due: { ...time, title: 'due in', text: ({ dueAt }) => timeLeftText(until(dueAt) || 0) },
+    due: {
+      ...time,
+      title: 'due in',
+      text: ({ dueAt, postponed }) => (postponed && !dueAt ? '' : timeLeftText(until(dueAt) || 0)),
+    },
     left: {
       ...time,
       title: 'left',

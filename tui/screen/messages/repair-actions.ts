@@ -205,11 +205,15 @@ async function replacementOf(
   }
   const values = { ...use.values, waiting: 'yes' };
   const overtaking = await verbs[verb].prepare(values).question(client);
-  const kept = message.attempts
-    ? 'keeps the expiry, and is ready at once'
-    : 'keeps the due time and the expiry';
-  const text = `Replaces it with a new message, which ${kept}.${overtaking ? `\n${overtaking}` : ''}`;
+  const text = `Replaces it with a new message, which ${keptText(message)}.${overtaking ? `\n${overtaking}` : ''}`;
   return { ...use, values, form: { title: `Edit and replace ${id}`, text } };
+}
+
+function keptText({ attempts, postponed }: Message): string {
+  if (postponed) {
+    return 'keeps the expiry. A running rule may postpone it again';
+  }
+  return attempts ? 'keeps the expiry, and is ready at once' : 'keeps the due time and the expiry';
 }
 
 /** The use of the verb that sends a copy, to the message's topic address or else to `queue`. */

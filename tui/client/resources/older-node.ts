@@ -1,0 +1,24 @@
+import { ChasquiError, type Issue } from '../chasqui-error.ts';
+
+/** The fields of a rule that release 0.5.0 does not know. */
+const conditionPaths = ['/body/or', '/body/whenIdle', '/body/maxLeased'];
+
+/**
+ * Throws the error of a call about messages again. The error becomes `upgrade_needed` if an older
+ * node has refused the state `postponed` or a new option of `postpone`.
+ */
+export function explainOlderNode(cause: unknown, state?: string): never {
+  const issues = cause instanceof ChasquiError ? (cause.issues ?? []) : [];
+  if (state === 'postponed' && issues.some(({ path }) => path.endsWith('/state'))) {
+    const detail = 'This node knows postponed messages only as scheduled ones.';
+    throw new ChasquiError('upgrade_needed', { detail, cause });
+  }
+  if (issues.some(isUnknownCondition)) {
+    const detail = 'This node can postpone only by one search, with a rate or for a time.';
+    throw new ChasquiError('upgrade_needed', { detail, cause });
+  }
+  throw cause;
+}
+
+const isUnknownCondition = ({ path, message }: Issue): boolean =>
+  conditionPaths.includes(path) && message === 'is not a known field';

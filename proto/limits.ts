@@ -102,6 +102,8 @@ export const limits = {
   /** The ids in one page of matches, and in one call that deletes them. */
   matchesMax: 10_000,
   postponeMsDefault: 3_600_000,
+  /** The further searches of one rule of postponement. */
+  postponeOrMax: 15,
   /**
    * The causes that the broker lists by default, and the queues and subscriptions that it lists for
    * each.

@@ -72,9 +72,17 @@ export interface Symptoms {
   /** For each partition: the messages that expired or were dropped lately. */
   lost?: readonly RecentLoss[];
   rateUsedUp?: true;
-  postponeRule?: Readonly<
-    Record<'search' | 'rate' | 'by', string> & Record<'since' | 'until', number>
-  >;
+  postponeRule?: {
+    readonly search: string;
+    readonly or?: readonly string[];
+    readonly whenIdle?: true;
+    /** The limit of all partitions that share it. */
+    readonly maxLeased?: number;
+    readonly rate: string;
+    readonly by: string;
+    readonly since: number;
+    readonly until: number;
+  };
   /** Dedup ids were last forgotten at `since`, `earlyMs` before their window ended. */
   forgetsIds?: { readonly partition: number; readonly since: number; readonly earlyMs: number };
   /** The newest dead letter. */

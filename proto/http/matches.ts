@@ -8,6 +8,7 @@ import {
   exact,
   Instant,
   oneOf,
+  optionalBoolean,
   optionalInteger,
   optionalString,
   PageQuery,
@@ -51,13 +52,26 @@ export const DeleteMatchesResult = component('DeleteMatchesResult', { deleted: C
 
 export const PostponeRequest = component('PostponeRequest', {
   search: SearchQuery,
-  rate: optionalString({
-    description: `Matches run at ${rateRule}. Default: they wait until the rule ends`,
+  or: Type.Optional(
+    Type.Array(SearchQuery, {
+      maxItems: limits.postponeOrMax,
+      description: 'Further searches, whose matches the rule covers too. Needs feature level 9',
+    }),
+  ),
+  whenIdle: optionalBoolean({
+    description:
+      'true: a match is delivered only if no other message can be. Needs feature level 9',
   }),
+  maxLeased: optionalInteger({
+    minimum: 1,
+    maximum: limits.leasedMax,
+    description: 'A match is delivered only if fewer than so many run. Needs feature level 9',
+  }),
+  rate: optionalString({ description: `Matches run at most at ${rateRule}` }),
   forMs: optionalInteger({
     minimum: 1,
     maximum: limits.delayMsMax,
-    description: `How long the rule covers further matches. Default: ${limits.postponeMsDefault}`,
+    description: `How long the rule covers further matches. Without \`whenIdle\`, \`maxLeased\` and \`rate\`, matches wait until then. Default: ${limits.postponeMsDefault}`,
   }),
 });
 export type PostponeRequest = Static<typeof PostponeRequest>;
@@ -66,8 +80,16 @@ export type PostponeRequest = Static<typeof PostponeRequest>;
 export const shownRule = {
   by: Type.String({ description: 'The user who set the rule' }),
   since: Instant,
-  until: Instant,
-  rate: optionalString({ description: 'Absent: matches wait until the rule ends' }),
+  until: {
+    ...Instant,
+    description: 'The rule covers no later matches. It stays until no postponed message is left',
+  },
+  whenIdle: optionalBoolean({ description: 'true: the other messages go first' }),
+  maxLeased: Type.Optional({
+    ...Counter,
+    description: 'The most matches that run at once, in all partitions that share the limit',
+  }),
+  rate: optionalString({ description: 'The rate of all partitions that share it' }),
 };
 
 export const Postponement = component('Postponement', {
@@ -80,8 +102,12 @@ export const Postponement = component('Postponement', {
     exact({
       ...shownRule,
       search: Type.String(),
+      or: Type.Optional(Type.Array(Type.String(), { description: 'The further searches' })),
       count: { ...Counter, description: 'The messages that this rule has postponed so far' },
-      lastDueAt: Type.Optional({ ...Instant, description: 'When the last of them is due' }),
+      lastDueAt: Type.Optional({
+        ...Instant,
+        description: 'When the last of them is due. Absent if conditions decide',
+      }),
       caughtUp: Type.Boolean({
         description: 'true: all messages that are older than the rule were tested',
       }),

@@ -152,6 +152,8 @@ export const relayedReportsFeatureLevel = 8;
 export const exactSearchFeatureLevel = 8;
 /** The level from which a new rule of postponement matches by the corrected rules of a search. */
 export const correctedSearchFeatureLevel = 9;
+/** The level from which a new rule of postponement has conditions, and gives no turns. */
+export const conditionsFeatureLevel = 9;
 /** The level at which every leader can sample its waiting and running messages. */
 export const waitSampleFeatureLevel = 8;
 /** The level at which every leader can sort its queues by severity. */

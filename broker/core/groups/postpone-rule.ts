@@ -6,13 +6,20 @@ import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
  */
 export interface PostponeRule {
   readonly search: string;
-  /** Absent in a rule that was set below feature level 9. Its search matches as in 0.5.0. */
-  readonly isCorrected?: true;
+  /** Further searches. The rule covers the matches of each. */
+  readonly or?: readonly string[];
   /**
-   * The rate at which matches run, such as `5/s`. If it is empty, they wait until the rule ends.
+   * Absent in a rule that was set below feature level 9. Such a rule works as in 0.5.0: its search
+   * matches as it did then, and its rate hands out turns.
    */
+  readonly isCorrected?: true;
+  /** Whether a match is delivered only if no other message can be. */
+  readonly whenIdle?: true;
+  /** The most matches that run at once. It is a multiple of `partitions`. */
+  readonly maxLeased?: number;
+  /** The rate at which matches run, such as `5/s`, or empty. */
   readonly rate: string;
-  /** The number of partitions that share the rate. */
+  /** The number of partitions that share the rate and the limit. */
   readonly partitions: number;
   readonly by: string;
   /** The offset of the entry that set the rule. */

@@ -339,7 +339,10 @@ export interface GroupPart {
   readonly retrying?: number;
   /** The number of scheduled messages that were postponed. Absent if there is none. */
   readonly postponed?: number;
-  readonly postponeRule?: Pick<PostponeRule, 'by' | 'since' | 'until' | 'rate'>;
+  readonly postponeRule?: Pick<
+    PostponeRule,
+    'by' | 'since' | 'until' | 'rate' | 'whenIdle' | 'maxLeased'
+  >;
   /** The size of the unsettled messages. */
   readonly bytes: number;
   readonly inPerSecond: number;

@@ -12,13 +12,17 @@ export interface Named {
 
 /**
  * The advice for a finding, or for one of its errors. A cause that only a newer node knows has
- * none.
+ * none. `verdict` has all findings about the queue or subscription.
  */
-export function adviceOf(reason: Reason, { noun, name }: Named, failure?: FailureCause): Advice {
+export function adviceOf(
+  reason: Reason,
+  { noun, name }: Named,
+  failure?: FailureCause,
+  verdict: readonly Reason[] = [reason],
+): Advice {
   const own = (verb: string, ...rest: string[]): Command => [noun, verb, name, ...rest];
-  const advice = rowOf(reason.cause)?.advise({ facts: reason.facts, reason, failure, own }) ?? {
-    text: '',
-  };
+  const asked = { facts: reason.facts, reason, verdict, failure, own };
+  const advice = rowOf(reason.cause)?.advise(asked) ?? { text: '' };
   // The messages that a comparison has counted are the first thing to look at.
   const [look, alsoLook] = (reason.findings ?? []).flatMap(({ state, search }) =>
     search === undefined ? [] : [own('browse', '--state', state, '--search', search)],

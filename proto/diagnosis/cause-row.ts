@@ -112,6 +112,8 @@ export interface Asked<Known = Facts> {
   readonly facts: Known;
   /** The whole finding, with the results of a comparison. */
   readonly reason: Reason;
+  /** All findings about the queue or subscription, as far as the caller has them. */
+  readonly verdict: readonly Reason[];
   /** The error among `reason.causes` that the advice is for. */
   readonly failure: FailureCause | undefined;
   /** Builds a command for the queue or subscription. */

@@ -203,6 +203,8 @@ export interface Health {
   readonly consumers: number;
   readonly paused: boolean;
   readonly oldestAt?: number | undefined;
+  /** The cluster's feature level, which decides the commands that advice may offer. */
+  readonly featureLevel?: number;
   readonly symptoms: Symptoms;
 }
 

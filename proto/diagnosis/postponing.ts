@@ -1,84 +1,120 @@
-// The cure for a wait that has a culprit: the offer to postpone it, and the row of a queue that
-// postpones.
+// The row of a queue that postpones messages, and its rule as other advice reads it.
 
-import { type Advice, type Asked, queueRow } from './cause-row.ts';
-import { type Culprit, culpritOf } from './wait-findings.ts';
+import { conditionsFeatureLevel } from '../log/feature-level.ts';
+import { queueRow, type Reason } from './cause-row.ts';
 import { ageWords, countWords, instantOf } from './words.ts';
 
-/** The share of the workers' time that the offer leaves to the culprit. */
-const culpritShare = 1 / 4;
-
-/**
- * Adds the offer to postpone the culprit to the advice for a wait. Without a culprit, the advice
- * stays as it is.
- */
-export function withPostponeOffer(advice: Advice, { reason, own }: Asked): Advice {
-  const culprit = culpritOf(reason);
-  if (culprit === undefined) {
-    return advice;
-  }
-  const rate = rateText(culpritShare * sparePerSecond(culprit, reason.facts));
-  const first = culprit.kind === 'slow' ? `${advice.text} ` : '';
-  return {
-    ...advice,
-    text: `${first}To let the others through, check that these messages may wait.`,
-    // Fewer messages are acked for a while, so a person must decide.
-    repair: { command: own('postpone', '--search', culprit.search, '--rate', rate), isSafe: false },
-    key: ['postpone', 'postpones them'],
-  };
+/** The conditions under which a postponed message is delivered. */
+export interface Conditions {
+  readonly rate?: string | undefined;
+  readonly whenIdle?: boolean | undefined;
+  readonly maxLeased?: number | undefined;
 }
 
-/** The rate at which the workers could finish the culprit's jobs beside the others. */
-function sparePerSecond({ runMs, having }: Culprit, facts: Asked['facts']): number {
-  const out = Number(facts.outPerSecond ?? 0);
-  // Slow jobs finish more seldom than the queue's rate suggests. `having` is the number of places
-  // that they hold.
-  if (runMs) {
-    return (1_000 * (having || 1)) / runMs;
-  }
-  return Math.max(out - Number(facts.arrivalsBefore ?? 0), out * culpritShare);
+/** A rule of postponement, as the facts of its row tell it. */
+export interface KnownRule extends Conditions {
+  /** Empty for a user who may not read the messages. */
+  readonly searches: readonly string[];
+  /** The time for which it still covers new messages. Release 0.5.0 does not tell it. */
+  readonly endsInMs: number | undefined;
 }
 
-/** A rate as a command takes it, rounded down. It is at least one a minute. */
-function rateText(perSecond: number): string {
-  return perSecond >= 1
-    ? `${Math.floor(perSecond)}/s`
-    : `${Math.max(1, Math.floor(60 * perSecond))}/m`;
+type RuleFacts = {
+  readonly search?: string | undefined;
+  /** The further searches, as a JSON list. */
+  readonly or?: string | undefined;
+  readonly rate?: string | undefined;
+  readonly whenIdle?: number | undefined;
+  readonly maxLeased?: number | undefined;
+  readonly until?: string | undefined;
+  readonly endsInMs?: number | undefined;
+};
+
+/** The rule among the findings about a queue or subscription, if it has one. */
+export function ruleIn(verdict: readonly Reason[]): KnownRule | undefined {
+  return ruleOf(verdict.find(({ cause }) => cause === 'postponed')?.facts ?? {});
+}
+
+function ruleOf(facts: RuleFacts): KnownRule | undefined {
+  const { search, or = '[]', rate, whenIdle, maxLeased, until, endsInMs } = facts;
+  if (until === undefined) {
+    return undefined;
+  }
+  const searches = search === undefined ? [] : [search, ...JSON.parse(or)];
+  return { searches, rate, whenIdle: whenIdle === 1, maxLeased, endsInMs };
+}
+
+/** Whether a finding comes from a cluster whose rules have conditions and several searches. */
+export const knowsConditions = (facts: { readonly featureLevel?: unknown }): boolean =>
+  Number(facts.featureLevel) >= conditionsFeatureLevel;
+
+/** Says what a rule does with its matches: "run at 5/s". */
+function fateText({ rate, whenIdle, maxLeased }: Conditions): string {
+  const conditions = [
+    whenIdle && 'when no other message can be delivered',
+    maxLeased && `at most ${countWords(maxLeased)} at once`,
+    rate && `at ${rate}`,
+  ].filter(Boolean);
+  return conditions.length === 0 ? 'wait' : `run ${conditions.join(', ')}`;
+}
+
+function endText({ endsInMs = 0, whenIdle }: KnownRule): string {
+  if (endsInMs > 0) {
+    return `It ends in ${ageWords(endsInMs)}.`;
+  }
+  const rest = whenIdle ? ' The rest get at least every tenth delivery.' : '';
+  return `It covers no new messages.${rest}`;
 }
 
 export const postponedRow = queueRow({
   cause: 'postponed',
   meaning:
-    'The queue has [postponed](#postponing) messages, or a rule that postpones them. This is no problem.',
+    'The queue has [postponed](#postponing) messages, or a rule that postpones them. This is no problem. `or` is a JSON list of further searches, and `whenIdle` is 1 if it is set. `endsInMs` is 0 once the rule covers no new messages.',
   since: 'the rule',
-  find({ postponed = 0, symptoms: { postponeRule: rule } }) {
+  find({ postponed = 0, symptoms: { postponeRule: rule }, featureLevel, now }) {
     if (rule === undefined && postponed === 0) {
       return undefined;
     }
-    const until = rule && instantOf(rule.until);
     const facts = {
       postponed,
       search: rule?.search,
+      or: rule?.or?.length ? JSON.stringify(rule.or) : undefined,
       rate: rule?.rate || undefined,
+      whenIdle: rule?.whenIdle ? 1 : undefined,
+      maxLeased: rule?.maxLeased || undefined,
       by: rule?.by,
-      until,
+      until: rule && instantOf(rule.until),
+      endsInMs: rule && Math.max(0, rule.until - now),
+      featureLevel,
     };
     return { since: rule?.since, facts };
   },
-  facts: { postponed: 'public', search: 'private', rate: 'public', by: 'public', until: 'public' },
+  facts: {
+    postponed: 'public',
+    search: 'private',
+    or: 'private',
+    rate: 'public',
+    whenIdle: 'public',
+    maxLeased: 'public',
+    by: 'public',
+    until: 'public',
+    endsInMs: 'public',
+    featureLevel: 'public',
+  },
   isHarmless: () => true,
   countedBy: 'postponed',
-  sentence({ postponed, search = 'a search', rate, by, until }, { now }) {
-    const count = `${countWords(postponed)} postponed`;
-    if (until === undefined) {
+  sentence(facts) {
+    const count = `${countWords(facts.postponed)} postponed`;
+    const rule = ruleOf(facts);
+    if (rule === undefined) {
       return `${count} by a rule that has ended.`;
     }
-    const fate = rate ? `run at ${rate}` : 'wait';
-    return `${count}: matches of ${search} ${fate}. ${by} set this rule. It ends in ${ageWords(Math.max(0, Date.parse(until) - now))}.`;
+    const searches = rule.searches.join(' or ') || 'a search';
+    return `${count}: matches of ${searches} ${fateText(rule)}. ${facts.by} set this rule. ${endText(rule)}`;
   },
   title: 'Postponed',
-  advise: ({ own }) => ({
-    look: own('browse', '--state', 'scheduled'),
+  advise: ({ facts, own }) => ({
+    look: own('browse', '--state', knowsConditions(facts) ? 'postponed' : 'scheduled'),
     text: 'To undo this, check that the workers can take all of them.',
     repair: { command: own('retry', '--postponed'), isSafe: false },
     key: ['undoPostpone', 'undoes it'],

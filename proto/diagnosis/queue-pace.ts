@@ -6,8 +6,9 @@ import { changeLines } from './change-lines.ts';
 import { changeFacts, changesIn } from './changes.ts';
 import { type Health, hasConsumers } from './health.ts';
 import { type Lateness, latenessOf } from './lateness.ts';
-import { withPostponeOffer } from './postponing.ts';
+import { withPostponeOffer } from './postpone-offer.ts';
 import { checkNodes, sicknessRowOf } from './sick-nodes.ts';
+import { culpritsIn, findingsIn } from './wait-findings.ts';
 import { ageWords, countWords, rateWords } from './words.ts';
 
 const sendingMs = 5_000;
@@ -48,6 +49,10 @@ function isFallingBehind(health: Health): boolean {
   if (options.lateAfterMs !== undefined || rates.inPerSecond < rates.outPerSecond + 0.1) {
     return false;
   }
+  // The arrivals include the messages that a rule postpones.
+  if (now < (symptoms.postponeRule?.until ?? now)) {
+    return false;
+  }
   // The rate of a burst that has ended takes half a minute to fade.
   if (now - (symptoms.lastSend?.since ?? now) >= sendingMs) {
     return false;
@@ -73,7 +78,7 @@ export const fallingBehind = queueRow({
     'The queue [is late](why.md#find-out-why-jobs-are-late), and has the fact `lateAfterMs`. Or it is an early warning: messages arrive faster than they are acked, and the consumers need over 5 s for the ready ones. The fact `consumers` is 0 if the queue has no consumers, and absent otherwise.',
   since: 'the oldest ready message',
   find(health) {
-    const { counts, rates, symptoms } = health;
+    const { counts, rates, symptoms, featureLevel } = health;
     const late = lateness(health);
     if ((!late && !isFallingBehind(health)) || isExplained(health)) {
       return undefined;
@@ -82,7 +87,7 @@ export const fallingBehind = queueRow({
     const key = hotKey && { ...hotKey, key: keys?.[hotKey.message] || undefined };
     const nobody = isConsumed(health) ? undefined : { consumers: 0 };
     const facts = { ready: counts.ready, ...rates, ...late, ...nobody, ...changes, ...key };
-    return { since: waiting?.since ?? health.oldestAt, facts };
+    return { since: waiting?.since ?? health.oldestAt, facts: { ...facts, featureLevel } };
   },
   facts: {
     ready: 'public',
@@ -96,6 +101,7 @@ export const fallingBehind = queueRow({
     message: 'public',
     blocks: 'public',
     key: 'private',
+    featureLevel: 'public',
   },
   countedBy: 'ready',
   sentence(
@@ -126,7 +132,11 @@ export const fallingBehind = queueRow({
   title: 'Falling behind',
   heading: ({ lateAfterMs }) =>
     lateAfterMs === undefined ? undefined : { title: 'Late', names: { state: 'late' } },
-  advise: (asked) => withPostponeOffer(adviseOnWait(asked), asked),
+  advise(asked) {
+    // Idle or missing workers gain nothing from a rule.
+    const areWorkersBusy = asked.facts.consumers !== 0 && asked.facts.blocks === undefined;
+    return areWorkersBusy ? withPostponeOffer(adviseOnWait(asked), asked) : adviseOnWait(asked);
+  },
   mayFollowFrom: () => true,
 });
 
@@ -160,11 +170,12 @@ export const waitsForNode = queueRow({
 
 /**
  * More workers are advised only if the run time is known not to have risen. Otherwise they may
- * overload a database.
+ * overload a database. More arrivals must have been compared first, because a flood has a better
+ * cure.
  */
-function adviseOnWait({ facts, own }: Asked): Advice {
+function adviseOnWait({ facts, verdict, own }: Asked): Advice {
   const changes = changesIn(facts);
-  if (changes?.runTimeRoseAt) {
+  if (changes?.runTimeRoseAt || culpritsIn(verdict).some(({ kind }) => kind === 'slow')) {
     const text =
       'Find out why the jobs take longer. Check the services that they call, and the latest deploy.';
     return { look: own('browse', '--state', 'leased'), text };
@@ -182,6 +193,9 @@ function adviseOnWait({ facts, own }: Asked): Advice {
   }
   if (facts.consumers === 0) {
     return { look: own('consumers'), text: 'Start the workers.' };
+  }
+  if (changes?.arrivalsRoseAt && findingsIn(verdict).length === 0) {
+    return { look: own('browse'), text: 'First find out whether one kind of message is at fault.' };
   }
   const add = changes
     ? 'Add consumers.'

@@ -1,11 +1,12 @@
 // The warnings about a queue or subscription: messages wait, or a limit is reached. The worst comes
 // first. cause-row.ts explains a row.
 
-import { queueRow } from './cause-row.ts';
+import { type Advice, queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts } from './changes.ts';
 import { hasConsumers } from './health.ts';
 import type { Sickness } from './node-problems.ts';
+import { withPostponeOffer } from './postpone-offer.ts';
 import { fallingBehind, waitsForNode } from './queue-pace.ts';
 import { ageWords, countWords, runTimeWords } from './words.ts';
 
@@ -251,20 +252,23 @@ export const warningRows = [
   queueRow({
     cause: 'rate_limited',
     meaning: 'Messages are ready, but the queue has reached its `--rate`.',
-    find: ({ symptoms, counts: { ready }, paused, options: { rate = '' } }) =>
+    find: ({ symptoms, counts: { ready }, paused, options: { rate = '' }, featureLevel }) =>
       symptoms.rateUsedUp && ready > 0 && !paused
-        ? { facts: { ready, rate, ...symptoms.changes } }
+        ? { facts: { ready, rate, ...symptoms.changes, featureLevel } }
         : undefined,
-    facts: { ready: 'public', rate: 'public', ...changeFacts },
+    facts: { ready: 'public', rate: 'public', ...changeFacts, featureLevel: 'public' },
     countedBy: 'ready',
     sentence: ({ ready, rate }) => `Rate limit ${rate} is used up, ${countWords(ready)} waiting.`,
     details: (facts, { now }) => changeLines(facts, now),
     title: 'Rate limit used up',
-    advise: ({ own }) => ({
-      look: own('info'),
-      text: 'Wait, or raise the rate.',
-      key: ['options', 'sets the rate'],
-    }),
+    advise(asked) {
+      const advice: Advice = {
+        look: asked.own('info'),
+        text: 'Wait, or raise the rate.',
+        key: ['options', 'sets the rate'],
+      };
+      return withPostponeOffer(advice, asked);
+    },
   }),
   fallingBehind,
   queueRow({

@@ -9,8 +9,8 @@ export interface WaitFinding {
    *   held too long.
    * - `worker`: the slow jobs are those of one worker or host, whatever their messages are.
    * - `alike`: no kind of message explains the change, so none is named.
-   * - `uncompared`: there was nothing to compare with. `search`, if present, selects what most
-   *   messages share.
+   * - `uncompared`: there was nothing to compare with. `search`, if present, selects the
+   *   messages that the sentence describes. They are not accused.
    */
   readonly kind: 'flood' | 'slow' | 'worker' | 'alike' | 'uncompared';
   /** The state of the messages that were counted. */
@@ -26,6 +26,10 @@ export interface WaitFinding {
   readonly isSample: boolean;
   /** For a flood: whether such messages still arrive much faster than before. */
   readonly goesOn?: boolean;
+  /** For a flood: true if no other message waits or arrives, so that it delays nobody else. */
+  readonly isAlone?: boolean;
+  /** For slow jobs: the number of jobs that the workers run at once. */
+  readonly slots?: number;
   /** For slow jobs: the time that one of them takes, in ms. */
   readonly runMs?: number;
   /** For a flood: the user who sent most of it. */
@@ -35,12 +39,17 @@ export interface WaitFinding {
 
 export type Culprit = WaitFinding & { readonly search: string };
 
-/** The strongest finding of a reason that names a culprit. */
-export const culpritOf = ({
-  findings = [],
-}: {
-  readonly findings?: readonly WaitFinding[];
-}): Culprit | undefined =>
-  findings.find(
+type Verdict = readonly { readonly findings?: readonly WaitFinding[] }[];
+
+/** The findings of a verdict. Only its worst reason for a wait has them, but they explain all. */
+export const findingsIn = (verdict: Verdict): WaitFinding[] =>
+  verdict.flatMap(({ findings = [] }) => findings);
+
+/** The findings of a verdict that name a culprit, the strongest first. */
+export const culpritsIn = (verdict: Verdict): Culprit[] =>
+  findingsIn(verdict).filter(
     (finding): finding is Culprit => finding.kind === 'flood' || finding.kind === 'slow',
   );
+
+/** The strongest finding of a reason that names a culprit. */
+export const culpritOf = (reason: Verdict[number]): Culprit | undefined => culpritsIn([reason])[0];

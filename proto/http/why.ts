@@ -73,6 +73,11 @@ const WaitFinding = exact({
   of: { ...Counter, description: 'The counted messages' },
   isSample: Type.Boolean({ description: 'false: all messages in the state were counted' }),
   goesOn: optionalBoolean({ description: 'true: the messages of a flood still arrive' }),
+  isAlone: optionalBoolean({ description: 'true: no other message waits behind a flood' }),
+  slots: Type.Optional({
+    ...Counter,
+    description: 'For slow jobs: the jobs that the workers run at once',
+  }),
   runMs: Type.Optional({ ...Counter, description: 'The time that one of the slow jobs takes' }),
   sender: optionalString({ description: 'The user who sent most of a flood' }),
   sentence: Type.String(),

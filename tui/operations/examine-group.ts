@@ -53,7 +53,7 @@ export function examine(
     since: reason.since,
     findings: findingsOf(reason),
     compared: reason.findings ?? [],
-    advice: [adviceOf(reason, groupNameOf(group))],
+    advice: [adviceOf(reason, groupNameOf(group), undefined, reasons)],
   };
 }
 

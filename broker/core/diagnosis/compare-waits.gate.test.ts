@@ -121,7 +121,6 @@ test('a healthy queue is not accused even if its arrivals and its run time were 
       arrivals: { roseAt, before },
       runTimeRoseAt: roseAt,
       isHeld: true,
-      lacksPast: false,
     };
     return accusations(findingsIn(queue, question))[0]?.sentence;
   };

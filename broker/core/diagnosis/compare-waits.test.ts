@@ -80,7 +80,6 @@ test('if two jobs hold all places, the answer says what they share, and accuses 
   const [finding, ...more] = findingsOf(long, {
     runTimeRoseAt: changeAt,
     isHeld: true,
-    lacksPast: false,
   });
   assert.equal([finding?.kind, finding?.search, more], ['uncompared', 'name:Backfill', []]);
   assert.match(

@@ -3,11 +3,10 @@
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Steps } from '../../../proto/steps.ts';
-import { compareArrivals } from './compare-arrivals.ts';
+import { compareArrivals, type Flood } from './compare-arrivals.ts';
 import { type ComparedRun, compareRuns, isWorker, workerTerm } from './compare-runs.ts';
-import { type Compared, countHaving, isUnknown, unpack } from './compared-message.ts';
+import { type Compared, countHaving, hasTrait, isUnknown, unpack } from './compared-message.ts';
 import { commonText, floodText, nobodyText, type Share, slowText } from './finding-text.ts';
-import { commonTraits } from './suspect-traits.ts';
 import {
   asksForRuns,
   mergeSets,
@@ -17,6 +16,9 @@ import {
   type WaitSample,
 } from './wait-sample.ts';
 import { poolsOf } from './worker-pools.ts';
+
+/** A sample that should have so many other messages, and has none, shows that they have stopped. */
+const othersExpectedMin = 5;
 
 /** The messages in one state, which a finding counts. */
 interface Counted extends SampledSet<Compared> {
@@ -55,30 +57,52 @@ function* arrivalFindings(
   question: WaitQuestion,
   now: number,
 ): Steps<WaitFinding[]> {
+  if (question.arrivals === undefined) {
+    return [];
+  }
   const ready: Counted = {
     ...(yield* unpackSet(samples.map(({ ready }) => ready))),
     state: 'ready',
   };
-  if (question.arrivals === undefined) {
-    return question.lacksPast ? yield* uncompared(ready) : [];
-  }
   const earlier = yield* unpackSet(samples.map(({ earlier }) => earlier));
   const arrived = yield* unpackSet(samples.map(({ arrived }) => arrived));
   const verdict = yield* compareArrivals(earlier.messages, arrived, { ...question.arrivals, now });
-  if (verdict.kind === 'uncompared') {
-    return yield* uncompared(ready);
-  }
   if (verdict.kind === 'replaced') {
-    return yield* uncompared(ready, verdict.term);
+    return [described(ready, verdict.term, nobodyText.ready.alone)];
   }
   if (verdict.kind !== 'flood') {
-    return [findingOf('alike', ready, nobodyText.ready[verdict.kind])];
+    const kind = verdict.kind === 'uncompared' ? 'uncompared' : 'alike';
+    return [findingOf(kind, ready, nobodyText.ready[verdict.kind])];
   }
+
+  const isAlone = waitAlone(verdict.floods, ready, question.arrivals.before, now);
   return verdict.floods.map((flood) => ({
     ...findingOf('flood', ready, floodText(flood, shareIn(ready, flood.term)), flood.term),
     goesOn: flood.goesOn,
+    ...(isAlone && { isAlone }),
     ...(flood.sender !== undefined && { sender: flood.sender }),
   }));
+}
+
+/**
+ * Whether only the floods wait. A sample may miss a few other messages, so it proves that only if
+ * the usual arrivals would have put several into it.
+ */
+function waitAlone(
+  floods: readonly Flood[],
+  { messages, total }: Counted,
+  usualPerSecond: number,
+  now: number,
+): boolean {
+  const isOfFlood = (message: Compared) => floods.some(({ term }) => hasTrait(term)(message));
+  if (messages.length === 0 || !messages.every(isOfFlood)) {
+    return false;
+  }
+
+  const othersShare = floods.reduce((share, { earlierShare }) => share - earlierShare, 1);
+  const seconds = (now - Math.min(...messages.map(({ sentAt }) => sentAt))) / 1_000;
+  const expected = (othersShare * usualPerSecond * seconds * messages.length) / total;
+  return expected >= othersExpectedMin;
 }
 
 function* runFindings(
@@ -90,30 +114,31 @@ function* runFindings(
     samples.map(({ finished }) => ({ messages: finished, total: finished.length })),
   );
   const leased: Counted = { ...running, state: 'leased' };
-  const { runTimeRoseAt, isHeld } = question;
-  if (runTimeRoseAt === undefined && !isHeld) {
-    return (yield* uncompared(leased)).filter(({ search }) => search);
-  }
+  const { runTimeRoseAt } = question;
   const runs = [...finished.messages, ...running.messages];
   addWorkers(runs);
   const verdict = yield* compareRuns(runs, runTimeRoseAt);
   if (verdict.kind === 'slow') {
     return verdict.culprits.map((slow) => {
       const sentence = slowText(slow, shareIn(leased, slow.term));
-      return isWorker(slow.term)
-        ? findingOf('worker', leased, sentence)
-        : { ...findingOf('slow', leased, sentence, slow.term), runMs: Math.round(slow.times.now) };
+      if (isWorker(slow.term)) {
+        return findingOf('worker', leased, sentence);
+      }
+      // Under prefetch, leases are more than slots. Each worker has at least one slot.
+      const workers = new Set(running.messages.map(({ worker }) => workerKey(worker)));
+      return {
+        ...findingOf('slow', leased, sentence, slow.term),
+        runMs: Math.round(slow.times.now),
+        slots: slow.others === 'waiting' ? workers.size : running.total,
+      };
     });
   }
-  if (verdict.kind === 'alone') {
-    return isWorker(verdict.term) ? [] : yield* uncompared(leased, verdict.term);
-  }
-  if (verdict.kind === 'few') {
-    const sentence = `${commonText(verdict.term, [], shareIn(leased, verdict.term), 'leased')} ${nobodyText.leased.few}`;
-    return [findingOf('uncompared', leased, sentence, verdict.term)];
+  if (verdict.kind === 'alone' || verdict.kind === 'few') {
+    const isRunning = !isWorker(verdict.term) && running.messages.length > 0;
+    return isRunning ? [described(leased, verdict.term, nobodyText.leased[verdict.kind])] : [];
   }
   if (verdict.kind === 'uncompared') {
-    return (yield* uncompared(leased)).filter(({ search }) => search);
+    return [];
   }
   return runTimeRoseAt === undefined
     ? []
@@ -136,27 +161,10 @@ function addWorkers(runs: readonly (ComparedRun & { readonly terms: Set<string> 
   }
 }
 
-/** Says what most messages share, or how many have `term`, and that nothing could be compared. */
-function* uncompared(counted: Counted, term?: string): Steps<WaitFinding[]> {
-  const { state, messages } = counted;
-  if (messages.length === 0) {
-    return [];
-  }
-  const terms = term === undefined ? yield* commonTraits(messages) : [term];
-  const [first] = terms.filter((one) => !isWorker(one));
-  if (first === undefined) {
-    return [findingOf('uncompared', counted, nobodyText.uncompared)];
-  }
-  const twins = terms.filter((one) => one !== first && !isWorker(one));
-  const why = term === undefined ? nobodyText.uncompared : nobodyText[state].alone;
-  return [
-    findingOf(
-      'uncompared',
-      counted,
-      `${commonText(first, twins, shareIn(counted, first), state)} ${why}`,
-      first,
-    ),
-  ];
+/** Says how many messages have a trait that a comparison has found, and why it proves nothing. */
+function described(counted: Counted, term: string, doubt: string): WaitFinding {
+  const share = commonText(term, [], shareIn(counted, term), counted.state);
+  return findingOf('uncompared', counted, `${share} ${doubt}`, term);
 }
 
 function findingOf(

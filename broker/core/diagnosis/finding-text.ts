@@ -84,6 +84,7 @@ export const nobodyText = {
   ready: {
     alike: 'No kind of message stands out: the mix is as before.',
     spread: 'No kind of message explains most of the rise.',
+    uncompared: 'Too few earlier messages are known, so nothing could be compared.',
     alone: 'The earlier kinds of messages have stopped, so nothing could be compared.',
   },
   leased: {
@@ -92,7 +93,6 @@ export const nobodyText = {
     alone: 'Hardly any other job has run since they got slow, so nothing could be compared.',
     few: 'No job like that was seen before, but there are too few of them to be sure.',
   },
-  uncompared: 'Nothing earlier is known, so nothing could be compared.',
 } as const;
 
 /** The remark on a comparison that found nothing. Undefined after a full count. */

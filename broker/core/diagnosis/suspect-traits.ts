@@ -183,7 +183,7 @@ const isSameField = (one: string, other: string): boolean =>
 const sharingMin = 5;
 
 /**
- * The values that most messages have, for the case that nothing can be compared. The first one is
+ * The values that most failed messages have, for the case that none succeeded. The first one is
  * the most telling: a value that some messages lack comes before one that all have, which may be a
  * constant of the sender.
  */

@@ -14,8 +14,6 @@ export interface WaitQuestion {
   readonly runTimeRoseAt?: number | undefined;
   /** Whether a job is held too long. */
   readonly isHeld: boolean;
-  /** Whether the messages wait too long, and the leader knows no earlier time to compare with. */
-  readonly lacksPast: boolean;
 }
 
 export interface SampledSend extends Traits {
@@ -76,15 +74,12 @@ export function questionOf(
     runTimeRoseAt: slowed && msOf(slowed.runTimeRoseAt!),
     // A webhook's request that hangs ends by its timeout, so it is never held too long.
     isHeld: waits.some(({ cause }) => cause === 'held_too_long' || cause === 'webhook_down'),
-    lacksPast: waits.some(
-      ({ cause, facts }) => cause === 'falling_behind' && changesIn(facts) === undefined,
-    ),
   };
-  return flooded || slowed || question.isHeld || question.lacksPast ? question : undefined;
+  return flooded || slowed || question.isHeld ? question : undefined;
 }
 
-export const asksForRuns = ({ runTimeRoseAt, isHeld, lacksPast }: WaitQuestion): boolean =>
-  runTimeRoseAt !== undefined || isHeld || lacksPast;
+export const asksForRuns = ({ runTimeRoseAt, isHeld }: WaitQuestion): boolean =>
+  runTimeRoseAt !== undefined || isHeld;
 
 /**
  * The start of the time whose messages count as earlier: five minutes, or longer until it has

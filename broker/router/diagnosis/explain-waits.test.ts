@@ -132,16 +132,11 @@ test('a flood of delayed messages that come due together is named', () =>
     );
   }));
 
-test('without earlier messages, the answer says what most messages share, and that nothing could be compared', () =>
+test('without earlier messages, no value is named, however common it is', () =>
   withQueue(async (q) => {
     await q.send(280, 88213);
     await q.work(10);
-    const [{ kind = '', sentence = '' } = {}] = await q.findings();
-    assert.is(kind, 'uncompared');
-    assert.is(
-      sentence,
-      '240 of 280 waiting messages have project 88213. Nothing earlier is known, so nothing could be compared.',
-    );
+    assert.equal(await q.findings(), []);
   }));
 
 test('jobs that are held too long are named by their input', () =>

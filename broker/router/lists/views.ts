@@ -91,7 +91,9 @@ export function reasonsOf(
   if (work.length > 0) {
     Object.assign(health.symptoms, changesOf(work, health));
   }
-  return verdict(health, isAllowed(directory.catalog, actor, 'browse', record));
+  const { catalog } = directory;
+  const mayRead = isAllowed(catalog, actor, 'browse', record);
+  return verdict({ ...health, featureLevel: catalog.featureLevel }, mayRead);
 }
 
 function changesOf(work: readonly Work[], { counts, symptoms: { held } }: Health): Symptoms {

@@ -42,14 +42,14 @@ export async function sampleWaits(
 ): Promise<WaitSample> {
   const { question, share } = query;
   const sets = new WaitSets(source, groupIn(source, query.group), share);
-  const { arrivals, lacksPast } = question;
+  const { arrivals } = question;
   const needsRuns = asksForRuns(question);
   // The leases change fastest, so they are taken first.
   const running = needsRuns ? await sets.running() : nothing;
   return {
     running,
     finished: needsRuns ? await sets.finished(question) : [],
-    ready: arrivals || lacksPast ? await sets.ready() : nothing,
+    ready: arrivals ? await sets.ready() : nothing,
     earlier: arrivals ? await sets.sent(earlierFrom(arrivals), arrivals.roseAt) : nothing,
     arrived: arrivals
       ? mergeSets([

@@ -91,7 +91,9 @@ class Site {
       this.#latestOther.sentAt > curedAt && this.#latestOther.waitedMs < curedWaitMs;
     await waitUntil('the other jobs are prompt again', isPrompt, { seen: () => this.#latestOther });
     await waitUntil('a postponed job has its turn', () => this.#culpritRuns > culpritRuns);
-    (await type('queue', 'why', queueName)).says(/postponed: matches of \S+ run at \d+\/[sm]\./);
+    (await type('queue', 'why', queueName)).says(
+      /postponed: matches of \S+ run when no other message/,
+    );
     this.isSending = false;
     await Promise.all(this.#senders);
     this.runMs = () => 0;
@@ -103,7 +105,7 @@ class Site {
 }
 
 const offer = (search: string) =>
-  new RegExp(`^Late: 1 queue[^]*chasqui queue postpone builds --search ${search} --rate `);
+  new RegExp(`^Late: 1 queue[^]*chasqui queue postpone builds --search ${search} --when-idle`);
 
 const flood: Incident = {
   name: 'a flood that goes on is postponed',

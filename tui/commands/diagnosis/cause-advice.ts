@@ -20,12 +20,13 @@ type AdvisedReason = Omit<Reason, 'causes'> &
  */
 export function withAdvice(
   reason: Reason,
+  verdict: readonly Reason[],
   group: Named,
   context: CommandContext,
   reader: Reader,
 ): AdvisedReason {
   const advise = (failure?: FailureCause) =>
-    printedAdvice(adviceOf(reason, group, failure), context, reader);
+    printedAdvice(adviceOf(reason, group, failure, verdict), context, reader);
   const { causes: failures, ...plain } = reason;
   const causes = failures?.map((failure) => {
     const printed = advise(failure);

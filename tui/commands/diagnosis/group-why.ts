@@ -42,7 +42,7 @@ export const why = (kind: GroupKind) =>
         });
       const reader = await readerOf(context, { kind: kind.word, name });
       for (const reason of reasons) {
-        yield withAdvice(reason, { noun: kind.noun, name }, context, reader);
+        yield withAdvice(reason, reasons, { noun: kind.noun, name }, context, reader);
       }
     },
   });

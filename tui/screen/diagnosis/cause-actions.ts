@@ -136,8 +136,18 @@ function actionsOnWorst(screen: Screen, cause: BrokerCause): Action[] {
 function offeredPostponement(screen: Screen, { group, advice }: Examined): Action {
   const { noun, name } = groupNameOf(group);
   const { command } = advice[0]!.repair!;
-  const offered = (option: string) => command[command.lastIndexOf(option) + 1]!;
-  const values = { name, search: offered('--search'), rate: offered('--rate') };
+  const options = command.slice(3);
+  const offered = (option: string) =>
+    options.filter((_, index) => options[index - 1] === option).join('\n');
+  const values = {
+    name,
+    search: offered('--search'),
+    or: offered('--or'),
+    whenIdle: options.includes('--when-idle') ? 'yes' : 'no',
+    maxLeased: offered('--max-leased'),
+    rate: offered('--rate'),
+    for: offered('--for'),
+  };
   return verbAction(screen, {
     verb: `${noun} postpone`,
     key: 'postpone',

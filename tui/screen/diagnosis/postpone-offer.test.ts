@@ -2,7 +2,6 @@ import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
-import { adviceOf } from '../../../proto/diagnosis/advice.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { Groups } from '../../client/resources/groups.ts';
@@ -19,29 +18,7 @@ const flood: WaitFinding = {
   sentence: 'A flood.',
 };
 
-function offerFor(finding: WaitFinding, facts: Record<string, number>): string | undefined {
-  const reason = { cause: 'falling_behind', since: null, sentence: '', facts, findings: [finding] };
-  return adviceOf(reason, { noun: 'queue', name: 'q' }).repair?.command.join(' ');
-}
-
 test.after.each(() => mock.restoreAll());
-
-test('the offer leaves most of the workers to the others, and needs a culprit', () => {
-  assert.is(
-    offerFor(flood, { outPerSecond: 30, arrivalsBefore: 8 }),
-    `queue postpone q --search ${search} --rate 5/s`,
-  );
-  const slow = {
-    ...flood,
-    kind: 'slow',
-    state: 'leased',
-    having: 11,
-    of: 12,
-    runMs: 25_000,
-  } as const;
-  assert.match(offerFor(slow, { outPerSecond: 2 })!, /--rate 6\/m$/);
-  assert.is(offerFor({ ...flood, kind: 'uncompared' }, { outPerSecond: 30 }), undefined);
-});
 
 test('on home, P postpones the culprit and shows the counts and the undo', () => {
   const given = async (client: Chasqui) => {

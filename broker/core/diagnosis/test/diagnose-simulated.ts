@@ -61,7 +61,7 @@ function recordedAttempts({ events }: SimulatedQueue) {
 
 function sampleOf(queue: SimulatedQueue, question: WaitQuestion): WaitSample {
   const { jobs, now } = queue;
-  const { arrivals, lacksPast } = question;
+  const { arrivals } = question;
   const sent = (from: number, until: number) =>
     setOf(jobs.filter(({ sentAt }) => sentAt >= from && sentAt < until));
   const running = spreadOver(queue.running, setLengthMax).map((attempt) => ({
@@ -73,7 +73,7 @@ function sampleOf(queue: SimulatedQueue, question: WaitQuestion): WaitSample {
   }));
   const finished = finishedRuns(asksForRuns(question) ? recordedAttempts(queue) : []);
   return {
-    ready: setOf(arrivals || lacksPast ? queue.ready : []),
+    ready: setOf(arrivals ? queue.ready : []),
     earlier: arrivals ? sent(earlierFrom(arrivals), arrivals.roseAt) : setOf([]),
     arrived: arrivals ? sent(arrivals.roseAt, now + 1) : setOf([]),
     running: { messages: running, total: queue.running.length },

@@ -1,0 +1,145 @@
+// The cure for a wait that has culprits: one command that postpones all of them.
+//
+// A queue has one rule, and a second one replaces it. So an offer repeats the searches and the
+// conditions of the present rule, and only adds to them.
+
+import { limits } from '../limits.ts';
+import { rateOf } from '../text/typed-rate.ts';
+import type { Advice, Asked } from './cause-row.ts';
+import { type Conditions, type KnownRule, knowsConditions, ruleIn } from './postponing.ts';
+import { type Culprit, culpritsIn } from './wait-findings.ts';
+
+const hourMs = 3_600_000;
+/** The share of the workers' time that a rate leaves to the culprit. */
+const culpritShare = 1 / 4;
+
+/** Adds the offer to the advice for a wait, if postponing its culprits would help the others. */
+export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Asked): Advice {
+  const culprits = culpritsIn(verdict);
+  const rule = ruleIn(verdict);
+  // Slow jobs also need a repair of their own.
+  const kept = culprits.some(isSlow) ? `${advice.text} ` : '';
+
+  const inTheWay = culprits.filter(isInTheWay);
+  if (rule && culprits.length > 0 && isAtWork(rule, inTheWay, facts)) {
+    return { ...advice, text: `${kept}The rule that postpones these messages is at work.` };
+  }
+  if (inTheWay.length === 0) {
+    return advice;
+  }
+
+  const options = knowsConditions(facts)
+    ? optionsWithConditions(inTheWay, rule)
+    : optionsWithRate(inTheWay[0]!, rule, facts);
+  if (options === undefined) {
+    return advice;
+  }
+  return {
+    ...advice,
+    text: `${kept}To let the others through, check that these messages may wait.`,
+    // The culprits wait longer, so a person must decide.
+    repair: { command: own('postpone', ...options), isSafe: false },
+    key: ['postpone', 'postpones them'],
+  };
+}
+
+const isSlow = ({ kind }: Culprit): boolean => kind === 'slow';
+
+/** Whether other messages wait behind a culprit. A flood may be gone, or have the queue alone. */
+const isInTheWay = (culprit: Culprit): boolean =>
+  isSlow(culprit) || (!culprit.isAlone && (culprit.having !== 0 || culprit.goesOn === true));
+
+/** Whether a rule covers new messages of all culprits, and its conditions hold them back. */
+function isAtWork(rule: KnownRule, culprits: readonly Culprit[], facts: Asked['facts']): boolean {
+  const isCovered = ({ search, kind, having }: Culprit) =>
+    // A rule may select a flood in other words. Then none of the flood is ready.
+    rule.searches.includes(search) || (kind === 'flood' && having === 0);
+  if (rule.endsInMs === 0 || !culprits.every(isCovered)) {
+    return false;
+  }
+  if (!knowsConditions(facts) || !hasConditions(rule)) {
+    return true;
+  }
+
+  const slotsMax = halfOfSlots(culprits);
+  const isRateLow = (rateOf(rule.rate ?? '') ?? Infinity) < Number(facts.outPerSecond ?? Infinity);
+  if (slotsMax === undefined) {
+    return rule.whenIdle || rule.maxLeased !== undefined || isRateLow;
+  }
+  const heldSlots = culprits.filter(isSlow).reduce((sum, { having = 0 }) => sum + having, 0);
+  return rule.maxLeased !== undefined || (isRateLow && heldSlots <= slotsMax);
+}
+
+const hasConditions = ({ rate, whenIdle, maxLeased }: Conditions): boolean =>
+  Boolean(rate || whenIdle || maxLeased);
+
+/** Half of the workers' slots, if a culprit is slow. */
+function halfOfSlots(culprits: readonly Culprit[]): number | undefined {
+  const slow = culprits.find(isSlow);
+  return slow && Math.max(1, Math.floor((slow.slots ?? slow.of) / 2));
+}
+
+/** The options that postpone all culprits. Undefined if the rule has no room for their searches. */
+function optionsWithConditions(
+  culprits: readonly Culprit[],
+  rule: KnownRule | undefined,
+): string[] | undefined {
+  const searches = [...(rule?.searches ?? []), ...culprits.map(({ search }) => search)];
+  const [first, ...others] = new Set(searches);
+  if (others.length > limits.postponeOrMax) {
+    return undefined;
+  }
+
+  const { whenIdle, maxLeased, rate } = conditionsFor(culprits, rule);
+  const leftMs = rule?.endsInMs ?? 0;
+  return [
+    ['--search', first!],
+    others.flatMap((search) => ['--or', search]),
+    whenIdle ? ['--when-idle'] : [],
+    maxLeased ? ['--max-leased', String(maxLeased)] : [],
+    rate ? ['--rate', rate] : [],
+    leftMs > limits.postponeMsDefault ? ['--for', `${Math.ceil(leftMs / hourMs)}h`] : [],
+  ].flat();
+}
+
+function conditionsFor(culprits: readonly Culprit[], rule: KnownRule | undefined): Conditions {
+  // A rule without conditions holds all its matches back. Any condition would let them run.
+  if (rule?.endsInMs && !hasConditions(rule)) {
+    return {};
+  }
+  return { whenIdle: true, maxLeased: rule?.maxLeased ?? halfOfSlots(culprits), rate: rule?.rate };
+}
+
+/**
+ * The options below feature level 9, where a rule has one search and a rate. Undefined if the
+ * command would undo a rule, or if the workers' pace is not known.
+ */
+function optionsWithRate(
+  culprit: Culprit,
+  rule: KnownRule | undefined,
+  facts: Asked['facts'],
+): string[] | undefined {
+  if ((rule && rule.endsInMs !== 0) || facts.outPerSecond === undefined) {
+    return undefined;
+  }
+  const rate = rateText(culpritShare * sparePerSecond(culprit, facts));
+  return ['--search', culprit.search, '--rate', rate];
+}
+
+/** The rate at which the workers could finish the culprit's jobs beside the others. */
+function sparePerSecond({ runMs, having }: Culprit, facts: Asked['facts']): number {
+  const out = Number(facts.outPerSecond);
+  // Slow jobs finish more seldom than the queue's rate suggests. `having` is the number of places
+  // that they hold.
+  if (runMs) {
+    return (1_000 * (having || 1)) / runMs;
+  }
+  return Math.max(out - Number(facts.arrivalsBefore ?? 0), out * culpritShare);
+}
+
+/** A rate as a command takes it, rounded down. It is at least one a minute. */
+function rateText(perSecond: number): string {
+  return perSecond >= 1
+    ? `${Math.floor(perSecond)}/s`
+    : `${Math.max(1, Math.floor(60 * perSecond))}/m`;
+}

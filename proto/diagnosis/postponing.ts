@@ -48,14 +48,23 @@ function ruleOf(facts: RuleFacts): KnownRule | undefined {
 export const knowsConditions = (facts: { readonly featureLevel?: unknown }): boolean =>
   Number(facts.featureLevel) >= conditionsFeatureLevel;
 
-/** Says what a rule does with its matches: "run at 5/s". */
-function fateText({ rate, whenIdle, maxLeased }: Conditions): string {
+/** Says when the matches of a rule run: "at most 4 at once, at 5/s". Empty without a condition. */
+export function conditionsText(
+  { rate, whenIdle, maxLeased }: Conditions,
+  idleWords = 'when no other message can be delivered',
+): string {
   const conditions = [
-    whenIdle && 'when no other message can be delivered',
+    whenIdle && idleWords,
     maxLeased && `at most ${countWords(maxLeased)} at once`,
     rate && `at ${rate}`,
-  ].filter(Boolean);
-  return conditions.length === 0 ? 'wait' : `run ${conditions.join(', ')}`;
+  ];
+  return conditions.filter(Boolean).join(', ');
+}
+
+/** Says what a rule does with its matches: "run at 5/s". */
+function fateText(rule: Conditions): string {
+  const conditions = conditionsText(rule);
+  return conditions === '' ? 'wait' : `run ${conditions}`;
 }
 
 function endText({ endsInMs = 0, whenIdle }: KnownRule): string {

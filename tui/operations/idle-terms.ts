@@ -9,8 +9,6 @@ import { hasCode } from './has-code.ts';
 export interface SearchedGroup extends Pick<Matches, 'state'> {
   readonly name: string;
   readonly search?: string | undefined;
-  /** Whether the search becomes a rule of postponement, which a forgotten error does not stop. */
-  readonly isRule?: boolean;
 }
 
 /** Counts the matches of some terms. It may stop once it has found `enough`. */
@@ -22,7 +20,7 @@ type Count = (terms: readonly string[], enough?: number) => Promise<number>;
  */
 export async function idleTermsText(
   messages: GroupMessages,
-  { name, state, search = '', isRule = false }: SearchedGroup,
+  { name, state, search = '' }: SearchedGroup,
   call: CallOptions,
 ): Promise<string | undefined> {
   const count: Count = async (terms, enough = Number.POSITIVE_INFINITY) => {
@@ -37,7 +35,7 @@ export async function idleTermsText(
     return found;
   };
 
-  const idle = await idleTerms(termsOf(search), count, isRule).catch((error: unknown) => {
+  const idle = await idleTerms(termsOf(search), count).catch((error: unknown) => {
     // The verb itself reports a wrong search, with the right position.
     if (hasCode(error, 'invalid_search')) {
       return [];
@@ -53,7 +51,7 @@ export async function idleTermsText(
     : `The terms ${idle.join(' and ')} exclude no message.`;
 }
 
-async function idleTerms(terms: readonly Term[], count: Count, isRule: boolean): Promise<string[]> {
+async function idleTerms(terms: readonly Term[], count: Count): Promise<string[]> {
   if (terms.some(({ value }) => value === undefined)) {
     return [];
   }
@@ -63,7 +61,7 @@ async function idleTerms(terms: readonly Term[], count: Count, isRule: boolean):
     if ((await count([...selecting, withoutNegation(term)], 1)) > 0) {
       return true;
     }
-    if (isRule || term.field?.toLowerCase() !== 'error') {
+    if (term.field?.toLowerCase() !== 'error') {
       return false;
     }
     // `!error:TEXT` also excludes the messages whose error is forgotten. No term finds them.

@@ -8,6 +8,7 @@ import {
 } from '../../../proto/http/matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { matchesFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { ruleSearchFault } from '../../../proto/text/rule-search.ts';
 import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
@@ -133,6 +134,7 @@ export class RoutedMatches {
   postpone(actor: Actor, name: string, request: PostponeRequest): Promise<Postponement> {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       checkFields(PostponeRequest, request);
+      mustSuitRule(request);
       const { search, rate, forMs = limits.postponeMsDefault } = request;
       mustSelect(search);
       if (rate !== undefined && parseRate(rate) === undefined) {
@@ -202,6 +204,13 @@ function mustSelect(search: string): void {
     throw new BrokerError('invalid_search', { detail });
   }
   parseSearchInSteps(search, 0);
+}
+
+function mustSuitRule({ search, or = [] }: PostponeRequest): void {
+  const detail = ruleSearchFault([search, ...or]);
+  if (detail !== undefined) {
+    throw new BrokerError('invalid_search', { detail });
+  }
 }
 
 async function deleteBatch(

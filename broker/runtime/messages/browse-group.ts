@@ -1,3 +1,4 @@
+import { shownDueTime } from '../../../proto/postponement.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
@@ -125,7 +126,7 @@ function browsed(
     offset,
     bytes,
     attempts: exception?.attempts ?? 0,
-    dueAt: state === 'scheduled' ? exception?.at : undefined,
+    dueAt: state === 'scheduled' ? shownDueTime(exception?.at) : undefined,
     leaseUntil: lease?.deadline,
     consumer: lease?.consumer,
     reason: cause?.reason,

@@ -4,6 +4,7 @@ import {
   Outcome,
   PurgeScope,
 } from '../../../proto/log/log-messages.ts';
+import { shownDueTime } from '../../../proto/postponement.ts';
 import type { MessageEvent } from '../queries/partition-query.ts';
 
 export const droppedReasons: Readonly<Record<number, string>> = {
@@ -116,7 +117,7 @@ function returned({ returned: entry }: IEntry, { group, offset }: Place): Event 
 function postponed({ postponed: entry }: IEntry, { group, offset }: Place): Event | undefined {
   const message =
     entry?.group === group ? entry.messages?.find((each) => each.offset === offset) : undefined;
-  return message && { type: 'postponed', dueAt: message.dueAt ?? 0 };
+  return message && { type: 'postponed', dueAt: shownDueTime(message.dueAt ?? 0) };
 }
 
 function revived({ due, redriven, sought }: IEntry, place: Place): Event | undefined {

@@ -1,4 +1,5 @@
 import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
+import { shownDueTime } from '../../../proto/postponement.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
@@ -144,7 +145,8 @@ async function statusIn(
       ? {}
       : { leaseUntil: lease.deadline, consumer: lease.consumer, ...last, ...progress };
   const reason = await endReason(source, group, offset, state);
-  const due = dueAt === undefined ? {} : { dueAt, ...postponedMark(group, offset) };
+  const due =
+    dueAt === undefined ? {} : { dueAt: shownDueTime(dueAt), ...postponedMark(group, offset) };
   const expiresAt =
     state === 'ready' || state === 'scheduled' ? group.deadlineOf(offset, publishedAt) : undefined;
   const expiry = Number.isFinite(expiresAt) ? { expiresAt } : {};

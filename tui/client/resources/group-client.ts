@@ -385,15 +385,19 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
 
   /**
    * Makes the matches of a search wait, so that the other messages go first: the ready ones, and
-   * those that become ready during `forMs`. It replaces an earlier rule.
-   * `retry({ postponed: true })` undoes it.
-   * @throws ChasquiError `invalid_search`, `forbidden`, `upgrade_needed`.
+   * those that become ready during `forMs`. With `whenIdle`, the matches get all the time that the
+   * others leave. It replaces an earlier rule. `retry({ postponed: true })` undoes it.
+   * @throws ChasquiError `invalid_search`, also for `error:`, `cause:` and `consumer:`;
+   * `forbidden`, `upgrade_needed`.
    */
   postpone(search: string, options?: PostponeOptions): Promise<Postponement> {
     return this.#groups.messages.matches.postpone(this.name, search, options);
   }
 
-  /** Returns the number of postponed messages, and the rule of `postpone` while it lasts. */
+  /**
+   * Returns the number of postponed messages, and the rule of `postpone`. A rule stays after its
+   * `until` while it still holds messages.
+   */
   postponement(options?: CallOptions): Promise<Postponement> {
     return this.#groups.messages.matches.postponement(this.name, options);
   }

@@ -74,11 +74,18 @@ export interface DeleteMatchesOptions extends CallOptions {
     | undefined;
 }
 
+/**
+ * A postponed message is delivered when all given conditions hold: `whenIdle`, `maxLeased` and
+ * `rate`. Without any, the matches wait until the rule ends, and then return at once.
+ */
 export interface PostponeOptions extends CallOptions {
-  /**
-   * The rate at which matches run, such as `5/s`. Default: they wait until the rule ends, and then
-   * return at once.
-   */
+  /** Further searches. The rule covers a message that matches any of its searches. */
+  readonly or?: readonly string[] | undefined;
+  /** Delivers a match only when no other message can be delivered. */
+  readonly whenIdle?: boolean | undefined;
+  /** The most matches that run at a time. */
+  readonly maxLeased?: number | undefined;
+  /** The highest rate at which matches run, such as `5/s`. */
   readonly rate?: string | undefined;
   /** How long the rule covers further matches, in ms. Default: an hour. */
   readonly forMs?: number | undefined;
@@ -98,7 +105,15 @@ const deleteUsage: Usage<DeleteMatchesOptions> = {
 };
 const postponeUsage: Usage<PostponeOptions> = {
   call: 'postpone(search, …)',
-  takes: { rate: true, forMs: true, onProgress: true, ...callOptions },
+  takes: {
+    or: true,
+    whenIdle: true,
+    maxLeased: true,
+    rate: true,
+    forMs: true,
+    onProgress: true,
+    ...callOptions,
+  },
   isHarmful: () => true,
 };
 
@@ -190,9 +205,20 @@ export class GroupMatches {
     search: string,
     given: PostponeOptions = {},
   ): Promise<Postponement> {
-    const { rate, forMs, onProgress, ...options } = knownOptions(given, postponeUsage);
+    const { or, whenIdle, maxLeased, rate, forMs, onProgress, ...options } = knownOptions(
+      given,
+      postponeUsage,
+    );
     mustSearch(search);
-    const body = encodeJson({ search, rate, forMs } as PostponeRequest);
+    // An older node refuses the fields that it does not know, also if they ask for nothing.
+    const body = encodeJson({
+      search,
+      or: or?.length === 0 ? undefined : or,
+      whenIdle: whenIdle === false ? undefined : whenIdle,
+      maxLeased,
+      rate,
+      forMs,
+    } as PostponeRequest);
     const path = this.#paths.postpone(group);
     let state = await this.#ask<Postponement>({
       ...options,

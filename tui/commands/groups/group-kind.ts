@@ -89,7 +89,7 @@ const whyColumn: TableColumn<GroupView> = {
   cell: ({ why }) => why?.[0]?.cause.replaceAll('_', ' ') ?? '',
 };
 
-/** Adds the search to the rule of postponement in a view, if the user may read the messages. */
+/** Adds the searches to the rule of postponement in a view, if the user may read the messages. */
 export async function withRuleSearch(
   kind: GroupKind,
   view: GroupView,
@@ -100,7 +100,7 @@ export async function withRuleSearch(
   }
   try {
     const { rule } = await kind.group(await client(), view.name).postponement(call);
-    return { ...view, postponeRule: { ...view.postponeRule, search: rule?.search } };
+    return { ...view, postponeRule: { ...view.postponeRule, search: rule?.search, or: rule?.or } };
   } catch (error) {
     if (hasCode(error, 'forbidden')) {
       return view;

@@ -208,4 +208,30 @@ for (const [maxFeatureLevel, postponed] of [
     ));
 }
 
+test('postpone warns of each limit that its messages will fill', () =>
+  withCommands(async ({ run }) => {
+    const warningFor = async (name: string, ...options: string[]) => {
+      succeeded(await run(['queue', 'create', name, ...options]));
+      return succeeded(await run(`queue postpone ${name} --search a --yes`)).err;
+    };
+
+    assert.match(
+      await warningFor('a', '--max-length', '1000'),
+      /max-length of 1,000.*refuses.*queue update/,
+    );
+    assert.match(
+      await warningFor('b', '--max-bytes', '1MiB', '--overflow', 'drop-oldest'),
+      /max-bytes of 1MiB.*drops postponed/,
+    );
+    assert.is(await warningFor('c'), '');
+  }));
+
+test('a term that a rule cannot judge is refused before the question', () =>
+  withCommands(async (rig) => {
+    await sendOrders(rig);
+    for (const words of ['--search error:429', '--search a --or !Consumer:web-1']) {
+      assert.match((await rig.run(`queue postpone q ${words}`)).err, 'Cannot postpone by');
+    }
+  }));
+
 test.run();

@@ -1,25 +1,28 @@
+import { conditionsText } from '../../../proto/diagnosis/postponing.ts';
 import { limits } from '../../../proto/limits.ts';
+import { ruleSearchFault } from '../../../proto/text/rule-search.ts';
 import { parseRate } from '../../../proto/text/typed-rate.ts';
-import type { Postponement } from '../../client/client.ts';
+import type { Matches, Postponement } from '../../client/client.ts';
+import type { GroupView } from '../../operations/group-view.ts';
 import { writeCommand } from '../../text/command-line.ts';
-import { counted, durationText, thousandsText } from '../../text/numbers.ts';
-import { clockText, ruleText } from '../../text/postponement-text.ts';
+import { counted, durationText, sizeText, thousandsText } from '../../text/numbers.ts';
+import { clockText, hasEnded, ruleText } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
-import { usageError } from '../command-error.ts';
+import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { targetOf } from '../connection/target-of.ts';
-import { duration, type Option } from '../option.ts';
+import { duration, flag, integer, type Option, repeated } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { noteNoMatch } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import { countMatches, requiredSearch, requiredSearchOption } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
-import { noteIdleTerms, withIdleTerms } from './idle-terms.ts';
+import { withIdleTerms } from './idle-terms.ts';
 
 const rate: Option<string | undefined> = {
-  describe: 'Matches run at this rate, such as 5/s or 30/m; default: they wait until the rule ends',
-  hint: 'Such as 5/s or 30/m; empty: matches wait until the rule ends',
+  describe: 'Matches run at most at this rate, such as 5/s or 30/m',
+  hint: 'Such as 5/s or 30/m; empty for no limit',
   placeholder: 'rate',
   absent: undefined,
   parse: (typed) => {
@@ -30,9 +33,13 @@ const rate: Option<string | undefined> = {
   },
 };
 
-const allAtOnce = 'Without --rate, they then return all at once.';
+const or: Option<readonly string[]> = {
+  ...repeated('search', 'Also postpone the matches of this search; may be repeated'),
+  hint: 'Further searches, one in each line',
+  fromForm: (typed) => typed.split('\n').filter((line) => line.trim() !== ''),
+};
 
-const asRule = { state: 'ready', isRule: true } as const;
+const allAtOnce = 'Without --when-idle, --max-leased or --rate, they then return all at once.';
 
 type Postponed = Postponement & { readonly name: string; readonly undo: string };
 
@@ -40,10 +47,17 @@ export const postpone = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} postpone`,
     summary: 'Make the matches of a search wait, so that the others go first',
-    details: `It covers the ready messages, and those that become ready during --for. They count as scheduled, and not as failed. Leased messages are left alone. A ${kind.word} has one such rule, and a second one replaces it. \`${kind.noun} retry --postponed\` undoes it.`,
+    details: `It covers the ready messages, and those that become ready during --for. The oldest one is delivered when all given conditions hold: --when-idle, --max-leased and --rate. Without any, they wait until --for is over. They count as scheduled, and not as failed. Leased messages are left alone. A ${kind.word} has one such rule, and a second one replaces it. \`${kind.noun} retry --postponed\` undoes it.`,
     arguments: { name: kind.argument },
     options: {
       search: { ...requiredSearchOption, required: true },
+      or,
+      whenIdle: flag('Matches run only when no other message can be delivered'),
+      maxLeased: integer(
+        'At most this many matches run at a time; for slow jobs',
+        1,
+        limits.leasedMax,
+      ),
       rate,
       for: duration('How long the rule covers further matches; default 1h', {
         min: 1_000,
@@ -52,52 +66,143 @@ export const postpone = (kind: GroupKind) =>
       yes: confirmFlag,
     },
     examples: [
+      `chasqui ${kind.noun} postpone ${kind.example} --search json.project:88213 --when-idle`,
+      `chasqui ${kind.noun} postpone ${kind.example} --search name:export --or name:import --max-leased 2`,
       `chasqui ${kind.noun} postpone ${kind.example} --search json.project:88213 --rate 5/s --for 1h`,
     ],
     client: true,
     deletesNothing: true,
     needs: right(kind, 'deleteMessage'),
     async question({ args: { name }, options, context }) {
-      const search = requiredSearch(options.search, `${kind.noun} pause`);
-      const { rule } = await kind.group(await context.client(), name).postponement(context.call);
-      const { count, looked } = await countMatches(kind, { name, search, state: 'ready' }, context);
+      const searches = searchesOf(kind, options);
+      const current = await kind.group(await context.client(), name).postponement(context.call);
+      const counts = await countsText(kind, name, searches, context);
+      const warnings = await warningsOf(kind, name, searches, context);
+
       const period = durationText(options.for ?? limits.postponeMsDefault);
-      const fate = options.rate
-        ? `will run at ${options.rate}.`
-        : `will wait until that time is over. ${allAtOnce}`;
-      return [
-        await withIdleTerms(kind, { name, search, ...asRule }, context),
-        rule && `This replaces the rule ${ruleText(rule)}. Its other messages keep their times.`,
-        `${thousandsText(count)} of ${counted(looked, 'waiting message')} match.`,
-        `They, and matches that arrive in the next ${period}, ${fate} Go on?`,
-      ]
-        .filter(Boolean)
-        .join(' ');
+      const conditions = conditionsText(options);
+      const fate = conditions ? `run ${conditions}.` : `wait until that time is over. ${allAtOnce}`;
+      const plan = `They, and matches that arrive in the next ${period}, will ${fate}`;
+      return [...warnings, ...replacedText(current), counts, plan, 'Go on?'].join(' ');
     },
     sentence: ([row]: readonly Postponed[]) => `${resultText(row!).join(' ')} Undo: ${row!.undo}`,
     view: () => text((row: Postponed) => [...resultText(row), `Undo: ${row.undo}`].join('\n')),
     async run({ args: { name }, options, context }) {
-      const search = requiredSearch(options.search, `${kind.noun} pause`);
+      const searches = searchesOf(kind, options);
       const group = kind.group(await context.client(), name);
       await context.confirm();
-      if (options.yes) {
-        await noteIdleTerms(kind, { name, search, ...asRule }, context);
+      if (options.yes && !context.common.quiet) {
+        for (const warning of await warningsOf(kind, name, searches, context)) {
+          context.note(warning);
+        }
       }
+
+      const { whenIdle, maxLeased } = options;
       const undo = writeCommand(targetOf(context), `${kind.noun} retry`, [name], ['--postponed']);
       const state = await withProgress(context, undo, (onProgress) =>
-        group.postpone(search, {
+        group.postpone(searches[0]!, {
           ...context.call,
+          or: options.or,
+          whenIdle,
+          maxLeased,
           rate: options.rate,
           forMs: options.for,
           onProgress,
         }),
       );
-      if (state.rule?.count === 0) {
+
+      if (maxLeased !== undefined && (state.rule?.maxLeased ?? 0) > maxLeased) {
+        context.note(
+          `The limit is above ${maxLeased}, because each partition with matches gets at least 1.`,
+        );
+      }
+      for (const search of state.rule?.count === 0 ? searches : []) {
         await noteNoMatch(context, search, (page) => group.browse(page, context.call));
       }
       return { name, ...state, undo };
     },
   });
+
+/** All searches of a rule. It refuses a wrong one before the question counts its matches. */
+function searchesOf(
+  { noun }: GroupKind,
+  options: { readonly search: string | undefined; readonly or: readonly string[] },
+): string[] {
+  if (options.or.some((search) => search.trim() === '')) {
+    throw usageError('--or must name what to look for.');
+  }
+  if (options.or.length > limits.postponeOrMax) {
+    throw usageError(`--or takes at most ${limits.postponeOrMax} searches.`);
+  }
+
+  const searches = [requiredSearch(options.search, `${noun} pause`), ...options.or];
+  const fault = ruleSearchFault(searches);
+  if (fault !== undefined) {
+    throw new CommandError('invalid_search', fault);
+  }
+  return searches;
+}
+
+/** Counts the ready messages that match any of the searches, each message once. */
+async function countsText(
+  kind: GroupKind,
+  name: string,
+  searches: readonly string[],
+  context: CommandContext,
+): Promise<string> {
+  const found: Matches[] = [];
+  for (const search of searches) {
+    found.push(await countMatches(kind, { name, search, state: 'ready' }, context));
+  }
+
+  const { size } = new Set(found.flatMap(({ pages }) => pages.flatMap(({ ids }) => ids)));
+  // Messages may have arrived between two searches.
+  const looked = Math.max(size, ...found.map((matches) => matches.looked));
+  return `${thousandsText(size)} of ${counted(looked, 'waiting message')} match.`;
+}
+
+/** Warns of the negated terms that exclude nothing, and of a limit that the matches will fill. */
+async function warningsOf(
+  kind: GroupKind,
+  name: string,
+  searches: readonly string[],
+  context: CommandContext,
+): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const search of searches) {
+    warnings.push(await withIdleTerms(kind, { name, search, state: 'ready' }, context));
+  }
+
+  const { options } = await kind.group(await context.client(), name).info(context.call);
+  return [...warnings, limitText(kind, options)].filter(Boolean);
+}
+
+/** Says what happens when postponed messages fill a group. Empty if the group has no limit. */
+function limitText(
+  { noun, word }: GroupKind,
+  { maxLength, maxBytes, overflow }: GroupView['options'],
+): string {
+  const sizes = [
+    maxLength > 0 && `max-length of ${thousandsText(maxLength)}`,
+    maxBytes > 0 && `max-bytes of ${sizeText(maxBytes)}`,
+  ].filter(Boolean);
+  if (sizes.length === 0) {
+    return '';
+  }
+
+  const harm =
+    overflow === 'reject' ? 'refuses the sends of the others too' : 'drops postponed messages';
+  const wayOut = `Raise the limit with ${noun} update, or make room with ${noun} delete --state postponed.`;
+  return `Postponed messages fill the ${word}'s ${sizes.join(' and its ')}. A full ${word} ${harm}. ${wayOut}`;
+}
+
+function replacedText({ rule, postponed }: Postponement): string[] {
+  if (rule === undefined) {
+    return [];
+  }
+  const kept = `Its ${counted(postponed, 'message')} will stay postponed.`;
+  return [`This replaces the rule ${ruleText(rule)}.`, ...(postponed > 0 ? [kept] : [])];
+}
 
 /**
  * Shows how many messages are postponed so far. After an interrupt or an error, says that the rule
@@ -130,10 +235,14 @@ function resultText({ rule, ready }: Postponement): string[] {
   }
   const { count, lastDueAt, leftExpiring, leftOverLimit } = rule;
   const last = lastDueAt && `, ${rule.rate ? 'the last ' : ''}until ${clockText(lastDueAt)}`;
+  const conditions = conditionsText(rule);
   const lines = [
     `${thousandsText(count)} postponed${last ?? ''}. ${readyNow}`,
-    count === 0 && `The rule covers further matches until ${clockText(rule.until)}.`,
-    rule.rate === undefined && allAtOnce,
+    conditions ? `Matches run ${conditions}.` : allAtOnce,
+    lastDueAt === undefined &&
+      (hasEnded(rule)
+        ? 'The rule has ended, and covers no further matches.'
+        : `The rule covers further matches until ${clockText(rule.until)}.`),
     leftExpiring > 0 &&
       `${thousandsText(leftExpiring)} left ready: they, or messages of their key, would have expired.`,
     leftOverLimit > 0 &&

@@ -11,6 +11,7 @@ import {
 import { hasCode } from '../../operations/has-code.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { openDeadLetters } from '../messages/dead-letters.ts';
+import { offeredValues } from '../messages/postpone-actions.ts';
 import { redriveMany } from '../messages/repair-actions.ts';
 import type { Action } from '../page.ts';
 import type { PollCall, Reading } from '../polls.ts';
@@ -135,19 +136,7 @@ function actionsOnWorst(screen: Screen, cause: BrokerCause): Action[] {
  */
 function offeredPostponement(screen: Screen, { group, advice }: Examined): Action {
   const { noun, name } = groupNameOf(group);
-  const { command } = advice[0]!.repair!;
-  const options = command.slice(3);
-  const offered = (option: string) =>
-    options.filter((_, index) => options[index - 1] === option).join('\n');
-  const values = {
-    name,
-    search: offered('--search'),
-    or: offered('--or'),
-    whenIdle: options.includes('--when-idle') ? 'yes' : 'no',
-    maxLeased: offered('--max-leased'),
-    rate: offered('--rate'),
-    for: offered('--for'),
-  };
+  const values = { name, ...offeredValues(advice[0]!.repair!.command) };
   return verbAction(screen, {
     verb: `${noun} postpone`,
     key: 'postpone',

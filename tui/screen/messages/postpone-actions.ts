@@ -1,4 +1,5 @@
 import type { Queue, Subscription } from '../../client/client.ts';
+import type { Values } from '../../commands/verb.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { ruleText } from '../../text/postponement-text.ts';
 import type { Action } from '../page.ts';
@@ -20,11 +21,25 @@ export function postponeAction(
     form: {
       title: `Postpone messages of ${name}`,
       values,
-      focus: values.search ? 'rate' : 'search',
+      focus: values.search ? 'whenIdle' : 'search',
     },
     refusal: name === '' && 'No queue or subscription is selected.',
     isJob: true,
   });
+}
+
+/** The values of the form of `postpone` for the words of such a command. */
+export function offeredValues(command: readonly string[]): Values {
+  const after = (option: string) =>
+    command.filter((_, index) => command[index - 1] === option).join('\n');
+  return {
+    search: after('--search'),
+    or: after('--or'),
+    whenIdle: command.includes('--when-idle') ? 'yes' : 'no',
+    maxLeased: after('--max-leased'),
+    rate: after('--rate'),
+    for: after('--for'),
+  };
 }
 
 /** The action that undoes a postponement. */
@@ -47,7 +62,7 @@ export function undoPostponeAction(
 
 /**
  * The lines about the postponed messages of a group and its rule. Only readers get the rule's
- * search.
+ * searches.
  */
 export function postponementFacts(
   screen: Screen,
@@ -63,5 +78,6 @@ export function postponementFacts(
   const { value } = screen.read(key, (call) => groupClient(screen, named).postponement(call), {
     everyMs: 60_000,
   });
-  return [`postpones ${ruleText({ ...postponeRule, search: value?.rule?.search })}`, ...count];
+  const rule = { ...postponeRule, search: value?.rule?.search, or: value?.rule?.or };
+  return [`postpones ${ruleText(rule, screen.connection.now())}`, ...count];
 }

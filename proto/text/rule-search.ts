@@ -1,0 +1,29 @@
+import { termsOf } from './search-term.ts';
+
+const noError =
+  'a rule sees no error. Search for what the failing messages share, such as json.customer:42 or name:resize. The command why prints that search.';
+
+/** The fields that only a failed or a leased message has, and why a rule cannot use each. */
+const unknownToRules: ReadonlyMap<string, string> = new Map([
+  ['error', noError],
+  ['cause', noError],
+  [
+    'consumer',
+    'a rule sees only waiting messages, which have no consumer. Search for what the jobs of that consumer share, or stop it.',
+  ],
+]);
+
+/**
+ * Says why some searches cannot be a rule of postponement. Undefined if they can. A rule tests a
+ * message before its delivery. So a term about an attempt would never match, and its negation
+ * always would.
+ */
+export function ruleSearchFault(searches: readonly string[]): string | undefined {
+  for (const { field = '', text } of searches.flatMap(termsOf)) {
+    const reason = unknownToRules.get(field.toLowerCase());
+    if (reason !== undefined) {
+      return `Cannot postpone by ${text}, because ${reason}`;
+    }
+  }
+  return undefined;
+}

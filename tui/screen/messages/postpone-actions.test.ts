@@ -1,0 +1,44 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Chasqui } from '../../client/client.ts';
+import { verbs } from '../../commands/verbs.ts';
+import { withScreen } from '../test/with-screen.ts';
+import { offeredValues } from './postpone-actions.ts';
+
+async function given(client: Chasqui): Promise<void> {
+  await client.queues.create({ name: 'builds' });
+  const payloads = ['big mail', 'big text', 'small mail', 'small text'];
+  await client.queue('builds').send(payloads.map((payload) => ({ payload })));
+}
+
+test('an offered command keeps all its options, and its question counts each match once', () =>
+  withScreen({ given }, async (_, client) => {
+    const options = ['--search', 'big', '--or', 'small text', '--or', 'text', '--when-idle'];
+    const values = offeredValues(['queue', 'postpone', 'builds', ...options, '--max-leased', '2']);
+    const verb = verbs['queue postpone'].prepare({ name: 'builds', ...values });
+
+    assert.is(
+      verb.shellText,
+      "chasqui queue postpone builds --search big --or 'small text' --or text --when-idle --max-leased 2",
+    );
+    assert.match(
+      (await verb.question(client)) ?? '',
+      /^3 of 4 waiting messages match.*at most 2 at once/,
+    );
+  }));
+
+test('postponed messages get a tab, which leaves out a delayed message', () =>
+  withScreen({ given }, async (ui, client) => {
+    const queue = client.queue('builds');
+    await queue.send({ payload: 'big reminder', delayMs: 86_400_000 });
+    await queue.postpone('big');
+
+    await ui.resize(120, 40);
+    await ui.press('1');
+    await ui.until(/scheduled 3 +postponed 2/);
+    await ui.press('hhh');
+    await ui.until(/\[postponed 2\].*due within.*big mail.*big text/s);
+    assert.not.match(ui.text, 'reminder');
+  }));
+
+test.run();

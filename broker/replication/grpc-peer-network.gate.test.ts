@@ -245,6 +245,16 @@ test('a forwarded receive times out a little after its own wait', () =>
     () => ({ settings: { callMs: 100, receiveMarginMs: 3_600_000 } }),
   ));
 
+test('a read that its client can cancel outlasts the timeout of other calls', () =>
+  withPeers(
+    async ({ a, b }) => {
+      b.answer = () => new Promise((resolve) => after(300, () => resolve([])));
+      const call = { type: 'query', partition: 1, query: { type: 'groups', ids: [] } } as const;
+      assert.equal(await a.network.call('b', call, new AbortController().signal), []);
+    },
+    () => ({ settings: { callMs: 100 } }),
+  ));
+
 test('a cancelled call ends even if no answer comes', () =>
   withPeers(
     async ({ a, b }) => {

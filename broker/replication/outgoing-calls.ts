@@ -223,7 +223,8 @@ export class OutgoingCalls {
       throw new PeerUnreachable(this.#target.node, false);
     }
     const client = this.#channel.connected ?? (await this.#channel.connect());
-    return this.#valueOf(await this.#ask(client, bytes, deadlineOf(call, this.#tools), signal));
+    const deadline = deadlineOf(call, this.#tools, signal !== undefined);
+    return this.#valueOf(await this.#ask(client, bytes, deadline, signal));
   }
 
   #ask(
@@ -330,14 +331,19 @@ function tooMany(node: string, max: number): BrokerError {
 
 /**
  * Returns the gRPC deadline for a call to another node, by the system clock. A long-poll's includes
- * its wait time.
+ * its wait time. A read that ends when its client leaves (`isCancellable`) gets as much time as
+ * that client may wait.
  */
 function deadlineOf(
   call: PeerCall,
-  { settings: { callMs, receiveMarginMs }, clock }: LinkTools,
+  { settings: { callMs, readMs, receiveMarginMs }, clock }: LinkTools,
+  isCancellable: boolean,
 ): number {
   if (call.type === 'query' && call.query.type === 'ends') {
     return clock.machineNow() + call.query.waitMs + callMs;
+  }
+  if (call.type === 'query' && isCancellable) {
+    return clock.machineNow() + readMs;
   }
   const isReceive = call.type === 'request' && call.input.type === 'receive';
   return clock.machineNow() + (isReceive ? call.input.waitMs + receiveMarginMs : callMs);

@@ -57,6 +57,8 @@ export const peerSettings = {
    */
   callBytesMax: 16 * 1024 * 1024,
   callMs: 30_000,
+  /** Timeout of a search or a comparison, which also ends when its client leaves. */
+  readMs: limits.connectionIdleMs,
   /**
    * A receive request forwarded to another node times out this long after its long-poll time has
    * passed.

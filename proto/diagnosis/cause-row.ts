@@ -22,6 +22,8 @@ export interface Reason {
   readonly sentence: string;
   /** The sentences that follow the first one. */
   readonly details?: string[];
+  /** Set if a comparison was asked for, but has no result. The last of `details` says so. */
+  readonly missingComparison?: MissingComparison;
   /**
    * For `failing` and `dead_letters`, if a comparison was asked for: the failures by cause, the
    * commonest first.
@@ -39,6 +41,9 @@ export interface Reason {
   /** Only in the first reason of a `why` call: the latest incident that has ended. */
   readonly lastIncident?: Incident;
 }
+
+/** The reason why a comparison has no result. A node sends only `incomplete`. */
+export type MissingComparison = 'open' | 'timed_out' | 'failed' | 'incomplete';
 
 /** The weight of a finding. It decides the order, the sign and the colour. */
 export type Severity = 'failure' | 'warning' | 'fine';

@@ -173,7 +173,7 @@ export const waitsForNode = queueRow({
  * overload a database. More arrivals must have been compared first, because a flood has a better
  * cure.
  */
-function adviseOnWait({ facts, verdict, own }: Asked): Advice {
+function adviseOnWait({ facts, reason, verdict, own }: Asked): Advice {
   const changes = changesIn(facts);
   if (changes?.runTimeRoseAt || culpritsIn(verdict).some(({ kind }) => kind === 'slow')) {
     const text =
@@ -194,7 +194,8 @@ function adviseOnWait({ facts, verdict, own }: Asked): Advice {
   if (facts.consumers === 0) {
     return { look: own('consumers'), text: 'Start the workers.' };
   }
-  if (changes?.arrivalsRoseAt && findingsIn(verdict).length === 0) {
+  const awaitsComparison = changes?.arrivalsRoseAt || reason.missingComparison;
+  if (awaitsComparison && findingsIn(verdict).length === 0) {
     return { look: own('browse'), text: 'First find out whether one kind of message is at fault.' };
   }
   const add = changes

@@ -122,6 +122,10 @@ export const ComparedVerdict = {
   ...Verdict,
   items: exact({
     ...Verdict.items.properties,
+    missingComparison: optionalString({
+      description:
+        'incomplete: a partition did not answer, so `causes` or `findings` are missing. More may be added',
+    }),
     causes: Type.Optional(causes),
     findings: Type.Optional(findings),
     examinedAt: Type.Optional({

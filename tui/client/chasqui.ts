@@ -265,6 +265,7 @@ export class Chasqui implements AsyncDisposable {
       path: statsPaths.why,
       query,
       repeatable: true,
+      isSlowRead: true,
     });
   }
 

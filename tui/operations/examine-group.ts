@@ -6,6 +6,7 @@
 
 import { adviceOf, findingsOf, type Named } from '../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../proto/diagnosis/cause-row.ts';
+import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.ts';
 import { nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
 import { rowOf } from '../../proto/diagnosis/verdict.ts';
 import { failedCountText } from '../../proto/diagnosis/words.ts';
@@ -19,7 +20,7 @@ export interface Examined {
   readonly findings: readonly string[];
   /** The findings of a comparison. They may name the messages of a search, or a worker. */
   readonly compared: readonly { sentence: string; search?: string; name?: string }[];
-  /** The advice, never empty. An error with retries and dead letters has one for each. */
+  /** The advice. An error has one for its retries and one for its dead letters, once compared. */
   readonly advice: readonly Advice[];
 }
 
@@ -67,7 +68,7 @@ function examineError(
     return failure ? [{ reason, failure }] : [];
   });
   if (found.length === 0) {
-    return undefined;
+    return uncompared(group, reasons);
   }
   const countOf = (cause: string) =>
     found.find(({ reason }) => reason.cause === cause)?.failure.count;
@@ -91,6 +92,15 @@ function examineError(
     compared: found.flatMap(({ failure }) => [...failure.shared, ...failure.workers]),
     advice: found.map(({ reason, failure }) => adviceOf(reason, groupNameOf(group), failure)),
   };
+}
+
+/** The part of an error in a group whose comparison is missing. Undefined if it is not missing. */
+function uncompared(group: AffectedGroup, reasons: readonly Reason[]): Examined | undefined {
+  const reason = reasons.find(({ cause }) => cause === group.problem);
+  const sentence = reason && missingComparisonText(reason);
+  return sentence
+    ? { group, since: reason.since, findings: [sentence], compared: [], advice: [] }
+    : undefined;
 }
 
 /** Replaces some of a cause's groups, by their index, and corrects its totals. */

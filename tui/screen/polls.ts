@@ -31,6 +31,8 @@ export interface PollOptions {
    * refresh.
    */
   readonly version?: string;
+  /** Whether a busy node may need long for the answer. The request then gets a minute. */
+  readonly isSlow?: boolean;
 }
 
 interface Poll {
@@ -44,7 +46,7 @@ interface Poll {
   timer?: NodeJS.Timeout | undefined;
 }
 
-const timeoutMs = 10_000;
+const timeouts = { usualMs: 10_000, slowMs: 60_000 };
 /**
  * The time without a key or a message after which the screen rests, and the least interval of its
  * polls then.
@@ -150,13 +152,14 @@ export class Polls {
 
   async #run(poll: Poll): Promise<void> {
     poll.timer = undefined;
-    const { version, everyMs: wantedMs = 1_000 } = poll.options;
+    const { version, everyMs: wantedMs = 1_000, isSlow } = poll.options;
     const { value, error, isLoading = false } = poll.reading;
     const isDue =
       version === undefined || version !== poll.fetchedVersion || isLoading || error !== undefined;
     if (isDue) {
       poll.request = new AbortController();
       const { signal } = poll.request;
+      const timeoutMs = isSlow ? timeouts.slowMs : timeouts.usualMs;
       const reading = await poll.fetch({ signal, timeoutMs }).then(
         (answer) => ({ value: answer, isUnasked: !isLoading }),
         (failure: unknown) => ({ value, error: failure }),

@@ -1,3 +1,4 @@
+import { waitCauses } from '../../../proto/diagnosis/missing-comparison.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
@@ -9,15 +10,6 @@ import {
 } from '../../core/diagnosis/wait-sample.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askIfDefined } from './explain-failures.ts';
-
-/** The reasons that a flood or a slow kind of job can explain. */
-const waitCauses = [
-  'webhook_down',
-  'held_too_long',
-  'key_at_limit',
-  'rate_limited',
-  'falling_behind',
-];
 
 /**
  * Adds the findings about the waiting and running messages to the worst reason for a wait. The

@@ -43,6 +43,7 @@ export class LeaderSurvey {
   readonly signal: AbortSignal | undefined;
   /** The pace of the work with the answers. It ends that work too when the client has left. */
   readonly pace: Pace;
+  #isPatient = false;
 
   constructor(directory: Directory, seconds?: number, signal?: AbortSignal) {
     const until = Math.floor(directory.runtime.now / 1000);
@@ -50,6 +51,14 @@ export class LeaderSurvey {
     this.signal = signal;
     this.pace = new Pace(signal);
     this.span = seconds ? { from: until - seconds, until } : undefined;
+  }
+
+  /**
+   * Lifts the time limit for the next questions, because a busy leader needs long for a sample.
+   * They still end when the client leaves, or when a leader is lost.
+   */
+  waitForSlowLeaders(): void {
+    this.#isPatient = true;
   }
 
   async ask<Q extends PartitionQuery>(
@@ -83,11 +92,8 @@ export class LeaderSurvey {
         return undefined;
       },
     );
-    const answer = await withinTime(
-      runtime.after,
-      hasJustFailed ? afterFailure.answerMs : answerMs,
-      asked,
-    );
+    const limitMs = hasJustFailed ? afterFailure.answerMs : answerMs;
+    const answer = await (this.#isPatient ? asked : withinTime(runtime.after, limitMs, asked));
     if (answer === undefined) {
       this.missing.add(port);
     }

@@ -1,4 +1,5 @@
 import { type AccessRule, type Action, accessTable } from '../../../proto/access-table.ts';
+import { withoutComparison } from '../../../proto/diagnosis/missing-comparison.ts';
 import { type Reason, recounted } from '../../../proto/diagnosis/verdict.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
@@ -51,10 +52,14 @@ export class Overview implements OverviewCalls {
       if (!isCompared) {
         return view!.why;
       }
+      survey.waitForSlowLeaders();
       const figures = { ...view!, now: directory.runtime.now, ageMs: undefined };
       const compared = await explainFailures(survey, record, view!.why);
       const counted = compared.map((reason) => recounted(reason, figures));
-      return explainWaits(survey, record, counted);
+      const explained = await explainWaits(survey, record, counted);
+      return survey.missing.size === 0
+        ? explained
+        : explained.map((reason) => withoutComparison(reason, 'incomplete'));
     });
   }
 

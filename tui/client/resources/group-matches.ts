@@ -141,6 +141,7 @@ export class GroupMatches {
         path: this.#paths.matches(group),
         query,
         repeatable: true,
+        isSlowRead: true,
       },
       query.state,
     );

@@ -228,8 +228,9 @@ export class GroupMessages {
    */
   browse(group: string, query: BrowseQuery = {}, options: CallOptions = {}): Promise<BrowsePage> {
     const path = this.#paths.messages(group);
+    const isSlowRead = query.search !== undefined;
     return this.#calls
-      .ask<BrowsePage>({ ...options, method: 'GET', path, query, repeatable: true })
+      .ask<BrowsePage>({ ...options, method: 'GET', path, query, repeatable: true, isSlowRead })
       .catch((cause: unknown) => explainOlderNode(cause, query.state));
   }
 
@@ -271,8 +272,14 @@ export class GroupMessages {
     query: FinishedQuery = {},
     options: CallOptions = {},
   ): Promise<FinishedPage> {
-    const path = this.#paths.finished(group);
-    return this.#calls.ask({ ...options, method: 'GET', path, query, repeatable: true });
+    return this.#calls.ask({
+      ...options,
+      method: 'GET',
+      path: this.#paths.finished(group),
+      query,
+      repeatable: true,
+      isSlowRead: query.search !== undefined,
+    });
   }
 
   /**

@@ -68,7 +68,7 @@ export class Groups<View> extends RestCalls {
       return await this.calls.ask(call);
     }
     return await this.calls
-      .ask<Reason[]>({ ...call, query: { compare } })
+      .ask<Reason[]>({ ...call, query: { compare }, isSlowRead: true })
       .catch((error: unknown) => {
         // A node of an older release refuses the parameter.
         if (error instanceof ChasquiError && error.code === 'invalid_request') {

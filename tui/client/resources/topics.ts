@@ -182,6 +182,7 @@ export class Topics extends RestCalls {
       path: topicPaths.messages(name),
       query,
       repeatable: true,
+      isSlowRead: query.search !== undefined,
     });
   }
 

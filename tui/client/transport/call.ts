@@ -34,6 +34,11 @@ export interface RestCall extends OwnCallOptions {
   readonly repeatable: boolean | 'once';
   /** Duration of a long-poll, in ms. */
   readonly waitMs?: number | undefined;
+  /**
+   * Whether a healthy node may need long for the answer. A try then lasts until the call's
+   * deadline, because another try would begin the work again.
+   */
+  readonly isSlowRead?: boolean | undefined;
   /** Whether the answer may carry leased messages. An abort then waits for it. */
   readonly leases?: boolean | undefined;
   /**
@@ -64,6 +69,7 @@ export const callFields: Record<keyof RestCall, true> = {
   headers: true,
   repeatable: true,
   waitMs: true,
+  isSlowRead: true,
   leases: true,
   place: true,
   onSent: true,

@@ -255,6 +255,32 @@ test('no answer before the deadline: a read has timed out, of a write the outcom
     );
   }));
 
+test('a comparison or a search gets its whole timeout in one try', () =>
+  withClock(async (pass) => {
+    const read = gate();
+    await withClient(
+      async () => {
+        await read.opened;
+        return { body: {} };
+      },
+      async ({ client, node }) => {
+        const call = { timeoutMs: 60_000 };
+        const query = { search: 'yen' };
+        const answers = [
+          client.queues.why('q', { ...call, compare: true }),
+          client.why({}, call),
+          client.queues.messages.browse('q', query, call),
+          client.queues.messages.matches.page('q', query, call),
+        ];
+        await waitUntil('the node has all calls', () => node.asked.length === answers.length);
+        await pass(50_000);
+        read.open();
+        await Promise.all(answers);
+        assert.is(node.asked.length, answers.length);
+      },
+    );
+  }));
+
 test('a last try that the deadline cuts off does not hide why the others failed', () =>
   withClock(async (pass) => {
     const never = gate();

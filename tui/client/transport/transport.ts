@@ -487,11 +487,14 @@ function lostAnswer(last: ChasquiError, cause: unknown): ChasquiError {
 }
 
 /**
- * The timeout of one try of a call that has `leftMs` in all. A call that cannot be retried waits
- * until its deadline.
+ * The timeout of one try of a call that has `leftMs` in all. A slow read and a call that cannot be
+ * retried wait until their deadline.
  */
-function tryTimeoutMs({ repeatable, waitMs = 0 }: RestCall | MessageCall, leftMs: number): number {
-  return repeatable === true ? Math.min(leftMs, attemptTimeoutMs + waitMs) : leftMs;
+function tryTimeoutMs(
+  { repeatable, waitMs = 0, isSlowRead }: Pick<RestCall, 'repeatable' | 'waitMs' | 'isSlowRead'>,
+  leftMs: number,
+): number {
+  return repeatable === true && !isSlowRead ? Math.min(leftMs, attemptTimeoutMs + waitMs) : leftMs;
 }
 
 function headersOf(

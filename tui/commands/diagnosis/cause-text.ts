@@ -3,6 +3,7 @@ import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
 import { totalsText } from '../../operations/broker-causes.ts';
+import { comparedVerdict } from '../../operations/compared-verdict.ts';
 import {
   adviceOfBroker,
   examine,
@@ -19,6 +20,7 @@ import {
   printedAdvice,
   readerOf,
 } from './advice-lines.ts';
+import { noteSlowComparison } from './more-time.ts';
 
 /** The most queues and subscriptions whose verdicts are asked for. */
 const examinedMax = 10;
@@ -50,10 +52,11 @@ export async function withFindings(
     // The cause is still listed if its queue has just been deleted, or does not answer.
     verdicts.set(
       keyOf(group),
-      await calls.why(group.name, { ...context.call, compare: true }).catch(() => []),
+      await comparedVerdict(calls, group.name, context.call).catch(() => []),
     );
   });
   await Promise.all(asked);
+  noteSlowComparison([...verdicts.values()].flat(), context);
   const { isAdmin } = await readerOf(context);
   return causes.map((cause) => advised(cause, verdicts, isAdmin, context));
 }
@@ -99,9 +102,11 @@ function advised(
   const cause = withExamined(listed, examined);
   const affected = cause.affected.map((group, index): AdvisedGroup => {
     const found = examined[index];
-    return found
-      ? { ...group, findings: found.findings, steps: found.advice.map(printFor([group])) }
-      : group;
+    if (found === undefined) {
+      return group;
+    }
+    const steps = found.advice.map(printFor([group]));
+    return { ...group, findings: found.findings, ...(steps.length > 0 && { steps }) };
   });
   const [worst] = affected;
   const isAlone = cause.queues + cause.subscriptions === 1;

@@ -7,6 +7,7 @@ import { type Chasqui, connect } from '../../client/client.ts';
 import { type Asked, problem } from '../../client/test/scripted-node.ts';
 import { withCluster } from '../../client/test/with-cluster.ts';
 import { runCommandLine, withCommands } from '../test/with-commands.ts';
+import { moreTimeText } from './more-time.ts';
 
 const onTerminal = { terminal: { stdout: true } };
 const ownProcess = `${hostname()}:${process.pid}`;
@@ -153,8 +154,19 @@ test('if the comparison takes too long, why prints the causes without it, and sa
       `queue why q --url ${node!.url} --token x`,
     );
     assert.equal([exitCode, rows[0]?.sentence], [0, 'Late.'], err);
-    assert.match(err, 'too slow to compare the messages');
+    assert.equal(rows[0].details, ['The node was too slow to compare the messages.']);
+    assert.not.match(rows[0].advice, /add consumers/i);
+    assert.match(err, 'add --timeout 1m');
   });
+});
+
+test('the advised timeout is longer than the given one', () => {
+  const advice = [undefined, 60_000, 120_000].map((timeout) => moreTimeText({ timeout }));
+  assert.equal(advice, [
+    'To give it more time, add --timeout 1m.',
+    'To give it more time, add --timeout 2m.',
+    'Try again later.',
+  ]);
 });
 
 test('why does not wait for a node that cannot tell the rights of the user', () => {

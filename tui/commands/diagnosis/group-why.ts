@@ -1,4 +1,5 @@
 import { verdict } from '../../../proto/diagnosis/verdict.ts';
+import { comparedVerdict } from '../../operations/compared-verdict.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { defineCommand } from '../command.ts';
@@ -6,6 +7,7 @@ import type { GroupKind } from '../groups/group-kind.ts';
 import { text } from '../print/view.ts';
 import { readerOf } from './advice-lines.ts';
 import { reasonText, withAdvice } from './cause-advice.ts';
+import { noteSlowComparison } from './more-time.ts';
 
 export const why = (kind: GroupKind) =>
   defineCommand({
@@ -24,25 +26,16 @@ export const why = (kind: GroupKind) =>
     async *run({ args: { name }, context }) {
       const { client, call } = context;
       const groups = kind.calls(await client());
-      const reasons = await groups
-        .why(name, { ...call, compare: true })
-        .catch(async (error: unknown) => {
-          if (hasCode(error, 'route_not_found')) {
-            return verdict(healthFromCounts(await groups.info(name, call)), false);
-          }
-          if (!hasCode(error, 'timed_out')) {
-            throw error;
-          }
-          // A busy node reads its sample slowly, but knows the causes at once.
-          const uncompared = await groups.why(name, call);
-          context.note(
-            'The node was too slow to compare the messages. To see who is at fault, add --timeout 1m.',
-          );
-          return uncompared;
-        });
+      const reasons = await comparedVerdict(groups, name, call).catch(async (error: unknown) => {
+        if (!hasCode(error, 'route_not_found')) {
+          throw error;
+        }
+        return verdict(healthFromCounts(await groups.info(name, call)), false);
+      });
       const reader = await readerOf(context, { kind: kind.word, name });
       for (const reason of reasons) {
         yield withAdvice(reason, reasons, { noun: kind.noun, name }, context, reader);
       }
+      noteSlowComparison(reasons, context);
     },
   });

@@ -9,6 +9,7 @@ import { integer, optional } from '../option.ts';
 import { text } from '../print/view.ts';
 import { commandLine } from './advice-lines.ts';
 import { causeText, withFindings } from './cause-text.ts';
+import { moreTimeText } from './more-time.ts';
 
 export const why = defineCommand({
   name: 'why',
@@ -50,6 +51,11 @@ async function askCauses(
 ): Promise<BrokerCauses> {
   const answer = await brokerCauses(await context.client(), query, context.call).catch(
     (error: unknown) => {
+      if (hasCode(error, 'timed_out')) {
+        const slow = `The node did not list the causes in time. ${moreTimeText(context.common)}`;
+        const quick = commandLine(context, ['queue', 'ls']);
+        throw new CommandError('timed_out', `${slow} This is quicker: ${quick} --sort trouble`);
+      }
       if (!hasCode(error, 'route_not_found')) {
         throw error;
       }

@@ -17,14 +17,10 @@ import type { Action } from '../page.ts';
 import type { PollCall, Reading } from '../polls.ts';
 import { type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import {
-  fetchGroup,
-  groupActions,
-  type ListedGroup,
-  readComparison,
-} from '../views/queues/queues.ts';
+import { fetchGroup, groupActions, type ListedGroup } from '../views/queues/queues.ts';
 import { showResource } from '../views/resource-page.ts';
 import { isOfCluster } from './causes.ts';
+import { readCompared, readComparison } from './comparison.ts';
 
 /** Reads the queue or subscription that a cause affects most. */
 export function readWorstGroup(
@@ -48,9 +44,11 @@ export function readExamined(
   if (group === undefined || adviceOfBroker(listed)) {
     return { cause: listed };
   }
+  const named = groupNameOf(group);
+  const live = () => readWorstGroup(screen, listed)?.value?.why ?? [];
   const worst =
-    examine(listed, group, readComparison(screen, groupNameOf(group))) ??
-    examine(listed, group, readWorstGroup(screen, listed)?.value?.why ?? []);
+    examine(listed, group, readComparison(screen, named).value ?? []) ??
+    examine(listed, group, readCompared(screen, named, live()));
   if (worst === undefined) {
     return { cause: listed };
   }

@@ -111,7 +111,8 @@ export class CauseList extends List<BrokerCause> {
     const title = [span(isFocused ? '▸ ' : ''), ...box.title];
     const scope = span(`  ${scopeText(cause)}`.trimEnd());
     const hasRoom = lineWidth([...title, scope]) <= size.width - 2;
-    return { ...box, title: hasRoom ? [...title, scope] : title };
+    const age = readCauses(this.#screen).error === undefined ? [] : [span('  not current', 'warn')];
+    return { ...box, title: [...title, ...(hasRoom ? [scope] : []), ...age] };
   }
 }
 

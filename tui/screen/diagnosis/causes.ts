@@ -18,10 +18,14 @@ interface Causes {
   readonly causes: readonly BrokerCause[];
   /** The number of causes beyond the listed ones. Undefined if an older node may have more. */
   readonly unlisted: number | undefined;
+  /** Whether the rows only stand in for the node's list, which has not come yet. */
+  readonly isStandIn?: boolean;
 }
 
 const causesMax = 100;
-/** The most queues, and the most subscriptions, of an older node that are examined for trouble. */
+/** The time for which home waits for the node's list, before it asks for the worst queues. */
+const standInAfterMs = 2_000;
+/** The most queues, and the most subscriptions, that are examined without the node's list. */
 const groupsMax = 50;
 /** The node examines every queue for its causes. So many queues add a second to the interval. */
 const groupsPerSecond = 2_000;
@@ -35,7 +39,7 @@ export const isOfCluster = ({ kind }: BrokerCause): boolean =>
 /** Reads the causes that need attention, the worst first. */
 export function readCauses(screen: Screen): Reading<Causes> {
   const { droppedPublishes = [] } = screen.connection.totals().value ?? {};
-  const reading = screen.read('causes', (call) => fetchCauses(screen, call), paceOf(screen));
+  const reading = readListed(screen);
   const { value, error } = reading;
   if (value === undefined && error === undefined) {
     return reading;
@@ -53,7 +57,23 @@ export function readCauses(screen: Screen): Reading<Causes> {
   );
   const causes = [...(isExplained ? [] : causesOfCluster(screen)), ...listed, ...dropped];
   causes.sort((a, b) => Number(b.severity === 'failure') - Number(a.severity === 'failure'));
-  return { ...reading, value: { causes, unlisted: value ? value.unlisted : 0 } };
+  return { ...reading, value: { unlisted: 0, ...value, causes } };
+}
+
+/**
+ * Reads the node's list of causes. A busy node may need long for it, because it reads the errors of
+ * all queues. Until its first answer, the findings of the worst queues stand in for it.
+ */
+function readListed(screen: Screen): Reading<Causes> {
+  const options = { ...paceOf(screen), isSlow: true };
+  const reading = screen.read('causes', (call) => fetchCauses(screen, call), options);
+  if (reading.value !== undefined) {
+    return reading;
+  }
+
+  const fetch = (call: PollCall) => fetchFindings(screen, call);
+  const { value, ...rest } = screen.read('findings', fetch, { delayMs: standInAfterMs });
+  return value?.causes.length ? { ...rest, value: { ...value, isStandIn: true } } : reading;
 }
 
 /** The time at which the causes of a large broker were last due. */
@@ -91,7 +111,7 @@ async function fetchCauses(screen: Screen, call: PollCall): Promise<Causes> {
 
 /**
  * Makes a row of each finding about the worst queues and subscriptions, for a node that is too old
- * to list causes.
+ * or too busy to list causes.
  */
 async function fetchFindings(screen: Screen, call: PollCall): Promise<Causes> {
   const query = { search: '', sort: 'trouble', at: 'first', limit: groupsMax } as const;

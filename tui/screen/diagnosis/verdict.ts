@@ -1,4 +1,5 @@
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
+import { missingComparisonText } from '../../../proto/diagnosis/missing-comparison.ts';
 import {
   type Reason,
   rankOf,
@@ -6,6 +7,7 @@ import {
   type Severity,
   severityOf,
 } from '../../../proto/diagnosis/verdict.ts';
+import { culpritOf } from '../../../proto/diagnosis/wait-findings.ts';
 import type { Queue, Subscription } from '../../client/client.ts';
 import { keysOf } from '../keys.ts';
 import { isLeaderless } from '../messages/message.ts';
@@ -80,12 +82,15 @@ export const knownText = (group: Queue | Subscription | undefined, text: string)
   group !== undefined && isLeaderless(group) ? '?' : text;
 
 /**
- * The node's sentence, followed by the advice and the key that helps. `compared` has the results of
- * a comparison.
+ * The node's sentence, followed by the advice and the key that helps. `verdict` may have the
+ * results of a comparison.
  */
-export function reasonText(reason: Reason, compared = reason): string {
-  const { text, key } = adviceOf(compared, anyQueue, compared.causes?.[0]);
-  return [reason.sentence, text, key && `${keysOf(key[0])[0]} ${key[1]}`].filter(Boolean).join(' ');
+export function reasonText(reason: Reason, verdict: readonly Reason[] = [reason]): string {
+  const compared = verdict.find(({ cause }) => cause === reason.cause) ?? reason;
+  const { text, key } = adviceOf(compared, anyQueue, compared.causes?.[0], verdict);
+  const finding = culpritOf(compared)?.sentence ?? missingComparisonText(compared);
+  const hint = key && `${keysOf(key[0])[0]} ${key[1]}`;
+  return [reason.sentence, finding, text, hint].filter(Boolean).join(' ');
 }
 
 /** The findings that need attention, worst first. An older node lists them in another order. */

@@ -2,6 +2,7 @@
 import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, thousandsText } from '../../../text/numbers.ts';
 import { errorText } from '../../broker-connection.ts';
+import { readCompared } from '../../diagnosis/comparison.ts';
 import {
   knownText,
   lookOf,
@@ -16,7 +17,7 @@ import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
 import { chartPane } from '../queues/chart-pane.ts';
-import { groupActions, nounOf, readComparison } from '../queues/queues.ts';
+import { groupActions, nounOf } from '../queues/queues.ts';
 import { type Noun, showResource, words } from '../resource-page.ts';
 import { Drawing, type DrawnLane, type Stop } from './drawing.ts';
 import { hasDeadBranch, namesText, receiverLabel, sendersOf } from './edges-and-labels.ts';
@@ -281,16 +282,13 @@ function laneActions(screen: Screen, { group, name }: Lane): Action[] {
 /** The troubles of a lane in whole sentences, for the rows that the map does not need. */
 function verdictLines(screen: Screen, lane: DrawnLane, width: number): Line[] {
   const sick = lane.workers.sick?.sentence;
-  const troubles = troublesOf(lane);
-  const compared =
-    troubles.length > 0
-      ? readComparison(screen, { noun: nounOf(lane.group!), name: lane.name })
-      : [];
-  const lines = troubles.flatMap((reason) => {
-    const text = reasonText(
-      reason,
-      compared.find(({ cause }) => cause === reason.cause),
+  const lines = troublesOf(lane).flatMap((reason) => {
+    const compared = readCompared(
+      screen,
+      { noun: nounOf(lane.group!), name: lane.name },
+      lane.group!.why,
     );
+    const text = reasonText(reason, compared);
     return signedLines(lookOf(reason), `${lane.name}: ${text}`, width);
   });
   return sick === undefined

@@ -2,9 +2,10 @@
 // and subscribers.
 import { topicOfMqttFilter } from '../../../../proto/text/mqtt-names.ts';
 import type { Schedule, Topic } from '../../../client/client.ts';
+import { readComparison } from '../../diagnosis/comparison.ts';
 import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
-import { type ListedGroup, nounOf, readComparison } from '../queues/queues.ts';
+import { type ListedGroup, nounOf } from '../queues/queues.ts';
 import { words } from '../resource-page.ts';
 import type { Lane } from './lanes.ts';
 
@@ -121,7 +122,7 @@ function readWorkers(screen: Screen, group: ListedGroup): Workers {
   const names = distinct(all.filter(({ hasLeft }) => !hasLeft).map((worker) => worker.name));
   const isSuspect = all.length > 1 && all.some(({ failures }) => failures > 0);
   const compared = isSuspect
-    ? readComparison(screen, { noun, name }).flatMap(({ causes = [] }) => causes)
+    ? (readComparison(screen, { noun, name }).value ?? []).flatMap(({ causes = [] }) => causes)
     : [];
   const failing = compared.flatMap(({ workers }) => workers).find(({ isFailing }) => isFailing);
   if (failing) {

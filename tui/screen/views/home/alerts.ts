@@ -23,7 +23,7 @@ export function announceCauses(screen: Screen): void {
   const trouble =
     worst && `${severityLooks[worst.severity].sign} ${worst.title}${scope && ` (${scope})`}`;
   terminal.setTitle([isLost ? '✖ disconnected' : trouble, name].filter(Boolean).join(' - '));
-  if (value === undefined && error === undefined) {
+  if ((value === undefined && error === undefined) || value?.isStandIn) {
     return;
   }
   const state = screen.keep(redCauses);

@@ -1,7 +1,7 @@
 // The views of queues and of subscriptions. Both are called groups, and they differ in little more
 // than a filter.
 
-import type { Reason } from '../../../../proto/diagnosis/verdict.ts';
+import { failureCauses } from '../../../../proto/diagnosis/missing-comparison.ts';
 import { runTimeWords } from '../../../../proto/diagnosis/words.ts';
 import { groupOptions } from '../../../../proto/options.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
@@ -17,6 +17,7 @@ import {
   timeLeftText,
 } from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
+import { readCompared } from '../../diagnosis/comparison.ts';
 import {
   countToken,
   knownText,
@@ -139,16 +140,6 @@ export async function fetchGroup(
   const group = groupClient({ client }, named);
   const [info, why] = await Promise.all([group.info(call), group.why(call)]);
   return { ...info, why };
-}
-
-/**
- * Reads the node's comparison of a group's failed messages with its successes. An older node has
- * none.
- */
-export function readComparison(screen: Screen, group: GroupName): readonly Reason[] {
-  const fetch = (call: PollCall) => groupClient(screen, group).why({ ...call, compare: true });
-  const options = { delayMs: 60, everyMs: 5_000 };
-  return screen.read(`comparison ${group.noun} ${group.name}`, fetch, options).value ?? [];
 }
 
 const isFull = ({ why }: ListedGroup): boolean => why.some(({ cause }) => cause === 'full');
@@ -388,16 +379,20 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
     scheduled: delayedIn(group),
   };
   const states = { ready, leased, ...later, dead, acked, expired, dropped, accepted };
+  const named = { noun: nounOf(group), name: group.name };
+  // The pane has no room for the findings about failures.
+  const waits = why.filter(({ cause }) => !failureCauses.includes(cause));
+  const compared = readCompared(screen, named, waits);
   return {
     verdict: [...new Set([...troublesIn(why), ...why])].flatMap((reason) =>
-      signedLines(lookOf(reason), reasonText(reason), width),
+      signedLines(lookOf(reason), reasonText(reason, compared), width),
     ),
     counts: Object.entries(states).map(([state, count]) => [
       state,
       knownText(group, thousandsText(count)),
     ]),
     facts: [
-      ...postponementFacts(screen, { noun: nounOf(group), name: group.name }, group),
+      ...postponementFacts(screen, named, group),
       ...(readySince
         ? [`waiting time ${shortDurationText(screen.connection.now() - Date.parse(readySince))}`]
         : []),

@@ -1,0 +1,74 @@
+import { mock } from 'node:test';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { type Chasqui, ChasquiError } from '../../client/client.ts';
+import { Groups } from '../../client/resources/groups.ts';
+import { type TestScreen, withScreen } from '../test/with-screen.ts';
+import { calmQueue, queueCases } from './test/cause-cases.ts';
+
+const timeOut = () => Promise.reject(new ChasquiError('timed_out'));
+
+async function fallBehind(client: Chasqui): Promise<void> {
+  await client.queues.create({ name: 'builds' });
+  await client.queue('builds').send({ payload: 1 });
+  const health = () => ({ ...calmQueue, ...queueCases.falling_behind!.health });
+  mock.method(LeaderSurvey.prototype, 'health', health);
+}
+
+/** The words of the panes, without their borders and line breaks. */
+const wordsOf = ({ frame }: TestScreen): string =>
+  frame.picture.panes
+    .flatMap(({ lines }) => lines.map((line) => line.map(({ text }) => text).join('')))
+    .join(' ')
+    .replace(/ +/g, ' ');
+
+/** Waits for words, also while the screen still loads. */
+const untilShown = (ui: TestScreen, words: string) =>
+  waitUntil(`the screen shows ${words}`, () => wordsOf(ui).includes(words), {
+    seen: () => ui.text,
+  });
+
+test.after.each(() => mock.restoreAll());
+
+for (const view of ['home', 'queues']) {
+  test(`${view} advises no more consumers while a comparison is open or has timed out`, () =>
+    withScreen({ view }, async (ui, client) => {
+      const comparison = Promise.withResolvers<void>();
+      const { why } = Groups.prototype;
+      mock.method(
+        Groups.prototype,
+        'why',
+        function (this: Groups<unknown>, ...asked: Parameters<typeof why>) {
+          return asked[1]?.compare ? comparison.promise.then(timeOut) : why.apply(this, asked);
+        },
+      );
+      await fallBehind(client);
+      await untilShown(ui, 'The messages are still being compared.');
+      assert.not.match(wordsOf(ui), /add consumers/i);
+
+      comparison.resolve();
+      await untilShown(ui, 'The node was too slow to compare the messages.');
+      assert.not.match(wordsOf(ui), /add consumers/i);
+    }));
+}
+
+test('home shows the troubled queues although the list of causes has never come', () => {
+  const given = async (client: Chasqui) => {
+    await fallBehind(client);
+    mock.method(client, 'why', timeOut);
+  };
+  return withScreen({ given }, async (ui) => {
+    assert.not.match(await ui.until(/! Falling behind: in 40\/s.*builds/), 'in time');
+  });
+});
+
+test('home keeps its last causes when the list times out, and says that they are old', () =>
+  withScreen({ given: fallBehind }, async (ui, client) => {
+    await ui.until(/! Falling behind/);
+    mock.method(client, 'why', timeOut);
+    await ui.until(/! Falling behind.*not current/);
+  }));
+
+test.run();

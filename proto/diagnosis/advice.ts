@@ -42,6 +42,11 @@ export function findingsOf(reason: Reason, failure?: FailureCause): string[] {
   if (failure === undefined) {
     return [...(reason.details ?? []), ...(reason.findings ?? []).map(({ sentence }) => sentence)];
   }
+  return comparedLines(failure);
+}
+
+/** The results of comparing the messages of one error with the successes. */
+export function comparedLines(failure: FailureCause): string[] {
   const sentences = [...failure.shared, ...failure.workers].map(({ sentence }) => sentence);
   return failure.note ? [...sentences, failure.note] : sentences;
 }

@@ -1,7 +1,9 @@
+import type { BrokerIncidents } from '../../proto/diagnosis/incidents.ts';
 import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type * as api from '../../proto/http/cluster.ts';
 import type { FeedTicket, LatestMessages, LatestQuery } from '../../proto/http/feeds.ts';
 import type { History, HistoryQuery } from '../../proto/http/history.ts';
+import type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
 import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
 import { Definitions } from './definitions/definitions.ts';
@@ -22,6 +24,7 @@ import { Grants, ServiceTokens } from './resources/access.ts';
 import type { ConsumerContext } from './resources/group-client.ts';
 import { Messages } from './resources/messages.ts';
 import { MqttClients } from './resources/mqtt-clients.ts';
+import { explainMissingIncidents } from './resources/older-node.ts';
 import { QueueClient, type QueueDependencies } from './resources/queue-client.ts';
 import { Queues } from './resources/queues.ts';
 import { Schedules } from './resources/schedules.ts';
@@ -267,6 +270,18 @@ export class Chasqui implements AsyncDisposable {
       repeatable: true,
       isSlowRead: true,
     });
+  }
+
+  /**
+   * Lists the times when queues and subscriptions were late or failed, the newest first, as far as
+   * you may see them.
+   * @throws ChasquiError `upgrade_needed`.
+   */
+  incidents(query: BrokerIncidentsQuery = {}, options: CallOptions = {}): Promise<BrokerIncidents> {
+    const path = statsPaths.incidents;
+    return this.#calls
+      .ask<BrokerIncidents>({ ...options, method: 'GET', path, query, repeatable: true })
+      .catch(explainMissingIncidents);
   }
 
   /** Returns the status of the cluster, as the node that answers sees it. */

@@ -9,6 +9,7 @@ export type {
   SharedValue,
   SickWorker,
 } from '../../proto/diagnosis/failure-causes.ts';
+export type { BrokerIncident, BrokerIncidents, Incident } from '../../proto/diagnosis/incidents.ts';
 export type { Cause, Reason } from '../../proto/diagnosis/verdict.ts';
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
 export type {
@@ -44,6 +45,7 @@ export type {
 } from '../../proto/http/feeds.ts';
 export type { FinishedMessage, FinishedPage, FinishedQuery } from '../../proto/http/finished.ts';
 export type { History, HistoryQuery } from '../../proto/http/history.ts';
+export type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
 export type { CancelResult } from '../../proto/http/jobs.ts';
 export type { MatchesPage, Postponement } from '../../proto/http/matches.ts';
 export type {

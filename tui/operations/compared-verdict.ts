@@ -3,26 +3,41 @@
 
 import type { MissingComparison } from '../../proto/diagnosis/cause-row.ts';
 import { withoutComparison } from '../../proto/diagnosis/missing-comparison.ts';
-import type { CallOptions, Chasqui, Reason } from '../client/client.ts';
+import type { CallOptions, Chasqui, Reason, WhyOptions } from '../client/client.ts';
 import { hasCode } from './has-code.ts';
 
 /** The state of a comparison whose call has failed with this error. */
 export const missingAfter = (error: unknown): MissingComparison =>
   hasCode(error, 'timed_out') ? 'timed_out' : 'failed';
 
-/** Fetches the compared verdict. If that takes too long, it fetches the plain one, and marks it. */
+type Groups = Pick<Chasqui['queues'], 'why' | 'incidents'>;
+
+/**
+ * Fetches the compared verdict. If that takes too long, it takes the comparison from the record of
+ * the present incident. Without a record, it fetches the plain verdict, and marks it.
+ */
 export async function comparedVerdict(
-  groups: Pick<Chasqui['queues'], 'why'>,
+  groups: Groups,
   name: string,
-  call: CallOptions,
+  { recorded, ...call }: Omit<WhyOptions, 'compare'>,
 ): Promise<Reason[]> {
   try {
-    return await groups.why(name, { ...call, compare: true });
+    return await groups.why(name, { ...call, compare: true, recorded });
   } catch (error) {
     if (!hasCode(error, 'timed_out')) {
       throw error;
     }
-    const reasons = await groups.why(name, call);
-    return reasons.map((reason) => withoutComparison(reason, 'timed_out'));
   }
+
+  if (!recorded && (await hasRecord(groups, name, call))) {
+    return comparedVerdict(groups, name, { ...call, recorded: true });
+  }
+  const reasons = await groups.why(name, call);
+  return reasons.map((reason) => withoutComparison(reason, 'timed_out'));
+}
+
+/** Whether the node has kept a comparison of a present incident. An older node keeps none. */
+async function hasRecord(groups: Groups, name: string, call: CallOptions): Promise<boolean> {
+  const incidents = await groups.incidents(name, call).catch(() => []);
+  return incidents.some(({ until, findings, causes }) => !until && (findings ?? causes));
 }

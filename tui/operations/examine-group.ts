@@ -10,7 +10,7 @@ import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.
 import { nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
 import { rowOf } from '../../proto/diagnosis/verdict.ts';
 import { failedCountText } from '../../proto/diagnosis/words.ts';
-import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
+import type { AffectedGroup, BrokerCause, FailureCause, Reason } from '../client/client.ts';
 
 /** The part of a cause that lies in one queue or subscription, according to its verdict. */
 export interface Examined {
@@ -18,6 +18,8 @@ export interface Examined {
   readonly since: string | null;
   /** The lines below the group's sentence. */
   readonly findings: readonly string[];
+  /** The time of the comparison, if it comes from the record of an incident. */
+  readonly examinedAt?: string | undefined;
   /** The findings of a comparison. They may name the messages of a search, or a worker. */
   readonly compared: readonly { sentence: string; search?: string; name?: string }[];
   /** The advice. An error has one for its retries and one for its dead letters, once compared. */
@@ -53,6 +55,7 @@ export function examine(
     group: { ...group, sentence: reason.sentence, ...(isCounted && { messages }) },
     since: reason.since,
     findings: findingsOf(reason),
+    examinedAt: reason.examinedAt,
     compared: reason.findings ?? [],
     advice: [adviceOf(reason, groupNameOf(group), undefined, reasons)],
   };
@@ -70,6 +73,23 @@ function examineError(
   if (found.length === 0) {
     return uncompared(group, reasons);
   }
+  // The counts of a record are older than those of the list.
+  const examinedAt = found.find(({ reason }) => reason.examinedAt)?.reason.examinedAt;
+  return {
+    group: examinedAt ? group : withCountsOf(found, group),
+    examinedAt,
+    since: found.find(({ reason }) => reason.cause === group.problem)?.reason.since ?? null,
+    findings: [...new Set(found.flatMap(({ reason, failure }) => findingsOf(reason, failure)))],
+    compared: found.flatMap(({ failure }) => [...failure.shared, ...failure.workers]),
+    advice: found.map(({ reason, failure }) => adviceOf(reason, groupNameOf(group), failure)),
+  };
+}
+
+/** Gives a group the counts that the comparisons have for one error. */
+function withCountsOf(
+  found: readonly { reason: Reason; failure: FailureCause }[],
+  group: AffectedGroup,
+): AffectedGroup {
   const countOf = (cause: string) =>
     found.find(({ reason }) => reason.cause === cause)?.failure.count;
   // A verdict leaves out a few retries. No finding counts them then.
@@ -78,19 +98,13 @@ function examineError(
   const estimated = found.some(({ failure }) => failure.isEstimate);
   const { estimated: _listed, ...listed } = group;
   return {
-    group: {
-      ...listed,
-      sentence: failedCountText(retrying, dead, estimated, group.movedTo),
-      messages: retrying + dead,
-      retrying,
-      lastAttempt: Math.min(group.lastAttempt ?? 0, retrying),
-      dead: group.movedTo ? 0 : dead,
-      ...(estimated && { estimated }),
-    },
-    since: found.find(({ reason }) => reason.cause === group.problem)?.reason.since ?? null,
-    findings: [...new Set(found.flatMap(({ reason, failure }) => findingsOf(reason, failure)))],
-    compared: found.flatMap(({ failure }) => [...failure.shared, ...failure.workers]),
-    advice: found.map(({ reason, failure }) => adviceOf(reason, groupNameOf(group), failure)),
+    ...listed,
+    sentence: failedCountText(retrying, dead, estimated, group.movedTo),
+    messages: retrying + dead,
+    retrying,
+    lastAttempt: Math.min(group.lastAttempt ?? 0, retrying),
+    dead: group.movedTo ? 0 : dead,
+    ...(estimated && { estimated }),
   };
 }
 

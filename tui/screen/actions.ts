@@ -1,6 +1,7 @@
 import { counted } from '../text/numbers.ts';
 import { isLoggedOut } from './broker-connection.ts';
 import { demoOf } from './demo.ts';
+import { incidentsAction } from './diagnosis/incidents.ts';
 import { openHelp, openPalette } from './dialogs/finder.ts';
 import { openLog } from './dialogs/log.ts';
 import { ask } from './dialogs/question.ts';
@@ -99,6 +100,7 @@ function globalActions(screen: Screen, page: Page): Action[] {
     ...views.map(({ name }, key) => ({ key, label: name, run: () => screen.show(name) })),
     { key: 'palette', label: 'go to', inFooter: true, run: () => openPalette(screen, here) },
     { key: 'flow', label: 'map', name: 'map', run: () => openFlow(screen) },
+    incidentsAction(screen),
     { key: 'log', label: 'your commands', name: 'log', run: () => openLog(screen) },
     spanAction(screen),
     {

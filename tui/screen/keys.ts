@@ -82,6 +82,10 @@ export const keyTable = {
 
   palette: { keys: [':'], meaning: 'Go to a name, or run a command' },
   flow: { keys: ['F'], meaning: 'Show the map of the flow' },
+  incidents: {
+    keys: ['I'],
+    meaning: 'List past incidents: of the selected queue or subscription in its view, or else all',
+  },
   log: { keys: ['@'], meaning: 'Show your actions as shell commands' },
   demo: { keys: ['T'], meaning: 'Start or stop demo traffic' },
   logOut: { keys: ['L'], meaning: 'Log out, after a question' },

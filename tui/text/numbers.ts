@@ -151,6 +151,19 @@ export function relativeText(instant: string, now: number): string {
 /** Formats the local time of day: `14:05:09`. */
 export const timeOfDayText = (ms: number): string => new Date(ms).toTimeString().slice(0, 8);
 
+/** Formats the local day of an ISO time: `2030-01-31`. */
+export const dayText = (instant: string): string => new Date(instant).toLocaleDateString('sv');
+
+/** Formats the local hour and minute of an ISO time: `14:05`. */
+export const minuteText = (instant: string): string =>
+  timeOfDayText(Date.parse(instant)).slice(0, 5);
+
+/** Formats an ISO time as a local one: `14:41`. It has the day too, unless that is today. */
+export function clockText(instant: string): string {
+  const isToday = dayText(instant) === dayText(new Date().toISOString());
+  return isToday ? minuteText(instant) : `${dayText(instant)} ${minuteText(instant)}`;
+}
+
 /** Formats the local zone, to follow a time or a heading: ` UTC+2`, ` UTC-3:30`. Empty in UTC. */
 export function zoneSuffix(at = new Date()): string {
   const minutesAhead = -at.getTimezoneOffset();

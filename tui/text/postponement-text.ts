@@ -1,17 +1,11 @@
 import { conditionsText } from '../../proto/diagnosis/postponing.ts';
 import type { Queue } from '../client/client.ts';
+import { clockText } from './numbers.ts';
 
 type Rule = NonNullable<Queue['postponeRule']> & {
   readonly search?: string | undefined;
   readonly or?: readonly string[] | undefined;
 };
-
-/** A local time such as `14:41`. It has the date too, unless that is today. */
-export function clockText(instant: string): string {
-  const [date, time] = new Date(instant).toLocaleString('sv').split(' ') as [string, string];
-  const isToday = date === new Date().toLocaleDateString('sv');
-  return isToday ? time.slice(0, 5) : `${date} ${time.slice(0, 5)}`;
-}
 
 /**
  * A rule of postponement: `json.project:88213 when idle, set by ana, until 15:06`. Only readers

@@ -1,3 +1,4 @@
+import type { Incident } from '../../../proto/diagnosis/incidents.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished.ts';
 import type { Postponement } from '../../../proto/http/matches.ts';
@@ -284,6 +285,14 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    */
   why(options?: WhyOptions): Promise<Reason[]> {
     return this.#groups.why(this.name, options);
+  }
+
+  /**
+   * Lists the times when the queue or subscription was late or failed, the newest first.
+   * @throws ChasquiError `upgrade_needed`.
+   */
+  incidents(options?: CallOptions): Promise<Incident[]> {
+    return this.#groups.incidents(this.name, options);
   }
 
   info(options?: CallOptions): Promise<View> {

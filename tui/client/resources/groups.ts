@@ -1,3 +1,4 @@
+import type { Incident } from '../../../proto/diagnosis/incidents.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { GroupPaths } from '../../../proto/http/paths.ts';
@@ -18,6 +19,7 @@ import { encodeJson } from '../send/encode-json.ts';
 import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
+import { explainMissingIncidents } from './older-node.ts';
 import { previewUpdate } from './preview-update.ts';
 
 export interface WhyOptions extends CallOptions {
@@ -26,9 +28,17 @@ export interface WhyOptions extends CallOptions {
    * reads a sample.
    */
   readonly compare?: boolean | undefined;
+  /**
+   * With `compare`: takes the comparison from the record of the present incident, if there is one.
+   * Use it to poll.
+   */
+  readonly recorded?: boolean | undefined;
 }
 
-const whyUsage: Usage<WhyOptions> = { call: 'why(…)', takes: { compare: true, ...callOptions } };
+const whyUsage: Usage<WhyOptions> = {
+  call: 'why(…)',
+  takes: { compare: true, recorded: true, ...callOptions },
+};
 
 /** REST calls that queues and subscriptions share. */
 export class Groups<View> extends RestCalls {
@@ -57,7 +67,7 @@ export class Groups<View> extends RestCalls {
 
   /** Says why a queue or subscription is stuck: at least one finding, worst first. */
   async why(name: string, given: WhyOptions = {}): Promise<Reason[]> {
-    const { compare, ...options } = knownOptions(given, whyUsage);
+    const { compare, recorded, ...options } = knownOptions(given, whyUsage);
     const call = {
       ...options,
       method: 'GET',
@@ -67,15 +77,29 @@ export class Groups<View> extends RestCalls {
     if (!compare) {
       return await this.calls.ask(call);
     }
+
+    const query = { compare, ...(recorded && { recorded }) };
     return await this.calls
-      .ask<Reason[]>({ ...call, query: { compare }, isSlowRead: true })
+      .ask<Reason[]>({ ...call, query, isSlowRead: true })
       .catch((error: unknown) => {
-        // A node of an older release refuses the parameter.
+        // A node of an older release refuses `recorded`, or both parameters.
         if (error instanceof ChasquiError && error.code === 'invalid_request') {
-          return this.calls.ask<Reason[]>(call);
+          return this.why(name, { ...options, compare: Boolean(recorded) });
         }
         throw error;
       });
+  }
+
+  /**
+   * Lists the times when a queue or subscription was late or failed, the newest first.
+   * @throws ChasquiError `upgrade_needed`.
+   */
+  async incidents(name: string, options: CallOptions = {}): Promise<Incident[]> {
+    const path = this.paths.incidents(name);
+    const { incidents } = await this.calls
+      .ask<{ incidents: Incident[] }>({ ...options, method: 'GET', path, repeatable: true })
+      .catch(explainMissingIncidents);
+    return incidents;
   }
 
   /**

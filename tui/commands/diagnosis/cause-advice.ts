@@ -2,6 +2,7 @@
 import { adviceOf, findingsOf, type Named } from '../../../proto/diagnosis/advice.ts';
 import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import { findingAgeText, lastIncidentText } from '../../text/incident-text.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
@@ -11,7 +12,7 @@ import { adviceLines, type PrintedAdvice, printedAdvice, type Reader } from './a
  * `repair` is the advice of an error whose messages must not be tried again before it was followed.
  */
 type AdvisedCause = FailureCause & PrintedAdvice & { readonly repair?: string };
-type AdvisedReason = Omit<Reason, 'causes'> &
+export type AdvisedReason = Omit<Reason, 'causes'> &
   PrintedAdvice & { readonly causes?: readonly AdvisedCause[] };
 
 /**
@@ -39,16 +40,24 @@ export function withAdvice(
   return { ...plain, ...(causes && { causes }), ...advise(failures?.[0]) };
 }
 
-/** The lines of a reason on a terminal. Each error has its own lines. */
+/** The lines of a reason on a terminal. The last incident follows the first reason. */
 export function reasonText(reason: AdvisedReason): string {
-  const { cause, sentence, facts, causes = [] } = reason;
+  const { cause, lastIncident } = reason;
+  const past = lastIncident && lastIncidentText(lastIncident, cause === 'keeping_up');
+  return past ? `${presentText(reason)}\n  ${safeText(past)}` : presentText(reason);
+}
+
+/** The findings and the advice of a reason. Each error has its own lines. */
+function presentText(reason: AdvisedReason): string {
+  const { cause, sentence, facts, causes = [], examinedAt } = reason;
+  const age = findingAgeText(examinedAt, Date.now()) ?? [];
   if (causes.length === 0) {
-    return block(sentence, [...findingsOf(reason), ...adviceLines(reason)]);
+    return block(sentence, findingsOf(reason).concat(age, adviceLines(reason)));
   }
   // The sentence of `failing` also has the share of failed attempts.
   const isWhole = cause === 'failing' && causes.length === 1;
   const blocks = causes.map((one) =>
-    block(isWhole ? sentence : one.sentence, [...findingsOf(reason, one), ...adviceLines(one)]),
+    block(isWhole ? sentence : one.sentence, findingsOf(reason, one).concat(age, adviceLines(one))),
   );
   const others =
     Number(facts.dead ?? facts.retrying) - causes.reduce((sum, { count }) => sum + count, 0);
@@ -59,5 +68,6 @@ export function reasonText(reason: AdvisedReason): string {
   return blocks.join('\n');
 }
 
-const block = (sentence: string, lines: readonly string[]): string =>
+/** A sentence with indented lines below it. All of it is escaped. */
+export const block = (sentence: string, lines: readonly string[]): string =>
   [sentence, ...lines].map(safeText).join('\n  ');

@@ -10,6 +10,7 @@ import {
   groupNameOf,
   withExamined,
 } from '../../operations/examine-group.ts';
+import { findingAgeText } from '../../text/incident-text.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
@@ -30,7 +31,7 @@ type AdvisedGroup = AffectedGroup & {
   readonly steps?: readonly PrintedAdvice[];
 };
 
-interface AdvisedCause extends Omit<BrokerCause, 'affected'> {
+export interface AdvisedCause extends Omit<BrokerCause, 'affected'> {
   readonly affected: readonly AdvisedGroup[];
   /** The advice for the cause as a whole. Empty if the advice for its queues says all. */
   readonly steps: readonly PrintedAdvice[];
@@ -52,7 +53,7 @@ export async function withFindings(
     // The cause is still listed if its queue has just been deleted, or does not answer.
     verdicts.set(
       keyOf(group),
-      await comparedVerdict(calls, group.name, context.call).catch(() => []),
+      await comparedVerdict(calls, group.name, { ...context.call, recorded: true }).catch(() => []),
     );
   });
   await Promise.all(asked);
@@ -106,7 +107,8 @@ function advised(
       return group;
     }
     const steps = found.advice.map(printFor([group]));
-    return { ...group, findings: found.findings, ...(steps.length > 0 && { steps }) };
+    const findings = found.findings.concat(findingAgeText(found.examinedAt, Date.now()) ?? []);
+    return { ...group, findings, ...(steps.length > 0 && { steps }) };
   });
   const [worst] = affected;
   const isAlone = cause.queues + cause.subscriptions === 1;

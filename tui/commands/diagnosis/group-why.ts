@@ -1,13 +1,16 @@
 import { verdict } from '../../../proto/diagnosis/verdict.ts';
+import type { Incident } from '../../client/client.ts';
 import { comparedVerdict } from '../../operations/compared-verdict.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { healthFromCounts } from '../../operations/lists-and-totals.ts';
+import { noIncidentText } from '../../text/incident-text.ts';
 import { defineCommand } from '../command.ts';
 import type { GroupKind } from '../groups/group-kind.ts';
 import { text } from '../print/view.ts';
 import { readerOf } from './advice-lines.ts';
-import { reasonText, withAdvice } from './cause-advice.ts';
+import { type AdvisedReason, reasonText, withAdvice } from './cause-advice.ts';
 import { noteSlowComparison } from './more-time.ts';
+import { pastFlag, pastText } from './past-incidents.ts';
 
 export const why = (kind: GroupKind) =>
   defineCommand({
@@ -16,16 +19,27 @@ export const why = (kind: GroupKind) =>
     details:
       'The worst cause comes first. Failed messages are grouped by their error, and compared with those that succeeded at the same time. The exit code is 0 even if the command finds a problem.',
     arguments: { name: kind.argument },
-    options: {},
+    options: { past: pastFlag },
     examples: [
       `chasqui ${kind.noun} why ${kind.example}`,
+      `chasqui ${kind.noun} why ${kind.example} --past`,
       `chasqui ${kind.noun} why ${kind.example} --json | jq -r '.cause'`,
     ],
     client: true,
-    view: () => text(reasonText),
-    async *run({ args: { name }, context }) {
+    view: () =>
+      text((row: AdvisedReason | Incident) => ('cause' in row ? reasonText(row) : pastText(row))),
+    async *run({ args: { name }, options: { past }, context }) {
       const { client, call } = context;
       const groups = kind.calls(await client());
+      if (past) {
+        const incidents = await groups.incidents(name, call);
+        yield* incidents;
+        if (incidents.length === 0) {
+          context.note(noIncidentText);
+        }
+        return;
+      }
+
       const reasons = await comparedVerdict(groups, name, call).catch(async (error: unknown) => {
         if (!hasCode(error, 'route_not_found')) {
           throw error;

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { BrokerCause, BrokerCauses } from '../../client/client.ts';
+import type { BrokerCause, BrokerCauses, BrokerIncident } from '../../client/client.ts';
 import { brokerCauses } from '../../operations/broker-causes.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { counted } from '../../text/numbers.ts';
@@ -8,31 +8,48 @@ import { CommandError, usageError } from '../command-error.ts';
 import { integer, optional } from '../option.ts';
 import { text } from '../print/view.ts';
 import { commandLine } from './advice-lines.ts';
-import { causeText, withFindings } from './cause-text.ts';
+import { type AdvisedCause, causeText, withFindings } from './cause-text.ts';
 import { moreTimeText } from './more-time.ts';
+import { brokerIncidents, pastFlag, pastText } from './past-incidents.ts';
 
 export const why = defineCommand({
   name: 'why',
   summary: 'Say what is wrong with the whole broker, the worst cause first',
   details:
-    'A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. The ten worst queues are examined as by `queue why`. The exit code is 0 even if the command finds a problem.',
+    'A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. The ten worst queues get their findings, from the record of their incident if there is one. The exit code is 0 even if the command finds a problem.',
   arguments: { cause: optional('Id of one cause, to list all its queues and subscriptions') },
   options: {
     count: integer(
-      `The most causes to list; default ${limits.causesListed}`,
+      `The most causes or incidents to list; default ${limits.causesListed}`,
       1,
       limits.pageLimitMax,
     ),
+    past: pastFlag,
   },
-  examples: ['chasqui why', 'chasqui why 5f3a9c1e', "chasqui why --json | jq -r '.title'"],
+  examples: [
+    'chasqui why',
+    'chasqui why 5f3a9c1e',
+    'chasqui why --past',
+    "chasqui why --json | jq -r '.title'",
+  ],
   client: true,
-  view: () => text(causeText),
-  async *run({ args: { cause: id }, options: { count }, context }) {
+  view: () =>
+    text((row: AdvisedCause | BrokerIncident) => ('group' in row ? pastText(row) : causeText(row))),
+  async *run({ args: { cause: id }, options: { count, past }, context }) {
+    const query = count === undefined ? {} : { limit: count };
+    if (past && id !== undefined) {
+      const meant = commandLine(context, ['queue', 'why', id, '--past']);
+      throw usageError(`--past takes no cause. For one queue, run ${meant}`);
+    }
+    if (past) {
+      yield* brokerIncidents(query, context);
+      return;
+    }
     if (id !== undefined) {
       yield* await withFindings([await findCause(id, 'why', context)], context);
       return;
     }
-    const answer = await askCauses(count === undefined ? {} : { limit: count }, context);
+    const answer = await askCauses(query, context);
     yield* await withFindings(answer.causes, context);
     const more = answer.total - answer.causes.length;
     if (more > 0) {

@@ -7,6 +7,7 @@ import { deadLetterWords, errorWords } from '../../../proto/diagnosis/words.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { groupsText } from '../../operations/broker-causes.ts';
 import { type Examined, groupNameOf } from '../../operations/examine-group.ts';
+import { findingAgeText } from '../../text/incident-text.ts';
 import { counted, shortDurationText, thousandsText, timeOfDayText } from '../../text/numbers.ts';
 import { keysOf } from '../keys.ts';
 import { groupClient, toMessage } from '../messages/message.ts';
@@ -87,6 +88,7 @@ function partsOf(screen: Screen, listed: BrokerCause, width: number): Part[] {
   const findings = examined?.findings.flatMap((sentence) =>
     paragraphWith(where + sentence, width, culpritIn(sentence, examined)),
   );
+  const age = findingAgeText(examined?.examinedAt, screen.connection.now());
   const measured = cause.details ? paragraph(cause.details.join(' '), width) : [];
   const start =
     since && `Since ${timeOfDayText(Date.parse(since))}, ${agoText(screen, since)} ago.`;
@@ -97,6 +99,7 @@ function partsOf(screen: Screen, listed: BrokerCause, width: number): Part[] {
     { need: 0, lines: summary },
     { need: 2, lines: safetyLines(screen, cause, width) },
     { need: 0, lines: findings ?? [] },
+    { need: 2, lines: age ? paragraph(age, width, 'muted') : [] },
     { need: isError ? 6 : 3, lines: groupLines(cause, width) },
     { need: 1, lines: worst ? adviceLines(cause, examined, width) : [] },
     { need: 5, lines: worst ? exampleLines(screen, cause, worst, width) : [] },

@@ -10,7 +10,8 @@ import { troublesIn } from './verdict.ts';
 
 /** Reads the verdict of a group with its comparison. An older node has no comparison. */
 export function readComparison(screen: Screen, group: GroupName): Reading<readonly Reason[]> {
-  const fetch = (call: PollCall) => groupClient(screen, group).why({ ...call, compare: true });
+  const fetch = (call: PollCall) =>
+    groupClient(screen, group).why({ ...call, compare: true, recorded: true });
   const options = { delayMs: 60, everyMs: 5_000, isSlow: true };
   return screen.read(`comparison ${group.noun} ${group.name}`, fetch, options);
 }

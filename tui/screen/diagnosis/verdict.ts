@@ -9,6 +9,7 @@ import {
 } from '../../../proto/diagnosis/verdict.ts';
 import { culpritOf } from '../../../proto/diagnosis/wait-findings.ts';
 import type { Queue, Subscription } from '../../client/client.ts';
+import { findingAgeText } from '../../text/incident-text.ts';
 import { keysOf } from '../keys.ts';
 import { isLeaderless } from '../messages/message.ts';
 import { type Line, span } from '../terminal/line.ts';
@@ -27,7 +28,8 @@ export const severityLooks: Readonly<Record<Severity, VerdictLook>> = {
   fine: { sign: '✔', token: 'ok' },
 };
 
-const pastTrouble: VerdictLook = { sign: '·', token: 'muted' };
+/** The look of a trouble that is over. */
+export const pastTrouble: VerdictLook = { sign: '·', token: 'muted' };
 
 /** The sign and colour of a finding. */
 export function lookOf(reason: Reason): VerdictLook {
@@ -89,8 +91,9 @@ export function reasonText(reason: Reason, verdict: readonly Reason[] = [reason]
   const compared = verdict.find(({ cause }) => cause === reason.cause) ?? reason;
   const { text, key } = adviceOf(compared, anyQueue, compared.causes?.[0], verdict);
   const finding = culpritOf(compared)?.sentence ?? missingComparisonText(compared);
+  const age = findingAgeText(compared.examinedAt, Date.now());
   const hint = key && `${keysOf(key[0])[0]} ${key[1]}`;
-  return [reason.sentence, finding, text, hint].filter(Boolean).join(' ');
+  return [reason.sentence, finding, finding && age, text, hint].filter(Boolean).join(' ');
 }
 
 /** The findings that need attention, worst first. An older node lists them in another order. */

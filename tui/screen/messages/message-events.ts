@@ -2,7 +2,13 @@ import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/tex
 import type { MessageStatus } from '../../client/client.ts';
 import { resultOf } from '../../operations/result-of.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
-import { shortDurationText, timeLeftText, timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
+import {
+  dayText,
+  shortDurationText,
+  timeLeftText,
+  timeOfDayText,
+  zoneSuffix,
+} from '../../text/numbers.ts';
 import { resultText } from '../../text/payload-text.ts';
 import { stateWord } from '../../text/postponement-text.ts';
 import { errorText } from '../broker-connection.ts';
@@ -29,7 +35,6 @@ const signs = {
 export const preciseTime = (instant: string): string =>
   timeOfDayText(Date.parse(instant)) + instant.slice(19, 23);
 /** The local date as 2030-01-31, which is the Swedish format. */
-const dayOf = (instant: string): string => new Date(instant).toLocaleDateString('sv');
 
 /**
  * Draws the history of a message: its publication, what happened in each queue and subscription
@@ -43,7 +48,7 @@ export function lifeLines(
   isLatest = false,
 ): Line[] {
   const now = screen.connection.now();
-  const day = dayOf(message.publishedAt);
+  const day = dayText(message.publishedAt);
   const zone = zoneSuffix(new Date(message.publishedAt));
   const time = isLatest ? '' : `published ${day} ${preciseTime(message.publishedAt)}${zone}, `;
   const lines = hanging([span(' ● ', 'accent')], time + senderText(message, now), width);
@@ -88,7 +93,7 @@ function eventLines(
   width: number,
 ): Line[] {
   const lines = events.flatMap((event) => {
-    const time = `${dayOf(event.at)} ${preciseTime(event.at)}`.replace(`${day} `, '');
+    const time = `${dayText(event.at)} ${preciseTime(event.at)}`.replace(`${day} `, '');
     return hanging([span(`${stem}${time} `, 'muted')], eventText(event), width, stem);
   });
   return eventsMissing
@@ -207,7 +212,7 @@ function stateText(delivery: Delivery, now: number): string {
     delivery.progress !== undefined && `progress ${progressText(delivery.progress)}`,
     state === 'scheduled' &&
       dueAt &&
-      `due ${delivery.postponed ? 'within' : 'in'} ${left(dueAt)} (${dayOf(dueAt)} ${timeOfDayText(Date.parse(dueAt))})`,
+      `due ${delivery.postponed ? 'within' : 'in'} ${left(dueAt)} (${dayText(dueAt)} ${timeOfDayText(Date.parse(dueAt))})`,
     attempts > 0
       ? `${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`
       : state === 'ready' && !events?.length && 'not delivered yet',

@@ -18,6 +18,7 @@ import {
 } from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
+import { incidentsAction, lastIncidentLines } from '../../diagnosis/incidents.ts';
 import {
   countToken,
   knownText,
@@ -126,6 +127,7 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
       ...messages.actions(),
       { ...createAction(screen, noun), key: 'create', inFooter: true },
       ...manageActions(screen, noun, list.selected),
+      incidentsAction(screen, list.selected && { noun, name: list.selected.name }),
       ...deleteActions(screen, noun, list.selected, screen.focused(screen.pages[0]) === list),
     ],
   });
@@ -383,10 +385,12 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
   // The pane has no room for the findings about failures.
   const waits = why.filter(({ cause }) => !failureCauses.includes(cause));
   const compared = readCompared(screen, named, waits);
+  const present = [...new Set([...troublesIn(why), ...why])].flatMap((reason) =>
+    signedLines(lookOf(reason), reasonText(reason, compared), width),
+  );
+  const past = lastIncidentLines(screen, named, troublesIn(why).length === 0, width);
   return {
-    verdict: [...new Set([...troublesIn(why), ...why])].flatMap((reason) =>
-      signedLines(lookOf(reason), reasonText(reason, compared), width),
-    ),
+    verdict: [...present, ...past],
     counts: Object.entries(states).map(([state, count]) => [
       state,
       knownText(group, thousandsText(count)),

@@ -1,0 +1,106 @@
+import { mock } from 'node:test';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Incident } from '../../client/client.ts';
+import { type Asked, problem } from '../../client/test/scripted-node.ts';
+import { withCluster } from '../../client/test/with-cluster.ts';
+import { inTimeZone } from '../../screen/test/in-time-zone.ts';
+import { incidentText } from '../../text/incident-text.ts';
+import { runCommandLine } from '../test/with-commands.ts';
+
+const flood: Incident = {
+  kind: 'late',
+  since: '2020-01-31T03:02:10Z',
+  until: '2020-01-31T03:41:00Z',
+  examinedAt: '2020-01-31T03:05:00Z',
+  worstWaitMs: 360_000,
+  sentence: 'Late by up to 6m.',
+  summary: 'a flood with project \u001b[2J\n88213',
+  facts: {},
+  findings: [{ kind: 'flood', state: 'ready', of: 9, isSample: false, sentence: 'All\u202e do.' }],
+};
+const floodWords =
+  'from 2020-01-31 03:02 to 03:41, by up to 6m: a flood with project ␛[2J␊88213.';
+const keepsUp = { cause: 'keeping_up', since: null, facts: {}, sentence: 'Keeps up.' };
+
+type Run = (line: string, isTerminal?: boolean) => ReturnType<typeof runCommandLine>;
+
+/** Runs commands in UTC, against a node that has only the routes for which `bodyOf` has a body. */
+function withAnswers(bodyOf: (path: string) => unknown, body: (run: Run) => Promise<void>) {
+  const answer = ({ path }: Asked) => {
+    const found = bodyOf(path);
+    return typeof found === 'string' ? problem(found as 'timed_out') : { body: found };
+  };
+  return withCluster(1, answer, async ({ nodes: [node] }) => {
+    using _ = inTimeZone('UTC');
+    await body((line, stdout = true) =>
+      runCommandLine(`${line} --url ${node!.url} --token x`, { terminal: { stdout } }),
+    );
+  });
+}
+
+test("an incident has the times of the user's zone, and the day unless it is today", () => {
+  using _ = inTimeZone('Asia/Tokyo');
+  const textOf = (since: string, until?: string) =>
+    incidentText({ kind: 'failing', since, ...(until && { until }), facts: {} } as Incident);
+
+  mock.timers.enable({ apis: ['Date'], now: Date.parse('2030-01-02T00:00:00Z') });
+  const texts = [
+    textOf('2030-01-01T18:02:00Z', '2030-01-01T18:41:00Z'),
+    textOf('2030-01-01T18:02:00Z', '2030-01-01T18:02:40Z'),
+    textOf('2030-01-01T14:50:00Z', '2030-01-01T15:20:00Z'),
+    textOf('2030-01-01T14:50:00Z'),
+  ];
+  mock.timers.reset();
+
+  assert.equal(texts, [
+    'Failing from 03:02 to 03:41.',
+    'Failing at 03:02.',
+    'Failing from 2030-01-01 23:50 to 2030-01-02 00:20.',
+    'Failing since 2030-01-01 23:50.',
+  ]);
+});
+
+test('why mentions the last incident, escapes its values, and ends with 0', () =>
+  withAnswers(
+    (path) => (path.includes('/why') ? [{ ...keepsUp, lastIncident: flood }] : 'route_not_found'),
+    async (run) => {
+      const { exitCode, out } = await run('queue why q');
+      assert.equal([exitCode, out], [0, `Keeps up.\n  It was late ${floodWords}\n`]);
+    },
+  ));
+
+test('--past lists the incidents with their findings, for a subscription and for the broker', () => {
+  const incident = { ...flood, group: { kind: 'subscription', name: 's' } };
+  const ofBroker = { incidents: [incident], total: 3, missingPartitions: 1 };
+  return withAnswers(
+    (path) => (path.startsWith('/v1/incidents') ? ofBroker : { incidents: [flood] }),
+    async (run) => {
+      const lines = `Late ${floodWords}\n  As seen at 2020-01-31 03:05:\n    All\ufffd do.\n`;
+      assert.is((await run('sub why s --past')).out, lines);
+      assert.equal((await run('sub why s --past', false)).rows, [flood]);
+
+      const { exitCode, out, err } = await run('why --past');
+      assert.equal([exitCode, out], [0, `sub s: ${lines}`]);
+      assert.match(err, /2 more incidents.*1 partition did not answer/s);
+      assert.is((await run('why s --past')).exitCode, 2);
+    },
+  );
+});
+
+test('a node of release 0.5.0 still compares, and --past asks for an upgrade', () => {
+  const bodyOf = (path: string) => {
+    if (path.includes('recorded')) {
+      return 'invalid_request';
+    }
+    return path.includes('compare') ? [keepsUp] : 'route_not_found';
+  };
+  return withAnswers(bodyOf, async (run) => {
+    assert.is((await run('queue why q')).out, 'Keeps up.\n');
+    for (const line of ['queue why q --past', 'why --past']) {
+      assert.match((await run(line, false)).err, 'upgrade_needed');
+    }
+  });
+});
+
+test.run();

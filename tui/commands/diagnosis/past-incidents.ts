@@ -1,0 +1,36 @@
+// The option `--past` of the `why` commands.
+
+import type { BrokerIncident, Incident } from '../../client/client.ts';
+import { groupNameOf } from '../../operations/examine-group.ts';
+import { incidentLines, incidentText, noIncidentText } from '../../text/incident-text.ts';
+import { counted } from '../../text/numbers.ts';
+import type { CommandContext } from '../command.ts';
+import { flag } from '../option.ts';
+import { block } from './cause-advice.ts';
+
+export const pastFlag = flag('List the recent times of lateness or failures, with their causes');
+
+/** The lines of an incident on a terminal. In the list of the broker, it begins with its queue. */
+export function pastText(incident: Incident | BrokerIncident): string {
+  const group = 'group' in incident && groupNameOf(incident.group);
+  const where = group ? `${group.noun} ${group.name}: ` : '';
+  return block(where + incidentText(incident), incidentLines(incident));
+}
+
+/** Yields the incidents of the whole broker, and notes what the list leaves out. */
+export async function* brokerIncidents(
+  query: { readonly limit?: number },
+  { client, call, note }: CommandContext,
+): AsyncGenerator<BrokerIncident> {
+  const { incidents, total, missingPartitions } = await (await client()).incidents(query, call);
+  yield* incidents;
+
+  if (total > incidents.length) {
+    note(`${counted(total - incidents.length, 'more incident')}. --count lists more.`);
+  }
+  if (missingPartitions > 0) {
+    note(`${counted(missingPartitions, 'partition')} did not answer, so incidents may be missing.`);
+  } else if (total === 0) {
+    note(noIncidentText);
+  }
+}

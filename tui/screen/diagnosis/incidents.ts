@@ -1,0 +1,152 @@
+// Past incidents: the line about the last one below a verdict, and the page that lists them.
+
+import type { BrokerIncident, BrokerIncidents } from '../../client/client.ts';
+import { groupNameOf } from '../../operations/examine-group.ts';
+import { hasCode } from '../../operations/has-code.ts';
+import {
+  incidentLines,
+  incidentText,
+  lastIncidentText,
+  noIncidentText,
+} from '../../text/incident-text.ts';
+import { clockText, counted, shortDurationText, zoneSuffix } from '../../text/numbers.ts';
+import { keysOf } from '../keys.ts';
+import { type Column, nameColumn } from '../lists/columns.ts';
+import { List } from '../lists/list.ts';
+import { TextPane } from '../lists/text-pane.ts';
+import { type GroupName, groupClient } from '../messages/message.ts';
+import { type Action, type Page, type Placed, place } from '../page.ts';
+import type { PollCall, Reading } from '../polls.ts';
+import type { Screen } from '../screen.ts';
+import { type Area, splitRows } from '../terminal/box.ts';
+import { type Line, paragraph, span } from '../terminal/line.ts';
+import { showResource, words } from '../views/resource-page.ts';
+import { pastTrouble, signedLines } from './verdict.ts';
+
+const everyMs = 5_000;
+const listedMax = 200;
+
+/** The lines about the last incident that has ended. Empty if there is none, or the node is old. */
+export function lastIncidentLines(
+  screen: Screen,
+  group: GroupName,
+  isFine: boolean,
+  width: number,
+): Line[] {
+  const fetch = (call: PollCall) =>
+    groupClient(screen, group)
+      .incidents(call)
+      .catch((error: unknown) => (hasCode(error, 'upgrade_needed') ? [] : Promise.reject(error)));
+  const key = `last incident ${group.noun} ${group.name}`;
+  const last = screen.read(key, fetch, { delayMs: 60, everyMs }).value?.find(({ until }) => until);
+  if (last === undefined) {
+    return [];
+  }
+
+  const hint = `${keysOf('incidents')[0]} lists incidents`;
+  return signedLines(pastTrouble, `${lastIncidentText(last, isFine)} ${hint}`, width);
+}
+
+/** The action that lists the incidents of a queue or subscription, or without one all. */
+export const incidentsAction = (screen: Screen, group?: GroupName): Action => ({
+  key: 'incidents',
+  label: 'past incidents',
+  name: 'incidents',
+  run() {
+    if (screen.page instanceof IncidentsPage) {
+      screen.close();
+    }
+    screen.open(new IncidentsPage(screen, group));
+  },
+});
+
+async function fetchIncidents(
+  screen: Screen,
+  named: GroupName | undefined,
+  call: PollCall,
+): Promise<BrokerIncidents> {
+  if (named === undefined) {
+    return screen.client.incidents({ limit: listedMax }, call);
+  }
+
+  const group = { kind: words[named.noun], name: named.name };
+  const own = await groupClient(screen, named).incidents(call);
+  const incidents = own.map((incident) => ({ ...incident, group }));
+  return { incidents, total: own.length, missingPartitions: 0 };
+}
+
+const columns = (): Column<BrokerIncident>[] => [
+  { title: `began${zoneSuffix()}`, text: ({ since }) => clockText(since) },
+  {
+    title: 'lasted',
+    align: 'right',
+    text: ({ since, until }) =>
+      until ? shortDurationText(Date.parse(until) - Date.parse(since)) : 'goes on',
+    token: ({ until }) => (until ? undefined : 'warn'),
+  },
+  nameColumn(({ group }) => group.name),
+  { title: 'was', text: ({ kind }) => kind },
+  { title: 'cause', cut: 'end', text: ({ summary = 'not known' }) => summary },
+];
+
+/** A list of incidents, above the findings of the selected one. */
+class IncidentsPage implements Page {
+  readonly #screen: Screen;
+  readonly #group: GroupName | undefined;
+  readonly #list: List<BrokerIncident>;
+  readonly #findings = new TextPane(({ width }) => {
+    const incident = this.#list.selected!;
+    const texts = [incidentText(incident), ...incidentLines(incident)];
+    return {
+      title: [span(incident.group.name, 'accent')],
+      lines: texts.flatMap((text) => paragraph(text.trimStart(), width)),
+    };
+  });
+
+  constructor(screen: Screen, group: GroupName | undefined) {
+    this.#screen = screen;
+    this.#group = group;
+    this.#list = new List<BrokerIncident>(screen, {
+      title: () => this.#title(),
+      noun: 'incident',
+      id: ({ group, kind, since }) => `${group.kind} ${group.name} ${kind} ${since}`,
+      rows: () => {
+        const reading = this.#read();
+        return { ...reading, value: reading.value?.incidents };
+      },
+      total: () => (this.#list.search === '' ? this.#read().value?.total : undefined),
+      searchText: ({ group, kind, summary = '' }) => `${group.name} ${kind} ${summary}`,
+      columns: columns(),
+      empty: () => [noIncidentText, ...(group ? ['I  incidents of all queues'] : [])],
+      copy: (incident) => [`${incident.group.name}: ${incidentText(incident)}`, 'the incident'],
+      actions: (incident) => (incident ? [this.#goThere(incident)] : []),
+    });
+  }
+
+  layout(area: Area): Placed[] {
+    if (this.#list.selected === undefined) {
+      return [[this.#list, area]];
+    }
+    const listRows = Math.min(this.#list.rows.length + 3, Math.floor(area.height / 2));
+    return place([this.#list, this.#findings], splitRows(area, listRows));
+  }
+
+  #read(): Reading<BrokerIncidents> {
+    const group = this.#group;
+    const fetch = (call: PollCall) => fetchIncidents(this.#screen, group, call);
+    return this.#screen.read(`incidents ${group?.noun} ${group?.name}`, fetch, { everyMs });
+  }
+
+  #title(): Line {
+    const missing = this.#read().value?.missingPartitions;
+    const title = span(this.#group ? `Incidents of ${this.#group.name}` : 'Incidents', 'title');
+    const gap = missing && span(`  ${counted(missing, 'partition')} did not answer`, 'warn');
+    return gap ? [title, gap] : [title];
+  }
+
+  #goThere({ group }: BrokerIncident): Action {
+    const { noun, name } = groupNameOf(group);
+    const run = () => showResource(this.#screen, noun, name);
+    return { key: 'open', label: 'go there', inFooter: true, run };
+  }
+}

@@ -113,6 +113,10 @@ export const limits = {
   /** The incidents that a queue or subscription keeps, and for how long after their end. */
   incidentsKept: 5,
   incidentKeptMs: 3 * 86_400_000,
+  /** The length of one incident's findings as JSON. */
+  findingsLengthMax: 4_096,
+  /** The bytes of all incidents. Each partition has an equal part. */
+  incidentBytesMax: 16 * 1024 * 1024,
   /** The incidents that the list of the whole broker has by default. */
   incidentsListed: 20,
   /** The queues with only a few retries that the list of causes searches for a sick worker. */

@@ -367,7 +367,7 @@ type PlainInput = Exclude<
   | {
       type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' | 'runSchedule';
     }
-  | { type: 'dropMoved' | 'movedAgain' }
+  | { type: 'dropMoved' | 'movedAgain' | 'recordIncidents' }
 >;
 
 type Check = (value: unknown) => boolean;

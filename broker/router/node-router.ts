@@ -15,6 +15,7 @@ import type { AddressGuard } from '../webhook-security/address-guard.ts';
 import { changeSettings, readSettings } from './cluster/cluster-settings.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import { clusterView } from './cluster/cluster-view.ts';
+import { Examiner } from './diagnosis/examiner.ts';
 import { listCauses } from './diagnosis/list-causes.ts';
 import { Directory } from './directory.ts';
 import type { EventsView } from './events/gather-events.ts';
@@ -89,6 +90,7 @@ export class NodeRouter implements Router {
   readonly memory: Router['memory'];
   readonly contact: Router['contact'];
   readonly quotas: UserQuotas;
+  readonly examiner: Examiner;
 
   /**
    * Creates the node's request router. `storageKind` is the store's URL scheme, shown in the
@@ -122,12 +124,14 @@ export class NodeRouter implements Router {
     this.schedules = new RoutedSchedules(this.#directory);
     this.overview = new Overview(this.#directory, (actor, cursor) => this.events(actor, cursor));
     this.quotas = new UserQuotas(this.#directory, this.clients, this.shareGroups);
+    this.examiner = new Examiner(this.#directory);
     runtime.addHooks({
       answerFeed: ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal),
       answerClients: (question) => this.clients.answer(question),
       takeOver: (connections) => this.sessions.takenOver(connections),
       tickSessions: () => this.sessions.tick(),
       tickQuotas: () => this.quotas.tick(),
+      tickIncidents: () => void this.examiner.tick(),
       moveDeadLetters: (runner) => moveDeadLetters(this.#directory, runner),
     });
   }

@@ -17,6 +17,8 @@ export interface NodeHooks {
   tickSessions?(): void;
   /** Counts the stored bytes for quotas. It is called at each tick while the node serves. */
   tickQuotas?(): void;
+  /** Finds and examines incidents. It is called at each tick while the node serves. */
+  tickIncidents?(): void;
   /**
    * Moves dead letters to the queues that `deadTo` names. It is called at each tick for each
    * partition led here.

@@ -340,6 +340,11 @@ export class NodeRuntime {
     return this.#options.clock.steady();
   }
 
+  /** The total time that the node's thread has spent working, in ms. */
+  get busyMs(): number {
+    return this.#options.busyMs?.() ?? 0;
+  }
+
   /** Why the node does not serve; undefined when it does. */
   get notServing(): string | undefined {
     return this.#state === 'serving' ? undefined : `the node is ${this.#state}`;
@@ -502,6 +507,7 @@ export class NodeRuntime {
     this.feeds.tick();
     this.hooks.tickSessions?.();
     this.hooks.tickQuotas?.();
+    this.hooks.tickIncidents?.();
     for (const runner of this.#hosted.data) {
       if (runner.isServing) {
         this.hooks.moveDeadLetters?.(runner);

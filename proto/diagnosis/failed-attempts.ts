@@ -7,6 +7,8 @@ import { expiryErrorOf, sqsConsumerPrefix } from './sqs-workers.ts';
 export const recentDeadMs = 3_600_000;
 /** Fewer failures are normal: this share of the recent attempts, and so many of them. */
 export const failingMin = { failures: 5, percent: 10 };
+/** Dead letters have stopped coming after this pause. */
+const dyingMs = 60_000;
 /** A single late ack may follow from a pause of its worker. */
 const lateAcksMin = 2;
 
@@ -49,6 +51,16 @@ export function isFailing({ retrying = 0, symptoms }: Health): boolean {
     return true;
   }
   return failures > 1 && failures > Math.round(recentCount(symptoms, 'acked'));
+}
+
+/**
+ * Whether many recent attempts failed, and dead letters still come. With one attempt or a reject,
+ * no message waits for a retry.
+ */
+export function isDying({ symptoms, now }: Health): boolean {
+  const diedAt = symptoms.lastDead?.since ?? Number.NEGATIVE_INFINITY;
+  const failures = Math.round(recentCount(symptoms, 'failed'));
+  return now - diedAt < dyingMs && failures >= failingMin.failures;
 }
 
 /** The late acks of all partitions with the times of the slowest job, if they are a problem. */

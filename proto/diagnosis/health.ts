@@ -305,7 +305,7 @@ export function fullness(
  * A consumer that polls is invisible between its calls, so an ack counts as a consumer for this
  * long.
  */
-const consumerGraceMs = 5_000;
+export const consumerGraceMs = 5_000;
 
 export const hasConsumers = ({ consumers, symptoms: { lastAck }, now }: Health): boolean =>
   consumers > 0 || (lastAck !== undefined && now - lastAck.since < consumerGraceMs);

@@ -17,8 +17,8 @@ export interface Incident {
   /** For `failing`: the largest share of failed attempts that was seen, if one was known. */
   readonly worstFailedPercent?: number;
   /**
-   * The incident in one sentence, without dates, values or errors: "Late by up to 6m: a flood."
-   * Everyone who sees the queue gets the same one.
+   * The incident in one sentence, without dates, values or errors: "Late by up to 6m: slower
+   * jobs." Everyone who sees the queue gets the same one.
    */
   readonly sentence: string;
   /**

@@ -29,6 +29,7 @@ export type IRedriven = chasqui.v1.IRedriven;
 export type IReturned = chasqui.v1.IReturned;
 export type IReturnedMessage = chasqui.v1.IReturnedMessage;
 export type IPostponeRule = chasqui.v1.IPostponeRule;
+export type IIncident = chasqui.v1.IIncident;
 export type ITakenBack = chasqui.v1.ITakenBack;
 export type IGroupDefined = chasqui.v1.IGroupDefined;
 export type IGroupSealed = chasqui.v1.IGroupSealed;

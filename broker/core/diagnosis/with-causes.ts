@@ -41,7 +41,7 @@ function withAttempts(
 }
 
 /** Says in a cause's sentence where its dead letters are now. */
-function withTarget(cause: FailureCause, { facts: { deadTo } }: Reason): FailureCause {
+export function withTarget(cause: FailureCause, { facts: { deadTo } }: Reason): FailureCause {
   return deadTo
     ? {
         ...cause,

@@ -18,6 +18,7 @@ import type { EndObserver } from './garbage.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import { GroupHandOver } from './group-hand-over.ts';
 import { GroupSets } from './group-sets.ts';
+import { noIncidents } from './incident-records.ts';
 import type { OrderIndex } from './indexed-messages.ts';
 import { Lifetimes } from './lifetimes.ts';
 import {
@@ -121,6 +122,8 @@ export class DeliveryGroup {
    */
   redrivenAt = 0;
   takenBack = noneTakenBack;
+  /** The records of the group's incidents, oldest first. Only its first partition has them. */
+  incidents = noIncidents;
   /**
    * The offset of the entry that contradicted this state (miscounts.ts), or 0 if the counts are
    * exact.

@@ -7,6 +7,7 @@ import {
   type IGroupDefined,
   type IGroupRemoved,
   type IGroupSealed,
+  type IIncident,
   type ILeases,
   type IMessage,
   type IRedriven,
@@ -14,6 +15,7 @@ import {
   PartState,
   PurgeScope,
 } from '../../../proto/log/log-messages.ts';
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { assert, fail } from '../assert.ts';
 import { DedupTable, type KnownId } from '../dedup/dedup-table.ts';
 import { PackedDedupIds } from '../dedup/packed-dedup-ids.ts';
@@ -34,6 +36,7 @@ import { type EndObserver, Garbage } from './garbage.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { advanceSeek, beginSeek } from './group-seek.ts';
 import { decodeGroupState } from './group-state.ts';
+import { erased, withChange } from './incident-records.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
 import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { decodePostponeRule } from './postpone-rule.ts';
@@ -69,6 +72,8 @@ export class GroupFold implements Fold {
   readonly moving = new Set<DeliveryGroup>();
   /** Groups that may have leases logged for a planned leader change. */
   readonly leasing = new Set<DeliveryGroup>();
+  /** Groups that have records of incidents. */
+  readonly withIncidents = new Set<DeliveryGroup>();
   /** The queue or subscriptions that received the most recently applied message. */
   reached: readonly DeliveryGroup[] = [];
   /**
@@ -154,6 +159,8 @@ export class GroupFold implements Fold {
       this.#takeOverLeases();
     } else if (entry.inboxDefined) {
       this.#defineInbox(entry.inboxDefined);
+    } else if (entry.incidentsChanged) {
+      this.#changeIncidents(entry.incidentsChanged.changes ?? []);
     } else if (entry.movedAgain) {
       this.lastMove = offset;
     } else if (entry.runSkipped) {
@@ -191,6 +198,19 @@ export class GroupFold implements Fold {
       offset,
       since: timestamp ?? 0,
     });
+  }
+
+  #changeIncidents(changes: readonly IIncident[]): void {
+    for (const change of changes) {
+      const group = this.#group(change.group);
+      group.incidents = withChange(group.incidents, change);
+      this.#classify(group);
+    }
+  }
+
+  #eraseIncidents(id: number | null | undefined): void {
+    const group = this.#group(id);
+    group.incidents = group.incidents.map(erased);
   }
 
   #redrive(entryOffset: number, redriven: IRedriven, timestamp: number): void {
@@ -530,6 +550,7 @@ export class GroupFold implements Fold {
 
   #purge(id: number | null | undefined, scope: number): void {
     const group = this.#group(id);
+    this.#eraseIncidents(id);
     if (scope !== PurgeScope.PURGE_DEAD) {
       group.purgeWaiting();
     }
@@ -579,7 +600,7 @@ export class GroupFold implements Fold {
 
   /**
    * Updates the sets of groups that are backfilling, seeking, closed for deletion or moving dead
-   * letters.
+   * letters, or that have incidents.
    */
   #classify(group: DeliveryGroup): void {
     const include = (set: Set<DeliveryGroup>, isMember: boolean) =>
@@ -587,6 +608,7 @@ export class GroupFold implements Fold {
     include(this.filling, group.fillFrom !== undefined);
     include(this.seeking, group.seek !== undefined);
     include(this.sealed, group.seal !== undefined);
+    include(this.withIncidents, group.incidents.length > 0);
     include(this.moving, group.definition.deadTo !== undefined);
   }
 
@@ -643,6 +665,11 @@ export class GroupFold implements Fold {
     topic.trim(below);
     if (trimmed.clearsRetained) {
       this.retained.clear(id);
+      for (const group of this.withIncidents) {
+        if (firstLevel(group.definition.filter) === topic.definition.name) {
+          this.#eraseIncidents(group.id);
+        }
+      }
     } else {
       this.retained.expire(id, timestamp);
     }
@@ -665,6 +692,7 @@ export class GroupFold implements Fold {
     if (group !== undefined) {
       group.end();
       this.#subscriptions.remove(group);
+      this.withIncidents.delete(group);
       for (const set of [this.filling, this.seeking, this.sealed, this.leasing, this.moving]) {
         set.delete(group);
       }

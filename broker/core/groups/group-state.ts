@@ -6,6 +6,7 @@ import { ExceptionSet } from './exception-set.ts';
 import type { EndObserver } from './garbage.ts';
 import { decodeDefinition, encodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { type ExceptionKind, exceptionKinds, GroupSets } from './group-sets.ts';
+import { decodeIncident } from './incident-records.ts';
 import { Lifetimes } from './lifetimes.ts';
 import { decodePostponeRule } from './postpone-rule.ts';
 
@@ -43,6 +44,7 @@ export function encodeGroupState(
     adopted: [...group.handOver.adopted],
     recentDeliveries: [...group.handOver.recentDeliveries],
     takenBack: [...group.takenBack],
+    incidents: [...group.incidents],
     miscountedAt: group.miscountedAt || null,
     postponeRule: group.postponeRule ?? null,
     sealDefinedAt: group.seal?.definedAt ?? null,
@@ -72,6 +74,9 @@ export function decodeGroupState(
   group.miscountedAt = state.miscountedAt;
   if (state.takenBack.length > 0) {
     group.takenBack = state.takenBack;
+  }
+  if (state.incidents.length > 0) {
+    group.incidents = state.incidents.map(decodeIncident);
   }
   group.handOver.handedOver = state.handedOver;
   group.handOver.adopted = state.adopted;

@@ -5,6 +5,7 @@ import type { ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { Grant, LeaseHolder, Waiter } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { RuleResult, RuleTest } from '../dispatch/rule-test.ts';
+import type { IncidentChange } from '../groups/incident-records.ts';
 import type { MatchRun } from '../groups/known-matches.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';
 import type { SentMessage } from '../mqtt/inbox.ts';
@@ -285,6 +286,8 @@ interface Requests {
    * Records that the moved letters of the history were sent again, after a restore or a recovery.
    */
   movedAgain: unknown;
+  /** Changes the records of incidents. Only the leader's node asks for it. */
+  recordIncidents: { changes: readonly IncidentChange[] };
 }
 
 /** Events that a partition's leader handles without a reply, such as commits and finished reads. */

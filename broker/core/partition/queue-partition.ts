@@ -36,6 +36,7 @@ import type { PartitionPart } from './partition-part.ts';
 import { Postponing } from './postponing.ts';
 import { Publishing } from './publishing.ts';
 import { Receiving } from './receiving.ts';
+import { Recording } from './recording.ts';
 import { Seeking } from './seeking.ts';
 import { endLeases, LeaseExpiry, settle, takeBack } from './settling.ts';
 import { Timekeeping } from './timekeeping.ts';
@@ -73,6 +74,7 @@ function createParts(
     topics: new TopicOperations(leader),
     filling: new Filling(leader),
     timekeeping: new Timekeeping(leader),
+    recording: new Recording(leader, publishing),
     seeking,
     handOver: new HandOver(leader, resumeDelivery),
     // After `handOver`: a new leader must adopt the leases first, because overflow does not drop
@@ -303,6 +305,7 @@ export class QueuePartition {
     dropMoved: (input) => this.#parts.operations.operate(input),
     movedAgain: ({ id }) =>
       this.#leader.answerWhenCommitted(id, this.#leader.append({ movedAgain: {} }), () => 0),
+    recordIncidents: (input) => this.#parts.recording.record(input),
     seek: (input) => this.#parts.operations.operate(input),
     changeInboxes: (input) => this.#parts.inboxes.change(input),
     pollInboxes: (input) => this.#parts.inboxes.poll(input),

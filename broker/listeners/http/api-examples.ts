@@ -29,7 +29,7 @@ const incident = {
   until: at('03:41:00'),
   examinedAt: at('03:02:10'),
   worstWaitMs: 360_000,
-  sentence: 'Late by up to 6m: a flood.',
+  sentence: 'Late by up to 6m: more arrivals.',
   summary: 'a flood with project 88213',
   facts: { arrivalsBefore: 8, arrivalsAfter: 2_000, arrivalsRoseAt: at('03:02:00') },
 };

@@ -1,5 +1,6 @@
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { type Reason, rowOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
+import { instantOf } from '../../../proto/diagnosis/words.ts';
 import type {
   AffectedGroup,
   BrokerCauses,
@@ -9,6 +10,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
+import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/carried-queries.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
@@ -19,7 +21,9 @@ import { reasonsOf } from '../lists/views.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { CauseList, type Subject, withWorst } from './cause-list.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
+import { isReasonOf } from './explain-group.ts';
 import { type Effect, errorsOfGroup } from './group-errors.ts';
+import { keptOf } from './list-incidents.ts';
 import { blamedFor, type NodeCause, nodeCauses } from './node-causes.ts';
 import { subjectOfError, subjectOfQuota, subjectOfReason } from './subjects.ts';
 
@@ -218,7 +222,7 @@ class ProblemSorter {
       }
       const isOfErrors = reason.cause === 'failing' || reason.cause === 'dead_letters';
       if (!byError || !isOfErrors) {
-        this.#addReason(record, reason);
+        this.#addReason(record, parts, reason);
       }
     }
   }
@@ -251,16 +255,20 @@ class ProblemSorter {
       const subject = subjectOfError(id, error);
       const known = this.list.subject(subject.id)?.title ?? subject.title;
       const title = known === subject.title ? known : mergeErrors(known, subject.title);
-      this.list.add({ ...subject, title }, this.#affected(record, effect));
+      this.list.add({ ...subject, title }, this.#affected(record, parts, effect));
     }
     return true;
   }
 
-  #addReason(record: GroupRecord, reason: Reason): void {
+  #addReason(record: GroupRecord, parts: readonly GroupPart[], reason: Reason): void {
     const { cause: problem, sentence, facts } = reason;
     const { countedBy } = rowOf(problem)!;
     const messages = countedBy && facts[countedBy];
-    const affected = this.#affected(record, { problem, sentence, severity: severityOf(reason) });
+    const affected = this.#affected(record, parts, {
+      problem,
+      sentence,
+      severity: severityOf(reason),
+    });
     // Failed messages that are ready again are in no count.
     if (typeof messages === 'number' && (messages > 0 || problem !== 'failing')) {
       affected.messages = messages;
@@ -294,9 +302,20 @@ class ProblemSorter {
     return blamedFor(this.#nodeCauses, replicas, lacksDisk).map(({ subject }) => subject);
   }
 
-  #affected(record: GroupRecord, effect: Effect): AffectedGroup {
+  #affected(record: GroupRecord, parts: readonly GroupPart[], effect: Effect): AffectedGroup {
     const { kind, name, owner, options } = record;
     const mayChange = may(this.#actor, 'redrive', { name, owner, options });
-    return { kind, name, ...effect, paused: options.paused, mayChange };
+    const age = this.#ageOfFindings(record, parts, effect.problem);
+    return { kind, name, ...effect, ...age, paused: options.paused, mayChange };
+  }
+
+  /** The time of the recorded look at a group's problem, if the actor may see its findings. */
+  #ageOfFindings(record: GroupRecord, parts: readonly GroupPart[], cause: string) {
+    const { directory } = this.#survey;
+    const incident = keptOf(directory, openIncidentsIn(parts)).find(
+      (one) => one.findings && isReasonOf(one, { cause }),
+    );
+    const isShown = incident && mayCompare(directory.catalog, this.#actor, record);
+    return isShown ? { examinedAt: instantOf(incident.examinedAt) } : undefined;
   }
 }

@@ -1,25 +1,27 @@
 import { type AccessRule, type Action, accessTable } from '../../../proto/access-table.ts';
-import { withoutComparison } from '../../../proto/diagnosis/missing-comparison.ts';
-import { type Reason, recounted } from '../../../proto/diagnosis/verdict.ts';
+import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
-import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { mayTakeName } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
 import { isAllowed, mayShare } from '../../core/catalog/resource-access.ts';
+import { incidentView } from '../../core/diagnosis/incident-view.ts';
+import { isOpen } from '../../core/groups/incident-records.ts';
 import { chartCall, type ReadEvents } from '../charts/gather-charts.ts';
-import { explainFailures, mayCompare } from '../diagnosis/explain-failures.ts';
-import { explainWaits } from '../diagnosis/explain-waits.ts';
+import { mayCompare } from '../diagnosis/explain-failures.ts';
+import { explainGroup } from '../diagnosis/explain-group.ts';
+import { askForRecords, listBrokerIncidents, listIncidents } from '../diagnosis/list-incidents.ts';
 import type { Directory, Kind } from '../directory.ts';
 import { invalidField } from '../input-checks.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
 import { listPage } from './listing.ts';
 import type { ViewsByKind } from './view-types.ts';
-import { diagnosedViews } from './views.ts';
+import { askGroups, groupView, reasonsOf } from './views.ts';
 
 export class Overview implements OverviewCalls {
   readonly #directory: Directory;
@@ -41,38 +43,36 @@ export class Overview implements OverviewCalls {
     return directory.retryIfOutdated(async (isCaughtUp) => {
       const survey = new LeaderSurvey(directory, undefined, signal);
       const record = directory.find(actor, 'see', kind, name);
-      const [view] = await diagnosedViews(survey, actor, [record]);
+      const [[byId], incidents] = await Promise.all([
+        askGroups(directory.ports, [record], false, survey, { symptoms: true }),
+        askForRecords(survey, record),
+      ]);
+      const parts = byId.get(record.id) ?? [];
       // A queue that was deleted through another node looks pending.
-      if (view!.pending && survey.missing.size === 0 && !isCaughtUp) {
+      const { pending } = groupView(directory.ports, record, parts);
+      if (pending && survey.missing.size === 0 && !isCaughtUp) {
         throw new BrokerError(`${kind}_not_found`);
       }
-      const isReadable = view!.why.every(({ facts }) => facts.problem !== 'store_hung');
-      const isCompared =
-        query.compare && isReadable && mayCompare(directory.catalog, actor, record);
-      if (!isCompared) {
-        return view!.why;
-      }
-      survey.waitForSlowLeaders();
-      const figures = { ...view!, now: directory.runtime.now, ageMs: undefined };
-      const compared = await explainFailures(survey, record, view!.why);
-      const counted = compared.map((reason) => recounted(reason, figures));
-      const explained = await explainWaits(survey, record, counted);
-      return survey.missing.size === 0
-        ? explained
-        : explained.map((reason) => withoutComparison(reason, 'incomplete'));
+
+      const reasons = reasonsOf(survey, actor, record, parts);
+      const mayRead = mayCompare(directory.catalog, actor, record);
+      const isReadable = reasons.every(({ facts }) => facts.problem !== 'store_hung');
+      const [worst, ...others] =
+        query.compare && isReadable && mayRead
+          ? await explainGroup(survey, { record, parts, reasons }, incidents, query.recorded)
+          : reasons;
+
+      const [last] = incidents.filter((one) => !isOpen(one)).sort((a, b) => b.until - a.until);
+      return [{ ...worst!, ...(last && { lastIncident: incidentView(last, mayRead) }) }, ...others];
     });
   }
 
   incidents(actor: Actor, kind: GroupRecord['kind'], name: string) {
-    return this.#directory.use(actor, 'see', kind, name, async () => {
-      await this.#directory.runtime.featureLevel.ensure(incidentsFeatureLevel);
-      return [];
-    });
+    return listIncidents(this.#directory, actor, kind, name);
   }
 
-  async brokerIncidents() {
-    await this.#directory.runtime.featureLevel.ensure(incidentsFeatureLevel);
-    return { incidents: [], total: 0, missingPartitions: 0 };
+  brokerIncidents(actor: Actor, query: BrokerIncidentsQuery, signal?: AbortSignal) {
+    return listBrokerIncidents(this.#directory, actor, query, signal);
   }
 
   list<K extends Kind>(

@@ -13,6 +13,7 @@ import {
 } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
+import { recalledChanges } from '../../core/diagnosis/recalled-figures.ts';
 import { type Work, whatChanged } from '../../core/diagnosis/what-changed.ts';
 import { ackPercentiles } from '../../core/dispatch/ack-times.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
@@ -90,6 +91,9 @@ export function reasonsOf(
   const work = own.flatMap((part) => part.work ?? []);
   if (work.length > 0) {
     Object.assign(health.symptoms, changesOf(work, health));
+  }
+  if (own.some(({ openIncidents }) => openIncidents)) {
+    Object.assign(health.symptoms, recalledChanges(own, health.symptoms));
   }
   const { catalog } = directory;
   const mayRead = isAllowed(catalog, actor, 'browse', record);

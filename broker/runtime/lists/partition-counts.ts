@@ -1,4 +1,5 @@
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { isOpen } from '../../core/groups/incident-records.ts';
 import {
   type ChartPart,
   type ChartRead,
@@ -54,12 +55,13 @@ export const healthReport = (source: QuerySource, group: DeliveryGroup): GroupPa
     oldestAt: cachedOldest(group),
     symptoms: symptomsOf(source, group),
     work: group.live > 0 ? workOf(source, group.id) : undefined,
+    ...(group.incidents.some(isOpen) && { openIncidents: group.incidents.filter(isOpen) }),
   });
 
 /** The times from send to ack are reported for this long after the last ack. */
 const ackTimesKeptMs = 3_600_000;
 
-function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
+export function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
   const { id, definition, liveBytes, fillFrom, seek, postponeRule: rule } = group;
   const dispatcher = leader?.dispatcher(id);
   const { inPerSecond, outPerSecond } = leader?.rates(id, now) ?? {

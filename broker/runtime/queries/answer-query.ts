@@ -1,3 +1,4 @@
+import { storedIncidents, suspectGroups } from '../diagnosis/incident-queries.ts';
 import { messageAges } from '../diagnosis/message-ages.ts';
 import { sampleFailures } from '../diagnosis/sample-failures.ts';
 import { sampleWaits } from '../diagnosis/sample-waits.ts';
@@ -59,6 +60,8 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   topicLoss,
   failureSample: sampleFailures,
   waitSample: sampleWaits,
+  suspects: suspectGroups,
+  incidents: storedIncidents,
   status: messageStatus,
   ends: messageEnds,
   locate: locateMessage,

@@ -9,6 +9,7 @@ import type { WaitQuestion, WaitSample } from '../../core/diagnosis/wait-sample.
 import type { Work } from '../../core/diagnosis/what-changed.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeletingOptions } from '../../core/groups/deleting-options.ts';
+import type { StoredIncident } from '../../core/groups/incident-records.ts';
 import type { PostponeRule } from '../../core/groups/postpone-rule.ts';
 import type { HistoryLimits } from '../../core/log/history-span.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
@@ -197,6 +198,10 @@ export type PartitionQuery =
       readonly until: PageLimits;
     })
   | { readonly type: 'historyStart' }
+  /** Finds the groups that seem to be late or to fail. Needs feature level 9. */
+  | { readonly type: 'suspects'; readonly onlySubscriptions: boolean }
+  /** Gets the stored incidents of a group, or of all groups. Needs feature level 9. */
+  | { readonly type: 'incidents'; readonly group?: number }
   /** Counts the messages of a group that these options would delete. Needs feature level 9. */
   | { readonly type: 'groupLoss'; readonly group: number; readonly options: DeletingOptions }
   /** Counts the messages of a topic that this retention would delete. Needs feature level 9. */
@@ -369,6 +374,8 @@ export interface GroupPart {
    * timeline.
    */
   readonly work?: Work | undefined;
+  /** The incidents that still last. They come with `symptoms`, from the first partition. */
+  readonly openIncidents?: readonly StoredIncident[] | undefined;
   readonly errors?: ErrorCounts;
   readonly traffic?: TrafficPart;
 }
@@ -625,6 +632,11 @@ export interface Answers extends AddressAnswers {
   readonly postponement: PostponementPart;
   readonly finished: PageOf<FinishedRow>;
   readonly historyStart: number;
+  readonly suspects: readonly number[];
+  readonly incidents: readonly {
+    readonly id: number;
+    readonly incidents: readonly StoredIncident[];
+  }[];
   readonly groupLoss: Loss;
   readonly topicLoss: Loss;
   readonly failureSample: FailureSample;

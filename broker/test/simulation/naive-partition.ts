@@ -217,7 +217,7 @@ export class NaivePartition {
     } else if (entry.dedupRule) {
       this.dedupEntries += 1;
     } else {
-      return Boolean(entry.movedAgain ?? entry.leaderConfirmed);
+      return Boolean(entry.movedAgain ?? entry.leaderConfirmed ?? entry.incidentsChanged);
     }
     return true;
   }

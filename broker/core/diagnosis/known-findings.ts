@@ -1,0 +1,119 @@
+// Chooses between the findings of a new look and those of an incident's record. Evidence only ever
+// fades: messages leave the history, and a new leader knows no earlier run times. So a look that
+// names fewer culprits is taken to know less, and not to prove them innocent.
+import { type Changes, changeFacts, changesIn } from '../../../proto/diagnosis/changes.ts';
+import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
+import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
+import { limits } from '../../../proto/limits.ts';
+import type { StoredIncident } from '../groups/incident-records.ts';
+
+/** The result of a look, in the form of the REST answer. */
+export interface Findings {
+  readonly findings?: readonly WaitFinding[];
+  readonly causes?: readonly FailureCause[];
+}
+
+/** The findings of a record. Undefined if it has not been examined, or was erased. */
+export const findingsIn = (incident: StoredIncident | undefined): Findings | undefined =>
+  incident?.findings ? JSON.parse(incident.findings) : undefined;
+
+/** The figures of a record. Undefined if its leader knew no time before the trouble. */
+export const figuresIn = (incident: StoredIncident | undefined): Changes | undefined =>
+  incident?.figures ? JSON.parse(incident.figures) : undefined;
+
+/** Encodes findings for a record. The last ones are left out if they exceed its size. */
+export function encodeFindings({ findings, causes }: Findings): string {
+  if (!findings?.length && !causes?.length) {
+    return '';
+  }
+  const text = JSON.stringify({ findings, causes });
+  return text.length <= limits.findingsLengthMax
+    ? text
+    : encodeFindings(
+        causes ? { causes: causes.slice(0, -1) } : { findings: findings!.slice(0, -1) },
+      );
+}
+
+/** Encodes the figures of "before" and "after" in a verdict, unless the record's say more. */
+export function encodeFigures(reasons: readonly Reason[], incident?: StoredIncident): string {
+  const [changes = {}] = reasons.flatMap(({ facts }) => changesIn(facts) ?? []);
+  const names = Object.keys(changes).filter((name) => name in changeFacts);
+  const knowsAll = Object.keys(figuresIn(incident) ?? {}).every((name) => names.includes(name));
+  return names.length > 0 && knowsAll ? JSON.stringify(changes, names) : (incident?.figures ?? '');
+}
+
+const lacking = (names: readonly string[], others: readonly string[]): string[] =>
+  names.filter((name) => !others.includes(name));
+
+/** Whether `fresh` lacks a name of `recorded`, and has no other. */
+const isLess = (fresh: readonly string[], recorded: readonly string[]): boolean =>
+  lacking(recorded, fresh).length > 0 && lacking(fresh, recorded).length === 0;
+
+/** The names of a wait's culprits. A finding without a search, such as a worker, has its kind. */
+const culpritsOf = (findings: readonly WaitFinding[]): string[] =>
+  findings
+    .filter(({ kind }) => kind !== 'alike' && kind !== 'uncompared')
+    .map(({ kind, search }) => search ?? kind);
+
+const isCompared = ({ kind }: WaitFinding): boolean => kind !== 'uncompared';
+
+export function knowsLessOfWait(
+  fresh: readonly WaitFinding[],
+  recorded: readonly WaitFinding[],
+): boolean {
+  return (
+    isLess(culpritsOf(fresh), culpritsOf(recorded)) ||
+    (recorded.some(isCompared) && !fresh.some(isCompared))
+  );
+}
+
+/** The search terms that set the messages of a cause apart. */
+export const termsOfCause = ({ id, shared }: FailureCause): string[] =>
+  shared.map(({ search }) => search.replace(`cause:${id} `, ''));
+
+export function knowsLessOfCause(fresh: FailureCause, recorded: FailureCause): boolean {
+  const workersOf = ({ workers }: FailureCause) => workers.map(({ name }) => name);
+  // A sick worker clears its messages. A look that has forgotten the worker may accuse them.
+  return fresh.workers.length + recorded.workers.length > 0
+    ? isLess(workersOf(fresh), workersOf(recorded))
+    : isLess(termsOfCause(fresh), termsOfCause(recorded));
+}
+
+/** The findings that a record has after a new look. `hasOld` if some come from an earlier look. */
+export function mergeFindings(
+  fresh: Findings,
+  recorded: Findings = {},
+): { readonly merged: Findings; readonly hasOld: boolean } {
+  const merged = fresh.causes
+    ? { causes: mergeCauses(fresh.causes, recorded.causes ?? []) }
+    : { findings: mergeWaits(fresh.findings ?? [], recorded.findings ?? []) };
+  const old = new Set<unknown>(recorded.causes ?? recorded.findings);
+  return { merged, hasOld: (merged.causes ?? merged.findings).some((one) => old.has(one)) };
+}
+
+function mergeWaits(fresh: readonly WaitFinding[], recorded: readonly WaitFinding[]) {
+  if (knowsLessOfWait(fresh, recorded)) {
+    return recorded;
+  }
+  const named = culpritsOf(fresh);
+  return [...fresh, ...recorded.filter((one) => lacking(culpritsOf([one]), named).length > 0)];
+}
+
+/** Keeps one cause for each error. Those with a culprit come first, so the size limit spares them. */
+function mergeCauses(fresh: readonly FailureCause[], recorded: readonly FailureCause[]) {
+  const best = new Map<string, FailureCause>();
+  for (const cause of [...fresh, ...recorded]) {
+    const known = best.get(cause.id);
+    if (known === undefined || knowsLessOfCause(known, cause)) {
+      best.set(cause.id, cause);
+    }
+  }
+  const hasCulprit = ({ shared, workers }: FailureCause) => shared.length + workers.length > 0;
+  const all = [...best.values()];
+  const others = all.filter((cause) => !hasCulprit(cause));
+  return [
+    ...all.filter(hasCulprit),
+    ...others.filter((one) => !fresh.length || fresh.includes(one)),
+  ];
+}

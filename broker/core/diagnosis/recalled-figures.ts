@@ -1,0 +1,54 @@
+// Gives a leader the figures of "before" that it never saw. Its own timeline begins inside the
+// incident, so it would find nothing, or take the trouble for the usual state.
+import type { Changes } from '../../../proto/diagnosis/changes.ts';
+import type { Symptoms } from '../../../proto/diagnosis/health.ts';
+import { openIncident, type StoredIncident } from '../groups/incident-records.ts';
+import { figuresIn } from './known-findings.ts';
+import type { Work } from './what-changed.ts';
+
+/** The reports of a group's partitions, as far as the figures depend on them. */
+type Reports = readonly {
+  readonly work?: Work | undefined;
+  readonly openIncidents?: readonly StoredIncident[] | undefined;
+}[];
+
+/** The names of each figure's date of change, and of its value afterwards. */
+const figureNames = [
+  ['arrivalsRoseAt', 'arrivalsAfter'],
+  ['runTimeRoseAt', 'runMsAfter'],
+  ['workersFellAt', 'workersAfter'],
+] as const;
+
+export const openIncidentsIn = (reports: Reports): StoredIncident[] =>
+  reports.flatMap(({ openIncidents = [] }) => openIncidents);
+
+/** The recorded figures of a group that is late, if a leader has begun to count since then. */
+export function forgottenFigures(reports: Reports): Changes | undefined {
+  const incident = openIncident(openIncidentsIn(reports), 'late');
+  const starts = reports.flatMap(({ work }) => work?.readings[0] ?? []);
+  const isRemembered = starts.length > 0 && Math.max(...starts) <= (incident?.since ?? 0);
+  return isRemembered ? undefined : figuresIn(incident);
+}
+
+/** The changes that the leaders have found, completed from the record of a lasting incident. */
+export function recalledChanges(reports: Reports, live: Symptoms): Symptoms {
+  const recorded = forgottenFigures(reports);
+  if (recorded === undefined) {
+    return { changes: live.changes ?? figuresIn(openIncident(openIncidentsIn(reports), 'late')) };
+  }
+  return {
+    changes: withLive(recorded, live.changes),
+    changesSinceHeld: withLive(recorded, live.changesSinceHeld),
+  };
+}
+
+/** A figure that had not changed at the recorded look gets its present value, and a later change. */
+function withLive(recorded: Changes, live: Changes | undefined): Changes {
+  const changes = { ...recorded };
+  for (const [date, after] of figureNames) {
+    if (live !== undefined && recorded[date] === undefined) {
+      Object.assign(changes, { [date]: live[date], [after]: live[after] });
+    }
+  }
+  return changes;
+}

@@ -1,0 +1,103 @@
+// The examiner's timetable: when the next survey and each look are due, and whether the node has
+// time for them. Times are monotonic ms.
+//
+// A task is charged all the time in which the node's thread worked while it ran. That includes
+// other work, so a busy node examines more slowly, and never takes more than its share.
+import type { IncidentKind } from '../groups/incident-records.ts';
+
+/** A survey begins at least `ms` after the last, and so late that surveys take 1 % of the time. */
+const surveyPause = { ms: 5_000, factor: 100, msMax: 300_000 };
+/** The pause after a look doubles from `ms` up to `msMax`. */
+const lookPause = { ms: 10_000, msMax: 300_000 };
+/**
+ * No look begins if the tasks of the last minute have cost this much. The rest of 5 % is left for
+ * the look that runs, the surveys, and the store's thread.
+ */
+const budget = { ms: 1_800, inMs: 60_000 };
+
+interface Trouble {
+  readonly group: number;
+  readonly kind: IncidentKind;
+}
+
+/** The next look at a lasting incident. */
+export interface Look extends Trouble {
+  dueAt: number;
+  /** The pause before this look. 0 for the first one. */
+  pauseMs: number;
+  /** The worst figure that the surveys have seen. */
+  worst: number;
+  /** The state of the group at the last look whose result is in the record. */
+  state?: string;
+}
+
+const keyOf = ({ group, kind }: Trouble): string => `${group} ${kind}`;
+
+export class Timetable {
+  #surveyAt: number;
+  #looks = new Map<string, Look>();
+  /** The earliest time at which a look may be due. It saves a search at each tick. */
+  #lookAt = 0;
+  #costs: { readonly at: number; readonly ms: number }[] = [];
+
+  constructor(now: number) {
+    this.#surveyAt = now + surveyPause.ms;
+  }
+
+  /** The task to do now. An incident without a look goes before those that have had one. */
+  due(now: number): 'survey' | Look | undefined {
+    if (now >= this.#surveyAt) {
+      return 'survey';
+    }
+    if (now < this.#lookAt || this.#spentBy(now) >= budget.ms) {
+      return undefined;
+    }
+
+    let next: Look | undefined;
+    this.#lookAt = Number.POSITIVE_INFINITY;
+    for (const look of this.#looks.values()) {
+      this.#lookAt = Math.min(this.#lookAt, look.dueAt);
+      if (look.dueAt <= now && look.dueAt < (next?.dueAt ?? Number.POSITIVE_INFINITY)) {
+        next = look;
+      }
+    }
+    return next;
+  }
+
+  /** Charges a task, and sets the time of its repetition. */
+  done(task: 'survey' | Look, beganAt: number, costMs: number): void {
+    if (costMs > 0) {
+      this.#costs.push({ at: beganAt + costMs, ms: costMs });
+    }
+    if (task === 'survey') {
+      const { ms, factor, msMax } = surveyPause;
+      this.#surveyAt = beganAt + Math.min(Math.max(ms, factor * costMs), msMax);
+      return;
+    }
+    task.pauseMs = Math.min(2 * task.pauseMs || lookPause.ms, lookPause.msMax);
+    task.dueAt = beganAt + task.pauseMs;
+  }
+
+  /** Plans looks at these incidents, and forgets all others. */
+  keep(lasting: readonly Trouble[]): void {
+    const lookOf = (trouble: Trouble): Look =>
+      this.#looks.get(keyOf(trouble)) ?? { ...trouble, dueAt: 0, pauseMs: 0, worst: 0 };
+    this.#looks = new Map(lasting.map((trouble) => [keyOf(trouble), lookOf(trouble)]));
+    this.#lookAt = 0;
+  }
+
+  /** Notes the present figure of a trouble, and returns the worst one of its incident. */
+  noteFigure(trouble: Trouble, figure: number): number {
+    const look = this.#looks.get(keyOf(trouble));
+    if (look === undefined) {
+      return figure;
+    }
+    look.worst = Math.max(look.worst, figure);
+    return look.worst;
+  }
+
+  #spentBy(now: number): number {
+    this.#costs = this.#costs.filter(({ at }) => now - at < budget.inMs);
+    return this.#costs.reduce((sum, { ms }) => sum + ms, 0);
+  }
+}

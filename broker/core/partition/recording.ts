@@ -1,0 +1,51 @@
+import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { type IncidentChange, isSameIncident } from '../groups/incident-records.ts';
+import type { LeaderState } from './leader-state.ts';
+import type { InputOf } from './partition-input.ts';
+import { PartitionPart } from './partition-part.ts';
+import type { Publishing } from './publishing.ts';
+
+/** Appends changes to the records of incidents. They never wait: their writer tries again later. */
+export class Recording extends PartitionPart {
+  readonly #publishing: Publishing;
+  /** Whether an entry is uncommitted. The writer decides by the committed records only. */
+  #isWriting = false;
+
+  constructor(leader: LeaderState, publishing: Publishing) {
+    super(leader);
+    this.#publishing = publishing;
+  }
+
+  /** Answers with the number of changes that were stored. */
+  record({ id, changes: wanted }: InputOf<'recordIncidents'>): void {
+    const { leader } = this;
+    const changes = this.#mayWrite() ? wanted.filter((change) => this.#isAllowed(change)) : [];
+    if (changes.length === 0) {
+      leader.done(id, 0);
+      return;
+    }
+
+    const offset = leader.append({ incidentsChanged: { changes } });
+    this.#isWriting = true;
+    leader.pending.add(offset, () => {
+      this.#isWriting = false;
+    });
+    leader.answerWhenCommitted(id, offset, () => changes.length);
+  }
+
+  #mayWrite(): boolean {
+    const { isDiskFull, lacksReplicas } = this.#publishing;
+    const hasLevel = this.leader.featureLevel() >= incidentsFeatureLevel;
+    return hasLevel && !isDiskFull && !lacksReplicas && !this.#isWriting;
+  }
+
+  /** Values that were read before a purge must not enter the log after it. */
+  #isAllowed(change: IncidentChange): boolean {
+    const group = this.leader.liveGroup(change.group);
+    if (group === undefined || this.leader.locks.isFrozen(group.id)) {
+      return false;
+    }
+    const known = group.incidents.find((incident) => isSameIncident(incident, change));
+    return !change.findings || known?.isErased === false;
+  }
+}

@@ -1,0 +1,271 @@
+// How an incident is examined once, and kept.
+//
+// The problem. The evidence of an incident is short-lived. Earlier run times are in a leader's
+// memory, and the messages of before leave the history. Leaders often move during a flood, and
+// people look in the morning. And while the trouble lasts, every open screen asks a busy node for
+// the same comparison.
+//
+// The simple answer stores the evidence: timelines, samples and attempts. That would write all the
+// time for healthy queues, and keep payloads beyond their history. A cache of the last answer fails
+// too: it needs somebody to ask in time, and a later look that knows less would replace it.
+//
+// So the node that leads a group's first partition looks by itself, and stores only the conclusion:
+//
+//     every 5 s      survey:  suspects → verdicts → begin, worst figure, end ─┐
+//     10 s, 20 s, …  look:    today's comparison → merge with the record ─────┴→ log → fold
+//
+// 1. A survey asks the leaders for groups that seem to be in trouble (`incident-queries.ts`), and
+//    judges them and the lasting incidents by `incident-rules.ts`. A new incident is stored at
+//    once, with the figures of "before". The survey also drops old records, and erases findings.
+// 2. A look compares the messages of one incident. It keeps each culprit that it cannot see any
+//    more (`known-findings.ts`).
+// 3. The records are part of the fold (`incident-records.ts`), so replicas and checkpoints have
+//    them. A new leader continues each lasting incident, and `recalled-figures.ts` gives it the
+//    figures that it never saw. `explain-group.ts` answers from the records.
+//
+// The examiner's own memory is only a timetable, and no write is repeated. After a refusal or an
+// error, the next survey or look finds the same difference between the group and its record.
+import { limits } from '../../../proto/limits.ts';
+import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+import {
+  changeAfter,
+  incidentKinds,
+  lastingTroubleOf,
+  problemOf,
+  tidyingOf,
+  troubleOf,
+  withinBudget,
+} from '../../core/diagnosis/incident-rules.ts';
+import {
+  encodeFigures,
+  encodeFindings,
+  findingsIn,
+  mergeFindings,
+} from '../../core/diagnosis/known-findings.ts';
+import { type Look, Timetable } from '../../core/diagnosis/timetable.ts';
+import {
+  changeOf,
+  type IncidentChange,
+  type IncidentKind,
+  isOpen,
+  openIncident,
+  type StoredIncident,
+} from '../../core/groups/incident-records.ts';
+import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
+import type { GroupPart } from '../../runtime/queries/partition-query.ts';
+import type { Directory } from '../directory.ts';
+import { LeaderSurvey } from '../lists/leader-survey.ts';
+import { askGroups, reasonsOf } from '../lists/views.ts';
+import { explainFailures } from './explain-failures.ts';
+import { compareWaitsOf, type Judged } from './explain-group.ts';
+import { keepingOf } from './list-incidents.ts';
+
+/** The examiner reads everything. The answers decide who sees the values. */
+const broker = { user: '$examiner', admin: true };
+/** A task is given up after this time, so that one slow leader does not stop all others. */
+const taskMsMax = 120_000;
+
+/** Finds, examines and records the incidents of the groups whose first partition is led here. */
+export class Examiner {
+  readonly #directory: Directory;
+  readonly #timetable: Timetable;
+  #running: Promise<void> | undefined;
+
+  constructor(directory: Directory) {
+    this.#directory = directory;
+    this.#timetable = new Timetable(directory.runtime.steadyNow);
+  }
+
+  /** Begins the work that is due. Resolves when none is left, and never rejects. */
+  tick(): Promise<void> | undefined {
+    if (this.#running === undefined && this.#due() !== undefined) {
+      this.#running = this.#run().finally(() => {
+        this.#running = undefined;
+      });
+    }
+    return this.#running;
+  }
+
+  #due(): 'survey' | Look | undefined {
+    const { runtime, catalog } = this.#directory;
+    const mayWork =
+      !runtime.notServing && !runtime.isStoreAway && catalog.featureLevel >= incidentsFeatureLevel;
+    return mayWork ? this.#timetable.due(runtime.steadyNow) : undefined;
+  }
+
+  async #run(): Promise<void> {
+    const { runtime } = this.#directory;
+    for (let task = this.#due(); task !== undefined; task = this.#due()) {
+      const { busyMs, steadyNow } = runtime;
+      const timeout = new AbortController();
+      const stopTimer = runtime.after(taskMsMax, () => timeout.abort());
+      const survey = new LeaderSurvey(this.#directory, undefined, timeout.signal);
+
+      // A group may be deleted, or a leader may move, at any step. An error's text may hold values,
+      // so it is not logged. A fault of the comparison shows in `queue why` too.
+      await (task === 'survey' ? this.#survey(survey) : this.#look(survey, task)).catch(() => {});
+      stopTimer();
+      this.#timetable.done(task, steadyNow, runtime.busyMs - busyMs);
+    }
+  }
+
+  async #survey(survey: LeaderSurvey): Promise<void> {
+    const { runtime, ports } = this.#directory;
+    const led = runtime.queueRunners.filter(({ isServing }) => isServing);
+    await Promise.all(led.map((runner) => this.#tidy(runner)));
+
+    const records = led.length > 0 ? await this.#suspects(survey, led) : [];
+    const [parts] = await askGroups(ports, records, false, survey, { symptoms: true });
+
+    const changes = new Map(led.map((runner) => [runner, [] as IncidentChange[]]));
+    for (const record of records) {
+      await survey.pace.giveWay();
+      const own = parts.get(record.id) ?? [];
+      // A silent partition may be the one that suffers.
+      if (own.length === ports.ofRecord(record).length) {
+        changes.get(this.#runnerOf(record)!)?.push(...this.#follow(survey, record, own));
+      }
+    }
+
+    await Promise.all(led.map((runner) => this.#write(runner, changes.get(runner)!)));
+    this.#timetable.keep(led.flatMap(lastingIn));
+  }
+
+  /** The groups to judge: those that a leader suspects, and those whose incident lasts. */
+  async #suspects(survey: LeaderSurvey, led: readonly QueueRunner[]): Promise<GroupRecord[]> {
+    const { catalog, ports } = this.#directory;
+    // A subscription may suffer in a partition of another node, while its first one is calm.
+    const asked = ports.all
+      .filter(
+        ({ isLedHere, lacksLeader }) =>
+          isLedHere || (catalog.subscriptions.size > 0 && !lacksLeader),
+      )
+      .map((port) => survey.ask(port, { type: 'suspects', onlySubscriptions: !port.isLedHere }));
+    const suspected = (await Promise.all(asked)).flatMap((ids) => ids ?? []);
+
+    const ids = new Set([...suspected, ...led.flatMap(lastingIn).map(({ group }) => group)]);
+    return [...ids]
+      .flatMap((id) => catalog.groupById(id) ?? [])
+      .filter((record) => this.#runnerOf(record) !== undefined);
+  }
+
+  /** The changes that bring a group's records up to date with its health. */
+  #follow(survey: LeaderSurvey, record: GroupRecord, parts: readonly GroupPart[]) {
+    const runner = this.#runnerOf(record)!;
+    const incidents = incidentsOf(runner, record.id);
+    const health = survey.health(record, parts);
+
+    return incidentKinds.flatMap((kind) => {
+      const open = openIncident(incidents, kind);
+      const figure = open
+        ? lastingTroubleOf(kind, health, runner.machine!.activity.since)
+        : troubleOf(kind, health);
+      const isTroubled = figure !== undefined;
+      const isNew = isTroubled && !open;
+      const reasons = isNew ? reasonsOf(survey, broker, record, parts) : [];
+      const worst = this.#timetable.noteFigure({ group: record.id, kind }, figure ?? 0);
+      const seen = { ...publicFacts(kind, reasons), group: record.id, kind, isTroubled, worst };
+      return changeAfter(incidents, { ...seen, now: health.now }) ?? [];
+    });
+  }
+
+  #tidy(runner: QueueRunner): Promise<boolean> {
+    const keeping = keepingOf(this.#directory);
+    const groups = [...runner.log.fold.withIncidents];
+    return this.#write(
+      runner,
+      groups.flatMap((group) => tidyingOf(group, keeping)),
+    );
+  }
+
+  async #look(survey: LeaderSurvey, look: Look): Promise<void> {
+    const { catalog, ports, runtime } = this.#directory;
+    const record = catalog.groupById(look.group);
+    const runner = record && this.#runnerOf(record);
+    const incident = runner && openIncident(incidentsOf(runner, look.group), look.kind);
+    if (!record || !runner || !incident) {
+      return;
+    }
+
+    const taken = { examinedAt: runtime.now, historyMs: runtime.historyLimits.ms };
+    const [byId] = await askGroups(ports, [record], false, survey, { symptoms: true });
+    const parts = byId.get(record.id) ?? [];
+    const judged = { record, parts, reasons: reasonsOf(survey, broker, record, parts) };
+    // A group in which nothing moves has nothing new to tell, so an idle node stops writing.
+    const state = stateOf(judged);
+    if (survey.missing.size > 0 || state === look.state) {
+      return;
+    }
+
+    survey.waitForSlowLeaders();
+    const fresh = incident.isErased ? {} : await compare(survey, judged, look.kind);
+    const { merged, hasOld } = mergeFindings(fresh, findingsIn(incident));
+    const change = {
+      ...changeOf(record.id, incident),
+      ...publicFacts(look.kind, judged.reasons, incident),
+      ...taken,
+      ...(hasOld && { examinedAt: incident.examinedAt, historyMs: incident.historyMs }),
+      findings: encodeFindings(merged),
+    };
+    const isNews = isDifferent(change, incident);
+    if (survey.missing.size === 0 && (!isNews || (await this.#write(runner, [change])))) {
+      look.state = state;
+    }
+  }
+
+  /** Resolves with whether anything was stored. */
+  async #write(runner: QueueRunner, wanted: readonly IncidentChange[]): Promise<boolean> {
+    if (wanted.length === 0) {
+      return false;
+    }
+    const bytesMax = limits.incidentBytesMax / this.#directory.ports.all.length;
+    const changes = withinBudget(runner.log.fold.withIncidents, wanted, bytesMax);
+    const reply = await runner.request({ type: 'recordIncidents', changes });
+    return reply.type === 'done' && reply.count > 0;
+  }
+
+  /** The runner of a group's first partition, if this node leads it. */
+  #runnerOf(record: GroupRecord): QueueRunner | undefined {
+    const { ports, runtime } = this.#directory;
+    const [first] = ports.ofRecord(record);
+    const runner = first && runtime.runner(first.partition);
+    return runner?.isServing ? runner : undefined;
+  }
+}
+
+const incidentsOf = (runner: QueueRunner, group: number): readonly StoredIncident[] =>
+  runner.log.fold.groups.get(group)?.incidents ?? [];
+
+const lastingIn = (runner: QueueRunner) =>
+  [...runner.log.fold.withIncidents].flatMap(({ id: group, incidents }) =>
+    incidents.filter(isOpen).map(({ kind }) => ({ group, kind })),
+  );
+
+async function compare(survey: LeaderSurvey, judged: Judged, kind: IncidentKind) {
+  if (kind === 'late') {
+    const reasons = await compareWaitsOf(survey, judged);
+    return { findings: reasons.flatMap(({ findings = [] }) => findings) };
+  }
+  const reasons = await explainFailures(survey, judged.record, judged.reasons);
+  return { causes: reasons.flatMap(({ causes = [] }) => causes) };
+}
+
+/** The part of a verdict that a record keeps for everyone who sees the group. */
+function publicFacts(kind: IncidentKind, reasons: Judged['reasons'], incident?: StoredIncident) {
+  const problem = incident?.problem ?? problemOf(kind, reasons);
+  return { problem, figures: kind === 'late' ? encodeFigures(reasons, incident) : '' };
+}
+
+/** A text that changes when messages come, end or fail, or the verdict changes. */
+const stateOf = ({ parts, reasons }: Judged): string =>
+  JSON.stringify([
+    parts.map(({ counts }) => counts),
+    parts.map(({ symptoms }) => symptoms?.tries?.[0]?.recent),
+    reasons.map(({ cause }) => cause),
+  ]);
+
+const isDifferent = (change: IncidentChange, incident: StoredIncident): boolean =>
+  change.figures !== incident.figures ||
+  (change.findings !== '' &&
+    (change.findings !== incident.findings || change.examinedAt !== incident.examinedAt));

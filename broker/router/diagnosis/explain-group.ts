@@ -1,0 +1,200 @@
+// Adds the findings of a comparison to a verdict. They come from a fresh look, or from the record
+// of the incident. The counts are always live.
+import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
+import {
+  failureCauses,
+  waitCauses,
+  withoutComparison,
+} from '../../../proto/diagnosis/missing-comparison.ts';
+import { type Reason, recounted } from '../../../proto/diagnosis/verdict.ts';
+import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
+import { errorWords, instantOf, msOf } from '../../../proto/diagnosis/words.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+import { causeText } from '../../core/diagnosis/finding-text.ts';
+import {
+  findingsIn,
+  knowsLessOfCause,
+  knowsLessOfWait,
+} from '../../core/diagnosis/known-findings.ts';
+import { forgottenFigures } from '../../core/diagnosis/recalled-figures.ts';
+import { withTarget } from '../../core/diagnosis/with-causes.ts';
+import { isOpen, openIncident, type StoredIncident } from '../../core/groups/incident-records.ts';
+import { troubledGroupsQuery } from '../../runtime/queries/carried-queries.ts';
+import type { GroupPart } from '../../runtime/queries/partition-query.ts';
+import type { LeaderSurvey } from '../lists/leader-survey.ts';
+import { explainFailures } from './explain-failures.ts';
+import { explainWaits } from './explain-waits.ts';
+import { errorsOfGroup } from './group-errors.ts';
+
+/** A queue or subscription with the reports of its leaders, and the verdict on them. */
+export interface Judged {
+  readonly record: GroupRecord;
+  readonly parts: readonly GroupPart[];
+  readonly reasons: readonly Reason[];
+}
+
+const isFailure = ({ cause }: Pick<Reason, 'cause'>) => failureCauses.includes(cause);
+const isWait = ({ cause }: Pick<Reason, 'cause'>) => waitCauses.includes(cause);
+
+/** Whether a reason can carry the findings of an incident. */
+export const isReasonOf = (
+  { kind }: Pick<StoredIncident, 'kind'>,
+  reason: Pick<Reason, 'cause'>,
+) => (kind === 'late' ? isWait(reason) : isFailure(reason));
+
+/**
+ * Compares afresh, and falls back on the records where that knows less. With `prefersRecord`, it
+ * reads no sample for a lasting incident that has findings. `incidents` has the newest first.
+ */
+export async function explainGroup(
+  survey: LeaderSurvey,
+  judged: Judged,
+  incidents: readonly StoredIncident[],
+  prefersRecord = false,
+): Promise<readonly Reason[]> {
+  const { record, parts } = judged;
+  const isAnswered = (kind: StoredIncident['kind']) =>
+    prefersRecord && Boolean(openIncident(incidents, kind)?.findings);
+  let { reasons } = judged;
+  survey.waitForSlowLeaders();
+
+  if (!isAnswered('failing')) {
+    reasons = await explainFailures(survey, record, reasons);
+  }
+  const failure = incidents.find(({ kind }) => kind === 'failing');
+  if (failure?.findings) {
+    reasons = await withRecordedCauses(survey, { ...judged, reasons }, failure);
+  }
+  const figures = { ...survey.health(record, parts), ageMs: undefined };
+  reasons = reasons.map((reason) => recounted(reason, figures));
+
+  if (!isAnswered('late')) {
+    reasons = await compareWaitsOf(survey, { ...judged, reasons });
+  }
+  reasons = withRecordedFindings(reasons, openIncident(incidents, 'late'));
+
+  return survey.missing.size === 0
+    ? reasons
+    : reasons.map((reason) => withoutComparison(reason, 'incomplete'));
+}
+
+/**
+ * Compares the waiting and running messages. A leader that has not seen the run time rise knows no
+ * quick job of before. It would accuse the jobs that were always slow.
+ */
+export async function compareWaitsOf(
+  survey: LeaderSurvey,
+  { record, parts, reasons }: Judged,
+): Promise<readonly Reason[]> {
+  const compared = await explainWaits(survey, record, reasons);
+  if (forgottenFigures(parts)?.runTimeRoseAt === undefined) {
+    return compared;
+  }
+
+  const needsPast = ({ kind, state }: WaitFinding) =>
+    state === 'leased' && ['slow', 'worker', 'alike'].includes(kind);
+  return compared.map(({ findings: all = [], ...reason }) => {
+    const findings = all.filter((finding) => !needsPast(finding));
+    return findings.length > 0 ? { ...reason, findings } : reason;
+  });
+}
+
+function withRecordedFindings(
+  reasons: readonly Reason[],
+  incident: StoredIncident | undefined,
+): readonly Reason[] {
+  const { findings = [] } = findingsIn(incident) ?? {};
+  const wait = reasons.find(isWait);
+  if (wait === undefined || findings.length === 0) {
+    return reasons;
+  }
+  if (wait.findings && !knowsLessOfWait(wait.findings, findings)) {
+    return reasons;
+  }
+  const examinedAt = instantOf(incident!.examinedAt);
+  return reasons.map((reason) => (reason === wait ? { ...reason, findings, examinedAt } : reason));
+}
+
+async function withRecordedCauses(
+  survey: LeaderSurvey,
+  judged: Judged,
+  incident: StoredIncident,
+): Promise<readonly Reason[]> {
+  // The dead letters of an incident stay after its end, but their successes leave the history.
+  const isCovered = (reason: Reason) =>
+    isOpen(incident)
+      ? isFailure(reason)
+      : reason.cause === 'dead_letters' && msOf(reason.since ?? '') <= incident.until;
+  const needsCounts = judged.reasons.some((reason) => isCovered(reason) && !reason.causes);
+  const counted = needsCounts ? await countErrors(survey, judged) : undefined;
+
+  const recorded = new Map(findingsIn(incident)!.causes!.map((cause) => [cause.id, cause]));
+  const examinedAt = instantOf(incident.examinedAt);
+  return judged.reasons.map((reason) => {
+    const present = isCovered(reason) ? (reason.causes ?? counted?.(reason)) : undefined;
+    if (present === undefined) {
+      return reason;
+    }
+    const causes = present.map((cause) => recalled(cause, recorded.get(cause.id), incident));
+    const isFresh = reason.causes?.every((cause, index) => cause === causes[index]);
+    return isFresh ? reason : { ...reason, causes, examinedAt };
+  });
+}
+
+/** Gives a cause the culprits of its record. Those prove nothing about a retry at this moment. */
+function recalled(
+  cause: FailureCause,
+  recorded: FailureCause | undefined,
+  incident: StoredIncident,
+): FailureCause {
+  if (recorded === undefined || !knowsLessOfCause(cause, recorded)) {
+    return cause;
+  }
+  const { note: _note, ...counts } = cause;
+  const { compared, shared } = recorded;
+  const workers = recorded.workers.map((worker) => ({
+    ...worker,
+    isFailing: worker.isFailing && isOpen(incident),
+  }));
+  return { ...counts, compared, shared, workers, succeedsAgain: false };
+}
+
+/**
+ * Fetches the errors that the leaders have counted for the list of causes, which costs no sample of
+ * payloads. Returns a function that gives a reason's causes, without a comparison.
+ */
+async function countErrors(survey: LeaderSurvey, { record, reasons }: Judged) {
+  const { ports, runtime } = survey.directory;
+  const asked = ports
+    .ofRecord(record)
+    .map((port) => survey.ask(port, troubledGroupsQuery([record.id])));
+  const parts = (await Promise.all(asked)).flatMap((answer) => answer ?? []);
+  if (survey.missing.size > 0) {
+    return undefined;
+  }
+  const errors = errorsOfGroup(parts, reasons, record.options.paused, runtime.now);
+
+  return (reason: Reason): FailureCause[] => {
+    const state = reason.cause === 'failing' ? 'retrying' : 'dead';
+    const causes = errors.flatMap(({ id, error, effect }) => {
+      const { retrying = 0, messages = 0, estimated: isEstimate = false } = effect;
+      const count = state === 'retrying' ? retrying : messages - retrying;
+      // Failed messages that are ready again are in no count.
+      const isListed = count > 0 || (state === 'retrying' && messages === 0);
+      const sentence =
+        count > 0
+          ? causeText({ state, error, count, isEstimate })
+          : `Failing: ${errorWords(error)}.`;
+      return id && isListed ? [{ ...uncompared, id, error, count, isEstimate, sentence }] : [];
+    });
+    const commonest = causes.sort((a, b) => b.count - a.count).slice(0, listedCausesMax);
+    return commonest.map((cause) => withTarget(cause, reason));
+  };
+}
+
+const uncompared = {
+  compared: { failed: 0, acked: 0, isSample: false },
+  shared: [],
+  workers: [],
+  succeedsAgain: false,
+};

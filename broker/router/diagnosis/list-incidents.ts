@@ -1,0 +1,97 @@
+import type {
+  BrokerIncident,
+  BrokerIncidents,
+  Incident,
+} from '../../../proto/diagnosis/incidents.ts';
+import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
+import { limits } from '../../../proto/limits.ts';
+import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
+import { isExpired, type Keeping, mustBeErased } from '../../core/diagnosis/incident-rules.ts';
+import { incidentView } from '../../core/diagnosis/incident-view.ts';
+import { erased, type StoredIncident } from '../../core/groups/incident-records.ts';
+import type { Directory } from '../directory.ts';
+import { LeaderSurvey } from '../lists/leader-survey.ts';
+
+export const keepingOf = ({ runtime }: Directory): Keeping => ({
+  now: runtime.earliest,
+  historyMs: runtime.historyLimits.ms,
+});
+
+/**
+ * The records that an answer may use, the newest first. The leader drops and erases the others a
+ * little later, when it can write.
+ */
+export function keptOf(directory: Directory, stored: readonly StoredIncident[]): StoredIncident[] {
+  const keeping = keepingOf(directory);
+  const isShown = (incident: StoredIncident, index: number) =>
+    incident.until === 0 || (index < limits.incidentsKept && !isExpired(incident, keeping));
+  return stored
+    .toReversed()
+    .filter(isShown)
+    .map((incident) => (mustBeErased(incident, keeping) ? erased(incident) : incident));
+}
+
+/** The records of a group. Empty below their feature level, or if their leader does not answer. */
+export async function askForRecords(
+  survey: LeaderSurvey,
+  record: GroupRecord,
+): Promise<StoredIncident[]> {
+  const { directory } = survey;
+  const [first] = directory.ports.ofRecord(record);
+  if (first === undefined || directory.catalog.featureLevel < incidentsFeatureLevel) {
+    return [];
+  }
+  const [part] = (await survey.ask(first, { type: 'incidents', group: record.id })) ?? [];
+  return keptOf(directory, part?.incidents ?? []);
+}
+
+/** Lists the incidents of one group. Rejects if their leader does not answer. */
+export function listIncidents(
+  directory: Directory,
+  actor: Actor,
+  kind: GroupRecord['kind'],
+  name: string,
+): Promise<Incident[]> {
+  return directory.use(actor, 'see', kind, name, async ({ record, ports: [first] }) => {
+    await directory.runtime.featureLevel.ensure(incidentsFeatureLevel);
+    const [part] = (await first?.query({ type: 'incidents', group: record.id })) ?? [];
+
+    const mayRead = isAllowed(directory.catalog, actor, 'browse', record);
+    return keptOf(directory, part?.incidents ?? []).map((one) => incidentView(one, mayRead));
+  });
+}
+
+/** Lists the incidents of all groups that the actor may see. It also answers while nodes are down. */
+export async function listBrokerIncidents(
+  directory: Directory,
+  actor: Actor,
+  { limit = limits.incidentsListed }: BrokerIncidentsQuery,
+  signal?: AbortSignal,
+): Promise<BrokerIncidents> {
+  directory.mustServe();
+  await directory.runtime.featureLevel.ensure(incidentsFeatureLevel);
+  const survey = new LeaderSurvey(directory, undefined, signal);
+  const asked = directory.ports.all.map((port) => survey.ask(port, { type: 'incidents' }));
+  const parts = (await Promise.all(asked)).flatMap((answer) => answer ?? []);
+
+  const { catalog } = directory;
+  const isShown = isShownTo(catalog, actor);
+  const all = parts.flatMap(({ id, incidents }) => {
+    const record = catalog.groupById(id);
+    return record && isShown(record)
+      ? keptOf(directory, incidents).map((incident) => ({ record, incident }))
+      : [];
+  });
+  all.sort((a, b) => b.incident.since - a.incident.since || a.record.id - b.record.id);
+
+  const incidents = all.slice(0, limit).map(
+    ({ record, incident }): BrokerIncident => ({
+      group: { kind: record.kind, name: record.name },
+      ...incidentView(incident, isAllowed(catalog, actor, 'browse', record)),
+    }),
+  );
+  return { incidents, total: all.length, missingPartitions: survey.missing.size };
+}

@@ -1,0 +1,91 @@
+import type { Actor } from '../../core/catalog/may.ts';
+import type { RuntimeRig } from '../../runtime/test/with-runtime.ts';
+
+export const ann = { user: 'ann', admin: false };
+/** A token of `token create --see`: it sees the queue, but none of its messages. */
+export const watcher: Actor = { ...ann, scope: { pattern: '*', rights: ['watch'] } };
+
+const { signal } = new AbortController();
+const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
+const blank = { key: '', contentType: 'application/json', headers: [], dueAt: 0 };
+
+/** What a worker does with a build: it acks, keeps it running, or rejects it with an error. */
+type Job = (project: string, worker: string) => 'ack' | 'hold' | { readonly error: string };
+
+/**
+ * A queue or subscription of builds with four workers, on a test clock. Each step of the clock
+ * waits for the examiner. `to` gives the destination of a project's builds.
+ */
+export function buildsOf(
+  { router, clock }: RuntimeRig,
+  {
+    name = 'q',
+    kind = 'queue' as 'queue' | 'subscription',
+    to = (_project: string): object => ({ queue: name }),
+  } = {},
+) {
+  const groups = kind === 'queue' ? router.queues : router.subscriptions;
+  let sent = 0;
+
+  async function send(length: number, only?: string): Promise<void> {
+    const messages = Array.from({ length }, () => {
+      const project = only ?? `p${(sent++ * 7) % 20}`;
+      const payload = Buffer.from(JSON.stringify({ project }));
+      return { ...blank, queue: '', sequence: undefined, payload, ...to(project) };
+    });
+    while (messages.length > 0) {
+      await router.send(ann, messages.splice(0, 500), {});
+    }
+  }
+
+  async function pass(ms: number): Promise<void> {
+    clock.tick(ms);
+    await router.examiner.tick();
+  }
+
+  async function run(consumer: string, max: number, job: Job) {
+    const request = { max, waitMs: 0, leaseMs: 1_800_000, consumer };
+    const taken = await groups.receive(ann, name, request, signal);
+    const ends = taken.map(({ lease, payload }) => ({
+      lease,
+      end: job(JSON.parse(`${Buffer.from(payload)}`).project, consumer),
+    }));
+    const ack = ends.filter(({ end }) => end === 'ack').map(({ lease }) => lease);
+    const reject = ends.flatMap(({ lease, end }) =>
+      typeof end === 'object' ? [{ lease, reason: end.error }] : [],
+    );
+    return async () =>
+      ack.length + reject.length > 0 && groups.settle(ann, name, { ...nothing, ack, reject });
+  }
+
+  return {
+    send,
+    pass,
+    /** In each second, four builds arrive, and each worker runs up to `max`. */
+    async work(seconds: number, job: Job = () => 'ack', max = 1): Promise<void> {
+      for (let second = 0; second < seconds; second++) {
+        await send(4);
+        // The workers take turns in being first, so that each gets the same mix.
+        const workers = [0, 1, 2, 3].map((place) => `web-${(place + Math.floor(second / 4)) % 4}`);
+        const settles = await Promise.all(workers.map((worker) => run(worker, max, job)));
+        await pass(1_000);
+        await Promise.all(settles.map((settle) => settle()));
+      }
+    },
+    why: (query = {}, actor: Actor = ann) =>
+      router.overview.why(actor, kind, name, { compare: true, ...query }),
+    incidents: (actor: Actor = ann) => router.overview.incidents(actor, kind, name),
+  };
+}
+
+export type Builds = ReturnType<typeof buildsOf>;
+
+/** Half a minute of usual work, and then a flood that makes the builds late. */
+export async function flood(builds: Builds, project = 'wonka'): Promise<void> {
+  await builds.work(30);
+  await builds.send(600, project);
+  await builds.work(15);
+}
+
+/** Works the backlog off, and waits until the examiner has seen that. */
+export const drain = (builds: Builds): Promise<void> => builds.work(10, undefined, 100);

@@ -144,7 +144,7 @@ test('dead letters keep their culprit when their successes have left the history
     for (let round = 0; round < 40; round++) {
       await q.send(round % 4);
       await q.send(1, 'p7');
-      await q.work(1, rejectP7, 2);
+      await q.work(1, rejectP7, 100);
     }
     await q.pass(120_000);
     assert.is((await q.incidents())[0]!.summary, 'no licence, for messages with project p7');

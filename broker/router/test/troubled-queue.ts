@@ -65,8 +65,7 @@ export function buildsOf(
     async work(seconds: number, job: Job = () => 'ack', max = 1): Promise<void> {
       for (let second = 0; second < seconds; second++) {
         await send(4);
-        // The workers take turns in being first, so that each gets the same mix.
-        const workers = [0, 1, 2, 3].map((place) => `web-${(place + Math.floor(second / 4)) % 4}`);
+        const workers = ['web-1', 'web-2', 'web-3', 'web-4'];
         const settles = await Promise.all(workers.map((worker) => run(worker, max, job)));
         await pass(1_000);
         await Promise.all(settles.map((settle) => settle()));

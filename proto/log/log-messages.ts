@@ -28,6 +28,7 @@ export type IRevivedJob = chasqui.v1.IRevivedJob;
 export type IRedriven = chasqui.v1.IRedriven;
 export type IReturned = chasqui.v1.IReturned;
 export type IReturnedMessage = chasqui.v1.IReturnedMessage;
+export type IDue = chasqui.v1.IDue;
 export type IPostponeRule = chasqui.v1.IPostponeRule;
 export type IIncident = chasqui.v1.IIncident;
 export type ITakenBack = chasqui.v1.ITakenBack;

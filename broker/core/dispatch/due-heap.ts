@@ -6,6 +6,10 @@ export class DueHeap {
   #offset = new Float64Array(4);
   #count = 0;
 
+  get size(): number {
+    return this.#count;
+  }
+
   /** The earliest due date in ms, or Infinity if the heap is empty. */
   get next(): number {
     return this.#count === 0 ? Number.POSITIVE_INFINITY : this.#dueAt[0]!;

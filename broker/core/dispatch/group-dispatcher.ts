@@ -7,6 +7,7 @@ import { type GroupFold, messageSize } from '../groups/group-fold.ts';
 import { isSeekStalled } from '../groups/group-seek.ts';
 import type { MatchRun } from '../groups/known-matches.ts';
 import type { PostponeRule } from '../groups/postpone-rule.ts';
+import { readyCount } from '../groups/postponed-messages.ts';
 import { type Audience, Audiences } from './audiences.ts';
 import { BacklogReader, scanLimit } from './backlog-reader.ts';
 import { grantLease, type LeaseHost, type Taken } from './grant-lease.ts';
@@ -15,7 +16,9 @@ import type { EndingMessage, Grant, Lease, Waiter } from './lease.ts';
 import { LeaseTable } from './lease-table.ts';
 import type { Candidate } from './match-window.ts';
 import type { RateLimits } from './rate-limits.ts';
+import type { RuleConditions } from './rule-conditions.ts';
 import { type RuleTest, ruleTestOf } from './rule-test.ts';
+import { StagedGate } from './staged-gate.ts';
 import { type RoomHost, WaiterRooms } from './waiter-rooms.ts';
 
 export interface ReadRow {
@@ -36,6 +39,10 @@ export interface DispatchHost extends LeaseHost, RoomHost {
   /** The latest date that has certainly passed. */
   readonly earliest: number;
   readonly rateLimits: RateLimits;
+  /** The conditions of the groups' rules of postponement, by group id. */
+  readonly ruleConditions: ReadonlyMap<number, RuleConditions>;
+  /** Reports that a consumer may have a postponed message, but that none is staged for it. */
+  lacksStaged(group: number): void;
   /** Starts reading up to `limit` message offsets of a group from its stored index. */
   scan(group: number, from: number, limit: number): void;
   /**
@@ -105,6 +112,8 @@ export class GroupDispatcher {
   #reading: Reading | undefined;
   /** The rule of postponement that the group had when the last read began. */
   #testedRule: PostponeRule | undefined;
+  /** Set once a reader has met a staged message. */
+  #gate: StagedGate | undefined;
   #headCheck: HeadCheck | undefined;
   /** Set once a `$share` group has routes. */
   #audiences: Audiences | undefined;
@@ -133,6 +142,10 @@ export class GroupDispatcher {
     if (this.group.live > 0 && this.#audiences?.readers.length) {
       return false;
     }
+    // Its first pick would not know the staged messages, so they would never go first.
+    if (this.group.returned.postponed > 0) {
+      return false;
+    }
     return isEmpty && !this.isReading && this.#headCheck === undefined;
   }
 
@@ -145,7 +158,7 @@ export class GroupDispatcher {
   }
 
   get ready(): number {
-    return this.group.live - this.group.scheduled.count - this.leases.size;
+    return readyCount(this.group, this.leases);
   }
 
   /**
@@ -156,7 +169,8 @@ export class GroupDispatcher {
     if (this.#reading !== undefined || host.locks.isLocked(this.group.id)) {
       return;
     }
-    if (this.waiters.size > 0 && this.ready > 0) {
+    const unleased = this.group.live - this.group.scheduled.count - this.leases.size;
+    if (this.waiters.size > 0 && unleased > 0) {
       if (this.group.definition.routes) {
         this.#pickInTurn(host);
       } else {
@@ -168,7 +182,9 @@ export class GroupDispatcher {
 
   /** Picks messages for the next audience that has any. */
   #pickInTurn(host: DispatchHost): void {
-    this.#audiences ??= new Audiences(this.group, () => this.#wholeBacklog());
+    this.#audiences ??= new Audiences(this.group, () =>
+      this.#backlogWithout((offset) => this.#isKept(offset)),
+    );
     for (const audience of this.#audiences.inTurn(this.waiters.values(), host.now)) {
       this.#audience = audience;
       this.#pickWanted(host);
@@ -189,6 +205,71 @@ export class GroupDispatcher {
     if (wanted <= 0) {
       return;
     }
+
+    const conditions = host.ruleConditions.get(this.group.id);
+    if (conditions === undefined) {
+      this.#pickAsWished(wanted, host);
+    } else {
+      this.#pickUnderRule(conditions, wanted, host);
+    }
+  }
+
+  /** Picks messages, and among them as many staged ones as the rule of postponement allows. */
+  #pickUnderRule(conditions: RuleConditions, wanted: number, host: DispatchHost): void {
+    const { now } = host;
+    const allowed = conditions.allowance(this.leases.matches.size, now);
+    this.#admit(Math.min(allowed, conditions.ahead(now)), wanted);
+    this.#pickAsWished(wanted, host);
+    if (this.#reading !== undefined) {
+      return;
+    }
+
+    // No other message can be delivered.
+    this.#admit(allowed, wanted);
+    this.#pickAsWished(wanted, host);
+    if (this.#reading !== undefined) {
+      return;
+    }
+
+    if (allowed > 0 && !this.#gate?.hasAdmissible) {
+      host.lacksStaged(this.group.id);
+    } else if (conditions.nextTurnAt > now) {
+      host.pumpAt(this.group.id, conditions.nextTurnAt);
+    }
+  }
+
+  #admit(allowed: number, wanted: number): void {
+    for (const offset of this.#gate?.admit(allowed, wanted) ?? []) {
+      this.group.index?.order.putBack(offset);
+      this.returned(offset);
+    }
+  }
+
+  /** Whether delivery must pass over a message, because it is taken or its rule keeps it back. */
+  #isKept(offset: number): boolean {
+    if (this.isTaken(offset)) {
+      return true;
+    }
+    if (this.group.returned.postponed === 0) {
+      return false;
+    }
+
+    this.#gate ??= new StagedGate(this.group, this.leases);
+    return this.#gate.stops(offset);
+  }
+
+  /** Follows a committed entry that has set or ended the group's rule of postponement. */
+  ruleChanged(): void {
+    if (this.#gate !== undefined) {
+      this.reset();
+    }
+    if (this.group.postponeRule === undefined) {
+      this.leases.matches.clear();
+    }
+  }
+
+  /** Picks messages, with the retries where the consumers want them. */
+  #pickAsWished(wanted: number, host: DispatchHost): void {
     const retries = this.#retriesWanted();
     if (retries !== 'first') {
       this.#pickNext(wanted, host, (offset) => this.#isRetry(offset, host));
@@ -252,7 +333,11 @@ export class GroupDispatcher {
   }
 
   #wholeBacklog(): BacklogReader {
-    return new BacklogReader(this.group, this.#fold.matches, (offset) => this.isTaken(offset));
+    return this.#backlogWithout((offset) => this.isTaken(offset));
+  }
+
+  #backlogWithout(skips: PassesOver): BacklogReader {
+    return new BacklogReader(this.group, this.#fold.matches, skips);
   }
 
   /**
@@ -261,11 +346,8 @@ export class GroupDispatcher {
    */
   #restartDelivery(): BacklogReader {
     this.group.index?.order.putBackAll();
-    return new BacklogReader(
-      this.group,
-      this.#fold.matches,
-      (offset) => this.isTaken(offset) || this.#isOrdered(offset),
-    );
+    this.#gate = undefined;
+    return this.#backlogWithout((offset) => this.#isOrdered(offset) || this.#isKept(offset));
   }
 
   /**
@@ -335,7 +417,7 @@ export class GroupDispatcher {
     }
     const picked = order.choose(wanted, {
       below: seek?.next ?? Number.POSITIVE_INFINITY,
-      isTaken: (offset) => this.isTaken(offset),
+      isTaken: (offset) => this.#isKept(offset),
       passesOver,
       roomOf: (key) => this.leases.roomOf(key),
       hasPlain: () => plain.length > 0,
@@ -385,7 +467,7 @@ export class GroupDispatcher {
       offsets.sort((a, b) => a - b);
     }
     this.#testedRule = this.group.postponeRule;
-    const test = type === 'delivery' ? ruleTestOf(this.group, picked) : undefined;
+    const test = type === 'delivery' ? ruleTestOf(this.group, picked, host.now) : undefined;
     host.rows(this.group.id, offsets, inOrder, 'dispatcher', test);
   }
 
@@ -528,6 +610,9 @@ export class GroupDispatcher {
 
   /** Rewinds the search for requeued messages, so that the one at this offset is delivered. */
   returned(offset: number): void {
+    if (this.#gate?.forget(offset)) {
+      this.group.index?.order.putBack(offset);
+    }
     if (!this.#isOrdered(offset)) {
       this.#backlog.returned(offset);
     }
@@ -645,6 +730,7 @@ export class GroupDispatcher {
   /** Makes a message that was leased or picked for delivery available to consumers again. */
   #putBack(candidate: Candidate): void {
     const { offset } = candidate;
+    this.#gate?.endAdmission(offset);
     this.#audiences?.putBack(candidate);
     // A token of an earlier leader may release a message that is being read for delivery. That
     // needs no action.
@@ -669,6 +755,13 @@ export class GroupDispatcher {
       host.granted(waiter, grants);
     });
     host.rateLimits.delivered(this.group, given, now);
+
+    const conditions = host.ruleConditions.get(this.group.id);
+    if (conditions !== undefined) {
+      const offsets = taken.slice(0, given).map(({ candidate }) => candidate.offset);
+      const matches = offsets.filter((offset) => this.#gate?.endAdmission(offset)).length;
+      conditions.delivered(matches, given - matches, now);
+    }
     return given;
   }
 }

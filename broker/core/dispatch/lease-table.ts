@@ -1,12 +1,15 @@
 import { BusyMap } from '../../../proto/busy-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Lease } from './lease.ts';
+import { hasWaited } from './rule-test.ts';
 
 /**
  * The leases of one group, by offset. It also counts them by key, once the group has had a
  * `maxLeasedPerKey`.
  */
 export class LeaseTable extends BusyMap<number, Lease> {
+  /** The offsets of the leased messages that match the group's rule of postponement. */
+  readonly matches = new Set<number>();
   readonly #group: DeliveryGroup;
   /**
    * The hash of each lease's key. The group's index forgets a message before its lease is removed.
@@ -21,6 +24,9 @@ export class LeaseTable extends BusyMap<number, Lease> {
 
   override set(offset: number, lease: Lease): void {
     super.set(offset, lease);
+    if (this.#group.postponeRule !== undefined && hasWaited(this.#group, offset)) {
+      this.matches.add(offset);
+    }
     if (this.#keys !== undefined) {
       this.#count(offset);
     }
@@ -36,6 +42,9 @@ export class LeaseTable extends BusyMap<number, Lease> {
       }
       this.#keys!.delete(offset);
     }
+    if (this.matches.size > 0) {
+      this.matches.delete(offset);
+    }
     return super.delete(offset);
   }
 
@@ -49,6 +58,11 @@ export class LeaseTable extends BusyMap<number, Lease> {
       return Number.POSITIVE_INFINITY;
     }
     return max - (this.#counted().get(key)?.size ?? 0);
+  }
+
+  /** The hash of a message's key if keys have a limit of leases, and otherwise 0. */
+  limitedKeyAt(offset: number): number {
+    return this.#group.definition.maxLeasedPerKey === undefined ? 0 : this.#keyAt(offset);
   }
 
   /** Whether the key of the message at this offset may get a further lease. */

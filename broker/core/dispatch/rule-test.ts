@@ -1,5 +1,6 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { PostponeRule } from '../groups/postpone-rule.ts';
+import { postponedAt } from '../groups/postponed-messages.ts';
 import type { Candidate } from './match-window.ts';
 
 /** A message that is to be tested against a rule of postponement. */
@@ -14,7 +15,7 @@ export interface Untested extends Candidate {
  * turns.
  */
 export interface RuleTest {
-  readonly rule: Pick<PostponeRule, 'offset' | 'search' | 'isCorrected' | 'since'>;
+  readonly rule: Pick<PostponeRule, 'offset' | 'search' | 'or' | 'isCorrected' | 'since'>;
   readonly messages: readonly Untested[];
 }
 
@@ -31,30 +32,38 @@ export interface RuleResult {
 }
 
 /**
- * Whether a ready message has waited under its group's present rule. It is then delivered although
- * it matches.
+ * Whether a requeued message is staged, or has waited under its group's present rule. It then needs
+ * no test.
  */
 export function hasWaited({ postponeRule, returned }: DeliveryGroup, offset: number): boolean {
-  return (returned.get(offset)?.at ?? 0) > postponeRule!.offset;
+  const message = returned.get(offset);
+  return message !== undefined && (message.isPostponed || message.at > postponeRule!.offset);
 }
 
-/** The test that messages need before they are delivered. Undefined if their group has no rule. */
+/**
+ * The test that ready messages need before they are delivered. Undefined if no rule covers them.
+ */
 export function ruleTestOf(
   group: DeliveryGroup,
   candidates: readonly Candidate[],
+  now: number,
 ): RuleTest | undefined {
-  if (group.postponeRule === undefined) {
+  if (group.postponeRule === undefined || group.postponeRule.until <= now) {
     return undefined;
   }
-  const messages = candidates
-    .filter(({ offset }) => !hasWaited(group, offset))
-    .map(({ offset, from }) => {
-      return {
-        offset,
-        from,
-        attempts: group.attemptsOfLive(offset) ?? 0,
-        dueAt: group.scheduled.get(offset)?.at,
-      };
-    });
-  return { rule: group.postponeRule, messages };
+  const untested = candidates.filter(({ offset }) => !hasWaited(group, offset));
+  return testOf(group, untested);
+}
+
+/** The test of these messages against their group's rule, whether they are ready or postponed. */
+export function testOf(group: DeliveryGroup, candidates: readonly Candidate[]): RuleTest {
+  const messages = candidates.map(({ offset, from }) => {
+    return {
+      offset,
+      from,
+      attempts: group.attemptsOfLive(offset) ?? 0,
+      dueAt: postponedAt(group, offset)?.at,
+    };
+  });
+  return { rule: group.postponeRule!, messages };
 }

@@ -1,5 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import {
+  type IDue,
   type IFilledMessage,
   type IMessage,
   type IRedriven,
@@ -470,6 +471,9 @@ export class DeliveryGroup {
     assert(rule !== undefined, `entry ${entryOffset} postpones messages without a rule`);
     rule.count += postponed.length;
     rule.lastDueAt = Math.max(rule.lastDueAt, ...postponed.map(({ at }) => at));
+    if (entry.firstExpiry) {
+      rule.firstExpiry = Math.min(entry.firstExpiry, rule.firstExpiry ?? entry.firstExpiry);
+    }
   }
 
   #moveToExceptions(intervals: readonly number[]): void {
@@ -488,10 +492,28 @@ export class DeliveryGroup {
     }
   }
 
-  /** Makes scheduled messages ready. */
-  due(offsets: readonly number[], entryOffset: number): void {
-    this.index?.makeDue(offsets.map((offset) => this.scheduled.get(offset)!));
-    this.#sets.makeReady(offsets, entryOffset);
+  /** Makes scheduled and staged messages ready, or stages postponed ones. */
+  due({ offsets, isStaged }: IDue, entryOffset: number): void {
+    const { staged = [], scheduled = [] } = Object.groupBy(offsets ?? [], (offset) =>
+      this.returned.get(offset)?.isPostponed ? 'staged' : 'scheduled',
+    );
+
+    this.index?.makeDue(scheduled.map((offset) => this.scheduled.get(offset)!));
+    if (isStaged) {
+      this.#sets.stage(scheduled);
+    } else {
+      this.#sets.makeReady('scheduled', scheduled, entryOffset);
+      this.#sets.makeReady('returned', staged, entryOffset);
+    }
+  }
+
+  /** Replaces the rule of postponement, or ends it. No message stays staged without a rule. */
+  setPostponeRule(rule: PostponeRule | undefined, entryOffset: number): void {
+    this.postponeRule = rule;
+    if (rule === undefined) {
+      const staged = this.returned.postponedFrom(0, this.returned.postponed);
+      this.#sets.makeReady('returned', staged, entryOffset);
+    }
   }
 
   /**

@@ -9,11 +9,11 @@ export interface ExceptionDetails {
   /** Bytes of the message. */
   readonly size: number;
   /**
-   * A scheduled message's due date in ms, the offset of the entry with the reason of a failure, or
-   * the offset of the entry that made a postponed message ready. Otherwise 0.
+   * A scheduled or staged message's due date in ms, the offset of the entry with the reason of a
+   * failure, or the offset of the entry that made a postponed message ready. Otherwise 0.
    */
   readonly at: number;
-  /** Whether a message is scheduled because it was postponed. */
+  /** Whether a scheduled or requeued message is postponed (postponed-messages.ts). */
   readonly isPostponed?: boolean;
 }
 
@@ -160,6 +160,18 @@ export class ExceptionSet extends PackedRows<Columns> {
       }
     }
     return offsets;
+  }
+
+  /** Calls `visit` for each postponed message, oldest first. It creates no objects. */
+  visitPostponed(visit: (offset: number, dueAt: number) => void): void {
+    const [offset, attempts, , at] = this.columns;
+    let left = this.postponed;
+    for (let row = this.head; left > 0; row++) {
+      if (attempts[row]! >= postponedBit) {
+        visit(offset[row]!, at[row]!);
+        left -= 1;
+      }
+    }
   }
 
   /** The message with the latest entry `at`. The set must not be empty. */

@@ -120,7 +120,7 @@ export class GroupFold implements Fold {
     } else if (entry.settled || entry.returned) {
       this.#settle(offset, entry);
     } else if (entry.due) {
-      this.#group(entry.due.group).due(entry.due.offsets ?? [], offset);
+      this.#group(entry.due.group).due(entry.due, offset);
     } else if (entry.postponed) {
       this.#group(entry.postponed.group).postpone(entry.postponed, offset);
     } else if (entry.postponeRule) {
@@ -193,11 +193,8 @@ export class GroupFold implements Fold {
   }
 
   #setPostponeRule(offset: number, { postponeRule: rule, timestamp }: IEntry): void {
-    this.#group(rule!.group).postponeRule = decodePostponeRule({
-      ...rule,
-      offset,
-      since: timestamp ?? 0,
-    });
+    const decoded = decodePostponeRule({ ...rule, offset, since: timestamp ?? 0 });
+    this.#group(rule!.group).setPostponeRule(decoded, offset);
   }
 
   #changeIncidents(changes: readonly IIncident[]): void {

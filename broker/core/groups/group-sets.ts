@@ -70,16 +70,25 @@ export class GroupSets {
   }
 
   /**
-   * Makes scheduled messages ready for delivery, by the entry at `entryOffset`. `offsets` must
-   * ascend.
+   * Makes scheduled or staged messages ready for delivery, by the entry at `entryOffset`. `offsets`
+   * must ascend.
    */
-  makeReady(offsets: readonly number[], entryOffset: number): void {
-    const moved = this.removeAll('scheduled', offsets);
-    assert(moved.length === offsets.length, `an offset from ${offsets[0]} on is not scheduled`);
-    const ready = moved.map(({ offset, attempts, size, isPostponed }) => {
+  makeReady(kind: 'scheduled' | 'returned', offsets: readonly number[], entryOffset: number): void {
+    const ready = this.#takeAll(kind, offsets).map(({ offset, attempts, size, isPostponed }) => {
       return { offset, attempts, size, at: isPostponed ? entryOffset : 0 };
     });
     this.addAll('returned', ready);
+  }
+
+  /** Stages postponed messages. They keep their marks and due times. `offsets` must ascend. */
+  stage(offsets: readonly number[]): void {
+    this.addAll('returned', this.#takeAll('scheduled', offsets));
+  }
+
+  #takeAll(kind: ExceptionKind, offsets: readonly number[]): Exception[] {
+    const taken = this.removeAll(kind, offsets);
+    assert(taken.length === offsets.length, `an offset from ${offsets[0]} on is not ${kind}`);
+    return taken;
   }
 
   recordEnd(from: number, to: number, outcome: number): void {

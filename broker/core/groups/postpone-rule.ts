@@ -1,4 +1,5 @@
 import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
+import { rateOf } from '../../../proto/text/typed-rate.ts';
 
 /**
  * A group's order to postpone the messages that match a search. `partition/postponing.ts` explains
@@ -7,7 +8,7 @@ import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
 export interface PostponeRule {
   readonly search: string;
   /** Further searches. The rule covers the matches of each. */
-  readonly or?: readonly string[];
+  readonly or?: string[];
   /**
    * Absent in a rule that was set below feature level 9. Such a rule works as in 0.5.0: its search
    * matches as it did then, and its rate hands out turns.
@@ -30,6 +31,19 @@ export interface PostponeRule {
   count: number;
   /** When the last of these messages is due. */
   lastDueAt: number;
+  /** When the first of the messages expires that wait until the rule ends. */
+  firstExpiry?: number;
+}
+
+/** Whether conditions decide when a rule's matches are delivered, and not only their due times. */
+export function hasConditions({ isCorrected, whenIdle, maxLeased, rate }: PostponeRule): boolean {
+  return isCorrected === true && Boolean(whenIdle || maxLeased || rate);
+}
+
+/** The time between two matches in one partition. 0 without a rate. */
+export function intervalMsOf({ rate, partitions }: PostponeRule): number {
+  const perSecond = rateOf(rate);
+  return perSecond === undefined ? 0 : (1000 * partitions) / perSecond;
 }
 
 /**
@@ -44,7 +58,10 @@ export function decodePostponeRule(
   }
   return {
     search: stored.search,
+    ...(stored.or?.length && { or: stored.or }),
     ...(stored.isCorrected && { isCorrected: true }),
+    ...(stored.whenIdle && { whenIdle: true }),
+    ...(stored.maxLeased && { maxLeased: stored.maxLeased }),
     rate: stored.rate ?? '',
     partitions: stored.partitions ?? 1,
     by: stored.by ?? '',
@@ -53,5 +70,6 @@ export function decodePostponeRule(
     until: stored.until ?? 0,
     count: stored.count ?? 0,
     lastDueAt: stored.lastDueAt ?? 0,
+    ...(stored.firstExpiry && { firstExpiry: stored.firstExpiry }),
   };
 }

@@ -1,6 +1,7 @@
 import { Outcome } from '../../../proto/log/log-messages.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import { isStaged } from '../groups/postponed-messages.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf, UnleasedState } from './partition-input.ts';
 import { settledEntry } from './settle-entries.ts';
@@ -10,6 +11,9 @@ import { settledEntry } from './settle-entries.ts';
  * as ready.
  */
 export function isInState(group: DeliveryGroup, state: UnleasedState, offset: number): boolean {
+  if (isStaged(group, offset)) {
+    return state === 'postponed' || state === 'scheduled';
+  }
   if (state === 'postponed') {
     return group.scheduled.get(offset)?.isPostponed === true;
   }

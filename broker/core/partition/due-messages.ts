@@ -1,6 +1,8 @@
+import type { IDue } from '../../../proto/log/log-messages.ts';
 import { DueHeap } from '../dispatch/due-heap.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Exception } from '../groups/exception-set.ts';
+import { isScheduled, postponedFrom } from '../groups/postponed-messages.ts';
 import { sortPositions } from '../packed/sorted-table.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -34,11 +36,6 @@ interface Moved {
 /** The due times of the delayed messages of one group. */
 class DueTimers {
   heap = new DueHeap();
-  /**
-   * Offsets of scheduled messages that are due, while the log entry that makes them ready is
-   * uncommitted.
-   */
-  readonly woken = new Set<number>();
   /** Due times that were corrected, mostly after a clock jump, by offset. */
   #moved = new Map<number, Moved>();
 
@@ -83,15 +80,28 @@ export class DueMessages extends PartitionPart {
   override readonly isBackground = true;
   /** The timers of delayed messages by group, least recently served first. */
   readonly #groups = new Map<number, DueTimers>();
+  /** For each group, the offsets that an uncommitted entry makes ready or stages. */
+  readonly #woken = new Map<number, Set<number>>();
 
   add(dueAt: number, group: number, offset: number): void {
+    const timers = this.#timersOf(group);
+    const scheduled = this.leader.fold.groups.get(group)?.scheduled;
+    // The timer of a message that has left early would stay until its date, which may never come.
+    if (scheduled !== undefined && timers.heap.size > 2 * scheduled.count + heapItemsMax) {
+      timers.reset(scheduled, (message) => timers.movedOf(message));
+    }
+
+    timers.heap.add(dueAt, offset);
+    this.tickAt = Math.min(this.tickAt, dueAt);
+  }
+
+  #timersOf(group: number): DueTimers {
     let timers = this.#groups.get(group);
     if (timers === undefined) {
       timers = new DueTimers();
       this.#groups.set(group, timers);
     }
-    timers.heap.add(dueAt, offset);
-    this.tickAt = Math.min(this.tickAt, dueAt);
+    return timers;
   }
 
   /**
@@ -124,22 +134,30 @@ export class DueMessages extends PartitionPart {
    */
   retryPostponed(input: InputOf<'retryPostponed'>, group: DeliveryGroup): void {
     const { leader } = this;
-    const timers = this.#groups.get(group.id);
-    const ending = leader.dispatchers.get(group.id)?.ending;
-    const batch = group.scheduled.postponedFrom(0, leader.sliceMax);
-    if (timers === undefined || batch.length === 0) {
+    const leases = leader.dispatchers.get(group.id)?.leases;
+    const listed = postponedFrom(group, 0, leader.sliceMax + (leases?.matches.size ?? 0));
+    const batch = listed.filter((offset) => !leases?.has(offset)).slice(0, leader.sliceMax);
+    if (batch.length === 0) {
       if (group.scheduled.isEmpty) {
         this.#groups.delete(group.id);
       }
-      return void leader.done(input.id, 0);
+      leader.done(input.id, 0);
+      return;
     }
-    const offsets = batch.filter((offset) => !timers.woken.has(offset) && !ending?.has(offset));
+
+    const offsets = batch.filter((offset) => this.isFree(group, offset));
     if (offsets.length === 0) {
       leader.locks.defer(input);
       return;
     }
-    const last = this.#appendDue(timers, { group: group.id, offsets, by: input.by });
+
+    const last = this.appendDue({ group: group.id, offsets, by: input.by });
     leader.answerWhenCommitted(input.id, last, () => offsets.length);
+  }
+
+  /** Whether a scheduled or staged message has no lease, and no uncommitted entry changes it. */
+  isFree({ id }: DeliveryGroup, offset: number): boolean {
+    return !this.#woken.get(id)?.has(offset) && !this.leader.dispatchers.get(id)?.isTaken(offset);
   }
 
   /**
@@ -275,17 +293,14 @@ export class DueMessages extends PartitionPart {
       return;
     }
 
-    const dispatcher = leader.dispatchers.get(group.id);
     const left = chosen ?? chooseForRetry(group, input);
-    const waiting = input.delayed ? group.scheduled : group.retrying;
-    const woken = this.#groups.get(group.id)?.woken;
+    const isWaiting = (offset: number) =>
+      input.delayed ? isScheduled(group, offset) : group.retrying.has(offset);
     const offsets: number[] = [];
     let next = 0;
     while (next < left.length && offsets.length < leader.sliceMax) {
       const offset = left[next++]!;
-      const isFree =
-        !woken?.has(offset) && !dispatcher?.isTaken(offset) && !isBehind(group, offset);
-      if (waiting.has(offset) && isFree) {
+      if (isWaiting(offset) && this.isFree(group, offset) && !isBehind(group, offset)) {
         offsets.push(offset);
       }
     }
@@ -307,26 +322,29 @@ export class DueMessages extends PartitionPart {
   #wakeGroup(group: DeliveryGroup, timers: DueTimers, max: number): void {
     const offsets = this.leader.locks.isLocked(group.id) ? [] : this.#takeDue(group, timers, max);
     if (offsets.length > 0) {
-      this.leader.spendBudget(
-        offsets.length,
-        this.#appendDue(timers, { group: group.id, offsets }),
-      );
+      this.leader.spendBudget(offsets.length, this.appendDue({ group: group.id, offsets }));
     }
   }
 
   /**
-   * Appends the entry that makes messages ready without locking their group, and returns its
-   * offset.
+   * Appends the entry that makes messages ready, or stages them, without locking their group.
+   * Returns its offset.
    */
-  #appendDue({ woken }: DueTimers, due: { group: number; offsets: number[]; by?: string }): number {
+  appendDue(due: IDue & { group: number; offsets: number[] }): number {
     const { group, offsets } = due;
     const entry = this.leader.append({ due });
+
+    const woken = this.#woken.get(group) ?? new Set<number>();
+    this.#woken.set(group, woken);
     for (const offset of offsets) {
       woken.add(offset);
     }
     const forget = () => {
       for (const offset of offsets) {
         woken.delete(offset);
+      }
+      if (woken.size === 0) {
+        this.#woken.delete(group);
       }
     };
     this.leader.pending.add(entry, forget, () => {
@@ -341,9 +359,9 @@ export class DueMessages extends PartitionPart {
   #takeDue(group: DeliveryGroup, timers: DueTimers, max: number): number[] {
     const { id, scheduled } = group;
     const { now, dispatchers } = this.leader;
-    const { heap, woken } = timers;
-    const offsets: number[] = [];
-    for (let examined = 0; examined < heapItemsMax && offsets.length < max; examined++) {
+    const { heap } = timers;
+    const offsets = new Set<number>();
+    for (let examined = 0; examined < heapItemsMax && offsets.size < max; examined++) {
       const offset = heap.take(now);
       if (offset === undefined) {
         break;
@@ -351,7 +369,8 @@ export class DueMessages extends PartitionPart {
       const message = scheduled.get(offset);
       // Skips messages that are gone, rescheduled or already woken. A seek can put a message into
       // the heap twice.
-      if (message === undefined || timers.dueAtOf(message) > now || woken.has(offset)) {
+      const isWoken = this.#woken.get(id)?.has(offset);
+      if (message === undefined || timers.dueAtOf(message) > now || isWoken) {
         continue;
       }
       if (isBehind(group, offset)) {
@@ -362,11 +381,10 @@ export class DueMessages extends PartitionPart {
       } else if (dispatchers.get(id)?.ending.has(offset)) {
         heap.add(now + heldMs, offset);
       } else {
-        woken.add(offset);
-        offsets.push(offset);
+        offsets.add(offset);
       }
     }
-    return offsets.sort((a, b) => a - b);
+    return [...offsets].sort((a, b) => a - b);
   }
 
   /**
@@ -387,21 +405,28 @@ const isBehind = ({ uniqueIds }: DeliveryGroup, offset: number) =>
  * The offsets that a retry examines. Delayed messages join their keys by due time, so they are
  * sorted by it.
  */
-function chooseForRetry(
-  { scheduled, retrying, definition }: DeliveryGroup,
-  { offsets, delayed }: InputOf<'retry'>,
-) {
-  const chosen = offsets
-    ? Float64Array.from(new Set(offsets)).sort()
-    : (delayed ? scheduled : retrying).offsets();
+function chooseForRetry(group: DeliveryGroup, { offsets, delayed }: InputOf<'retry'>) {
+  const { scheduled, definition } = group;
+  const chosen = offsets ? Float64Array.from(new Set(offsets)).sort() : allWaiting(group, delayed);
   if (!delayed || definition.ordered !== 'key') {
     return chosen;
   }
-  const due = chosen.map(
-    (offset, index) => (offsets ? scheduled.get(offset) : scheduled.at(index))?.at ?? 0,
-  );
+  const due = chosen.map((offset) => scheduled.get(offset)?.at ?? 0);
   // One pass sorts by 32 bits, and a date has more.
   const positions = new Uint32Array(due.length).map((_, index) => index);
   const sorted = [due, due.map((at) => at / 2 ** 32)].reduce(sortPositions, positions);
   return chosen.map((_, index) => chosen[sorted[index]!]!);
+}
+
+/** The ascending offsets of a group's retrying messages, or of all that count as scheduled. */
+function allWaiting({ scheduled, retrying, returned }: DeliveryGroup, delayed: boolean) {
+  if (!delayed) {
+    return retrying.offsets();
+  }
+
+  const staged = returned.postponedFrom(0, returned.postponed);
+  const offsets = new Float64Array(scheduled.count + staged.length);
+  offsets.set(scheduled.offsets());
+  offsets.set(staged, scheduled.count);
+  return offsets.sort();
 }

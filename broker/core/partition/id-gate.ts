@@ -106,7 +106,8 @@ export class IdGate {
       return false;
     }
     const tooLate = waiting.filter(({ offset }) => {
-      const nextAttemptAt = Math.max(leader.earliest, queue.scheduled.get(offset)?.at ?? 0);
+      const { at = 0, isPostponed } = queue.scheduled.get(offset) ?? {};
+      const nextAttemptAt = Math.max(leader.earliest, isPostponed ? 0 : at);
       return nextAttemptAt >= queue.deadlineOf(offset, this.#publishTimes.get(offset) ?? 0);
     });
     if (tooLate.length === 0) {

@@ -1,16 +1,10 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Exception } from '../groups/exception-set.ts';
+import { postponedAt } from '../groups/postponed-messages.ts';
+import { postponedShare } from './due-times.ts';
 
-/**
- * The share of its remaining life that a message may spend postponed. The rest is for its delivery.
- */
-const postponedShare = 0.9;
 /** The earliest expiry of a key is remembered if the key has more messages than this. */
 const longLine = 16;
-
-/** Whether a message that expires at `deadline` can wait until `dueAt`. */
-export const canWait = (dueAt: number, deadline: number, now: number): boolean =>
-  dueAt - now <= (deadline - now) * postponedShare;
 
 /**
  * The expiry times in the keys of an ordered group. A postponed message holds back its key, so the
@@ -121,17 +115,18 @@ export function holdingBackTooLong(
   deadline: number,
   now: number,
 ): Exception[] {
-  const { index, scheduled } = group;
   const key = keyOf(group, offset);
   if (key === undefined) {
     return [];
   }
-  const last = scheduled.get(index!.order.lastPausing(key) ?? -1);
-  if (!last?.isPostponed || canWait(last.at, deadline, now)) {
+
+  // The last message of the key has the latest due time. If none pauses, the first may be staged.
+  const { order } = group.index!;
+  const [first = -1] = order.lineOf(key);
+  const latest = postponedAt(group, order.lastPausing(key) ?? first);
+  if (latest === undefined || latest.at - now <= (deadline - now) * postponedShare) {
     return [];
   }
-  const line = Array.from(index!.order.lineOf(key));
-  return line
-    .flatMap((other) => scheduled.get(other) ?? [])
-    .filter(({ isPostponed }) => isPostponed);
+
+  return Array.from(order.lineOf(key)).flatMap((other) => postponedAt(group, other) ?? []);
 }

@@ -12,6 +12,7 @@ import { Deadlines } from '../dispatch/deadlines.ts';
 import { type DispatchHost, GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage, Grant, Lease, Waiter } from '../dispatch/lease.ts';
 import { RateLimits } from '../dispatch/rate-limits.ts';
+import type { RuleConditions } from '../dispatch/rule-conditions.ts';
 import type { RuleTest } from '../dispatch/rule-test.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { GroupFold } from '../groups/group-fold.ts';
@@ -90,6 +91,9 @@ export class LeaderState implements DispatchHost {
   readonly attempts = new AttemptRecord();
   readonly timings = new Timings();
   readonly rateLimits = new RateLimits();
+  readonly ruleConditions = new Map<number, RuleConditions>();
+  /** The ids of the groups whose consumers have found no staged message. */
+  readonly lackingStaged = new Set<number>();
   readonly leaseDeadlines = new Deadlines<Lease>(256);
   readonly waiterDeadlines = new Deadlines<Waiter>(64);
   /** Queues being closed to new messages before deletion, while that log entry is uncommitted. */
@@ -223,6 +227,12 @@ export class LeaderState implements DispatchHost {
 
   pumpAt(group: number, at: number): void {
     this.rateLimits.waiting.add(group, at);
+  }
+
+  lacksStaged(group: number): void {
+    if (this.fold.groups.get(group)!.scheduled.postponed > 0) {
+      this.lackingStaged.add(group);
+    }
   }
 
   /** Appends the entry that expires the messages, and returns its offset. */

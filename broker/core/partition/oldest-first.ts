@@ -2,6 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Amount } from '../groups/miscounts.ts';
+import { postponedAt, postponedFrom } from '../groups/postponed-messages.ts';
 
 interface Prioritized extends EndingMessage {
   readonly priority: number;
@@ -229,14 +230,13 @@ export class OldestFirst {
   }
 
   *#postponed(isFree: (offset: number) => boolean): Generator<EndingMessage> {
-    const { scheduled } = this.#group;
-    while (scheduled.postponed > 0) {
-      const [offset] = scheduled.postponedFrom(this.#postponedFrom, 1);
+    for (;;) {
+      const [offset] = postponedFrom(this.#group, this.#postponedFrom, 1);
       if (offset === undefined || this.#isNewest(offset)) {
         return;
       }
       this.#postponedFrom = offset + 1;
-      const { size } = scheduled.get(offset)!;
+      const { size } = postponedAt(this.#group, offset)!;
       if (this.#mayEnd(offset, isFree)) {
         yield { offset, from: offset, size, isReturned: true };
       }

@@ -239,13 +239,13 @@ interface Requests {
     keepsAttempts?: true;
   };
   retry: { group: number; offsets: readonly number[] | undefined; delayed: boolean; by: string };
-  /**
-   * Sets a group's rule of postponement. `partitions` is the number of partitions that share the
-   * rate.
-   */
+  /** Sets a group's rule of postponement. `PostponeRule` describes the fields. */
   postpone: {
     group: number;
     search: string;
+    or?: readonly string[];
+    whenIdle?: true;
+    maxLeased?: number;
     rate: string;
     partitions: number;
     forMs: number;

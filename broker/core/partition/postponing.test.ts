@@ -6,6 +6,7 @@ const hour = 3_600_000;
 const flood = { user: 'flood' };
 const other = { user: 'other' };
 const ack = { kind: 'ack' } as const;
+const belowLevel9 = { featureLevel: () => 8 };
 
 function postpone(
   leader: OneQueueLeader,
@@ -44,8 +45,8 @@ test('matches wait until the rule ends, also those that arrive later, and the ot
   );
 });
 
-test('with a rate, matches run one by one, and keep their turns across a restart', () => {
-  const leader = new OneQueueLeader();
+test('below level 9, matches run one by one at a rate, and keep their turns across a restart', () => {
+  const leader = new OneQueueLeader(belowLevel9);
   leader.send(flood, flood, flood);
   postpone(leader, { rate: '1/s' });
   leader.checkpoint();
@@ -121,8 +122,8 @@ test('the undo ends the rule, and readies no delayed or retrying message', () =>
   assert.equal([work(leader).length, leader.group.scheduled.count], [4, 2]);
 });
 
-test('a second rule gives its matches new times, and the others keep theirs', () => {
-  const leader = new OneQueueLeader();
+test('below level 9, a second rule gives its matches new times, and the others keep theirs', () => {
+  const leader = new OneQueueLeader(belowLevel9);
   leader.send(
     { ...flood, key: 'a' },
     { ...flood, key: 'b' },
@@ -147,8 +148,8 @@ test('in an ordered queue a match keeps its place, and holds back its key', () =
   assert.equal(work(leader), ['flood', 'other']);
 });
 
-test('a match that would expire stays ready and is counted, and so does one whose key would', () => {
-  const leader = new OneQueueLeader({ ordered: 'key' });
+test('below level 9, a match that would expire stays ready and is counted, and so does one whose key would', () => {
+  const leader = new OneQueueLeader({ ordered: 'key', ...belowLevel9 });
   const soon = { ttlMs: 60_000 };
   leader.send(
     { ...flood, ...soon },
@@ -266,7 +267,7 @@ test('a delayed message that joins a postponed key does not expire by the time t
     leader.send({ ...flood, key: 'a' });
     leader.pass(joinsAfterMs);
     postpone(leader, { forMs: 30_000 });
-    leader.pass(2_000);
+    leader.pass(10_000);
     assert.equal(work(leader), ['flood', 'other']);
   }
 });

@@ -1,28 +1,30 @@
 import { limits } from '../../../proto/limits.ts';
-import { correctedSearchFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { conditionsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IPostponeRule } from '../../../proto/log/log-messages.ts';
-import { rateOf } from '../../../proto/text/typed-rate.ts';
 import { BrokerError } from '../broker-error.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
-import { hasWaited, type RuleMatch, type RuleResult, ruleTestOf } from '../dispatch/rule-test.ts';
+import { hasWaited, type RuleMatch, type RuleResult, ruleTestOf, testOf } from '../dispatch/rule-test.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { PostponeRule } from '../groups/postpone-rule.ts';
+import { hasConditions, type PostponeRule } from '../groups/postpone-rule.ts';
+import { postponedAt, postponedCount } from '../groups/postponed-messages.ts';
 import { parseSearchInSteps } from '../search/parse-search.ts';
 import type { DueMessages } from './due-messages.ts';
-import { canWait, holdingBackTooLong, KeyDeadlines, mayHaveJoinedLate } from './key-deadlines.ts';
+import { DueTimes } from './due-times.ts';
+import { holdingBackTooLong, KeyDeadlines, mayHaveJoinedLate } from './key-deadlines.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 import { RuleSweep } from './rule-sweep.ts';
 import { type PostponedMessage, postponedEntry } from './settle-entries.ts';
+import type { Staging } from './staging.ts';
 
 /** The pause before trying again to end a rule whose time is over. */
-const againMs = 64;
+const againMs = 1_000;
 
 /** The numbers of matches that a leader's sweep has left ready. */
 export interface LeftAlone {
-  /** They, or a message of their key, would have expired. */
+  /** They, or a message of their key, would have expired before their turn. */
   expiring: number;
   /** The group had too many scheduled messages. */
   overLimit: number;
@@ -35,38 +37,48 @@ class RunningRule {
   readonly sweep: RuleSweep;
   readonly keys: KeyDeadlines;
   readonly left: LeftAlone = { expiring: 0, overLimit: 0 };
-  /** The time between two matches. 0 without a rate. */
-  readonly intervalMs: number;
-  /** The earliest due time of the next match. */
-  nextDueAt: number;
+  readonly dueTimes: DueTimes;
+  /** The group's time to live, from which the due times were computed. */
+  readonly ttlMs: number;
 
   constructor(group: DeliveryGroup, sweep: RuleSweep) {
     this.group = group;
     this.rule = group.postponeRule!;
     this.sweep = sweep;
     this.keys = new KeyDeadlines(group);
-    const { rate, partitions, lastDueAt, until } = this.rule;
-    const perSecond = rateOf(rate);
-    this.intervalMs = perSecond === undefined ? 0 : (1000 * partitions) / perSecond;
-    this.nextDueAt = perSecond === undefined ? until : lastDueAt + this.intervalMs;
+    this.dueTimes = new DueTimes(this.rule);
+    this.ttlMs = group.definition.ttlMs;
   }
 }
 
 /**
  * Postpones the messages that match a group's rule, so that the others go first.
  *
- * A postponed message is a scheduled message with a mark. It gets its due time once: the next free
- * turn at the rule's rate, or else the rule's end. So it returns like any delayed message, whatever
- * becomes of the rule.
+ * The problem. A flood must get out of the others' way, and still use every worker that they leave
+ * idle. The simple answer gives each match a due time, at a rate. But a time that is handed out
+ * beforehand knows nothing of what happens later: workers idle beside the flood, and after a pause
+ * all missed turns come at once.
  *
- * The core cannot search a payload in short turns, so it asks the runtime to test the messages that
- * it reads. Two readers do so. Delivery tests each message that it is about to lease, and so no
- * match gets through. A sweep runs ahead in large batches, so that the counts are true and delivery
- * seldom meets a match. Neither stores its position: a new leader sweeps the ready messages again.
+ * So a rule has conditions, which are checked when a message is leased. A match passes three steps:
+ *
+ *     ready ──test──▶ postponed ──oldest first──▶ staged ──conditions hold──▶ leased
+ *                         └───────────┴──── overdue ────▶ ready
+ *
+ * 1. The test. The core cannot search a payload in short turns, so it asks the runtime to test the
+ *    messages that it reads. Delivery tests each message that it is about to lease, and so no match
+ *    gets through. A sweep runs ahead in large batches, so that the counts are true and delivery
+ *    seldom meets a match. Neither stores its position: a new leader sweeps again.
+ * 2. Staging (`staging.ts`). A postponed message is a scheduled one with a mark, and only an entry
+ *    can bring it back. No receive should wait for that, so the oldest few hundred are staged.
+ * 3. The gate (`dispatch/staged-gate.ts`) lets a staged message through when the conditions hold.
+ *
+ * A match also has a due time, so that it does not expire (`overdue-matches.ts`). A rule without
+ * conditions needs only that time, and so does one from below feature level 9 (`due-times.ts`).
  */
 export class Postponing extends PartitionPart {
   override readonly isBackground = true;
   readonly #due: DueMessages;
+  readonly #staging: Staging;
   readonly #scheduledMax: number;
   /** The rules by the id of their group. */
   readonly #rules = new Map<number, RunningRule>();
@@ -79,9 +91,15 @@ export class Postponing extends PartitionPart {
   readonly #reading = new Map<number, RunningRule>();
 
   /** A tenth of the limit of scheduled messages stays free for retries and delayed messages. */
-  constructor(leader: LeaderState, due: DueMessages, scheduledMax = 0.9 * limits.scheduledMax) {
+  constructor(
+    leader: LeaderState,
+    due: DueMessages,
+    staging: Staging,
+    scheduledMax = 0.9 * limits.scheduledMax,
+  ) {
     super(leader);
     this.#due = due;
+    this.#staging = staging;
     this.#scheduledMax = scheduledMax;
   }
 
@@ -97,6 +115,7 @@ export class Postponing extends PartitionPart {
   override restore(): void {
     for (const group of this.leader.fold.groups.values()) {
       if (group.postponeRule) {
+        this.#staging.ruleChanged(group.id);
         this.#begin(group, false);
       }
     }
@@ -109,36 +128,79 @@ export class Postponing extends PartitionPart {
   /** Sets or ends a rule for a user. */
   request(input: InputOf<'postpone' | 'retryPostponed'>): void {
     const { leader } = this;
-    const { id, by } = input;
     const group = leader.liveGroup(input.group);
     if (group === undefined) {
-      return void leader.refuse(id, 'queue_not_found');
-    }
-    if (leader.locks.isLocked(group.id)) {
+      leader.refuse(input.id, 'queue_not_found');
+    } else if (leader.locks.isLocked(group.id)) {
       leader.locks.defer(input);
+    } else if (input.type === 'postpone') {
+      this.#setRule(input, group);
+    } else {
+      this.#undo(input, group);
+    }
+  }
+
+  #setRule(input: InputOf<'postpone'>, group: DeliveryGroup): void {
+    const { leader } = this;
+    const { id, search, or = [], whenIdle, maxLeased, rate, partitions, forMs, by } = input;
+    const fault = [search, ...or].map(faultOf).find((text) => text !== undefined);
+    if (fault !== undefined) {
+      leader.refuse(id, 'invalid_search', fault);
       return;
     }
-    if (input.type === 'postpone') {
-      const { search, rate, partitions, forMs } = input;
-      const fault = faultOf(search);
-      if (fault !== undefined) {
-        return void leader.refuse(id, 'invalid_search', fault);
-      }
-      const isCorrected = leader.featureLevel() >= correctedSearchFeatureLevel;
-      const last = this.#appendRule(group, {
-        search,
-        ...(isCorrected && { isCorrected }),
-        rate,
-        partitions,
-        by,
-        until: Math.ceil(leader.now + forMs),
-      });
-      leader.answerWhenCommitted(id, last, () => 0);
-    } else if (group.postponeRule) {
-      leader.afterCommit(id, this.#appendRule(group, { by }), () => this.request(input));
-    } else {
+
+    // The node that was called, or an earlier leader, may have learnt the level before this one.
+    const provesLevel = or.length > 0 || whenIdle || maxLeased || group.postponeRule?.isCorrected;
+    const hasLevel = provesLevel || leader.featureLevel() >= conditionsFeatureLevel;
+
+    const last = this.#appendRule(group, {
+      search,
+      or: [...or],
+      ...(hasLevel && { isCorrected: true }),
+      ...(whenIdle && { whenIdle }),
+      ...(maxLeased && { maxLeased }),
+      rate,
+      partitions,
+      by,
+      until: Math.ceil(leader.now + forMs),
+    });
+    leader.answerWhenCommitted(id, last, () => 0);
+  }
+
+  /**
+   * Takes the next step of undoing a rule. A message without a date needs a rule to come back. So
+   * the rule first stops covering new messages, and ends only when the last has been made ready.
+   */
+  #undo(input: InputOf<'retryPostponed'>, group: DeliveryGroup): void {
+    const { leader } = this;
+    const rule = group.postponeRule;
+    const goOnAfter = (next: IPostponeRule) => {
+      const entry = this.#appendRule(group, { ...next, by: input.by });
+      leader.afterCommit(input.id, entry, () => this.request(input));
+    };
+
+    if (rule === undefined) {
       this.#due.retryPostponed(input, group);
+    } else if (this.#mayEnd(group)) {
+      goOnAfter({});
+    } else if (leader.now < rule.until || !hasConditions(rule)) {
+      const { search, or = [] } = rule;
+      const until = Math.floor(leader.now);
+      goOnAfter({ search, or, isCorrected: true, whenIdle: true, partitions: 1, until });
+    } else if (postponedCount(group, leader.dispatchers.get(group.id)?.leases) > 0) {
+      this.#due.retryPostponed(input, group);
+    } else {
+      leader.locks.defer(input);
     }
+  }
+
+  /** Whether no message needs a group's rule. A turn from below feature level 9 needs none. */
+  #mayEnd(group: DeliveryGroup): boolean {
+    if (!group.postponeRule!.isCorrected) {
+      return true;
+    }
+    const dispatcher = this.leader.dispatchers.get(group.id);
+    return postponedCount(group, dispatcher?.leases) === 0 && !dispatcher?.ending.size;
   }
 
   /**
@@ -154,14 +216,27 @@ export class Postponing extends PartitionPart {
   /** Follows a committed entry that has set or ended a group's rule, or removed the group. */
   ruleChanged(id: number): void {
     this.#rules.delete(id);
+    this.#staging.ruleChanged(id);
+    this.leader.dispatchers.get(id)?.ruleChanged();
+
     const group = this.leader.fold.groups.get(id);
     if (group?.postponeRule) {
+      const isUndoing = group.postponeRule.until <= group.postponeRule.since;
+      this.#begin(group, !isUndoing);
+    }
+  }
+
+  /** Gives the postponed messages new due times if the time to live of their group has changed. */
+  groupDefined(group: DeliveryGroup): void {
+    const running = this.#rules.get(group.id);
+    if (running?.rule.isCorrected && running.ttlMs !== group.definition.ttlMs) {
       this.#begin(group, true);
     }
   }
 
-  #begin(group: DeliveryGroup, isNew: boolean): void {
-    const takesPostponed = isNew && group.scheduled.postponed > 0;
+  /** Begins the sweep of a group's rule. With `takesOver`, postponed messages get new due times. */
+  #begin(group: DeliveryGroup, takesOver: boolean): void {
+    const takesPostponed = takesOver && postponedCount(group, undefined) > 0;
     const running = new RunningRule(
       group,
       new RuleSweep(group, this.leader.fold.matches, takesPostponed),
@@ -198,10 +273,7 @@ export class Postponing extends PartitionPart {
     }
     const { leader } = this;
     const free = () => {
-      const holding = holdingBackTooLong(group, offset, deadline, leader.now);
-      for (const message of holding) {
-        this.#due.bringForward(group.id, message);
-      }
+      this.#staging.hurry(group, holdingBackTooLong(group, offset, deadline, leader.now));
     };
     if (leader.log.highWatermark === leader.log.logEnd) {
       free();
@@ -229,9 +301,7 @@ export class Postponing extends PartitionPart {
   }
 
   override tick(): void {
-    if (this.tickAt <= this.leader.now) {
-      this.#endOverdueRules();
-    }
+    this.#endOverdueRules();
     for (const running of this.#awake) {
       this.#sweep(running);
     }
@@ -241,7 +311,8 @@ export class Postponing extends PartitionPart {
     const { now, earliest } = this.leader;
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const { group, rule } of this.#rules.values()) {
-      if (rule.until <= earliest && !this.leader.locks.isFrozen(group.id)) {
+      const isOver = rule.until <= earliest && this.#mayEnd(group);
+      if (isOver && !this.leader.locks.isFrozen(group.id)) {
         this.#appendRule(group, {});
       }
       this.tickAt = Math.min(this.tickAt, rule.until <= now ? now + againMs : rule.until);
@@ -270,7 +341,8 @@ export class Postponing extends PartitionPart {
       return void leader.scan(group.id, sweep.backlog.beginScan(), scanLimit, 'postpone');
     }
     const offsets = batch.map(({ offset }) => offset);
-    leader.rows(group.id, offsets, false, 'postpone', ruleTestOf(group, batch));
+    const test = sweep.isAtPostponed ? testOf(group, batch) : ruleTestOf(group, batch, leader.now);
+    leader.rows(group.id, offsets, false, 'postpone', test);
   }
 
   /** Takes the result of a sweep's read. */
@@ -282,9 +354,10 @@ export class Postponing extends PartitionPart {
       sweep.backlog.scanned(input.run);
     } else if (this.#rules.get(group.id) === running && !this.leader.locks.isFrozen(group.id)) {
       this.#guardKeys(running, input.rows);
-      const matches = input.tested!.matches.filter(
+      const matches = (input.tested?.matches ?? []).filter(
         ({ dueAt }) => dueAt === undefined || sweep.isAtPostponed,
       );
+      this.#noteLeased(group, matches);
       const last = this.#postpone(running, matches, running.left);
       sweep.tested(input.rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY);
       sweep.isBusy = last !== undefined;
@@ -293,6 +366,16 @@ export class Postponing extends PartitionPart {
       }
     }
     this.tick();
+  }
+
+  /** Lets the matches that were leased before the rule count towards its limit. */
+  #noteLeased(group: DeliveryGroup, matches: readonly RuleMatch[]): void {
+    const leases = this.leader.dispatchers.get(group.id)?.leases;
+    for (const { offset } of matches) {
+      if (leases?.has(offset)) {
+        leases.matches.add(offset);
+      }
+    }
   }
 
   /**
@@ -318,40 +401,42 @@ export class Postponing extends PartitionPart {
   ): number | undefined {
     const { leader } = this;
     const { now } = leader;
-    const { group, keys } = running;
-    if (matches.length === 0 || running.rule.until <= now) {
+    const { group, rule, keys, dueTimes } = running;
+    // A rule that is over still gives new times to the messages that it has.
+    const isCovered = ({ dueAt }: RuleMatch) =>
+      now < rule.until || (dueAt !== undefined && hasConditions(rule));
+    const covered = matches.filter(isCovered);
+    if (covered.length === 0) {
       return undefined;
     }
+
     const dispatcher = leader.dispatcherOf(group);
     let room = this.#scheduledMax - group.scheduled.count - dispatcher.ending.size;
     const messages: PostponedMessage[] = [];
-    for (const match of matches.filter((one) => isAsTested(dispatcher, one))) {
+    for (const match of covered.filter((one) => isAsTested(dispatcher, one))) {
       const { offset, from, size, publishedAt } = match;
-      const dueAt = Math.max(now, running.nextDueAt);
+      const needsRoom = match.dueAt === undefined;
+      if (needsRoom && room < 1) {
+        left.overLimit += 1;
+        continue;
+      }
+
       const deadline = Math.min(
         group.deadlineOf(offset, publishedAt),
         keys.earliestInKeyOf(offset, now),
       );
-      const needsRoom = match.dueAt === undefined;
-      if (!canWait(dueAt, deadline, now)) {
+      const times = dueTimes.next(deadline, now);
+      if (times === undefined) {
         left.expiring += 1;
-      } else if (needsRoom && room < 1) {
-        left.overLimit += 1;
-      } else {
-        room -= Number(needsRoom);
-        running.nextDueAt = dueAt + running.intervalMs;
-        const attempts = group.attemptsOfLive(offset)!;
-        const isReturned = !group.isWaitingInOrder(offset);
-        messages.push({
-          offset,
-          from,
-          size,
-          attempts,
-          isReturned,
-          dueAt: Math.min(Math.ceil(dueAt), latestDate),
-        });
+        continue;
       }
+
+      room -= Number(needsRoom);
+      const attempts = group.attemptsOfLive(offset)!;
+      const isReturned = !group.isWaitingInOrder(offset);
+      messages.push({ offset, from, size, attempts, isReturned, ...times });
     }
+
     if (messages.length === 0) {
       return void leader.dropIfIdle(dispatcher);
     }
@@ -382,9 +467,6 @@ function faultOf(search: string): string | undefined {
   }
 }
 
-/** The latest date that has a year of four digits. A slow rate for many messages could pass it. */
-const latestDate = 253_402_300_799_000;
-
 /** Whether a message is still free, and still ready or postponed as it was when its test began. */
 function isAsTested(dispatcher: GroupDispatcher, { offset, dueAt }: RuleMatch): boolean {
   const { group } = dispatcher;
@@ -399,6 +481,5 @@ function isAsTested(dispatcher: GroupDispatcher, { offset, dueAt }: RuleMatch): 
   if (dueAt === undefined) {
     return group.stateOf(offset) === 'waiting' && !hasWaited(group, offset);
   }
-  const scheduled = group.scheduled.get(offset);
-  return scheduled?.isPostponed === true && scheduled.at === dueAt;
+  return postponedAt(group, offset)?.at === dueAt;
 }

@@ -39,6 +39,7 @@ import { Receiving } from './receiving.ts';
 import { Recording } from './recording.ts';
 import { Seeking } from './seeking.ts';
 import { endLeases, LeaseExpiry, settle, takeBack } from './settling.ts';
+import { Staging } from './staging.ts';
 import { Timekeeping } from './timekeeping.ts';
 import { TopicOperations } from './topic-operations.ts';
 
@@ -59,6 +60,7 @@ function createParts(
   const publishing = new Publishing(leader, overflow, inboxes);
   const seeking = new Seeking(leader);
   const dueMessages = new DueMessages(leader);
+  const staging = new Staging(leader, dueMessages);
   return {
     leaseExpiry: new LeaseExpiry(leader),
     expiry: new Expiry(leader),
@@ -66,7 +68,7 @@ function createParts(
     deadExpiry: new DeadExpiry(leader),
     publishing,
     runs: new ScheduleRuns(leader, overflow, publishing),
-    receiving: new Receiving(leader),
+    receiving: new Receiving(leader, staging),
     tokens: new EarlierTokens(leader, (input) => settle(leader, input, publishing.isDiskFull)),
     requestOrder: publishing.order,
     operations: new GroupOperations(leader, seeking, publishing.unique),
@@ -80,7 +82,8 @@ function createParts(
     // After `handOver`: a new leader must adopt the leases first, because overflow does not drop
     // leased messages.
     overflow,
-    postponing: new Postponing(leader, dueMessages, postponedMax),
+    postponing: new Postponing(leader, dueMessages, staging, postponedMax),
+    staging,
   };
 }
 
@@ -432,6 +435,8 @@ export class QueuePartition {
       this.#settledCommitted(entry.settled);
     } else if (entry.returned) {
       this.#returnedCommitted(entry.returned);
+    } else if (entry.due?.isStaged) {
+      this.#offer(entry.due.group ?? 0, entry.due.offsets ?? []);
     } else if (entry.due) {
       this.#ready(entry.due.group, entry.due.offsets);
     } else if (entry.postponed) {
@@ -554,25 +559,29 @@ export class QueuePartition {
     this.#ready(group, ready);
   }
 
-  #ready(group: number | null | undefined, offsets: readonly number[] | null | undefined): void {
-    const dispatcher = this.#leader.dispatchers.get(group ?? 0);
+  #ready(id: number | null | undefined, offsets: readonly number[] | null | undefined): void {
+    const group = this.#leader.fold.groups.get(id ?? 0);
+    if (group === undefined) {
+      return;
+    }
+
+    this.#offer(group.id, offsets ?? []);
+    this.#parts.timekeeping.returned(group, offsets ?? []);
     for (const offset of offsets ?? []) {
+      this.#parts.postponing.ready(group, offset);
+    }
+  }
+
+  /** Tells delivery, expiry and overflow of messages that were requeued or staged. */
+  #offer(id: number, offsets: readonly number[]): void {
+    const dispatcher = this.#leader.dispatchers.get(id);
+    for (const offset of offsets) {
       dispatcher?.returned(offset);
     }
-    const ready = this.#leader.fold.groups.get(group ?? 0);
-    if (ready) {
-      this.#parts.expiry.changed(ready);
-    }
-    if (ready) {
-      this.#parts.timekeeping.returned(ready, offsets ?? []);
-    }
-    if (ready) {
-      for (const offset of offsets ?? []) {
-        this.#parts.postponing.ready(ready, offset);
-      }
-    }
-    this.#leader.limited.noteReturn(group ?? 0);
-    this.#wakeGroup(group ?? 0);
+
+    this.#parts.expiry.changed(this.#leader.fold.groups.get(id)!);
+    this.#leader.limited.noteReturn(id);
+    this.#wakeGroup(id);
   }
 
   #wakeGroup(group: number): void {
@@ -589,6 +598,7 @@ export class QueuePartition {
       this.#parts.deadExpiry.defined(group);
       this.#leader.limited.defined(group);
       this.#parts.receiving.groupDefined(group);
+      this.#parts.postponing.groupDefined(group);
     }
     this.#parts.filling.resume(id);
     this.#wakeGroup(id);

@@ -3,8 +3,10 @@ import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Waiter } from '../dispatch/lease.ts';
 import { fixedRoom } from '../dispatch/waiter-rooms.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
+import type { Staging } from './staging.ts';
 
 /**
  * The longest time for which a wait is extended while delivery reads past the matches of a rule of
@@ -16,6 +18,12 @@ const behindMatchesMs = 1_000;
 export class Receiving extends PartitionPart {
   /** Consumers that wait on a new group that this partition does not know yet, by request id. */
   readonly #early = new Map<number, Waiter>();
+  readonly #staging: Staging;
+
+  constructor(leader: LeaderState, staging: Staging) {
+    super(leader);
+    this.#staging = staging;
+  }
 
   override get next(): number {
     return Math.min(this.leader.waiterDeadlines.next, this.leader.rateLimits.waiting.next);
@@ -142,7 +150,8 @@ export class Receiving extends PartitionPart {
   }
 
   #mayDeliverSoon(dispatcher: GroupDispatcher): boolean {
-    return dispatcher.isReading || dispatcher.rooms.isKeeping(this.leader.now);
+    const { isReading, rooms, group } = dispatcher;
+    return isReading || rooms.isKeeping(this.leader.now) || this.#staging.isUnderWay(group.id);
   }
 
   #endWait(waiter: Waiter, dispatcher: GroupDispatcher): void {

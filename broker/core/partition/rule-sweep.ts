@@ -2,6 +2,7 @@ import { BacklogReader } from '../dispatch/backlog-reader.ts';
 import type { Candidate } from '../dispatch/match-window.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { KnownMatches } from '../groups/known-matches.ts';
+import { postponedFrom } from '../groups/postponed-messages.ts';
 
 /**
  * Walks once through the messages that a rule of postponement covers, and then follows the new
@@ -77,7 +78,7 @@ export class RuleSweep {
     if (this.#postponedFrom === undefined) {
       return undefined;
     }
-    const offsets = this.#group.scheduled.postponedFrom(this.#postponedFrom, size);
+    const offsets = postponedFrom(this.#group, this.#postponedFrom, size);
     this.#postponedFrom = offsetAfter(offsets);
     return offsets.length > 0 ? offsets : undefined;
   }

@@ -134,6 +134,8 @@ export function expiredEntry(group: DeliveryGroup, messages: readonly EndingMess
 export interface PostponedMessage extends EndingMessage {
   readonly attempts: number;
   readonly dueAt: number;
+  /** When the message or its key expires, if `dueAt` does not tell that. */
+  readonly expiresAt?: number;
 }
 
 /** Builds the log entry that postpones the messages. They must ascend. */
@@ -144,7 +146,9 @@ export function postponedEntry(group: number, postponed: readonly PostponedMessa
     size,
     dueAt,
   }));
-  return { postponed: { group, intervals: intervalsOf(postponed), messages } };
+  const expiries = postponed.flatMap(({ expiresAt }) => expiresAt ?? []);
+  const expiry = expiries.length > 0 && { firstExpiry: Math.floor(Math.min(...expiries)) };
+  return { postponed: { group, intervals: intervalsOf(postponed), messages, ...expiry } };
 }
 
 export function returnedEntry(group: number, failed: readonly FailedLease[], by: string): IEntry {

@@ -2,6 +2,7 @@ import { expiryErrorOf, isSqsConsumer } from '../../../proto/diagnosis/sqs-worke
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
+import { shownDueTime } from '../../../proto/postponement.ts';
 import { backoffMs } from '../backoff.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Lease } from '../dispatch/lease.ts';
@@ -309,7 +310,8 @@ function stateAfterFailure(
   }
   const state = group.stateOf(offset);
   if (state === 'scheduled') {
-    return { state, dueAt: group.scheduled.get(offset)!.at };
+    const dueAt = shownDueTime(group.scheduled.get(offset)!.at);
+    return dueAt === undefined ? { state } : { state, dueAt };
   }
   // Another consumer may have been quick.
   return { state: state === 'waiting' || state === 'acked' ? 'ready' : state };

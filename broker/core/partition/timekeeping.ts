@@ -2,6 +2,7 @@ import type { IFilledMessage } from '../../../proto/log/log-messages.ts';
 import type { GroupTimings } from '../diagnosis/timings.ts';
 import type { GroupState } from '../diagnosis/work-log.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import { readyCount } from '../groups/postponed-messages.ts';
 import { PartitionPart } from './partition-part.ts';
 
 const nobody = new Map<number, never>();
@@ -20,7 +21,7 @@ export class Timekeeping extends PartitionPart {
     }
     const group = this.leader.fold.groups.get(id);
     return {
-      ready: group ? group.live - group.scheduled.count : 0,
+      ready: group ? readyCount(group, undefined) : 0,
       waiters: nobody,
       leases: nobody,
     };

@@ -12,7 +12,9 @@ export function* testRule(
   { rule, messages }: RuleTest,
   rows: readonly ReadRow[],
 ): Steps<RuleResult> {
-  const search = parseSearchInSteps(rule.search, rule.since, { isUncorrected: !rule.isCorrected });
+  const searches = [rule.search, ...(rule.or ?? [])].map((text) =>
+    parseSearchInSteps(text, rule.since, { isUncorrected: !rule.isCorrected }),
+  );
   const untested = new Map(messages.map((message) => [message.offset, message]));
   const matches: RuleMatch[] = [];
   for (const { offset, bytes } of rows) {
@@ -26,12 +28,12 @@ export function* testRule(
       continue;
     }
     const { from, attempts, dueAt } = known;
-    const isMatch = yield* search({
-      id: formatMessageId(partition, offset),
-      timestamp,
-      message,
-      attempts,
-    });
+    const tested = { id: formatMessageId(partition, offset), timestamp, message, attempts };
+    // A rule takes over all messages that the rule before it has postponed.
+    let isMatch = dueAt !== undefined && rule.isCorrected === true;
+    for (const search of searches) {
+      isMatch ||= yield* search(tested);
+    }
     if (isMatch) {
       matches.push({
         offset,

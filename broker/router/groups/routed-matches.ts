@@ -14,6 +14,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../../core/catalog/may.ts';
 import { allowed } from '../../core/catalog/resource-access.ts';
+import { hasConditions } from '../../core/groups/postpone-rule.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
 import type { GroupPart, PostponementPart } from '../../runtime/queries/partition-query.ts';
@@ -23,6 +24,7 @@ import type { GroupView } from '../lists/view-types.ts';
 import { checkState } from '../messages/check-search.ts';
 import { pageOfGroup } from '../messages/read-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
+import { ruleOf } from './shared-rule.ts';
 
 /** A call that undoes a postponement answers after about this time, also if messages are left. */
 const retryForMs = 1_000;
@@ -134,19 +136,9 @@ export class RoutedMatches {
   postpone(actor: Actor, name: string, request: PostponeRequest): Promise<Postponement> {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       checkFields(PostponeRequest, request);
-      mustSuitRule(request);
-      const { search, rate, forMs = limits.postponeMsDefault } = request;
-      mustSelect(search);
-      if (rate !== undefined && parseRate(rate) === undefined) {
-        throw invalid(`rate must be ${rateRule}.`);
-      }
-      const rule = {
-        search,
-        rate: rate ?? '',
-        forMs,
-        partitions: target.ports.length,
-        by: actor.user,
-      };
+      mustBeRule(request);
+      const rule = { ...(await ruleOf(this.#directory, target, request)), by: actor.user };
+
       await target.sumCounts((port) =>
         port.request({ type: 'postpone', group: target.record.id, ...rule }),
       );
@@ -206,10 +198,18 @@ function mustSelect(search: string): void {
   parseSearchInSteps(search, 0);
 }
 
-function mustSuitRule({ search, or = [] }: PostponeRequest): void {
-  const detail = ruleSearchFault([search, ...or]);
+function mustBeRule({ search, or = [], rate }: PostponeRequest): void {
+  const searches = [search, ...or];
+  const detail = ruleSearchFault(searches);
   if (detail !== undefined) {
     throw new BrokerError('invalid_search', { detail });
+  }
+  for (const one of searches) {
+    mustSelect(one);
+  }
+
+  if (rate !== undefined && parseRate(rate) === undefined) {
+    throw invalid(`rate must be ${rateRule}.`);
   }
 }
 
@@ -250,8 +250,9 @@ async function gatherPostponement(target: Target): Promise<Postponement> {
   const rule = {
     ...shownRuleOf(newest),
     search: newest.search,
+    ...(newest.or && { or: newest.or }),
     count: sum((part) => part.rule?.count),
-    ...(lastDueAt > 0 && { lastDueAt: instant(lastDueAt) }),
+    ...(lastDueAt > 0 && !hasConditions(newest) && { lastDueAt: instant(lastDueAt) }),
     caughtUp: rules.every(({ hasCaughtUp }) => hasCaughtUp),
     leftExpiring: sum((part) => part.rule?.left.expiring),
     leftOverLimit: sum((part) => part.rule?.left.overLimit),
@@ -273,6 +274,14 @@ const newestOf = <Rule extends { readonly since: number }>(
   rules: readonly Rule[],
 ): Rule | undefined => rules.toSorted((a, b) => b.since - a.since)[0];
 
-function shownRuleOf({ by, since, until, rate }: NonNullable<GroupPart['postponeRule']>) {
-  return { by, since: instant(since), until: instant(until), ...(rate !== '' && { rate }) };
+function shownRuleOf(rule: NonNullable<GroupPart['postponeRule']>) {
+  const { by, since, until, whenIdle, maxLeased, rate } = rule;
+  return {
+    by,
+    since: instant(since),
+    until: instant(until),
+    ...(whenIdle && { whenIdle }),
+    ...(maxLeased && { maxLeased }),
+    ...(rate !== '' && { rate }),
+  };
 }

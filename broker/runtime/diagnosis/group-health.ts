@@ -9,6 +9,7 @@ import { FailureShare } from '../../core/diagnosis/failure-share.ts';
 import type { Lease } from '../../core/dispatch/lease.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { needsDeadTo } from '../../core/groups/moved-letters.ts';
+import { hasReadyRetry, isScheduled, postponedAt } from '../../core/groups/postponed-messages.ts';
 import type { Meters } from '../../core/partition/activity.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { endWaitsOf } from '../messages/message-ends.ts';
@@ -129,7 +130,7 @@ function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: 
   const failed = meters?.failed?.rate(now) ?? 0;
   const acked = meters?.out.rate(now) ?? 0;
   // A message without a retry delay is ready again at once.
-  const isReturned = !group.returned.isEmpty && group.returned.at(0).attempts > 0;
+  const isReturned = hasReadyRetry(group);
   const latest = errors.length === 0 ? [errorLine(meters?.lastError ?? '')] : errors;
   const share = meters?.share ?? new FailureShare(meters?.out.total ?? 0, acked, now);
   const recent = { failed: share.failed, acked: share.acked };
@@ -246,12 +247,10 @@ function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms
 }
 
 /** Finds a ready message whose end a caller waits for. */
-function awaitedSymptom(
-  { leader, partition }: QuerySource,
-  { id, scheduled }: DeliveryGroup,
-): Symptoms {
-  const { leases } = leader!.dispatcher(id)!;
-  const offset = endWaitsOf(leader!)?.find(id, (one) => !leases.has(one) && !scheduled.has(one));
+function awaitedSymptom({ leader, partition }: QuerySource, group: DeliveryGroup): Symptoms {
+  const { leases } = leader!.dispatcher(group.id)!;
+  const isReady = (offset: number) => !leases.has(offset) && !isScheduled(group, offset);
+  const offset = endWaitsOf(leader!)?.find(group.id, isReady);
   return offset === undefined ? {} : { awaited: { message: formatMessageId(partition, offset) } };
 }
 
@@ -277,8 +276,8 @@ const blockingExamined = 100;
 function blockedKey(partition: number, group: DeliveryGroup): Symptoms['blocked'] {
   const order = group.index?.order;
   const hasFailed = (offset: number) => {
-    const scheduled = group.scheduled.get(offset);
-    return scheduled === undefined ? group.attemptsOfLive(offset)! > 0 : !scheduled.isPostponed;
+    const hasAttempt = group.scheduled.has(offset) || group.attemptsOfLive(offset)! > 0;
+    return hasAttempt && postponedAt(group, offset) === undefined;
   };
   const offset = order?.blockingFrom(0, blockingExamined).find(hasFailed);
   if (order === undefined || offset === undefined) {

@@ -14,6 +14,7 @@ import {
   type WaitSample,
 } from '../../core/diagnosis/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { readyCount } from '../../core/groups/postponed-messages.ts';
 import { matchesFrom } from '../messages/find-matches.ts';
 import { candidatesIn } from '../messages/history-offsets.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
@@ -97,14 +98,12 @@ class WaitSets {
       }
       return offsets.filter((offset) => group.isWaitingInOrder(offset) && !leases?.has(offset));
     });
-    const total = group.live - group.scheduled.count - (leases?.size ?? 0);
-    const { returned } = group;
-    const returnedMax = Math.ceil(
-      (this.#lengthMax * returned.count) / Math.max(1, returned.count + inOrder.total),
+    const total = readyCount(group, leases);
+    const requeued = group.returned.count - group.returned.postponed;
+    const requeuedMax = Math.ceil(
+      (this.#lengthMax * requeued) / Math.max(1, requeued + inOrder.total),
     );
-    const again = spreadIndexes(returned.count, returnedMax)
-      .map((index) => returned.offsetAt(index))
-      .filter((offset) => !leases?.has(offset));
+    const again = spreadRequeued(group, requeuedMax).filter((offset) => !leases?.has(offset));
     const offsets = [...again, ...spreadOver(inOrder.offsets, this.#lengthMax - again.length)];
     const read = await sampler.readFairly(offsets, () => true);
     const messages = [...read.values()].filter((message) => message !== undefined);
@@ -136,8 +135,8 @@ class WaitSets {
    */
   async cameDue(time: number): Promise<SampledSet> {
     const { returned } = this.#group;
-    const { count } = returned;
-    const offsets = spreadIndexes(count, this.#lengthMax).map((index) => returned.offsetAt(index));
+    const count = returned.count - returned.postponed;
+    const offsets = spreadRequeued(this.#group, this.#lengthMax);
     const read = await this.#sampler().readFairly(offsets, () => true);
     return this.#setOf(
       [...read.values()],
@@ -200,4 +199,12 @@ class WaitSets {
   #sampler(sets = 1): MessageSampler {
     return new MessageSampler(this.#source, this.#group, (this.#share * sets) / setCount);
   }
+}
+
+/** The offsets of about `max` requeued messages that are not postponed, evenly spread. */
+function spreadRequeued({ returned }: DeliveryGroup, max: number): number[] {
+  const share = (returned.count - returned.postponed) / returned.count;
+  const indexes = share > 0 ? spreadIndexes(returned.count, Math.ceil(max / share)) : [];
+  const messages = indexes.map((index) => returned.at(index));
+  return messages.flatMap(({ offset, isPostponed }) => (isPostponed ? [] : offset)).slice(0, max);
 }

@@ -1,5 +1,6 @@
 import { causeIdOf, errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { hasReadyRetry } from '../../core/groups/postponed-messages.ts';
 import { healthReport } from '../lists/partition-counts.ts';
 import type { GroupPart, QueryOf } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
@@ -42,7 +43,7 @@ function withLatestError(
   errors: ErrorCounts,
 ): ErrorCounts {
   const lastError = leader?.activity.meters.get(group.id)?.lastError;
-  const isReturned = !group.returned.isEmpty && group.returned.at(0).attempts > 0;
+  const isReturned = hasReadyRetry(group);
   const { counts, isSampled } = errors;
   if (!lastError || !isReturned) {
     return { counts, isSampled };

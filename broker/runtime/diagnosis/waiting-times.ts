@@ -1,9 +1,11 @@
 // How long the ready messages of a group have waited, and the other timings that a leader supplies
 // for findings.
+
 import { type Contact, isSilent, type Waiting } from '../../../proto/diagnosis/lateness.ts';
 import { contactOf, type Observed, waitingOf } from '../../core/diagnosis/waiting.ts';
 import type { Work } from '../../core/diagnosis/what-changed.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { readyCount, stagedCount } from '../../core/groups/postponed-messages.ts';
 import { waitingInOrder } from '../messages/find-matches.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 import { cachedOldest, healthReadsMax } from './oldest-messages.ts';
@@ -81,9 +83,10 @@ function isCurrent(leader: Leader, group: DeliveryGroup): boolean {
 }
 
 /** The ready messages that have always been ready, and those that were delayed or have returned. */
-function readyCounts(leader: Leader, { id, live, scheduled, returned }: DeliveryGroup) {
-  const leases = leader.dispatcher(id)?.leases;
-  let again = returned.count;
+function readyCounts(leader: Leader, group: DeliveryGroup) {
+  const { returned } = group;
+  const leases = leader.dispatcher(group.id)?.leases;
+  let again = returned.count - stagedCount(group, leases);
   if (again > 0) {
     for (const offset of leases?.keys() ?? []) {
       if (returned.has(offset)) {
@@ -91,7 +94,7 @@ function readyCounts(leader: Leader, { id, live, scheduled, returned }: Delivery
       }
     }
   }
-  return { inOrder: live - scheduled.count - (leases?.size ?? 0) - again, again };
+  return { inOrder: readyCount(group, leases) - again, again };
 }
 
 /**

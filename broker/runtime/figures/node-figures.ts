@@ -1,5 +1,6 @@
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { addFoldSize, noFold } from '../../core/groups/fold-size.ts';
+import { scheduledCount } from '../../core/groups/postponed-messages.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
@@ -18,10 +19,11 @@ export function partitionFigures(hosted: HostedPartitions, wantedCopies: number)
       continue;
     }
     messages.leased += machine.leased;
-    for (const { live, scheduled, dead } of log.fold.groups.values()) {
-      messages.ready += live - scheduled.count;
-      messages.scheduled += scheduled.count;
-      messages.dead += dead.count;
+    for (const group of log.fold.groups.values()) {
+      const scheduled = scheduledCount(group, machine.dispatcher(group.id)?.leases);
+      messages.ready += group.live - scheduled;
+      messages.scheduled += scheduled;
+      messages.dead += group.dead.count;
     }
   }
   messages.ready = Math.max(0, messages.ready - messages.leased);

@@ -4,6 +4,7 @@ import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isShownTo } from '../../core/catalog/resource-access.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import { consumerNames, meanRunMsOf } from '../lists/partition-counts.ts';
 import { isBefore, Nearest } from '../lists/rank-queues.ts';
@@ -188,11 +189,11 @@ async function chooseGroups(
     const dispatcher = machine.dispatcher(group.id);
     const consumers = consumerNames(machine, group.id, now);
     const leased = dispatcher?.leases.size ?? 0;
-    const ready = group.live - group.scheduled.count - leased;
+    const ready = readyCount(group, dispatcher?.leases);
     if (!isOpen(record) && !isShown(record)) {
       messages.ready += ready;
       messages.leased += leased;
-      messages.scheduled += group.scheduled.count;
+      messages.scheduled += scheduledCount(group, dispatcher?.leases);
       messages.dead += group.dead.count;
       for (const consumer of consumers) {
         hiddenConsumers.add(`${group.id} ${consumer}`);

@@ -1,5 +1,12 @@
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
+import type { PostponeRule } from '../../core/groups/postpone-rule.ts';
+import {
+  type Leased,
+  postponedCount,
+  readyCount,
+  scheduledCount,
+} from '../../core/groups/postponed-messages.ts';
 import {
   type ChartPart,
   type ChartRead,
@@ -68,17 +75,16 @@ export function partOf({ leader }: QuerySource, group: DeliveryGroup, now: numbe
     inPerSecond: 0,
     outPerSecond: 0,
   };
+  const postponed = postponedCount(group, dispatcher?.leases);
   const meters = leader?.activity.meters.get(id);
   const meanRunMs = leader?.timekeeping.of(id)?.meanRunMs;
   return {
     id,
     catalogOffset: definition.catalogOffset,
-    counts: countsOf(group, dispatcher?.leases.size ?? 0),
+    counts: countsOf(group, dispatcher?.leases),
     retrying: group.retrying.count,
-    ...(group.scheduled.postponed > 0 && { postponed: group.scheduled.postponed }),
-    ...(rule && {
-      postponeRule: { by: rule.by, since: rule.since, until: rule.until, rate: rule.rate },
-    }),
+    ...(postponed > 0 && { postponed }),
+    ...(rule && { postponeRule: withoutSearches(rule) }),
     bytes: liveBytes,
     inPerSecond,
     outPerSecond,
@@ -91,15 +97,19 @@ export function partOf({ leader }: QuerySource, group: DeliveryGroup, now: numbe
   };
 }
 
+function withoutSearches({ by, since, until, rate, whenIdle, maxLeased }: PostponeRule) {
+  return { by, since, until, rate, ...(whenIdle && { whenIdle }), ...(maxLeased && { maxLeased }) };
+}
+
 export function postponementOf(
   source: QuerySource,
   { group: id }: QueryOf<'postponement'>,
 ): Answers['postponement'] {
   const group = groupIn(source, id);
-  const { ready } = countsOf(group, source.leader?.dispatcher(id)?.leases.size ?? 0);
+  const leases = source.leader?.dispatcher(id)?.leases;
   const progress = source.leader?.postponeProgress(id);
   const rule = group.postponeRule && progress && { rule: { ...group.postponeRule, ...progress } };
-  return { postponed: group.scheduled.postponed, ready, ...rule };
+  return { postponed: postponedCount(group, leases), ready: readyCount(group, leases), ...rule };
 }
 
 /** The mean run time of a group over its partitions. Undefined if no leader has timed a job. */
@@ -110,12 +120,12 @@ export function meanRunMsOf(parts: readonly GroupPart[]): number | undefined {
     : Math.round(means.reduce((sum, mean) => sum + mean) / means.length);
 }
 
-function countsOf(group: DeliveryGroup, leased: number): GroupCounts {
+function countsOf(group: DeliveryGroup, leases: Leased | undefined): GroupCounts {
   return {
     accepted: group.accepted,
-    ready: group.live - group.scheduled.count - leased,
-    leased,
-    scheduled: group.scheduled.count,
+    ready: readyCount(group, leases),
+    leased: leases?.size ?? 0,
+    scheduled: scheduledCount(group, leases),
     acked: group.acked,
     dead: group.dead.count,
     expired: group.expired,

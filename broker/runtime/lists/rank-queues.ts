@@ -5,6 +5,7 @@ import { nameMatcher } from '../../../proto/text/name-matcher.ts';
 import { may } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { GroupDefinition } from '../../core/groups/group-definition.ts';
+import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';
 import { isCalm, loadHealth } from '../diagnosis/group-health.ts';
 import { cachedOldest, loadOldest } from '../diagnosis/oldest-messages.ts';
 import type {
@@ -291,9 +292,9 @@ function measureOf(
     held: ({ live, dead }) => live + dead.count,
     bytes: ({ liveBytes }) => liveBytes,
     dead: ({ dead }) => dead.count,
-    ready: (group) => group.live - group.scheduled.count - leased(group),
+    ready: (group) => readyCount(group, leader?.dispatcher(group.id)?.leases),
     leased,
-    scheduled: ({ scheduled }) => scheduled.count,
+    scheduled: (group) => scheduledCount(group, leader?.dispatcher(group.id)?.leases),
     consumers: ({ id }) => consumerNames(leader, id, now).length,
     in: (group) => toHundredths(rates(group).inPerSecond),
     out: (group) => toHundredths(rates(group).outPerSecond),

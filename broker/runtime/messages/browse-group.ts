@@ -1,6 +1,7 @@
 import { shownDueTime } from '../../../proto/postponement.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { isScheduled, isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { pacedSearch } from '../queries/paced-search.ts';
 import type { Answers, BrowsedRow, KeyOrder, QueryOf } from '../queries/partition-query.ts';
@@ -102,8 +103,8 @@ function keyOrderOf(
   return blocks > 0 ? { blocks } : undefined;
 }
 
-export const postponedMark = ({ scheduled }: DeliveryGroup, offset: number) =>
-  scheduled.get(offset)?.isPostponed ? ({ postponed: true } as const) : undefined;
+export const postponedMark = (group: DeliveryGroup, offset: number) =>
+  postponedAt(group, offset) && ({ postponed: true } as const);
 
 function browsed(
   { leader, partition }: QuerySource,
@@ -116,7 +117,7 @@ function browsed(
     asked === 'leased' || asked === 'blocking'
       ? leader?.dispatcher(group.id)?.leases.get(offset)
       : undefined;
-  const unleased = group.scheduled.has(offset) ? 'scheduled' : 'ready';
+  const unleased = isScheduled(group, offset) ? 'scheduled' : 'ready';
   const listed = asked === 'retrying' || asked === 'postponed' ? 'scheduled' : asked;
   const state = listed !== 'blocking' ? listed : lease ? 'leased' : unleased;
   const keyOrder = placeOf(partition, group, { offset, bytes });
@@ -133,7 +134,7 @@ function browsed(
     error: cause?.error || undefined,
     ...(asked !== state && { state }),
     ...(keyOrder && { keyOrder }),
-    ...postponedMark(group, offset),
+    ...(state === 'scheduled' && postponedMark(group, offset)),
   };
 }
 
@@ -153,19 +154,30 @@ export async function offsetsInState(
     const leased = [...(leases?.keys() ?? [])].filter((offset) => offset >= from);
     return leased.sort((a, b) => a - b).slice(0, limit);
   }
-  if (state === 'postponed') {
-    return group.scheduled.postponedFrom(from, limit);
-  }
-  if (state !== 'ready') {
+  if (state === 'retrying' || state === 'dead') {
     return take(group[state], from, limit);
   }
+
+  const isFree = (offset: number) => !leases?.has(offset);
+  const merged = (...lists: number[][]) =>
+    lists
+      .flat()
+      .sort((a, b) => a - b)
+      .slice(0, limit);
+  if (state !== 'ready') {
+    const staged = group.returned.postponedFrom(from, limit + (leases?.size ?? 0)).filter(isFree);
+    const { scheduled } = group;
+    const others =
+      state === 'postponed' ? scheduled.postponedFrom(from, limit) : take(scheduled, from, limit);
+    return merged(staged, others);
+  }
+
   if (group.live === 0) {
     return [];
   }
-  const isFree = (offset: number) => !leases?.has(offset);
-  const returned = take(group.returned, from, limit, isFree);
-  const inOrder = await waitingInOrder(source, group, from, limit, isFree);
-  return [...returned, ...inOrder].sort((a, b) => a - b).slice(0, limit);
+  const isReady = (offset: number) => isFree(offset) && !isStaged(group, offset);
+  const returned = take(group.returned, from, limit, isReady);
+  return merged(returned, await waitingInOrder(source, group, from, limit, isFree));
 }
 
 function take(

@@ -1,4 +1,5 @@
 // Counts the messages of one partition that new options would delete.
+
 import type { CountRange } from '../../../proto/http/update-preview.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import {
@@ -10,6 +11,7 @@ import {
 } from '../../core/groups/deleting-options.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { messageSize } from '../../core/groups/group-fold.ts';
+import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';
 import { PacedReader } from '../queries/paced-reader.ts';
 import type { Answers, QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, topicIn } from '../queries/query-source.ts';
@@ -106,8 +108,9 @@ const leasedIn = ({ leader }: QuerySource, { id }: DeliveryGroup): number =>
 
 /** Tests the ready messages and then the scheduled ones. Options never delete a leased message. */
 async function countWaiting(source: QuerySource, group: DeliveryGroup, isLost: IsLost) {
-  const scheduled = group.scheduled.count;
-  const ready = group.live - scheduled - leasedIn(source, group);
+  const leases = source.leader?.dispatcher(group.id)?.leases;
+  const scheduled = scheduledCount(group, leases);
+  const ready = readyCount(group, leases);
   const count = async (state: 'ready' | 'scheduled', total: number) => {
     const offsets = await offsetsInState(source, group, state, 0, readMax.rows);
     return countEntries(source, offsets, total, isLost);

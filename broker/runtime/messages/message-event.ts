@@ -122,7 +122,7 @@ function postponed({ postponed: entry }: IEntry, { group, offset }: Place): Even
 
 function revived({ due, redriven, sought }: IEntry, place: Place): Event | undefined {
   const { group, offset } = place;
-  if (due?.group === group && due.offsets?.includes(offset)) {
+  if (due?.group === group && !due.isStaged && due.offsets?.includes(offset)) {
     return { type: 'due', ...(due.by && { by: due.by }) };
   }
   if (redriven?.group === group && redriven.offsets?.includes(offset)) {

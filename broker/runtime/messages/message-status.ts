@@ -4,6 +4,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/groups/group-fold.ts';
+import { isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
 import type {
   Answers,
@@ -135,7 +136,8 @@ async function statusIn(
   const kind = group.isSubscription ? 'subscription' : 'queue';
   const lease =
     state === 'leased' ? source.leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
-  const dueAt = state === 'scheduled' ? group.scheduled.get(offset)?.at : undefined;
+  const scheduled = group.scheduled.get(offset) ?? postponedAt(group, offset);
+  const dueAt = state === 'scheduled' ? scheduled?.at : undefined;
   const progress = lease?.progress && { progress: lease.progress };
   const isLast =
     lease !== undefined && lease.attempt >= group.maxAttemptsOf(offset, lease.ignoresMaxAttempts);
@@ -184,7 +186,10 @@ function stateOf({ leader }: QuerySource, group: DeliveryGroup, offset: number):
   if (state !== 'waiting') {
     return state;
   }
-  return leader?.dispatcher(group.id)?.leases.has(offset) ? 'leased' : 'ready';
+  if (leader?.dispatcher(group.id)?.leases.has(offset)) {
+    return 'leased';
+  }
+  return isStaged(group, offset) ? 'scheduled' : 'ready';
 }
 
 /**

@@ -3,7 +3,7 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { RuleTest } from '../../core/dispatch/rule-test.ts';
 import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
 import { testRule } from '../../core/search/test-rule.ts';
-import { Pace } from '../queries/paced-reader.ts';
+import { Pace, PacedLine } from '../queries/paced-reader.ts';
 import type { ReadAhead } from '../store/read-ahead.ts';
 import type { RowCache } from '../store/row-cache.ts';
 import { storedMatches } from '../store/stored-matches.ts';
@@ -19,6 +19,8 @@ export type ReadEffect = EffectOf<'rows' | 'scan' | 'readLog'>;
 /** The size of one read while a new subscription is filled from the log. */
 const fillLimit = { rows: 2_000, bytes: 2 * 1024 * 1024 };
 const readBytesMax = 8 * 1024 * 1024;
+/** The line for the tests of rules of postponement. No delivery waits behind a search. */
+const lineOfRules = new PacedLine();
 
 /**
  * Answers a partition leader's read of log entries from the cache. Undefined if the read cannot end
@@ -79,7 +81,7 @@ export async function readStored(
   }
   const { offsets, inOrder, reader, test } = effect;
   const pass = async (rows: readonly ReadRow[], rule: RuleTest) => {
-    const tested = await new Pace().finish(testRule(partition, rule, rows));
+    const tested = await new Pace(undefined, lineOfRules).finish(testRule(partition, rule, rows));
     onRead({ type: 'rowsRead', group, rows, reader, tested });
   };
   const cached = test && cachedRows(cache, partition, offsets);

@@ -18,7 +18,8 @@
 // More reads therefore make each other slower, but hardly delay a send. The core may not wait, so
 // long work there is a generator of `Steps`, which `finish` runs. A `PacedReader` gives way before
 // each row, and fetches rows in batches of limited size. A read whose client has left ends at its
-// next step.
+// next step. The tests of rules of postponement have a line of their own, because deliveries wait
+// for them.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { Steps } from '../../../proto/steps.ts';
@@ -32,36 +33,51 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
  */
 export const pacing = { turnMs: 4 };
 
-/** When paced work began in this turn of the event loop. Undefined if none has run in it. */
-let turnBegan: number | undefined;
-/** The end of the line of paced work that waits for a turn. */
-let lastInLine: Promise<void> = Promise.resolve();
+/** Paced work that shares one allowance in each turn of the event loop. */
+export class PacedLine {
+  /** When its work began in this turn of the event loop. Undefined if none has run in it. */
+  #turnBegan: number | undefined;
+  /** The end of the line of work that waits for a turn. */
+  #last: Promise<void> = Promise.resolve();
 
-function beginTurn(): void {
-  turnBegan = performance.now();
-  void nextTurn().then(() => {
-    turnBegan = undefined;
-  });
+  /** Takes a share of this turn. Returns a promise if the caller must wait for a later one. */
+  enter(): Promise<void> | undefined {
+    if (this.#turnBegan === undefined) {
+      this.#beginTurn();
+    } else if (performance.now() - this.#turnBegan >= pacing.turnMs) {
+      this.#last = this.#last.then(() => nextTurn());
+      return this.#last.then(() => this.#beginTurn());
+    }
+    return undefined;
+  }
+
+  #beginTurn(): void {
+    this.#turnBegan = performance.now();
+    void nextTurn().then(() => {
+      this.#turnBegan = undefined;
+    });
+  }
 }
+
+const lineOfReads = new PacedLine();
 
 /** Splits long work into short turns of the event loop, and stops it when `signal` aborts. */
 export class Pace {
   readonly #signal: AbortSignal | undefined;
+  readonly #line: PacedLine;
 
-  constructor(signal?: AbortSignal) {
+  constructor(signal?: AbortSignal, line = lineOfReads) {
     this.#signal = signal;
+    this.#line = line;
   }
 
   /**
    * Waits for a later turn if paced work has used up this one. Rejects once the signal has aborted.
    */
   async giveWay(): Promise<void> {
-    if (turnBegan === undefined) {
-      beginTurn();
-    } else if (performance.now() - turnBegan >= pacing.turnMs) {
-      lastInLine = lastInLine.then(() => nextTurn());
-      await lastInLine;
-      beginTurn();
+    const turn = this.#line.enter();
+    if (turn !== undefined) {
+      await turn;
     }
     stopIfAborted(this.#signal);
   }

@@ -1,0 +1,66 @@
+// The postponed messages of a group. Most are marked in its set `scheduled`. The next few are
+// *staged*: they are marked in `returned`, so that the leader can lease them without an entry. To
+// users, a staged message is scheduled and postponed like the others, until it is leased.
+import type { DeliveryGroup } from './delivery-group.ts';
+import type { Exception } from './exception-set.ts';
+
+/** A leader's leases of one group. */
+export interface Leased {
+  readonly size: number;
+  /** The offsets of the leased messages that match the group's rule of postponement. */
+  readonly matches: ReadonlySet<number>;
+}
+
+export const isStaged = ({ returned }: DeliveryGroup, offset: number): boolean =>
+  returned.postponed > 0 && returned.get(offset)?.isPostponed === true;
+
+/** Whether an unleased message is delayed, waits for a retry or is postponed. */
+export const isScheduled = (group: DeliveryGroup, offset: number): boolean =>
+  group.scheduled.has(offset) || isStaged(group, offset);
+
+/** The message at this offset, if it is postponed. A staged one may be leased. */
+export function postponedAt(group: DeliveryGroup, offset: number): Exception | undefined {
+  const message = group.scheduled.get(offset) ?? group.returned.get(offset);
+  return message?.isPostponed ? message : undefined;
+}
+
+/**
+ * The ascending offsets of up to `limit` postponed messages from the offset `from` on. The staged
+ * ones may be leased.
+ */
+export function postponedFrom(group: DeliveryGroup, from: number, limit: number): number[] {
+  const staged = group.returned.postponedFrom(from, limit);
+  const scheduled = group.scheduled.postponedFrom(from, limit);
+  return [...staged, ...scheduled].sort((a, b) => a - b).slice(0, limit);
+}
+
+/** The number of staged messages that are not leased. */
+export function stagedCount(group: DeliveryGroup, leases: Leased | undefined): number {
+  let count = group.returned.postponed;
+  if (count === 0 || leases === undefined) {
+    return count;
+  }
+
+  for (const offset of leases.matches) {
+    if (isStaged(group, offset)) {
+      count -= 1;
+    }
+  }
+  return count;
+}
+
+export const postponedCount = (group: DeliveryGroup, leases: Leased | undefined): number =>
+  group.scheduled.postponed + stagedCount(group, leases);
+
+/** The number of messages that are delayed, wait for a retry or are postponed. */
+export const scheduledCount = (group: DeliveryGroup, leases: Leased | undefined): number =>
+  group.scheduled.count + stagedCount(group, leases);
+
+export const readyCount = (group: DeliveryGroup, leases: Leased | undefined): number =>
+  group.live - scheduledCount(group, leases) - (leases?.size ?? 0);
+
+/** Whether a group's oldest requeued message has failed, and is ready again. */
+export function hasReadyRetry({ returned }: DeliveryGroup): boolean {
+  const oldest = returned.isEmpty ? undefined : returned.at(0);
+  return oldest !== undefined && oldest.attempts > 0 && !oldest.isPostponed;
+}

@@ -1,0 +1,47 @@
+import { undatedAt } from '../../../proto/postponement.ts';
+import { hasConditions, intervalMsOf, type PostponeRule } from '../groups/postpone-rule.ts';
+import type { PostponedMessage } from './settle-entries.ts';
+
+/** The share of its remaining life that a message may spend postponed. */
+export const postponedShare = 0.5;
+/** The same share for a turn. */
+const turnShare = 0.9;
+
+/** Gives the matches of one rule their due times: the latest times at which they become ready. */
+export class DueTimes {
+  readonly #rule: PostponeRule;
+  /** The next free turn of a rule from below feature level 9. */
+  #nextTurnAt: number;
+
+  constructor(rule: PostponeRule) {
+    this.#rule = rule;
+    this.#nextTurnAt = rule.rate === '' ? rule.until : rule.lastDueAt + intervalMsOf(rule);
+  }
+
+  /** The times of a match that expires at `deadline`. Undefined if it cannot wait. */
+  next(deadline: number, now: number): Pick<PostponedMessage, 'dueAt' | 'expiresAt'> | undefined {
+    if (!this.#rule.isCorrected) {
+      return this.#nextTurn(deadline, now);
+    }
+    if (deadline <= now) {
+      return undefined;
+    }
+
+    const latest = Math.ceil(now + (deadline - now) * postponedShare);
+    const end = hasConditions(this.#rule) ? undatedAt : this.#rule.until;
+    if (latest < end) {
+      return { dueAt: latest };
+    }
+    return Number.isFinite(deadline) ? { dueAt: end, expiresAt: deadline } : { dueAt: end };
+  }
+
+  #nextTurn(deadline: number, now: number): { readonly dueAt: number } | undefined {
+    const turnAt = Math.max(now, this.#nextTurnAt);
+    if (turnAt - now > (deadline - now) * turnShare) {
+      return undefined;
+    }
+
+    this.#nextTurnAt = turnAt + intervalMsOf(this.#rule);
+    return { dueAt: Math.min(Math.ceil(turnAt), undatedAt) };
+  }
+}

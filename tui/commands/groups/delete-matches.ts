@@ -9,7 +9,6 @@ import { noteNoMatch } from '../print/search-progress.ts';
 import { countMatches, requiredSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
 import { noteIdleTerms, withIdleTerms } from './idle-terms.ts';
-import { noteOtherMatches } from './other-matches.ts';
 
 /**
  * The messages that `delete --search` is for. `args` is the object that its question and its run
@@ -159,7 +158,6 @@ export async function deleteMatches(
     context.note(`${soFar()}; ${rest}.`);
     throw error;
   }
-  await noteOtherMatches(kind, 'delete', { name, search, state }, context);
   return { name, state, matched: matches.count, deleted } satisfies DeletedMatches;
 }
 

@@ -21,6 +21,7 @@ import {
 } from './delete-matches.ts';
 import type { GroupKind } from './group-kind.ts';
 import { listedByName, withIdleTerms } from './idle-terms.ts';
+import { noteOtherMatches } from './other-matches.ts';
 import { noteRemains } from './remains.ts';
 
 const scopes = ['waiting', 'dead', 'all'] as const;
@@ -142,6 +143,7 @@ export const deleteMessages = (kind: GroupKind) =>
           await noteRemains(kind.word, context);
         }
         yield matches;
+        await noteOtherMatches(kind, 'delete', { ...selection, name: args.name }, context);
         return;
       }
       yield* deleteByIds(kind, args, options.ifDead, context);

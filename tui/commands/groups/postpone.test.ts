@@ -208,6 +208,23 @@ for (const [maxFeatureLevel, postponed] of [
     ));
 }
 
+test('a rule with conditions says them, and its messages have no date in the year 9999', () =>
+  withCommands(async (rig) => {
+    await sendOrders(rig);
+    const postpone = 'queue postpone q --search big --or text --when-idle --max-leased 2 --yes';
+    const { out } = succeeded(await rig.run(`${postpone} --table`));
+    assert.match(out, /^3 postponed\. 1 is ready\.\n/);
+    assert.match(out, 'Matches run when no other message can be delivered, at most 2 at once.');
+
+    const info = succeeded(await rig.run('queue info q --table')).out;
+    assert.match(info, 'big or text when idle, at most 2 at once, set by ana, until');
+
+    const { rows } = succeeded(await rig.run('queue browse q --state postponed'));
+    const [status] = succeeded(await rig.run(`message status ${rows[0].id}`)).rows;
+    assert.is(status.groups[0].events[0].type, 'postponed');
+    assert.not.match(JSON.stringify([rows, status]), 'dueAt');
+  }));
+
 test('postpone warns of each limit that its messages will fill', () =>
   withCommands(async ({ run }) => {
     const warningFor = async (name: string, ...options: string[]) => {

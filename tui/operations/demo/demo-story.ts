@@ -64,11 +64,11 @@ const flood: Chapter = {
   cure: {
     key: 'postpone',
     effect: 'postpones its jobs',
-    command: `chasqui queue postpone demo.thumbnails --search ${floodSearch} --rate 1/s`,
+    command: `chasqui queue postpone demo.thumbnails --search ${floodSearch} --when-idle`,
   },
   async begin({ queue, call }) {
-    // A broker that is too old to postpone refuses this call, and gets no flood.
-    await queue.postponement(call);
+    // A broker that is too old for the cure refuses this state, and gets no flood.
+    await queue.browse({ state: 'postponed', limit: 1 }, call);
     await comesTrue(
       async () => (await queue.info(call)).counts.acked >= jobsBeforeFlood,
       call.signal,
@@ -80,7 +80,7 @@ const flood: Chapter = {
     const why = await queue.why(call);
     return why.some(({ cause, facts }) => facts.lateAfterMs !== undefined || cause === 'postponed');
   },
-  repair: ({ queue, call }) => queue.postpone(floodSearch, { ...call, rate: '1/s' }),
+  repair: ({ queue, call }) => queue.postpone(floodSearch, { ...call, whenIdle: true }),
 };
 
 /**

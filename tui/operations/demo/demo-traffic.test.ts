@@ -37,7 +37,7 @@ class CountingQueue {
     return { counts: { acked: this.handled } };
   }
 
-  async postponement(): Promise<void> {}
+  async browse(): Promise<void> {}
 
   async why() {
     return [{ cause: this.trouble ?? 'keeping_up', facts: this.trouble ? { lateAfterMs: 1 } : {} }];
@@ -145,7 +145,7 @@ test('one thing goes wrong at a time, and the demo itself repairs what the user 
 
 test('a broker that cannot postpone gets no flood, and the story goes on', async () => {
   const { troubles } = await runDemo(22, (_, queue) => {
-    queue('demo.thumbnails').postponement = () =>
+    queue('demo.thumbnails').browse = () =>
       Promise.reject(new ChasquiError('upgrade_needed'));
   });
   assert.equal(troubles, ['', 'demo.orders']);

@@ -200,8 +200,8 @@ function replacedText({ rule, postponed }: Postponement): string[] {
   if (rule === undefined) {
     return [];
   }
-  const kept = `Its ${counted(postponed, 'message')} will stay postponed.`;
-  return [`This replaces the rule ${ruleText(rule)}.`, ...(postponed > 0 ? [kept] : [])];
+  const taken = `It takes over ${counted(postponed, 'postponed message')}.`;
+  return [`This replaces the rule ${ruleText(rule)}.`, ...(postponed > 0 ? [taken] : [])];
 }
 
 /**

@@ -1,6 +1,7 @@
 // Turns a finding into the lines and the advice that commands and screen show.
 
 import type { Advice, Command, Reason } from './cause-row.ts';
+import { inLocalTime } from './change-lines.ts';
 import type { FailureCause } from './failure-causes.ts';
 import { rowOf } from './verdict.ts';
 
@@ -40,7 +41,8 @@ export const generalAdvice = (cause: string, facts: Reason['facts'] = {}): Advic
 /** The lines below the sentence of a finding, or of one of its errors. */
 export function findingsOf(reason: Reason, failure?: FailureCause): string[] {
   if (failure === undefined) {
-    return [...(reason.details ?? []), ...(reason.findings ?? []).map(({ sentence }) => sentence)];
+    const details = (reason.details ?? []).map((line) => inLocalTime(line, reason.facts));
+    return [...details, ...(reason.findings ?? []).map(({ sentence }) => sentence)];
   }
   return comparedLines(failure);
 }

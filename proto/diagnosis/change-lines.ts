@@ -1,43 +1,116 @@
-import { changesIn } from './changes.ts';
-import { ageWords, countWords, rateWords, runTimeWords } from './words.ts';
+// Says what changed in a queue that is late. A figure is "as before" only if its two values agree.
+import { type Changes, changesIn, isRunTimeKnown, ratesAgree, runTimesAgree } from './changes.ts';
+import { ageWords, countWords, listWords, msOf, rateWords, runTimeWords } from './words.ts';
 
-/** Says what changed and when, and what did not. Empty if the facts have no comparison. */
-export function changeLines(facts: Readonly<Record<string, unknown>>, now: number): string[] {
+type Facts = Readonly<Record<string, unknown>>;
+
+/** One figure in words. `change` is set if it has changed for the worse, beyond chance. */
+interface Figure {
+  readonly name: 'arrivals' | 'run time' | 'workers';
+  readonly change: string | undefined;
+  readonly agrees: boolean;
+  /** Both values, for a figure that has no such change and does not agree. */
+  readonly both: string;
+}
+
+/**
+ * Says what changed and when, and what did not. Empty if the facts have no comparison. With
+ * `isOverdue`, a job has run far too long, so the run time is not as before whatever its mean is.
+ */
+export function changeLines(facts: Facts, now: number, isOverdue = false): string[] {
   const changes = changesIn(facts);
   if (changes === undefined) {
     return [];
   }
-  const { arrivalsBefore, arrivalsAfter, runMsBefore, runMsAfter, workersBefore, workersAfter } =
-    changes;
+
+  const ago = (at: string) => `${ageWords(now - msOf(at))} ago`;
   const figures = [
-    {
-      name: 'arrivals',
-      at: changes.arrivalsRoseAt,
-      change: `rose from ${slowRateWords(arrivalsBefore)} to ${slowRateWords(arrivalsAfter)}`,
-    },
-    {
-      name: 'run time',
-      at: changes.runTimeRoseAt,
-      change: `rose from ${runTimeWords(runMsBefore)} to ${runTimeWords(runMsAfter)}`,
-    },
-    {
-      name: 'workers',
-      at: changes.workersFellAt,
-      change: `fell from ${countWords(workersBefore)} to ${countWords(workersAfter)}`,
-    },
+    arrivalsOf(changes, ago),
+    runTimeOf(changes, ago, isOverdue),
+    workersOf(changes, ago),
   ];
-  const changed = figures.flatMap(({ name, at, change }) =>
-    at ? [`${name} ${change}, ${ageWords(now - Date.parse(at))} ago.`] : [],
-  );
-  const same = figures.flatMap(({ name, at }) => (at ? [] : [name]));
-  const others = same.length === 0 ? [] : [sameText(same)];
-  return [[...changed, ...others].map((text) => text[0]!.toUpperCase() + text.slice(1)).join(' ')];
+  const changed = figures.flatMap(({ change }) => change ?? []);
+  const others = figures.filter(({ change }) => change === undefined);
+  return [[...changed, ...othersText(others, changes)].join(' ')];
 }
 
-function sameText(names: readonly string[]): string {
-  const list =
-    names.length === 1 ? names[0] : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-  return `${list} ${list === 'run time' ? 'is' : 'are'} as before.`;
+function othersText(others: readonly Figure[], { backlogBefore }: Changes): string[] {
+  if (backlogBefore !== undefined) {
+    const backlog = `${countWords(backlogBefore)} messages were waiting before that`;
+    return [`${backlog}, so the usual figures are not known.`];
+  }
+
+  const differing = others.filter(({ agrees }) => !agrees).map(({ both }) => both);
+  const same = listWords(others.filter(({ agrees }) => agrees).map(({ name }) => name));
+  if (same === '') {
+    return differing;
+  }
+  const verb = same === 'run time' ? 'is' : 'are';
+  return [...differing, `${same[0]!.toUpperCase()}${same.slice(1)} ${verb} as before.`];
+}
+
+type Ago = (at: string) => string;
+
+function arrivalsOf(changes: Changes, ago: Ago): Figure {
+  const { arrivalsBefore, arrivalsAfter, arrivalsRoseAt: at } = changes;
+  const before = slowRateWords(arrivalsBefore);
+  const after = slowRateWords(arrivalsAfter);
+  return {
+    name: 'arrivals',
+    change: at && (burstText(changes) ?? `Arrivals rose from ${before} to ${after}, ${ago(at)}.`),
+    agrees: ratesAgree(arrivalsBefore, arrivalsAfter),
+    both: `Arrivals went from ${before} to ${after}.`,
+  };
+}
+
+function burstText({ burstMessages = 0, burstMs = 0, burstAt }: Changes): string | undefined {
+  const length = runTimeWords(1_000 * Math.ceil(burstMs / 1_000));
+  return (
+    burstAt &&
+    `${countWords(burstMessages)} messages came within ${length}, at ${utcWords(burstAt)}.`
+  );
+}
+
+function runTimeOf(changes: Changes, ago: Ago, isOverdue: boolean): Figure {
+  const { runMsBefore, runMsAfter, runTimeRoseAt: at } = changes;
+  const before = runTimeWords(runMsBefore);
+  const after = runTimeWords(runMsAfter);
+  const isKnown = isRunTimeKnown(changes);
+  const agrees = isKnown && runTimesAgree(runMsBefore, runMsAfter);
+  const present = isKnown ? `is now ${after}` : 'is not known now';
+  return {
+    name: 'run time',
+    change: at && `Run time rose from ${before} to ${after}, ${ago(at)}.`,
+    agrees: agrees && !isOverdue,
+    both: agrees ? `Run time was ${before} before.` : `Run time was ${before}, and ${present}.`,
+  };
+}
+
+function workersOf({ workersBefore, workersAfter, workersFellAt: at }: Changes, ago: Ago): Figure {
+  if (workersAfter === undefined) {
+    return {
+      name: 'workers',
+      change: undefined,
+      agrees: false,
+      both: 'The number of workers is not known.',
+    };
+  }
+  const fromTo = `from ${countWords(workersBefore)} to ${countWords(workersAfter)}`;
+  return {
+    name: 'workers',
+    change: at && `Workers fell ${fromTo}, ${ago(at)}.`,
+    agrees: workersBefore === workersAfter,
+    both: `Workers went ${fromTo}.`,
+  };
+}
+
+const utcWords = (instant: string): string => `${instant.slice(11, 16)} UTC`;
+
+/** Puts the time in a line into the reader's zone, which the node that wrote it does not know. */
+export function inLocalTime(line: string, { burstAt }: Facts): string {
+  return typeof burstAt === 'string'
+    ? line.replace(utcWords(burstAt), new Date(burstAt).toTimeString().slice(0, 5))
+    : line;
 }
 
 /** A rate in a unit in which a slow queue does not look stopped. */

@@ -9,14 +9,26 @@ export type Changes = {
   readonly arrivalsBefore: number;
   readonly arrivalsAfter: number;
   readonly arrivalsRoseAt?: string | undefined;
+  /** Set if the arrivals rose in a burst: its messages, its length and its start. */
+  readonly burstMessages?: number | undefined;
+  readonly burstMs?: number | undefined;
+  readonly burstAt?: string | undefined;
   /** The mean time of a job. Running jobs count with their age. */
   readonly runMsBefore: number;
   readonly runMsAfter: number;
   readonly runTimeRoseAt?: string | undefined;
+  /** The jobs that have ended since the trouble began. Release 0.5.0 does not tell them. */
+  readonly jobsAfter?: number | undefined;
   readonly workersBefore: number;
-  readonly workersAfter: number;
+  /** Absent if the figures come from a record, and the new leader has seen no job yet. */
+  readonly workersAfter?: number | undefined;
   readonly workersFellAt?: string | undefined;
+  /** Set if so many messages were ready before the change. The figures may then not be usual. */
+  readonly backlogBefore?: number | undefined;
 };
+
+/** The facts that are set only for a change. */
+export const changeDates = ['arrivalsRoseAt', 'runTimeRoseAt', 'workersFellAt'] as const;
 
 /**
  * The changes among the facts of a finding. Undefined if its leader knows no earlier time to
@@ -26,15 +38,41 @@ export function changesIn(facts: Readonly<Record<string, unknown>>): Changes | u
   return facts.arrivalsBefore === undefined ? undefined : (facts as Changes);
 }
 
+/** Two figures agree if they differ by less than this factor. */
+const agreeingFactor = 1.25;
+/** A time below this is mostly the network's. It is added to each time before times are divided. */
+export const noiseMs = 5;
+
+export const ratesAgree = (one: number, other: number): boolean =>
+  Math.max(one, other) <= agreeingFactor * Math.min(one, other);
+
+export const runTimesAgree = (oneMs: number, otherMs: number): boolean =>
+  ratesAgree(oneMs + noiseMs, otherMs + noiseMs);
+
+/** Whether a job has ended since the trouble began. Otherwise `runMsAfter` is only a guess. */
+export const isRunTimeKnown = ({ jobsAfter }: Changes): boolean => jobsAfter !== 0;
+
+/** Whether the jobs are known to take no longer than is usual. */
+export function isRunTimeUsual(changes: Changes): boolean {
+  const { runMsBefore, runMsAfter, backlogBefore } = changes;
+  const isNoLonger = runMsAfter < runMsBefore || runTimesAgree(runMsBefore, runMsAfter);
+  return isNoLonger && isRunTimeKnown(changes) && backlogBefore === undefined;
+}
+
 /** The facts of `Changes` for a row of causes. Everyone who sees the queue may see them. */
 export const changeFacts = {
   arrivalsBefore: 'public',
   arrivalsAfter: 'public',
   arrivalsRoseAt: 'public',
+  burstMessages: 'public',
+  burstMs: 'public',
+  burstAt: 'public',
   runMsBefore: 'public',
   runMsAfter: 'public',
   runTimeRoseAt: 'public',
+  jobsAfter: 'public',
   workersBefore: 'public',
   workersAfter: 'public',
   workersFellAt: 'public',
+  backlogBefore: 'public',
 } as const;

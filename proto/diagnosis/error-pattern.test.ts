@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { causeIdOf, commonestError, errorLine } from './error-pattern.ts';
+import { causeIdOf, commonestError, errorLine, isRemote } from './error-pattern.ts';
 
 test('errors of one pattern count together, and have # only where they differ', () => {
   const hosts = [2, 4, 2].map((host) => `no route to 10.0.3.${host}:5432 for order #7`);
@@ -91,6 +91,18 @@ test('a traceback whose exception was cut off has the cause of its last whole fr
     errorLine('Traceback (most recent call last):\n  Fi'),
     'Traceback (most recent call last):',
   );
+});
+
+test('an error with a status, a URL or a fault of the network comes from another service', () => {
+  const remote = [
+    'HTTP 404',
+    'Request failed with status code 404',
+    '404 Client Error: Not Found',
+    'cannot fetch https://shop.example/#',
+    'getaddrinfo ENOTFOUND shop',
+  ];
+  const own = ['exit code 1', 'unknown currency JPY', 'took 450 ms', 'amount 1.404 is not valid'];
+  assert.equal([...remote, ...own].filter(isRemote), remote);
 });
 
 test.run();

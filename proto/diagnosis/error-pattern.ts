@@ -35,6 +35,15 @@ const status = String.raw`${codeWithoutUnit}|${protocolWord} \d{3}(?= errors)|\b
 
 const statusOrVariable = new RegExp(`${status}|(${url}|${mailAddress}|${host}|${ids})`, 'gi');
 
+const remoteWords = String.raw`\b(?:E(?:CONN[A-Z]+|NOTFOUND|AI_AGAIN|TIMEDOUT|HOSTUNREACH)|connection (?:refused|reset)|timed out|bad gateway)\b`;
+const remote = new RegExp(
+  String.raw`(?<![\w.])[45]\d\d\b(?! ${unit}|\.\d)|${remoteWords}|${url}`,
+  'i',
+);
+
+/** Whether an error seems to come from another service: it has a status, a URL or a network fault. */
+export const isRemote = (error: string): boolean => remote.test(error);
+
 /** The characters of an error that are examined, and those of its pattern that decide the cause. */
 const lengthMax = { examined: 1_000, pattern: 200, shown: 100 };
 

@@ -97,6 +97,8 @@ export function deadErrorOf({ lastDead, deadErrors = [] }: Symptoms, dead: numbe
   if (causes.length === 1 && lastError === undefined) {
     return { error: commonest.error };
   }
-  const errorPercent = Math.max(1, Math.min(99, Math.round((100 * commonest.count) / dead)));
+  // The sample may be a moment older than the count, and at least one letter has another error.
+  const count = Math.min(commonest.count, dead - 1);
+  const errorPercent = Math.max(1, Math.min(99, Math.round((100 * count) / dead)));
   return { error: commonest.error, errorPercent, lastError };
 }

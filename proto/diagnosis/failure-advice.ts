@@ -5,6 +5,7 @@
 import { deadHeaderPrefix } from '../options.ts';
 import { searchTerm, termsOf } from '../text/search-term.ts';
 import type { Advice, Asked, Command } from './cause-row.ts';
+import { isRemote } from './error-pattern.ts';
 import { isExpiry } from './failed-attempts.ts';
 import type { FailureCause } from './failure-causes.ts';
 
@@ -80,7 +81,12 @@ function toMend({ facts, failure }: Asked): string {
     }
     return 'The workers crashed, hung or gave no answer. Find out from their logs whether these messages cause that.';
   }
-  return failure?.shared.length ? 'Make the workers accept such messages.' : 'Fix the fault first.';
+  if (!failure?.shared.length) {
+    return 'Fix the fault first.';
+  }
+  return isRemote(failure.error)
+    ? 'Check the service that these jobs call, and the values that they give it.'
+    : 'Make the workers accept such messages.';
 }
 
 function firstLook(state: State, asked: Asked): Command {

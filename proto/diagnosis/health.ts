@@ -301,6 +301,11 @@ export function fullness(
   return undefined;
 }
 
+/** The age of the oldest lease, if that is far more than the recent jobs have taken. */
+export function overdueMs({ symptoms: { held, contact }, now }: Health): number | undefined {
+  return held && contact && now - held.since >= contact.silentMs ? now - held.since : undefined;
+}
+
 /**
  * A consumer that polls is invisible between its calls, so an ack counts as a consumer for this
  * long.

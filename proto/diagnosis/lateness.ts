@@ -29,6 +29,13 @@ export interface Contact {
   readonly longestRunMs: number;
 }
 
+/** A smaller backlog is normal: so many messages, or so many seconds of work. */
+const backlogMin = { messages: 10, seconds: 5 };
+
+/** Whether more messages are ready than is normal at this pace. */
+export const isBacklog = (ready: number, outPerSecond: number): boolean =>
+  ready >= backlogMin.messages && ready > backlogMin.seconds * outPerSecond;
+
 /** The waits of several partitions as one. */
 export function mergeWaiting(parts: readonly Waiting[]): Waiting | undefined {
   if (parts.length <= 1) {

@@ -11,7 +11,7 @@ const sentences: Readonly<Record<MissingComparison, string>> = {
 };
 
 /** The reasons that a flood or a slow kind of job can explain. */
-export const waitCauses: readonly string[] = [
+const waitCauses: readonly string[] = [
   'webhook_down',
   'held_too_long',
   'key_at_limit',
@@ -19,12 +19,16 @@ export const waitCauses: readonly string[] = [
   'falling_behind',
 ];
 
+/** Whether a comparison of the waiting and running messages can explain a reason. */
+export const isWait = ({ cause, facts }: Pick<Reason, 'cause' | 'facts'>): boolean =>
+  waitCauses.includes(cause) || (cause === 'no_consumers' && facts.leased !== undefined);
+
 /** The reasons whose comparison groups the failures by their error. */
 export const failureCauses: readonly string[] = ['failing', 'dead_letters'];
 
 /** Whether a comparison can add something to a reason. */
-export const isComparable = ({ cause }: Reason): boolean =>
-  waitCauses.includes(cause) || failureCauses.includes(cause);
+export const isComparable = (reason: Reason): boolean =>
+  isWait(reason) || failureCauses.includes(reason.cause);
 
 /** The sentence about the missing comparison of a reason. Undefined if none is missing. */
 export const missingComparisonText = ({ missingComparison, details }: Reason): string | undefined =>

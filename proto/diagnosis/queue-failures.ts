@@ -34,6 +34,10 @@ import {
 const secondsWords = (ms: number): string =>
   ms < 600_000 ? `${Math.round(ms / 100) / 10}s` : ageWords(ms);
 
+/** A part of some messages. Of fewer than 100 it is a count, because a percentage would split one. */
+const partWords = (percent: number, total: number): string =>
+  total < 100 ? `${Math.round((percent * total) / 100)}` : `${percent}%`;
+
 type Full = {
   since: number | undefined;
   facts: { limit: string; used?: number; max?: number; overflow?: string };
@@ -299,7 +303,7 @@ export const failureRows = [
     sentence({ dead, error, errorPercent, lastError, deadTo }) {
       const letters = deadLetterWords(dead, deadTo);
       const newest = lastError ? ` The newest: ${errorWords(lastError)}.` : '';
-      const share = errorPercent ? `, ${errorPercent}% of them` : '';
+      const share = errorPercent ? `, ${partWords(errorPercent, dead)} of them` : '';
       return `${error ? `${letters}${share}: ${errorWords(error)}` : letters}.${newest}`;
     },
     title: 'Dead letters',

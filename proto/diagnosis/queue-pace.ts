@@ -3,24 +3,18 @@
 
 import { type Advice, type Asked, queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
-import { changeFacts, changesIn } from './changes.ts';
-import { type Health, hasConsumers } from './health.ts';
-import { type Lateness, latenessOf } from './lateness.ts';
+import { changeFacts, changesIn, isRunTimeUsual } from './changes.ts';
+import { type Health, hasConsumers, overdueMs } from './health.ts';
+import { isBacklog, type Lateness, latenessOf } from './lateness.ts';
 import { withPostponeOffer } from './postpone-offer.ts';
 import { checkNodes, sicknessRowOf } from './sick-nodes.ts';
 import { culpritsIn, findingsIn } from './wait-findings.ts';
 import { ageWords, countWords, rateWords } from './words.ts';
 
 const sendingMs = 5_000;
-/** A smaller backlog is normal: so many messages, or so many seconds of work. */
-const backlogMin = { messages: 10, seconds: 5 };
 
-const hasBacklog = (
-  { counts: { ready }, rates }: Pick<Health, 'counts' | 'rates'>,
-  blocked = 0,
-): boolean =>
-  ready - blocked >= backlogMin.messages &&
-  ready - blocked > backlogMin.seconds * rates.outPerSecond;
+const hasBacklog = ({ counts, rates }: Pick<Health, 'counts' | 'rates'>, blocked = 0): boolean =>
+  isBacklog(counts.ready - blocked, rates.outPerSecond);
 
 /** Names the options that limit delivery, because more consumers would then not help. */
 function limitNote(options: Health['options']): string {
@@ -75,7 +69,7 @@ function isExplained(health: Health): boolean {
 export const fallingBehind = queueRow({
   cause: 'falling_behind',
   meaning:
-    'The queue [is late](why.md#find-out-why-jobs-are-late), and has the fact `lateAfterMs`. Or it is an early warning: messages arrive faster than they are acked, and the consumers need over 5 s for the ready ones. The fact `consumers` is 0 if the queue has no consumers, and absent otherwise.',
+    'The queue [is late](why.md#find-out-why-jobs-are-late), and has the fact `lateAfterMs`. Or it is an early warning: messages arrive faster than they are acked, and the consumers need over 5 s for the ready ones. The fact `consumers` is 0 if the queue has no consumers, and absent otherwise. `oldestJobMs` is set if a job has run for far longer than the recent ones.',
   since: 'the oldest ready message',
   find(health) {
     const { counts, rates, symptoms, featureLevel } = health;
@@ -86,8 +80,12 @@ export const fallingBehind = queueRow({
     const { hotKey, keys, waiting, changes } = symptoms;
     const key = hotKey && { ...hotKey, key: keys?.[hotKey.message] || undefined };
     const nobody = isConsumed(health) ? undefined : { consumers: 0 };
+    const oldestJobMs = overdueMs(health);
     const facts = { ready: counts.ready, ...rates, ...late, ...nobody, ...changes, ...key };
-    return { since: waiting?.since ?? health.oldestAt, facts: { ...facts, featureLevel } };
+    return {
+      since: waiting?.since ?? health.oldestAt,
+      facts: { ...facts, oldestJobMs, featureLevel },
+    };
   },
   facts: {
     ready: 'public',
@@ -97,6 +95,7 @@ export const fallingBehind = queueRow({
     waitedMs: 'public',
     newWaitMs: 'public',
     consumers: 'public',
+    oldestJobMs: 'public',
     ...changeFacts,
     message: 'public',
     blocks: 'public',
@@ -119,15 +118,18 @@ export const fallingBehind = queueRow({
     return `Late: ${wait}. ${countWords(ready)} waiting, ${out}.`;
   },
   details(facts, { now }) {
-    const { blocks, key, message } = facts;
-    if (blocks === undefined) {
-      return changeLines(facts, now);
-    }
+    const { blocks, key, message, oldestJobMs, lateAfterMs } = facts;
     const whose = key ? `the key "${key}"` : `the key of ${message}`;
+    const isUnknown = changesIn(facts) === undefined && facts.consumers !== 0;
     return [
-      `Workers are idle, while ${countWords(blocks)} messages of ${whose} wait their turn.`,
-      ...changeLines(facts, now),
-    ];
+      blocks &&
+        `Workers are idle, while ${countWords(blocks)} messages of ${whose} wait their turn.`,
+      ...changeLines(facts, now, oldestJobMs !== undefined),
+      lateAfterMs &&
+        isUnknown &&
+        'No figures from before the backlog are known, so it is not known what changed.',
+      oldestJobMs && `The oldest job has run for ${ageWords(oldestJobMs)}.`,
+    ].filter((line) => typeof line === 'string');
   },
   title: 'Falling behind',
   heading: ({ lateAfterMs }) =>
@@ -175,7 +177,12 @@ export const waitsForNode = queueRow({
  */
 function adviseOnWait({ facts, reason, verdict, own }: Asked): Advice {
   const changes = changesIn(facts);
-  if (changes?.runTimeRoseAt || culpritsIn(verdict).some(({ kind }) => kind === 'slow')) {
+  const hasSlowKind = culpritsIn(verdict).some(({ kind }) => kind === 'slow');
+  if (!hasSlowKind && findingsIn(verdict).some(({ workers }) => workers)) {
+    const text = 'Find out whether these workers hang, were killed, or only run long jobs.';
+    return { look: own('browse', '--state', 'leased'), text };
+  }
+  if (changes?.runTimeRoseAt || hasSlowKind) {
     const text =
       'Find out why the jobs take longer. Check the services that they call, and the latest deploy.';
     return { look: own('browse', '--state', 'leased'), text };
@@ -198,7 +205,8 @@ function adviseOnWait({ facts, reason, verdict, own }: Asked): Advice {
   if (awaitsComparison && findingsIn(verdict).length === 0) {
     return { look: own('browse'), text: 'First find out whether one kind of message is at fault.' };
   }
-  const add = changes
+  const isUsual = changes && isRunTimeUsual(changes) && facts.oldestJobMs === undefined;
+  const add = isUsual
     ? 'Add consumers.'
     : 'Check that the jobs take no longer than usual, and then add consumers.';
   return {

@@ -191,7 +191,7 @@ export const warningRows = [
       const usual = facts.longestRunMs
         ? [`The longest recent job took ${runTimeWords(facts.longestRunMs)}.`]
         : [];
-      return [...usual, ...changeLines(facts, now)];
+      return [...usual, ...changeLines(facts, now, true)];
     },
     title: 'A worker holds a message too long',
     advise: ({ facts: { message }, own }) => ({

@@ -63,7 +63,7 @@ const causes = Type.Array(FailureCause, {
 const WaitFinding = exact({
   kind: Type.String({
     description:
-      'flood or slow: `search` selects the culprits. worker: the slow jobs are those of one worker or host. alike: no kind of message explains the change. uncompared: there was nothing to compare with. More may be added',
+      'flood or slow: `search` selects the culprits. worker: the slow jobs are those of one worker or host, or `workers` finish no job. alike: no kind of message explains the change. uncompared: there was nothing to compare with. More may be added',
   }),
   state: Type.String({ description: 'The state of the counted messages: ready or leased' }),
   search: optionalString({
@@ -79,6 +79,9 @@ const WaitFinding = exact({
     description: 'For slow jobs: the jobs that the workers run at once',
   }),
   runMs: Type.Optional({ ...Counter, description: 'The time that one of the slow jobs takes' }),
+  workers: Type.Optional(
+    Type.Array(Type.String(), { description: 'Up to ten workers that hold jobs and finish none' }),
+  ),
   sender: optionalString({ description: 'The user who sent most of a flood' }),
   sentence: Type.String(),
 });

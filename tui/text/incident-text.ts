@@ -2,7 +2,7 @@
 // texts have values and errors of messages, so their printer must escape them.
 
 import { comparedLines } from '../../proto/diagnosis/advice.ts';
-import { changeLines } from '../../proto/diagnosis/change-lines.ts';
+import { changeLines, inLocalTime } from '../../proto/diagnosis/change-lines.ts';
 import type { Incident } from '../../proto/diagnosis/incidents.ts';
 import { ageWords, runTimeWords } from '../../proto/diagnosis/words.ts';
 import { limits } from '../../proto/limits.ts';
@@ -51,7 +51,7 @@ export const lastIncidentText = (incident: Incident, isFine: boolean): string =>
 export function incidentLines(incident: Incident): string[] {
   const { facts, findings = [], causes = [], examinedAt, isErased } = incident;
   const seen = [
-    ...changeLines(facts, Date.parse(examinedAt)),
+    ...changeLines(facts, Date.parse(examinedAt)).map((line) => inLocalTime(line, facts)),
     ...findings.map(({ sentence }) => sentence),
     ...causes.flatMap((cause) => [cause.sentence, ...comparedLines(cause)]),
   ];

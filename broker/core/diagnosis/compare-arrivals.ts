@@ -37,6 +37,8 @@ const contrastMin = 3;
  * the shares of it.
  */
 const riseMin = 0.2;
+/** A rise may be gradual if its second half has this share of its messages. */
+const gradualShare = 0.5;
 /** The last part of the time before a rise is left out, because the rise is dated only roughly. */
 const marginPart = 0.1;
 /**
@@ -55,13 +57,30 @@ type Rise = NonNullable<WaitQuestion['arrivals']> & { readonly now: number };
 const isStrong = (share: number, earlierShare: number): boolean =>
   share > earlierShare && share * (1 - earlierShare) >= contrastMin * earlierShare * (1 - share);
 
-/** Compares the messages that have arrived since a rise with the earlier ones. */
+/**
+ * Compares the messages that have arrived since a rise with the earlier ones. A gradual rise hardly
+ * shows in its first half, so the second half is then compared alone.
+ */
 export function* compareArrivals(
   sampledEarlier: readonly Compared[],
-  arrivedSet: SampledSet<Compared>,
+  arrived: SampledSet<Compared>,
   rise: Rise,
 ): Steps<ArrivalVerdict> {
-  const rates = new Rates(withoutMargin(sampledEarlier, rise), arrivedSet, rise);
+  const earlier = withoutMargin(sampledEarlier, rise);
+  const verdict = yield* judge(new Rates(earlier, arrived, rise), rise);
+
+  const roseAt = (rise.roseAt + rise.now) / 2;
+  const messages = arrived.messages.filter(({ sentAt }) => sentAt >= roseAt);
+  const share = messages.length / arrived.messages.length;
+  if (verdict.kind === 'flood' || verdict.kind === 'uncompared' || share < gradualShare) {
+    return verdict;
+  }
+  const half = { messages, total: share * arrived.total };
+  const ofHalf = yield* judge(new Rates(earlier, half, { ...rise, roseAt }), rise);
+  return ofHalf.kind === 'flood' ? ofHalf : verdict;
+}
+
+function* judge(rates: Rates, rise: Rise): Steps<ArrivalVerdict> {
   let { earlier, arrived } = rates;
   if (earlier.length < failuresMin || arrived.length < failuresMin) {
     return { kind: 'uncompared' };

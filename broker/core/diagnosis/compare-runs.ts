@@ -4,6 +4,7 @@
 // the suspects. A job that was always slow is a suspect too, so each is then compared with its own
 // earlier jobs. It is named only if it has slowed down much more than the other jobs, or has become
 // much more common.
+import { noiseMs } from '../../../proto/diagnosis/changes.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import { failuresMin } from './chance.ts';
 import { type Compared, hasTrait, isValue, lacksTrait } from './compared-message.ts';
@@ -34,11 +35,8 @@ export interface SlowJobs {
   readonly times: RunTimes;
   /** Whether most of the slow ones have not ended, so that `times.now` is only their age. */
   readonly areRunning: boolean;
-  /**
-   * The times of the other jobs, if those have also become slower. They are `waiting` in a worker's
-   * prefetch.
-   */
-  readonly others: RunTimes | 'waiting' | undefined;
+  /** The times of the other jobs. They are not known while those are `waiting` in a prefetch. */
+  readonly others: RunTimes | 'waiting';
 }
 
 /**
@@ -61,7 +59,7 @@ const earlierMin = 10;
 const contrastMin = 3;
 /** A culprit must have slowed down this many times as much as the other jobs. */
 const slowdownMin = 2.5;
-/** Jobs that have slowed down by less are as before. */
+/** If the other jobs have slowed down by this factor, a slow kind need not be the cause. */
 const unchangedBelow = 2;
 /** All jobs are slower if this share of them takes longer than the earlier median. */
 const alikeShareMin = 0.75;
@@ -70,8 +68,6 @@ const alikeShareMin = 0.75;
  * culprit needs a smaller lead.
  */
 const prefetch = { soon: 3, slowdownMin: 1.5 };
-/** A time below this is mostly the network's. It is added to each time before times are divided. */
-const noiseMs = 5;
 
 /** The jobs of one comparison. The jobs of each trait that was judged are taken out. */
 interface Jobs {
@@ -207,7 +203,7 @@ function* slowTraits(all: Jobs): Steps<RunVerdict | undefined> {
       change,
       times: timesOf(jobs.earlier, slow),
       areRunning: 2 * slow.filter(({ outcome }) => outcome === 'running').length > slow.length,
-      others: slowdown >= unchangedBelow ? timesOf(others.earlier, others.later) : undefined,
+      others: timesOf(others.earlier, others.later, plainTypicalMs),
     });
   }
   return explainedMs > sumMs(slowOf(left))
@@ -320,9 +316,9 @@ const sinceOnset = (jobs: Jobs, onset = onsetOf(jobs)): ComparedRun[] =>
     .filter(({ startedAt }) => startedAt >= onset)
     .filter(isDecided(jobs));
 
-const timesOf = (earlier: readonly Run[], later: readonly Run[]): RunTimes => ({
-  before: earlier.length > 0 ? medianMs(earlier) : undefined,
-  now: medianMs(later),
+const timesOf = (earlier: readonly Run[], later: readonly Run[], msOf = medianMs): RunTimes => ({
+  before: earlier.length > 0 ? msOf(earlier) : undefined,
+  now: msOf(later),
 });
 
 const sumMs = (runs: readonly Run[]): number => runs.reduce((sum, { ms }) => sum + ms, 0);
@@ -335,6 +331,8 @@ const medianMs = (runs: readonly Run[]): number => medianOf(runs.map(({ ms }) =>
  */
 const typicalMs = (runs: readonly Run[]): number =>
   Math.exp(runs.reduce((sum, { ms }) => sum + Math.log(ms + noiseMs), 0) / runs.length);
+
+const plainTypicalMs = (runs: readonly Run[]): number => Math.max(0, typicalMs(runs) - noiseMs);
 
 /** The run time from which on the jobs take half of the workers' time. */
 function heavyMs(runs: readonly Run[]): number {

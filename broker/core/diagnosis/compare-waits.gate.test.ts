@@ -12,6 +12,8 @@ import {
   incidentsWithoutCulprit,
   marks,
   type Planned,
+  risesWithCulprit,
+  risesWithoutCulprit,
 } from './test/queue-plans.ts';
 import { between, type Random, shareOf } from './test/random-queues.ts';
 import { replay } from './test/replay-timings.ts';
@@ -101,13 +103,25 @@ test('at least 95 % of the planted floods and slow jobs are named, and nothing e
   );
 });
 
+test('in a rise of 15 minutes to an hour, 75 % of the culprits are named, and nobody else', () => {
+  const accused: string[] = [];
+  const faultOf = (planner: (typeof risesWithCulprit)[string], random: Random) => {
+    const mark = marks[between(random, 0, marks.length - 1)]!;
+    const named = accusations(diagnose(planner(random, mark)).findings);
+    accused.push(
+      ...named.filter(({ search }) => search !== mark.search).map((one) => one.sentence),
+    );
+    return named.length > 0 ? undefined : mark.search;
+  };
+  expectFewFaults(risesWithCulprit, 0.25, faultOf, Math.ceil(runs / 2));
+  assert.ok(accused.length <= runs / 50, `${accused.join('\n')}\n${repeat}`);
+});
+
 test('a kind of message is accused in at most 1 % of the healthy queues, and of the incidents without a culprit', () => {
-  const plans = { ...healthyQueues, ...incidentsWithoutCulprit };
-  expectFewFaults(
-    plans,
-    0.01,
-    (planner, random) => accusations(diagnose(planner(random)).findings)[0]?.sentence,
-  );
+  const faultOf = (planner: (random: Random) => Planned, random: Random) =>
+    accusations(diagnose(planner(random)).findings)[0]?.sentence;
+  expectFewFaults({ ...healthyQueues, ...incidentsWithoutCulprit }, 0.01, faultOf);
+  expectFewFaults(risesWithoutCulprit, 0.01, faultOf, Math.ceil(runs / 5));
 });
 
 test('a healthy queue is not accused even if its arrivals and its run time were wrongly taken to have risen', () => {

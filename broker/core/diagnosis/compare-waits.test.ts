@@ -25,8 +25,9 @@ const usual = sendsOf(1_000, start, now, (n) => ({
   payload: { customer: (n * 37) % 101 },
 }));
 
-function findingsOf(added: Plan['sends'], question: WaitQuestion) {
-  const runMs: Plan['runMs'] = ({ name }) => (name === 'Backfill' ? 3_600_000 : 200);
+const usualRunMs: Plan['runMs'] = ({ name }) => (name === 'Backfill' ? 3_600_000 : 200);
+
+function findingsOf(added: Plan['sends'], question: WaitQuestion, runMs = usualRunMs) {
   return findingsIn(
     simulate({ now, sends: [...usual, ...added], workers: [{ name: 'web', places: 2 }], runMs }),
     question,
@@ -81,11 +82,49 @@ test('if two jobs hold all places, the answer says what they share, and accuses 
     runTimeRoseAt: changeAt,
     isHeld: true,
   });
-  assert.equal([finding?.kind, finding?.search, more], ['uncompared', 'name:Backfill', []]);
+  assert.equal([finding?.kind, finding?.search, more], ['worker', 'name:Backfill', []]);
   assert.match(
     finding!.sentence,
-    /^Both running jobs have the job name Backfill\. No job like that was/,
+    /^web holds 2 jobs, and has finished none for 1m\. These jobs all have the job name Backfill\./,
   );
+});
+
+test('the other jobs are as before only if their two times agree', () => {
+  const reports = sendsOf(100, start, now, () => ({ name: 'Report', payload: {} }));
+  const question = { runTimeRoseAt: changeAt, isHeld: false };
+  const sentenceIf = (othersMs: number) =>
+    findingsOf(reports, question, ({ name }, at) => {
+      const laterMs = name === 'Report' ? 5_000 : othersMs;
+      return at < changeAt ? 100 : laterMs;
+    })[0]!.sentence;
+
+  assert.match(sentenceIf(110), /The other jobs are as before\.$/);
+  assert.match(sentenceIf(190), /The other jobs take 190ms instead of 100ms\.$/);
+});
+
+test('a value in a list of lists is named once', () => {
+  const flood = sendsOf(2_000, changeAt, now, () => ({
+    name: 'Mail',
+    payload: { customer: 1, body: [['bbb13']] },
+  }));
+  const [{ sentence = '' } = {}] = findingsOf(flood, riseAt(changeAt));
+  assert.is(sentence.match(/bbb13/g)!.length, 1, sentence);
+  assert.not.match(sentence, '*');
+});
+
+test('a flood is alone only if the other messages have stopped', () => {
+  const flood = sendsOf(3_000, changeAt, changeAt, () => ({ payload: { customer: 500 } }));
+  const isAloneBeside = (others: Plan['sends']) => {
+    const plan = { now, workers: [{ name: 'web', places: 2 }], runMs: usualRunMs };
+    const [finding] = findingsIn(
+      simulate({ ...plan, sends: [...others, ...flood] }),
+      riseAt(changeAt),
+    );
+    return [finding!.kind, finding!.isAlone];
+  };
+
+  assert.equal(isAloneBeside(usual), ['flood', undefined]);
+  assert.equal(isAloneBeside(usual.filter(({ sentAt }) => sentAt < changeAt)), ['flood', true]);
 });
 
 test.run();

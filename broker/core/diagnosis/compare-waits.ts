@@ -4,9 +4,23 @@ import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import { compareArrivals, type Flood } from './compare-arrivals.ts';
-import { type ComparedRun, compareRuns, isWorker, workerTerm } from './compare-runs.ts';
+import {
+  type ComparedRun,
+  compareRuns,
+  isWorker,
+  type RunVerdict,
+  workerTerm,
+} from './compare-runs.ts';
 import { type Compared, countHaving, hasTrait, isUnknown, unpack } from './compared-message.ts';
-import { commonText, floodText, nobodyText, type Share, slowText } from './finding-text.ts';
+import {
+  commonText,
+  floodText,
+  nobodyText,
+  type Share,
+  slowText,
+  stuckText,
+} from './finding-text.ts';
+import { type LastEnd, type StuckWorkers, stuckWorkers } from './stuck-workers.ts';
 import {
   asksForRuns,
   mergeSets,
@@ -19,9 +33,10 @@ import { poolsOf } from './worker-pools.ts';
 
 /** A sample that should have so many other messages, and has none, shows that they have stopped. */
 const othersExpectedMin = 5;
+const workersListed = 10;
 
 /** The messages in one state, which a finding counts. */
-interface Counted extends SampledSet<Compared> {
+interface Counted<Message = Compared> extends SampledSet<Message> {
   readonly state: WaitFinding['state'];
 }
 
@@ -32,8 +47,9 @@ export function* compareWaits(
   samples: readonly WaitSample[],
   question: WaitQuestion,
   now: number,
+  lastEnds: readonly LastEnd[],
 ): Steps<WaitFinding[]> {
-  const ofRuns = asksForRuns(question) ? yield* runFindings(samples, question) : [];
+  const ofRuns = asksForRuns(question) ? yield* runFindings(samples, question, now, lastEnds) : [];
   const ofArrivals = yield* arrivalFindings(samples, question, now);
   const order: readonly WaitFinding['kind'][] = ['flood', 'slow', 'worker', 'alike', 'uncompared'];
   const findings = [...ofArrivals, ...ofRuns].sort(
@@ -108,16 +124,47 @@ function waitAlone(
 function* runFindings(
   samples: readonly WaitSample[],
   question: WaitQuestion,
+  now: number,
+  lastEnds: readonly LastEnd[],
 ): Steps<WaitFinding[]> {
   const running = yield* unpackSet(samples.map(({ running }) => running));
   const finished = yield* unpackSet(
     samples.map(({ finished }) => ({ messages: finished, total: finished.length })),
   );
-  const leased: Counted = { ...running, state: 'leased' };
-  const { runTimeRoseAt } = question;
+  const leased: Counted<ComparedRun> = { ...running, state: 'leased' };
+  const stuck = yield* stuckWorkers(running.messages, finished.messages, lastEnds, now);
+
   const runs = [...finished.messages, ...running.messages];
   addWorkers(runs);
-  const verdict = yield* compareRuns(runs, runTimeRoseAt);
+  const verdict = yield* compareRuns(runs, question.runTimeRoseAt);
+  const findings = findingsOfRuns(verdict, leased, question);
+  if (stuck === undefined) {
+    return findings;
+  }
+
+  // Stuck workers say more than any finding without a culprit, and than their own slow jobs.
+  const isKept = ({ kind }: WaitFinding) =>
+    kind === 'slow' || (kind === 'worker' && hasSlowWorker(verdict));
+  const kept = findings.filter(isKept);
+  const isNamed = kept.some(({ kind }) => kind === 'slow');
+  return [...kept, stuckFinding(isNamed ? { ...stuck, shared: undefined } : stuck, leased)];
+}
+
+/** Whether a worker is slow, but still finishes its jobs. */
+const hasSlowWorker = (verdict: RunVerdict): boolean =>
+  verdict.kind === 'slow' && verdict.culprits.some((one) => isWorker(one.term) && !one.areRunning);
+
+function stuckFinding(stuck: StuckWorkers, leased: Counted): WaitFinding {
+  const sentence = stuckText(stuck, leased.messages.length === leased.total);
+  const workers = stuck.names.slice(0, workersListed);
+  return { ...findingOf('worker', leased, sentence, stuck.shared?.term), workers };
+}
+
+function findingsOfRuns(
+  verdict: RunVerdict,
+  leased: Counted<ComparedRun>,
+  { runTimeRoseAt }: WaitQuestion,
+): WaitFinding[] {
   if (verdict.kind === 'slow') {
     return verdict.culprits.map((slow) => {
       const sentence = slowText(slow, shareIn(leased, slow.term));
@@ -125,16 +172,16 @@ function* runFindings(
         return findingOf('worker', leased, sentence);
       }
       // Under prefetch, leases are more than slots. Each worker has at least one slot.
-      const workers = new Set(running.messages.map(({ worker }) => workerKey(worker)));
+      const workers = new Set(leased.messages.map(({ worker }) => workerKey(worker)));
       return {
         ...findingOf('slow', leased, sentence, slow.term),
         runMs: Math.round(slow.times.now),
-        slots: slow.others === 'waiting' ? workers.size : running.total,
+        slots: slow.others === 'waiting' ? workers.size : leased.total,
       };
     });
   }
   if (verdict.kind === 'alone' || verdict.kind === 'few') {
-    const isRunning = !isWorker(verdict.term) && running.messages.length > 0;
+    const isRunning = !isWorker(verdict.term) && leased.messages.length > 0;
     return isRunning ? [described(leased, verdict.term, nobodyText.leased[verdict.kind])] : [];
   }
   if (verdict.kind === 'uncompared') {

@@ -1,9 +1,17 @@
 // The sentences of a comparison. They say "all" only after a full count.
-import { countWords, errorWords, runTimeWords } from '../../../proto/diagnosis/words.ts';
+import { runTimesAgree } from '../../../proto/diagnosis/changes.ts';
+import {
+  ageWords,
+  countWords,
+  errorWords,
+  listWords,
+  runTimeWords,
+} from '../../../proto/diagnosis/words.ts';
 import type { Flood } from './compare-arrivals.ts';
-import { isWorker, type SlowJobs } from './compare-runs.ts';
+import { isWorker, type RunTimes, type SlowJobs } from './compare-runs.ts';
 import { valueIn } from './compared-message.ts';
 import type { CausePart } from './failure-sample.ts';
+import type { StuckWorkers } from './stuck-workers.ts';
 import { traitWords, withWords } from './trait-words.ts';
 
 /** The number of compared messages, and whether no others exist. */
@@ -58,11 +66,14 @@ export function slowText(
   leased: Share,
 ): string {
   const jobs = `Jobs ${isWorker(term) ? `on ${valueIn(term)}` : withWords(term)}`;
-  const take = `${areRunning ? 'have run for' : 'take'} ${runTimeWords(times.now)}`;
+  const take = `${jobs} ${areRunning ? 'have run for' : 'take'}`;
+  const asBefore = agree(times)
+    ? `${runTimeWords(times.now)} as before, but`
+    : `${timesText(times)}, and`;
   const what = {
-    slower: `${jobs} ${take} instead of ${runTimeWords(times.before ?? 0)}.`,
-    new: `${jobs} ${take}. No job like that was seen before.`,
-    commoner: `${jobs} ${take} as before, but have become much more common.`,
+    slower: `${take} ${timesText(times)}.`,
+    new: `${take} ${timesText(times)}. No job like that was seen before.`,
+    commoner: `${take} ${asBefore} have become much more common.`,
   }[change];
   const count = `${countWords(leased.having)} of ${amountText(leased)} worker slot${leased.of === 1 ? '' : 's'}`;
   const slots = leased.having === 0 ? '' : ` They hold ${count}.`;
@@ -73,16 +84,44 @@ function othersText(others: SlowJobs['others']): string {
   if (others === 'waiting') {
     return "The other jobs seem to wait behind them in the workers' prefetch.";
   }
-  if (others?.before === undefined) {
-    return 'The other jobs are as before.';
+  return agree(others)
+    ? 'The other jobs are as before.'
+    : `The other jobs take ${timesText(others)}.`;
+}
+
+const agree = ({ before, now }: RunTimes): boolean =>
+  before !== undefined && runTimesAgree(before, now);
+
+const timesText = ({ before, now }: RunTimes): string =>
+  `${runTimeWords(now)}${before === undefined ? '' : ` instead of ${runTimeWords(before)}`}`;
+
+/** The most workers that a sentence names. */
+const namesMax = 5;
+
+/** `isAll` says whether every running job was counted. */
+export function stuckText(stuck: StuckWorkers, isAll: boolean): string {
+  const { names, jobs, forMs, shared, successes } = stuck;
+  const unnamed = names.length - namesMax;
+  const who = listWords(
+    unnamed > 1 ? [...names.slice(0, namesMax), `${countWords(unnamed)} more`] : names,
+  );
+  const held = `${isAll ? '' : 'at least '}${countWords(jobs.length)} job${jobs.length === 1 ? '' : 's'}`;
+  const verbs = names.length === 1 ? `holds ${held}, and has` : `hold ${held}, and have`;
+  const fact = `${who} ${verbs} finished none for ${ageWords(forMs)}.`;
+  if (shared === undefined) {
+    return fact;
   }
-  return `The other jobs take ${runTimeWords(others.now)} instead of ${runTimeWords(others.before)}.`;
+
+  const all = `${isAll ? 'These jobs all' : 'The sampled ones all'} have ${traitWords(shared.term).object}.`;
+  const having = Math.round(shared.otherShare * successes);
+  const others = `${having === 0 ? 'None' : countWords(having)} of ${successesText({ of: successes, isAll: false })} did.`;
+  return [fact, all, successes > 0 && others].filter(Boolean).join(' ');
 }
 
 /** The sentences of a comparison that names nobody. */
 export const nobodyText = {
   ready: {
-    alike: 'No kind of message stands out: the mix is as before.',
+    alike: 'No kind of message stands out.',
     spread: 'No kind of message explains most of the rise.',
     uncompared: 'Too few earlier messages are known, so nothing could be compared.',
     alone: 'The earlier kinds of messages have stopped, so nothing could be compared.',

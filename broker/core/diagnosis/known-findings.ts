@@ -1,7 +1,12 @@
 // Chooses between the findings of a new look and those of an incident's record. Evidence only ever
 // fades: messages leave the history, and a new leader knows no earlier run times. So a look that
 // names fewer culprits is taken to know less, and not to prove them innocent.
-import { type Changes, changeFacts, changesIn } from '../../../proto/diagnosis/changes.ts';
+import {
+  type Changes,
+  changeDates,
+  changeFacts,
+  changesIn,
+} from '../../../proto/diagnosis/changes.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
@@ -39,7 +44,8 @@ export function encodeFindings({ findings, causes }: Findings): string {
 export function encodeFigures(reasons: readonly Reason[], incident?: StoredIncident): string {
   const [changes = {}] = reasons.flatMap(({ facts }) => changesIn(facts) ?? []);
   const names = Object.keys(changes).filter((name) => name in changeFacts);
-  const knowsAll = Object.keys(figuresIn(incident) ?? {}).every((name) => names.includes(name));
+  const recorded = figuresIn(incident);
+  const knowsAll = changeDates.every((name) => names.includes(name) || !recorded?.[name]);
   return names.length > 0 && knowsAll ? JSON.stringify(changes, names) : (incident?.figures ?? '');
 }
 

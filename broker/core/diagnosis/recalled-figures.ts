@@ -4,7 +4,7 @@ import type { Changes } from '../../../proto/diagnosis/changes.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import { openIncident, type StoredIncident } from '../groups/incident-records.ts';
 import { figuresIn } from './known-findings.ts';
-import type { Work } from './what-changed.ts';
+import { presentFigures, type Work } from './what-changed.ts';
 
 /** The reports of a group's partitions, as far as the figures depend on them. */
 type Reports = readonly {
@@ -12,10 +12,10 @@ type Reports = readonly {
   readonly openIncidents?: readonly StoredIncident[] | undefined;
 }[];
 
-/** The names of each figure's date of change, and of its value afterwards. */
+/** The names of each figure's date of change, and of its values afterwards. */
 const figureNames = [
-  ['arrivalsRoseAt', 'arrivalsAfter'],
-  ['runTimeRoseAt', 'runMsAfter'],
+  ['arrivalsRoseAt', 'arrivalsAfter', 'burstMessages', 'burstMs', 'burstAt'],
+  ['runTimeRoseAt', 'runMsAfter', 'jobsAfter'],
   ['workersFellAt', 'workersAfter'],
 ] as const;
 
@@ -36,18 +36,20 @@ export function recalledChanges(reports: Reports, live: Symptoms): Symptoms {
   if (recorded === undefined) {
     return { changes: live.changes ?? figuresIn(openIncident(openIncidentsIn(reports), 'late')) };
   }
+  const present = presentFigures(reports.flatMap(({ work }) => work ?? []));
   return {
-    changes: withLive(recorded, live.changes),
-    changesSinceHeld: withLive(recorded, live.changesSinceHeld),
+    changes: withLive(recorded, { ...present, ...live.changes }),
+    changesSinceHeld: withLive(recorded, { ...present, ...live.changesSinceHeld }),
   };
 }
 
 /** A figure that had not changed at the recorded look gets its present value, and a later change. */
-function withLive(recorded: Changes, live: Changes | undefined): Changes {
+function withLive(recorded: Changes, live: Partial<Changes>): Changes {
   const changes = { ...recorded };
-  for (const [date, after] of figureNames) {
-    if (live !== undefined && recorded[date] === undefined) {
-      Object.assign(changes, { [date]: live[date], [after]: live[after] });
+  for (const [date, ...others] of figureNames) {
+    const names = recorded[date] === undefined ? [date, ...others] : [];
+    for (const name of names.filter((one) => one in live)) {
+      Object.assign(changes, { [name]: live[name] });
     }
   }
   return changes;

@@ -41,6 +41,8 @@ const suspectsMax = 8;
  * value.
  */
 const rangeHandicap = 0.1;
+/** A range is not named if one value has this share of it. */
+const oneValueShare = 0.9;
 
 /**
  * The strongest traits of `suspected`, by their lead over `others`. Each was read in every message
@@ -103,6 +105,10 @@ function takesInBystanders(
   sets: { readonly suspected: readonly Compared[]; readonly others: readonly Compared[] },
   isStrong: Wanted['isStrong'],
 ): boolean {
+  if (isMostlyOneValue(range, sets.suspected)) {
+    return true;
+  }
+
   const values = strong
     .map(({ term }) => term)
     .filter((term) => isValue(term) && fieldOf(term) === fieldOf(range));
@@ -110,6 +116,18 @@ function takesInBystanders(
   const share = shareHaving(sets.suspected.filter(lacksValues), range);
   const otherShare = shareHaving(sets.others.filter(lacksValues), range);
   return otherShare > 0 && !isStrong(share, otherShare);
+}
+
+/**
+ * Whether one value makes nearly all of a range, which has others too. If that value is just too
+ * weak to be named, the range may pass by chance.
+ */
+function isMostlyOneValue(range: string, suspected: readonly Compared[]): boolean {
+  const field = range.slice(0, range.indexOf(':'));
+  const having = suspected.filter(hasTrait(range));
+  const byValue = Map.groupBy(having, ({ numbers }) => numbers.get(field)?.join());
+  const most = Math.max(...Array.from(byValue.values(), ({ length }) => length));
+  return field !== 'size' && most < having.length && most >= oneValueShare * having.length;
 }
 
 /**
@@ -176,8 +194,9 @@ export function twinsOf(
   return [first.term, ...terms].filter(isNew).slice(1, 1 + twins.max);
 }
 
+/** Whether two terms have one field. A search finds the items of a list with and without `*`. */
 const isSameField = (one: string, other: string): boolean =>
-  fieldOf(one).replace(/\.\*$/, '') === fieldOf(other).replace(/\.\*$/, '');
+  fieldOf(one).replaceAll('.*', '') === fieldOf(other).replaceAll('.*', '');
 
 /** Fewer messages have nothing in common that is worth a mention. */
 const sharingMin = 5;

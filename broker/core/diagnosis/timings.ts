@@ -167,7 +167,7 @@ export class Timings {
   /** Adds a reading to each timeline, and forgets idle groups. Call it every few seconds. */
   record(stateOf: (group: number) => GroupState, now: number): void {
     for (const [group, timings] of this.#logged) {
-      timings.log!.record(stateOf(group), timings.silentMs, now);
+      timings.log!.record(stateOf(group), now);
     }
     if (now - this.#sweptAt < timingLimits.replacedAfterMs) {
       return;

@@ -44,7 +44,7 @@ function valueWords(subject: string, term: string): string {
   const value = valueIn(term);
   const type = term.startsWith('exact.json') ? ` as ${typeOf(value)}` : '';
   return subject.endsWith('.*')
-    ? `${value}${type} in the list ${subject.slice(0, -2)}`
+    ? `${value}${type} in the list ${subject.replace(/(\.\*)+$/, '')}`
     : `${subject} ${value}${type}`;
 }
 

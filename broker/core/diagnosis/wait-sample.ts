@@ -58,6 +58,12 @@ export const setLengthMax = 300;
 const storingMs = 2_000;
 
 /**
+ * The reasons in which workers may hold on to jobs. A webhook's request that hangs ends by its
+ * timeout, so it is never held too long.
+ */
+const heldCauses = ['held_too_long', 'no_consumers', 'webhook_down'];
+
+/**
  * Turns the changes that the reasons name into a question. Undefined if there is nothing to ask.
  */
 export function questionOf(
@@ -72,8 +78,7 @@ export function questionOf(
       before: flooded.arrivalsBefore,
     },
     runTimeRoseAt: slowed && msOf(slowed.runTimeRoseAt!),
-    // A webhook's request that hangs ends by its timeout, so it is never held too long.
-    isHeld: waits.some(({ cause }) => cause === 'held_too_long' || cause === 'webhook_down'),
+    isHeld: waits.some(({ cause, facts }) => heldCauses.includes(cause) || 'oldestJobMs' in facts),
   };
   return flooded || slowed || question.isHeld ? question : undefined;
 }

@@ -1,8 +1,8 @@
 // Turns a leader's timings into the signs by which lateness is judged.
 import type { Contact, Waiting } from '../../../proto/diagnosis/lateness.ts';
+import { periodBefore } from './periods.ts';
 import { mergeTimelines, workBetween } from './timeline.ts';
 import { GroupTimings } from './timings.ts';
-import { periodBefore } from './what-changed.ts';
 import type { GroupState } from './work-log.ts';
 
 /** The timings of a group that has had no lease from this leader. */

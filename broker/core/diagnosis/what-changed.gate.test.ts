@@ -1,10 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { changeLines } from '../../../proto/diagnosis/change-lines.ts';
 import {
   healthyQueues,
   incidentsWithCulprit,
   incidentsWithoutCulprit,
   type Planned,
+  risesWithCulprit,
+  risesWithoutCulprit,
 } from './test/queue-plans.ts';
 import { between, type Random, shareOf } from './test/random-queues.ts';
 import { type Extends, type Look, replay } from './test/replay-timings.ts';
@@ -135,6 +138,34 @@ test('95 % of the planted incidents are late, with the one thing that changed', 
   );
 });
 
+test('90 % of the rises of 15 minutes to an hour are found, with the one thing that changed', () => {
+  const rises = { ...risesWithCulprit, ...risesWithoutCulprit };
+  const shares = Object.entries(rises).map(([name, planner]) => {
+    const changed = name.endsWith('slower') ? 'run time' : 'arrivals';
+    const find = (random: Random) =>
+      isFound(replay(planner(random), always, Infinity).at(-1)!, changed);
+    return shareOf(runs, find);
+  });
+  const share = shares.reduce((sum, one) => sum + one) / shares.length;
+  assert.ok(share >= 0.9, `${shares}. ${repeat}`);
+});
+
+test('a new leader that finds an incident calls no figure "as before"', () => {
+  for (const [name, planner] of incidents) {
+    shareOf(runs / 2, (random) => {
+      const plan = planner(random);
+      const failoverAt = plan.changeAt + 3 * minuteMs;
+      const looks = replay({ ...plan, failoverAt }, always);
+      const wasLate = looks.findLast(({ at }) => at < failoverAt)!.late !== undefined;
+      const lines = looks
+        .filter(({ at }) => wasLate && at > failoverAt)
+        .flatMap(({ changes, at }) => changeLines({ ...changes }, at));
+      assert.not.match(lines.join(), 'as before', `${name}: ${lines}. ${repeat}`);
+      return true;
+    });
+  }
+});
+
 test('incidents are found in slow queues too', () => {
   for (const [planner, changed] of [
     [flood, 'arrivals'],
@@ -191,16 +222,19 @@ test('after two hours, the time of the change and the figures before it are stil
   });
 });
 
-test('killed workers count as gone, and their jobs do not count as slow', () => {
+test('killed workers count as gone once their leases have run out, and their jobs do not count as slow', () => {
   const killAll = (random: Random, survivor?: string) => {
     const plan = steady(random);
     const isDead = (worker: string, at: number) => worker !== survivor && at >= plan.changeAt;
     const runMs: Planned['runMs'] = (job, at, worker) =>
       isDead(worker, at) ? 1e9 : plan.runMs(job, at, worker);
     const workers = [...plan.workers, ...(survivor ? [{ name: survivor, places: 1 }] : [])];
-    return replay({ ...plan, workers, runMs }, (worker, at) => !isDead(worker, at), Infinity).at(
-      -1,
-    )!;
+    const leases = survivor && { leaseMs: 30_000 };
+    return replay(
+      { ...plan, workers, runMs, ...leases },
+      (worker, at) => !isDead(worker, at),
+      Infinity,
+    ).at(-1)!;
   };
   assert.is(
     shareOf(runs, (random) => killAll(random).areHoldersSilent),

@@ -9,8 +9,8 @@ const stepMs = 5_000;
  * The readings of a queue with 8 arrivals a second and a worker that finishes 30. `floods` adds
  * arrivals to steps.
  */
-function readingsWith(floods: Record<number, number>): number[] {
-  const totals = emptyReading(0);
+function readingsWith(floods: Record<number, number>, ready = 0): number[] {
+  const totals = { ...emptyReading(0), ready };
   const packed = packReading(totals);
   for (let step = 1; step <= 25; step++) {
     const arrived = 40 + (floods[step] ?? 0);
@@ -36,6 +36,26 @@ for (const early of [0, 300, 2_000, 5_000]) {
     assert.is(Date.parse(changes.arrivalsRoseAt!), (early === 0 ? 14 : 13) * stepMs);
   });
 }
+
+const changesWith = (floods: Record<number, number>, ready = 0) =>
+  whatChanged([{ readings: readingsWith(floods, ready), running: { count: 0, ageMs: 0 } }]);
+const inSteps = (from: number, count: number) =>
+  Object.fromEntries(Array.from({ length: 26 - from }, (_, n) => [from + n, count]));
+
+test('a burst is counted as a whole, and arrivals that go on are no burst', () => {
+  const { burstMessages, burstMs, burstAt } = changesWith({ 14: 3_000, 15: 8_000, 16: 2_000 })!;
+  assert.equal([burstMessages, burstMs, Date.parse(burstAt!)], [13_120, 3 * stepMs, 13 * stepMs]);
+
+  const lasting = changesWith(inSteps(14, 2_000))!;
+  assert.equal([lasting.arrivalsAfter, lasting.burstAt], [408, undefined]);
+});
+
+test('a leader that has never seen a small backlog knows no usual figures', () => {
+  assert.is(changesWith(inSteps(1, 200), 5_000), undefined);
+
+  const { arrivalsRoseAt, backlogBefore } = changesWith({ 20: 11_000 }, 5_000)!;
+  assert.equal([Date.parse(arrivalsRoseAt!), backlogBefore], [19 * stepMs, 2_910]);
+});
 
 const troubleAt = 15 * stepMs;
 

@@ -1,11 +1,20 @@
 // Finds what changed when a queue got into trouble: its arrivals, its run time or its workers.
 //
 // The backlog says when to look. The period in which most of the present backlog piled up is
-// compared with the minutes before it. That still finds a flood of five seconds an hour later, and
-// it ignores changes that left no backlog. Run time and workers are also compared for the latest
-// jobs, because they decide which advice is right now.
-import type { Changes } from '../../../proto/diagnosis/changes.ts';
+// compared with the minutes before the backlog was last small. That still finds a flood of five
+// seconds an hour later, and it ignores changes that left no backlog. Run time and workers are also
+// compared for the latest jobs, because they decide which advice is right now.
+import { type Changes, changeDates } from '../../../proto/diagnosis/changes.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
+import {
+  calmBefore,
+  lastSmall,
+  type Period,
+  periodBefore,
+  pileUp,
+  startOfLoad,
+  swingOf,
+} from './periods.ts';
 import {
   mergeTimelines,
   type PackedReadings,
@@ -26,14 +35,6 @@ export interface Work {
   readonly running: Running;
 }
 
-/** A period lasts at least `ms`, and longer in a slow queue, until it has so many finished jobs. */
-interface Span {
-  readonly ms: number;
-  readonly jobs: number;
-}
-
-const spanBefore: Span = { ms: 300_000, jobs: 200 };
-const latestSpan: Span = { ms: 20_000, jobs: 20 };
 /** The fewest jobs before the trouble that allow a comparison. */
 const jobsBeforeMin = 5;
 /** A smaller factor is no change. */
@@ -44,16 +45,28 @@ const factorMin = { arrivals: 1.25, runTime: 1.5, workers: 1.25 };
  */
 const deviationsMin = 4;
 
-interface Period {
-  readonly from: Reading;
-  readonly to: Reading;
-}
+/** A change of this factor explains a backlog alone. A smaller one may end a gradual rise. */
+const suddenFactor = 2;
+/** A backlog stood if it was this share of its size, five minutes earlier. */
+const standingShare = 0.9;
+/**
+ * A burst has at least `contrast` times the arrivals before and after it. It lasts while they keep
+ * a `share` of their rate. One of more than `shortMs` must have been over for that share of its
+ * time, because arrivals that go on have pauses too.
+ */
+const burst = { contrast: 4, share: 0.1, shortMs: 10_000 };
 
 /** A figure before and after, and the start of the period after. */
 interface Trend {
   readonly before: number;
   readonly after: number;
   readonly changedAt: number | undefined;
+}
+
+/** A group's trouble in the readings of all its partitions. */
+interface Trouble extends Period {
+  readonly readings: readonly Reading[];
+  readonly running: Running;
 }
 
 /**
@@ -69,17 +82,71 @@ export function whatChanged(parts: readonly Work[], since?: number): Changes | u
   if (present === undefined) {
     return undefined;
   }
-  const trouble =
+
+  const period =
     since === undefined ? pileUp(readings) : { from: readingAt(readings, since), to: present };
-  if (trouble === undefined || trouble.to.at <= trouble.from.at) {
+  if (period === undefined || period.to.at <= period.from.at) {
     return undefined;
   }
-  const calm = periodBefore(readings, trouble.from, spanBefore);
+  const from = since === undefined ? startOfRise(readings, period.from) : period.from;
+  const trouble = { from, to: period.to, readings, running };
+
+  const end = lastSmall(readings, from);
+  const isOnBacklog = end === undefined || (end !== from && hasStood(readings, from));
+  const onBacklog = isOnBacklog ? changesOnBacklog(trouble) : undefined;
+  if (onBacklog !== undefined || end === undefined) {
+    return onBacklog;
+  }
+
+  const changes = compare(trouble, end);
+  const mayBeGradual = since === undefined && changes !== undefined && !isSudden(changes);
+  return mayBeGradual ? compare(trouble, startOfLoad(readings, end)) : changes;
+}
+
+/** The run time and the workers of the latest jobs. They need no time before the trouble. */
+export function presentFigures(parts: readonly Work[]): Partial<Changes> {
+  const readings = mergeTimelines(parts.map((part) => part.readings));
+  if (readings.length < 2) {
+    return { jobsAfter: 0, workersAfter: undefined };
+  }
+  const { from, to } = periodBefore(readings, readings.at(-1)!);
+  const { at: ms, finished, runMs, workerMs } = workBetween(from, to);
+  return {
+    ...(finished > 0 && { runMsAfter: Math.round(runMs / finished) }),
+    jobsAfter: Math.ceil(finished),
+    workersAfter: Math.round(workerMs / ms),
+  };
+}
+
+const hasStood = (readings: readonly Reading[], reading: Reading): boolean =>
+  calmBefore(readings, reading).from.ready >= standingShare * reading.ready;
+
+const isSudden = (changes: Changes): boolean =>
+  changes.workersFellAt !== undefined ||
+  changes.arrivalsAfter >= suddenFactor * changes.arrivalsBefore ||
+  changes.runMsAfter >= suddenFactor * changes.runMsBefore;
+
+/**
+ * The changes of a trouble that began on top of a backlog. The time before it may have been
+ * troubled too, as after a restart. So a comparison that finds no change proves nothing.
+ */
+function changesOnBacklog(trouble: Trouble): Changes | undefined {
+  const changes = compare(trouble, trouble.from);
+  const hasChange = changeDates.some((name) => changes?.[name]);
+  return hasChange ? { ...changes!, backlogBefore: Math.round(trouble.from.ready) } : undefined;
+}
+
+/** Compares a trouble with the period that ends at `end`. */
+function compare(trouble: Trouble, end: Reading): Changes | undefined {
+  const { readings, running } = trouble;
+  const calm = calmBefore(readings, end);
   const before = workBetween(calm.from, calm.to);
   if (before.finished < jobsBeforeMin) {
     return undefined;
   }
-  const latest = periodBefore(readings, present, latestSpan);
+
+  const present = readings.at(-1)!;
+  const latest = periodBefore(readings, present);
   const periods = [trouble, { from: trouble.from, to: present }];
   if (latest.from.at > trouble.from.at) {
     periods.push(latest);
@@ -90,13 +157,21 @@ export function whatChanged(parts: readonly Work[], since?: number): Changes | u
     periods.map((period) => runTimeTrend(before, period, runningIn(period))),
   );
   const workers = clearest(periods.map((period) => workerTrend(before, period)));
+
+  // A change that was there when the backlog piled up has begun at some time since `end`.
+  const dateOf = ({ changedAt }: Trend) =>
+    changedAt === undefined
+      ? undefined
+      : instantOf(changedAt === trouble.from.at ? end.at : changedAt);
   return {
     arrivalsBefore: rounded(arrivals.before),
     arrivalsAfter: rounded(arrivals.after),
     arrivalsRoseAt: dateOf(arrivals),
+    ...burstOf(trouble, arrivals),
     runMsBefore: Math.round(runTime.before),
     runMsAfter: Math.round(runTime.after),
     runTimeRoseAt: dateOf(runTime),
+    jobsAfter: Math.round(present.finished - trouble.from.finished),
     workersBefore: Math.round(workers.before),
     workersAfter: Math.round(workers.after),
     workersFellAt: dateOf(workers),
@@ -104,8 +179,35 @@ export function whatChanged(parts: readonly Work[], since?: number): Changes | u
 }
 
 const rounded = (value: number): number => Number(value.toPrecision(3));
-const dateOf = ({ changedAt }: Trend) =>
-  changedAt === undefined ? undefined : instantOf(changedAt);
+
+function arrivalRate(from: Reading, to: Reading): number {
+  const { arrived, at: ms } = workBetween(from, to);
+  return (1_000 * arrived) / ms;
+}
+
+/** The size and the time of a burst, if arrivals rose in one. A rate would misdescribe it. */
+function burstOf({ readings, from, to }: Trouble, { before, after, changedAt }: Trend) {
+  if (changedAt === undefined || after < burst.contrast * before) {
+    return undefined;
+  }
+
+  const isQuiet = (row: number) =>
+    arrivalRate(readings[row]!, readings[row + 1]!) <= before + burst.share * (after - before);
+  const steps = [...readings.keys()].slice(0, -1);
+  const quietBefore = steps.findLast((row) => readings[row + 1]!.at <= from.at && isQuiet(row));
+  const quietAfter = steps.find((row) => readings[row]!.at >= to.at && isQuiet(row));
+  const first = readings[(quietBefore ?? -1) + 1]!;
+  const last = readings.at(quietAfter ?? -1)!;
+
+  const { arrived, at: burstMs } = workBetween(first, last);
+  const present = readings.at(-1)!;
+  const isOver =
+    present.at - last.at >= burst.share * burstMs &&
+    burst.contrast * arrivalRate(last, present) <= after;
+  return isOver || present.at - first.at <= burst.shortMs
+    ? { burstMessages: Math.round(arrived), burstMs, burstAt: instantOf(first.at) }
+    : undefined;
+}
 
 /**
  * The first change of the periods, with the figure of the last period that has it. Without a
@@ -121,39 +223,6 @@ function clearest(trends: readonly Trend[]): Trend {
 }
 
 /**
- * The period in which the present backlog grew most clearly, from below a quarter of its size to
- * over three quarters.
- */
-function pileUp(readings: readonly Reading[]): Period | undefined {
-  // Growth that has drained again does not count: each level is the smallest backlog from that
-  // reading on.
-  const levels = readings.map(({ ready }) => ready);
-  for (let row = levels.length - 2; row >= 0; row--) {
-    levels[row] = Math.min(levels[row]!, levels[row + 1]!);
-  }
-  const lowest = levels[0]!;
-  const growth = levels.at(-1)! - lowest;
-  if (growth <= 0) {
-    return undefined;
-  }
-  const rows = [...readings.keys()];
-  const starts = rows.filter((row) => levels[row]! <= lowest + growth / 4);
-  const ends = rows.filter((row) => levels[row]! >= lowest + (growth * 3) / 4);
-  let best: (Period & { readonly clarity: number }) | undefined;
-  for (const start of starts) {
-    for (const end of ends) {
-      const period = { from: readings[start]!, to: readings[end]! };
-      // Chance moves a backlog by the square root of the time.
-      const clarity = (levels[end]! - levels[start]!) / Math.sqrt(period.to.at - period.from.at);
-      if (best === undefined || clarity > best.clarity) {
-        best = { ...period, clarity };
-      }
-    }
-  }
-  return best && { from: startOfRise(readings, best.from), to: best.to };
-}
-
-/**
  * The reading before a pile-up, if arrivals had already risen after it. A flood seldom begins at a
  * reading, and its first messages would otherwise count as the usual arrivals.
  */
@@ -162,7 +231,7 @@ function startOfRise(readings: readonly Reading[], start: Reading): Reading {
   if (previous === undefined) {
     return start;
   }
-  const calm = periodBefore(readings, previous, spanBefore);
+  const calm = calmBefore(readings, previous);
   const before = workBetween(calm.from, calm.to);
   if (before.finished < jobsBeforeMin) {
     return start;
@@ -173,28 +242,6 @@ function startOfRise(readings: readonly Reading[], start: Reading): Reading {
     swingOf(readings, calm),
   );
   return changedAt === undefined ? start : previous;
-}
-
-/**
- * The period of a span that ends at a reading. It is shorter if the readings do not reach back so
- * far.
- */
-export function periodBefore(
-  readings: readonly Reading[],
-  to: Reading,
-  span: Span = latestSpan,
-): Period {
-  const isEnough = ({ at, finished }: Reading) =>
-    to.at - at >= span.ms && to.finished - finished >= span.jobs;
-  return { from: readings.findLast(isEnough) ?? readings[0]!, to };
-}
-
-/** The difference between the largest and the smallest backlog of a period. */
-function swingOf(readings: readonly Reading[], { from, to }: Period): number {
-  const backlogs = readings
-    .filter(({ at }) => at >= from.at && at <= to.at)
-    .map(({ ready }) => ready);
-  return Math.max(...backlogs) - Math.min(...backlogs);
 }
 
 /**
@@ -254,7 +301,8 @@ function runTimeTrend(before: Reading, { from, to }: Period, running: Running): 
   const areFewer = excessOf(after.finished, before.finished, workerShare) <= -deviationsMin / 2;
   return {
     before: meanBefore,
-    after: meanAfter,
+    // Jobs that have only just begun would make the others look quick.
+    after: Math.max(meanAfter, after.runMs / Math.max(1, after.finished)),
     changedAt: areLonger && areFewer ? from.at : undefined,
   };
 }

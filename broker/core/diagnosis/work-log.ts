@@ -52,12 +52,15 @@ export class WorkLog {
     }
   }
 
-  /** Adds a reading. A holder of leases counts as gone after `silentMs` without a call. */
-  record(state: GroupState, silentMs: number, now: number): void {
+  /**
+   * Adds a reading. A silent worker counts while it holds a lease, because it may run a long job.
+   * If that lease runs out, the worker has been gone since its last call.
+   */
+  record(state: GroupState, now: number): void {
     if (now <= this.totals.at) {
       return;
     }
-    this.#dropGoneWorkers(state, silentMs, now);
+    this.#dropGoneWorkers(state, now);
     this.#timeline.add(Object.assign(this.totals, this.#present(state, now)));
   }
 
@@ -95,7 +98,7 @@ export class WorkLog {
     return { ...this.totals, at: now, ready, workerMs: workerMs + this.#workers.size * (now - at) };
   }
 
-  #dropGoneWorkers({ waiters, leases }: GroupState, silentMs: number, now: number): void {
+  #dropGoneWorkers({ waiters, leases }: GroupState, now: number): void {
     for (const worker of this.#workers.values()) {
       worker.isHolder = false;
     }
@@ -113,7 +116,7 @@ export class WorkLog {
       }
     }
     for (const [key, { heardAt, isHolder }] of this.#workers) {
-      if (now - heardAt < (isHolder ? silentMs : betweenPollsMs)) {
+      if (isHolder || now - heardAt < betweenPollsMs) {
         continue;
       }
       this.#workers.delete(key);

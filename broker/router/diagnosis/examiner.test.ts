@@ -20,7 +20,7 @@ async function withQueue(...bodies: Body[]): Promise<void> {
 
 const admin = { user: 'root', admin: true };
 const searchesOf = (reasons: readonly Reason[]) =>
-  reasons.flatMap(({ findings = [] }) => findings.map(({ search }) => search));
+  reasons.flatMap(({ findings = [] }) => findings.flatMap(({ search }) => search ?? []));
 const stored = ({ runtime }: RuntimeRig) =>
   runtime.queueRunners.flatMap(({ log }) =>
     [...log.fold.withIncidents].flatMap((g) => g.incidents),
@@ -68,7 +68,7 @@ test('after a restart, the culprit and the figures of before are still known, an
     async (q) => {
       await q.work(90);
       const [late] = await q.why();
-      assert.match(late!.details!.join(), /^Arrivals rose from 3\.9\/s/);
+      assert.match(late!.details!.join(), /^6\d\d messages came within .* as before\.$/);
       assert.equal(searchesOf([late!]), ['json.project:wonka']);
 
       await drain(q);
@@ -77,6 +77,19 @@ test('after a restart, the culprit and the figures of before are still known, an
         incidents.map(({ until }) => until !== undefined),
         [true],
       );
+    },
+  ));
+
+test('after a restart, a recorded figure is as before only if the present one agrees', () =>
+  withQueue(
+    (q) => flood(q),
+    async (q) => {
+      await q.work(90, (_project, worker) => (worker === 'web-1' ? 'ack' : 'hold'));
+      await q.pass(20_000);
+      const reasons = await q.why();
+      assert.not.match(JSON.stringify(reasons), /run time (is|and workers are) as before/i);
+      assert.match(JSON.stringify(reasons), 'web-2, web-3 and web-4 hold');
+      assert.ok(searchesOf(reasons).includes('json.project:wonka'));
     },
   ));
 

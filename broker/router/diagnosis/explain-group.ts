@@ -3,7 +3,7 @@
 import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import {
   failureCauses,
-  waitCauses,
+  isWait,
   withoutComparison,
 } from '../../../proto/diagnosis/missing-comparison.ts';
 import { type Reason, recounted } from '../../../proto/diagnosis/verdict.ts';
@@ -34,12 +34,11 @@ export interface Judged {
 }
 
 const isFailure = ({ cause }: Pick<Reason, 'cause'>) => failureCauses.includes(cause);
-const isWait = ({ cause }: Pick<Reason, 'cause'>) => waitCauses.includes(cause);
 
 /** Whether a reason can carry the findings of an incident. */
 export const isReasonOf = (
   { kind }: Pick<StoredIncident, 'kind'>,
-  reason: Pick<Reason, 'cause'>,
+  reason: Pick<Reason, 'cause' | 'facts'>,
 ) => (kind === 'late' ? isWait(reason) : isFailure(reason));
 
 /**
@@ -91,8 +90,8 @@ export async function compareWaitsOf(
     return compared;
   }
 
-  const needsPast = ({ kind, state }: WaitFinding) =>
-    state === 'leased' && ['slow', 'worker', 'alike'].includes(kind);
+  const needsPast = ({ kind, state, workers }: WaitFinding) =>
+    state === 'leased' && !workers && ['slow', 'worker', 'alike'].includes(kind);
   return compared.map(({ findings: all = [], ...reason }) => {
     const findings = all.filter((finding) => !needsPast(finding));
     return findings.length > 0 ? { ...reason, findings } : reason;
@@ -108,11 +107,17 @@ function withRecordedFindings(
   if (wait === undefined || findings.length === 0) {
     return reasons;
   }
-  if (wait.findings && !knowsLessOfWait(wait.findings, findings)) {
+
+  // Stuck workers need no comparison, so a look that has found them may still know less.
+  const { stuck = [], compared = [] } = Object.groupBy(wait.findings ?? [], ({ workers }) =>
+    workers ? 'stuck' : 'compared',
+  );
+  const recorded = findings.filter(({ workers }) => !workers || stuck.length === 0);
+  if (wait.findings && !knowsLessOfWait(compared, recorded)) {
     return reasons;
   }
-  const examinedAt = instantOf(incident!.examinedAt);
-  return reasons.map((reason) => (reason === wait ? { ...reason, findings, examinedAt } : reason));
+  const known = { findings: [...recorded, ...stuck], examinedAt: instantOf(incident!.examinedAt) };
+  return reasons.map((reason) => (reason === wait ? { ...reason, ...known } : reason));
 }
 
 async function withRecordedCauses(

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
@@ -44,8 +45,11 @@ function tools(
       await router.send(ann, messages.splice(0, 500), {});
     }
   }
+  const workers = ['web-1', 'web-2', 'web-3', 'web-4'];
   return {
     send,
+    take,
+    workers,
     /**
      * In each second, four builds arrive, and four workers run one each. A build that hangs is
      * never settled.
@@ -54,7 +58,7 @@ function tools(
       for (let second = 0; second < seconds; second++) {
         await send(4);
         await alsoEach();
-        const taken = await Promise.all(['web-1', 'web-2', 'web-3', 'web-4'].map(take));
+        const taken = await Promise.all(workers.map(take));
         const done = taken
           .flat()
           .filter(({ payload }) => !hangs(JSON.parse(`${Buffer.from(payload)}`)));
@@ -148,6 +152,58 @@ test('jobs that are held too long are named by their input', () =>
     assert.is(
       sentence,
       'Jobs with project 7 have run for 90s instead of 1s. They hold 6 of 6 worker slots. The other jobs are as before.',
+    );
+    assert.equal([await q.found(search, 'leased'), more], [6, []]);
+  }));
+
+/** Lets three of four workers take two jobs each, which they never finish. */
+async function hangThree(q: ReturnType<typeof tools>, send: () => Promise<void>) {
+  await q.work(30);
+  await send();
+  for (const worker of ['web-2', 'web-3', 'web-4', 'web-2', 'web-3', 'web-4']) {
+    await q.take(worker);
+  }
+}
+
+test('workers that hold jobs and finish none are named, and the others are not', () =>
+  withQueue(async (q, { router }) => {
+    await router.updateQueue(ann, 'q', { leaseMs: 600_000 });
+    await hangThree(q, () => q.send(6));
+    q.workers.length = 1;
+    await q.work(90);
+
+    const reasons = await router.overview.why(ann, 'queue', 'q', { compare: true });
+    const [late] = reasons;
+    assert.equal(
+      late!.findings!.map(({ sentence, workers }) => [sentence, workers]),
+      [
+        [
+          'web-2, web-3 and web-4 hold 6 jobs, and have finished none for 1m.',
+          ['web-2', 'web-3', 'web-4'],
+        ],
+      ],
+    );
+    assert.not.match(
+      late!.details!.join(),
+      /Workers fell|run time (is|and workers are) as before/i,
+    );
+    assert.match(adviceOf(late!, anyQueue).text, /^Find out whether these workers hang/);
+    assert.not.match(
+      JSON.stringify(await router.overview.why(publisher, 'queue', 'q', { compare: true })),
+      'web-3',
+    );
+  }));
+
+test('if all workers are stuck, the answer also says what their jobs share', () =>
+  withQueue(async (q) => {
+    await hangThree(q, () => q.send(6, 88213));
+    q.workers.length = 0;
+    await q.work(90);
+
+    const [{ search = '', sentence = '' } = {}, ...more] = await q.findings();
+    assert.match(
+      sentence,
+      /none for 1m\. These jobs all have project 88213\. None of 120 sampled successes did\.$/,
     );
     assert.equal([await q.found(search, 'leased'), more], [6, []]);
   }));

@@ -1,9 +1,12 @@
-import { waitCauses } from '../../../proto/diagnosis/missing-comparison.ts';
+import { isWait } from '../../../proto/diagnosis/missing-comparison.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { compareWaits } from '../../core/diagnosis/compare-waits.ts';
+import { mergeWorkers } from '../../core/diagnosis/merge-workers.ts';
+import type { LastEnd } from '../../core/diagnosis/stuck-workers.ts';
 import {
+  asksForRuns,
   questionOf,
   type WaitQuestion,
   type WaitSample,
@@ -22,19 +25,29 @@ export async function explainWaits(
   reasons: readonly Reason[],
 ): Promise<readonly Reason[]> {
   const { catalog, runtime } = survey.directory;
-  const waits = reasons.filter(({ cause }) => waitCauses.includes(cause));
+  const waits = reasons.filter(isWait);
   const question = questionOf(waits);
   if (question === undefined || catalog.featureLevel < waitSampleFeatureLevel) {
     return reasons;
   }
   const samples = await gatherSamples(survey, record, question);
+  const lastEnds = asksForRuns(question) ? await gatherLastEnds(survey, record) : [];
   if (survey.missing.size > 0) {
     return reasons;
   }
-  const findings = await survey.pace.finish(compareWaits(samples, question, runtime.now));
+  const findings = await survey.pace.finish(compareWaits(samples, question, runtime.now, lastEnds));
   return reasons.map((reason) =>
     reason === waits[0] && findings.length > 0 ? { ...reason, findings } : reason,
   );
+}
+
+/** Asks when each worker last ended a job. A sample of finished jobs could miss that one. */
+async function gatherLastEnds(survey: LeaderSurvey, record: GroupRecord): Promise<LastEnd[]> {
+  const query = { type: 'workers', group: record.id, share: 0 } as const;
+  const ports = survey.directory.ports.ofRecord(record);
+  const reports = await Promise.all(ports.map((port) => askIfDefined(survey, port, query)));
+  const { workers } = mergeWorkers(reports.filter((report) => report !== undefined));
+  return workers.filter(({ acks, failures }) => acks + failures > 0);
 }
 
 /**

@@ -81,7 +81,7 @@ scenario(
     assert.match(late!, /^Late: a new message waits about 2m\. 940 waiting, out \S+\/s\.$/);
     assert.match(
       changed!,
-      /^Arrivals rose from (1\.9|2)\/s to [\d,]+\/s, 2\ds ago\. Run time and workers are as before\.$/,
+      /^1,0\d\d messages came within \ds, at \d\d:\d\d UTC\. Run time and workers are as before\.$/,
       changed,
     );
     await rig.work(45, 2, 5);
@@ -105,6 +105,21 @@ scenario('workers that leave are named', {}, async ({ work, why }) => {
     await why(),
     /\nWorkers fell from 4 to 1, \d+s ago\. Arrivals and run time are as before\.$/,
   );
+});
+
+scenario('silent workers count until their leases run out', {}, async (rig) => {
+  const busy = ['web-2', 'web-3', 'web-4'];
+  await rig.work(30, 6, 2, ['web-1', ...busy]);
+  await rig.send(3);
+  await Promise.all(busy.map((worker) => rig.take(1, worker)));
+  await rig.work(100, 6, 2);
+  assert.match(
+    await rig.why(),
+    /Arrivals and workers are as before\.\nThe oldest job has run for 1m/,
+  );
+
+  await rig.work(1_720, 2, 2);
+  assert.match(await rig.why(), /Workers fell from 4 to 1, 30m ago/);
 });
 
 scenario(
@@ -267,7 +282,7 @@ scenario(
     rig.clock.tick(7_000);
     assert.match(
       await rig.why(),
-      /has held \S+ for 7s\.\nThe longest recent job took 3s\.\nArrivals, run time and workers/,
+      /has held \S+ for 7s\.\nThe longest recent job took 3s\.\nRun time was 3s before\. Arrivals and workers/,
     );
   },
 );

@@ -313,7 +313,7 @@ class ProblemSorter {
   #ageOfFindings(record: GroupRecord, parts: readonly GroupPart[], cause: string) {
     const { directory } = this.#survey;
     const incident = keptOf(directory, openIncidentsIn(parts)).find(
-      (one) => one.findings && isReasonOf(one, { cause }),
+      (one) => one.findings && isReasonOf(one, { cause, facts: {} }),
     );
     const isShown = incident && mayCompare(directory.catalog, this.#actor, record);
     return isShown ? { examinedAt: instantOf(incident.examinedAt) } : undefined;

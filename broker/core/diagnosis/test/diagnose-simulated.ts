@@ -85,5 +85,9 @@ function sampleOf(queue: SimulatedQueue, question: WaitQuestion): WaitSample {
 }
 
 /** Answers question 3. */
-export const findingsIn = (queue: SimulatedQueue, question: WaitQuestion): WaitFinding[] =>
-  finishAtOnce(compareWaits([sampleOf(queue, question)], question, queue.now));
+export function findingsIn(queue: SimulatedQueue, question: WaitQuestion): WaitFinding[] {
+  const ends = queue.events.flatMap((event) =>
+    event.type === 'finished' ? { ...identityOf(event.attempt), lastAt: event.at } : [],
+  );
+  return finishAtOnce(compareWaits([sampleOf(queue, question)], question, queue.now, ends));
+}

@@ -172,6 +172,15 @@ class Usual {
     return (at) => 1 + (factor - 1) * Math.min(1, Math.max(0, (at - this.changeAt) / rampMs));
   }
 
+  /** A rise of 15 minutes to an hour: the part that is reached at a time, and a time after it. */
+  slowRise(): { readonly now: number; partAt(at: number): number } {
+    const rampMs = between(this.random, 15 * minuteMs, 60 * minuteMs);
+    return {
+      now: this.changeAt + rampMs + between(this.random, 0, 15 * minuteMs),
+      partAt: (at) => Math.min(1, Math.max(0, (at - this.changeAt) / rampMs)),
+    };
+  }
+
   /** The factors of a queue in which a tenth of the jobs always takes most of the time. */
   alwaysSlow(mark: Mark): (job: Job) => number {
     return (job) => (mark.has(job) ? 8 : 0.2);
@@ -342,5 +351,36 @@ export const incidentsWithCulprit = plans({
       ...usual.marked(usual.sends(changeAt), mark, share),
     ];
     return usual.plan({ sends }, (job) => (mark.has(job) ? 1e6 : 1));
+  },
+});
+
+/** Queues that get late over 15 minutes to an hour, because of the messages with the mark. */
+export const risesWithCulprit = plans({
+  'the largest customer grows': (usual, mark) => {
+    const { now, partAt } = usual.slowRise();
+    const growth = usual.sends(usual.changeAt, now, 2, partAt);
+    const sends = [
+      ...usual.marked(usual.sends(start, now), mark, 0.3),
+      ...usual.marked(growth, mark),
+    ];
+    return usual.plan({ now, sends });
+  },
+  'one kind of job gets ever slower': (usual, mark) => {
+    const { now, partAt } = usual.slowRise();
+    const sends = usual.marked(usual.sends(start, now), mark, 0.125);
+    return usual.plan({ now, sends }, (job, at) => (mark.has(job) ? 1 + 20 * partAt(at) : 1));
+  },
+});
+
+/** Queues that get late over 15 minutes to an hour, although no kind of message is to blame. */
+export const risesWithoutCulprit = plans({
+  'all senders grow': (usual, mark) => {
+    const { now, partAt } = usual.slowRise();
+    const sends = [...usual.sends(start, now), ...usual.sends(usual.changeAt, now, 2, partAt)];
+    return usual.plan({ now, sends: usual.marked(sends, mark, 0.7) });
+  },
+  'all jobs get ever slower': (usual) => {
+    const { now, partAt } = usual.slowRise();
+    return usual.plan({ now, sends: usual.sends(start, now) }, (_job, at) => 1 + 2 * partAt(at));
   },
 });

@@ -102,9 +102,11 @@ class Leader implements GroupState {
   }
 
   extend(isExtending: Extends, at: number): void {
-    for (const lease of this.leases.values()) {
+    for (const [attempt, lease] of this.leases) {
       if (isExtending(lease.consumer, at)) {
         this.#timings.open(group).heard(lease, at);
+      } else if (at - lease.grantedAt! >= (this.#plan.leaseMs ?? Infinity)) {
+        this.leases.delete(attempt);
       }
     }
   }
@@ -142,7 +144,10 @@ class Leader implements GroupState {
   }
 
   #finish(attempt: Attempt, at: number): void {
-    const lease = this.leases.get(attempt)!;
+    const lease = this.leases.get(attempt);
+    if (lease === undefined) {
+      return;
+    }
     const timings = this.#timings.open(group);
     timings.heard(lease, at);
     timings.finished(lease, true, at);

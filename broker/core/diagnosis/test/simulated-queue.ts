@@ -42,6 +42,8 @@ export interface Plan {
   readonly workers: readonly PlannedWorker[];
   /** The run time of a job that starts at this time. */
   runMs(job: Job, at: number, worker: string): number;
+  /** The time after which a lease runs out that is not extended. By default none does. */
+  readonly leaseMs?: number;
   /** Whether only one job of each key runs at a time. */
   readonly isOrdered?: boolean;
   /**

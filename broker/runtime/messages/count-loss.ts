@@ -67,7 +67,10 @@ function countExpiring(source: QuerySource, group: DeliveryGroup, after: Deletin
       const deadline = group.expiries.deadlineOf(offset, timestamp ?? 0, options.ttlMs);
       return Math.max(now, deadline) + expiredKeptMs(options);
     };
-    const dueAt = group.scheduled.get(offset)?.at ?? 0;
+    const scheduled = group.scheduled.get(offset);
+    // A rule of feature level 9 gives its messages new due times, before their new deadlines.
+    const isMoved = scheduled?.isPostponed && group.postponeRule?.isCorrected;
+    const dueAt = isMoved ? 0 : (scheduled?.at ?? 0);
     const at = deletedAt(after);
     return at <= Math.max(now + soonMs, dueAt) && at < deletedAt(group.definition);
   });

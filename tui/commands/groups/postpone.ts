@@ -111,9 +111,10 @@ export const postpone = (kind: GroupKind) =>
         }),
       );
 
-      if (maxLeased !== undefined && (state.rule?.maxLeased ?? 0) > maxLeased) {
+      const total = state.rule?.maxLeased ?? maxLeased;
+      if (total !== maxLeased) {
         context.note(
-          `The limit is above ${maxLeased}, because each partition with matches gets at least 1.`,
+          `The limit is ${total} instead of ${maxLeased}, because the partitions with matches get equal shares.`,
         );
       }
       for (const search of state.rule?.count === 0 ? searches : []) {

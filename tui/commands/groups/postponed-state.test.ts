@@ -93,4 +93,12 @@ test('the correction of a postponed message does not become a delayed message', 
     assert.is(succeeded(await rig.run('queue browse q --search json.project:2')).rows.length, 1);
   }));
 
+test('a new time to live warns only of the delayed message, because the postponed ones return in time', () =>
+  withCommands(async (rig) => {
+    await givenPostponed(rig);
+
+    const { err } = succeeded(await rig.run('queue update q --ttl 30m'));
+    assert.match(err, 'This change deletes 1 message ');
+  }));
+
 test.run();

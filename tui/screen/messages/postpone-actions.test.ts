@@ -27,10 +27,10 @@ test('an offered command keeps all its options, and its question counts each mat
     );
   }));
 
-test('postponed messages get a tab, which leaves out a delayed message', () =>
+test('postponed messages get a tab, whose list and deletion leave out a delayed message', () =>
   withScreen({ given }, async (ui, client) => {
     const queue = client.queue('builds');
-    await queue.send({ payload: 'big reminder', delayMs: 86_400_000 });
+    await queue.send({ payload: 'big mail reminder', delayMs: 86_400_000 });
     await queue.postpone('big');
 
     await ui.resize(120, 40);
@@ -39,6 +39,9 @@ test('postponed messages get a tab, which leaves out a delayed message', () =>
     await ui.press('hhh');
     await ui.until(/\[postponed 2\].*due within.*big mail.*big text/s);
     assert.not.match(ui.text, 'reminder');
+
+    await ui.press('<enter>/mail<enter><ctrl-x>');
+    await ui.until(/1 of 2 postponed messages match/);
   }));
 
 test.run();

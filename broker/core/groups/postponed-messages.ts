@@ -18,6 +18,10 @@ export const isStaged = ({ returned }: DeliveryGroup, offset: number): boolean =
 export const isScheduled = (group: DeliveryGroup, offset: number): boolean =>
   group.scheduled.has(offset) || isStaged(group, offset);
 
+/** The message at this offset, if it counts as scheduled. A staged one may be leased. */
+export const scheduledAt = (group: DeliveryGroup, offset: number): Exception | undefined =>
+  group.scheduled.get(offset) ?? postponedAt(group, offset);
+
 /** The message at this offset, if it is postponed. A staged one may be leased. */
 export function postponedAt(group: DeliveryGroup, offset: number): Exception | undefined {
   const message = group.scheduled.get(offset) ?? group.returned.get(offset);

@@ -318,8 +318,8 @@ export class OldestFirst {
   #firstReturned(isFree: (offset: number) => boolean): EndingMessage | undefined {
     const { returned } = this.#group;
     for (let i = returned.indexFrom(this.#returnedFrom); i < returned.count; i++) {
-      const { offset, size } = returned.at(i);
-      if (this.#mayEnd(offset, isFree)) {
+      const { offset, size, isPostponed } = returned.at(i);
+      if (!isPostponed && this.#mayEnd(offset, isFree)) {
         return { offset, from: offset, size, isReturned: true };
       }
       if (!this.#isNewest(offset) && this.hasPriority(offset)) {

@@ -368,4 +368,13 @@ test('a staged message is postponed for a deletion, a retry and a full queue', (
   assert.equal(counts(leader), { ready: 4, postponed: 0 });
 });
 
+test('a full queue drops each staged message once, also if it needs more room than they make', () => {
+  const leader = queueWith({ maxLength: 3, dropOldest: true });
+  leader.send(flood, other, other);
+  postpone(leader, { whenIdle: true });
+
+  leader.define({ maxLength: 1, dropOldest: true });
+  assert.equal([counts(leader), leader.group.droppedTotal], [{ ready: 1, postponed: 0 }, 2]);
+});
+
 test.run();

@@ -3,6 +3,7 @@ import type { IMessage, IRevivedJob } from '../../../proto/log/log-messages.ts';
 import { senderOf, type UniqueIdHolder } from '../dedup/unique-ids.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
+import { scheduledAt } from '../groups/postponed-messages.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { PublishMessage, Refused } from './partition-input.ts';
 
@@ -192,7 +193,7 @@ export class UniqueSends {
     }
     return this.#leader.longestWaits.dueByOf(
       offset,
-      isCommitted ? (queue.scheduled.get(offset)?.at ?? 0) : dueAt,
+      isCommitted ? (scheduledAt(queue, offset)?.at ?? 0) : dueAt,
     );
   }
 

@@ -4,7 +4,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/groups/group-fold.ts';
-import { isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
+import { isStaged, scheduledAt } from '../../core/groups/postponed-messages.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
 import type {
   Answers,
@@ -136,8 +136,7 @@ async function statusIn(
   const kind = group.isSubscription ? 'subscription' : 'queue';
   const lease =
     state === 'leased' ? source.leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
-  const scheduled = group.scheduled.get(offset) ?? postponedAt(group, offset);
-  const dueAt = state === 'scheduled' ? scheduled?.at : undefined;
+  const dueAt = state === 'scheduled' ? scheduledAt(group, offset)?.at : undefined;
   const progress = lease?.progress && { progress: lease.progress };
   const isLast =
     lease !== undefined && lease.attempt >= group.maxAttemptsOf(offset, lease.ignoresMaxAttempts);

@@ -1,13 +1,16 @@
 // The states of a queue's jobs as the manual describes them, beside a real leader. A verb's rule
 // says what must happen at once. Timers may fire a little late, and a full queue chooses its
 // victims, so `compare` takes such changes from the leader, but only where a rule allows them.
+
 import * as assert from 'uvu/assert';
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { Grant } from '../../core/dispatch/lease.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
+import { isStaged } from '../../core/groups/postponed-messages.ts';
 import { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
 import { toGroupOptions } from '../../router/groups/group-options.ts';
 import type { Random } from '../simulation/random.ts';
+import { followPostponement } from './postponed-jobs.ts';
 
 export type JobState = 'ready' | 'scheduled' | 'leased' | 'dead' | 'acked' | 'expired' | 'dropped';
 
@@ -59,7 +62,15 @@ export class JobModel {
   options: Partial<GroupOptions>;
   isPaused = false;
   postponeRule:
-    | { readonly key: string; readonly hasRate: boolean; readonly until: number }
+    | {
+        readonly key: string;
+        readonly until: number;
+        /** Whether the rule was set below feature level 9. */
+        readonly givesTurns: boolean;
+        readonly hasRate: boolean;
+        readonly whenIdle: boolean;
+        readonly maxLeased: number | undefined;
+      }
     | undefined;
   /** The waiting, leased and dead jobs, oldest first. */
   jobs: Job[] = [];
@@ -154,6 +165,7 @@ export class JobModel {
   fail(job: Job, delayMs = 0): void {
     job.attempts += 1;
     job.waitedUnder = undefined;
+    job.isPostponed = false;
     const [least, most] = delayMs > 0 ? [delayMs, delayMs] : this.#retryPause(job);
     if (job.attempts >= (job.maxAttempts ?? this.options.maxAttempts!)) {
       this.end(job, 'dead');
@@ -186,7 +198,10 @@ export class JobModel {
     if (state !== 'waiting') {
       return state;
     }
-    return this.leader.partition.dispatcher(1)?.leases.has(offset) ? 'leased' : 'ready';
+    if (this.leader.partition.dispatcher(1)?.leases.has(offset)) {
+      return 'leased';
+    }
+    return isStaged(this.leader.group, offset) ? 'scheduled' : 'ready';
   }
 
   /** Lets time pass, and compares after each timer of the leader. */
@@ -306,72 +321,5 @@ export class JobModel {
     for (const job of replaced) {
       this.end(job, 'dropped');
     }
-  }
-}
-
-/** Whether the queue's rule covers a job that is ready. */
-function isCovered({ postponeRule: rule, now }: JobModel, job: Job): boolean {
-  return rule !== undefined && now < rule.until && job.key === rule.key && job.waitedUnder !== rule;
-}
-
-/** The jobs that wait if this one does. */
-function heldBackWith(model: JobModel, job: Job): Job[] {
-  return model.options.ordered === 'key'
-    ? model.jobs.filter((one) => one.state !== 'dead' && one.key === job.key)
-    : [job];
-}
-
-const mayExpire = (model: JobModel, job: Job) =>
-  heldBackWith(model, job).some((one) => Number.isFinite(model.deadlineOf(one)));
-
-/** Whether a job must not be delivered, because the rule has to postpone it. */
-export const mustWait = (model: JobModel, job: Job): boolean =>
-  isCovered(model, job) && !mayExpire(model, job);
-
-/** Takes over the postponement of a job, and its end, where the rule allows them. */
-export function followPostponement(model: JobModel, job: Job): void {
-  const scheduled = model.leader.group.scheduled.get(job.offset);
-  const { now, postponeRule: rule } = model;
-  const hasNewTime =
-    scheduled?.isPostponed && (job.state !== 'scheduled' || job.dueAt !== scheduled.at);
-  if (hasNewTime) {
-    const wasFree = job.state === 'ready' || job.dueAt <= now || job.isPostponed;
-    assert.ok(
-      wasFree && isCovered(model, job),
-      `job ${job.offset} is postponed while it is ${job.state}`,
-    );
-    assert.ok(
-      rule!.hasRate || scheduled.at === rule!.until,
-      `job ${job.offset} returns before the rule ends`,
-    );
-    assert.ok(
-      scheduled.at <= model.deadlineOf(job),
-      `job ${job.offset} is postponed beyond its expiry`,
-    );
-    Object.assign(job, {
-      state: 'scheduled',
-      dueAt: scheduled.at,
-      isPostponed: true,
-      waitedUnder: undefined,
-    });
-  } else if (!scheduled?.isPostponed && model.actual(job) === 'ready') {
-    followReturn(model, job);
-  }
-  if (!scheduled?.isPostponed) {
-    job.isPostponed = false;
-  }
-}
-
-/** Notes that a ready job was postponed. With a free turn, that took no time. */
-function followReturn(model: JobModel, job: Job): void {
-  const rule = model.postponeRule;
-  const hadFreeTurn =
-    rule?.hasRate && isCovered(model, job) && model.leader.group.returned.get(job.offset)?.at;
-  if (job.isPostponed || hadFreeTurn) {
-    job.waitedUnder = rule;
-  }
-  const freesKey = model.options.ordered === 'key' && mayExpire(model, job);
-  if (job.isPostponed && (hadFreeTurn || freesKey)) {
-    job.dueAt = Math.min(job.dueAt, model.now);
   }
 }

@@ -1,7 +1,8 @@
 // The rules of `postpone`, `retry --postponed` and `delete --search` in the model of jobs. Each
 // search selects a key.
 import * as assert from 'uvu/assert';
-import { type JobModel, mustWait } from './job-model.ts';
+import type { JobModel } from './job-model.ts';
+import { mustWait } from './postponed-jobs.ts';
 
 const group = 1;
 const by = 'operator';
@@ -14,11 +15,18 @@ export function postpone(model: JobModel): void {
   const key = random.pick(['x', 'y']);
   const rate = random.pick(['', '1/s']);
   const forMs = random.pick([2_000, 10_000]);
-  model.postponeRule = { key, hasRate: rate !== '', until: now + forMs };
+  const givesTurns = model.level < 9;
+  const whenIdle = !givesTurns && random.chance(0.6);
+  const maxLeased = givesTurns ? undefined : random.pick([undefined, undefined, 1]);
+  const until = now + forMs;
+  model.postponeRule = { key, until, givesTurns, hasRate: rate !== '', whenIdle, maxLeased };
+
   const reply = leader.ask({
     type: 'postpone',
     group,
     search: `key:${key}`,
+    ...(whenIdle && { whenIdle }),
+    ...(maxLeased && { maxLeased }),
     rate,
     partitions: 1,
     forMs,
@@ -57,14 +65,16 @@ export function deleteMatches(model: JobModel): void {
     return;
   }
   const key = model.random.pick(['x', 'y']);
-  const state = model.random.pick(['ready', 'scheduled', 'dead'] as const);
+  const state = model.random.pick(['ready', 'scheduled', 'postponed', 'dead'] as const);
   const counted = model.jobs.filter((job) => job.key === key);
   const messages = counted.map(({ offset, size }) => ({
     offset,
     size,
     from: model.leader.matchFrom(offset),
   }));
-  const jobs = counted.filter((job) => job.state === state);
+  const jobs = counted.filter((job) =>
+    state === 'postponed' ? job.state === 'scheduled' && job.isPostponed : job.state === state,
+  );
   const reply = model.leader.ask({ type: 'deleteMessages', group, state, messages, by });
   assert.equal(reply, { type: 'done', count: jobs.length });
   for (const job of jobs) {

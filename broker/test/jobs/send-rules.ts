@@ -124,7 +124,8 @@ function refusalOf(model: JobModel, message: Drawn, replaced: Job | undefined): 
     : undefined;
 }
 
-const isDue = ({ now }: JobModel, job: Job) => job.state === 'ready' || job.dueAt <= now;
+const isDue = ({ now }: JobModel, job: Job) =>
+  job.state === 'ready' || job.isPostponed || job.dueAt <= now;
 
 function accept(model: JobModel, answer: number | string, message: Drawn): void {
   const { dedupId, ttlMs, delayMs, maxDelayMs } = message;
@@ -160,7 +161,8 @@ function freeIdOfLateJobs(
   isReplaced: (holder: Job) => boolean,
 ): void {
   for (const holder of model.holders(dedupId).reverse()) {
-    const nextAttemptAt = Math.max(model.now, holder.state === 'scheduled' ? holder.dueAt : 0);
+    const hasDate = holder.state === 'scheduled' && !holder.isPostponed;
+    const nextAttemptAt = Math.max(model.now, hasDate ? holder.dueAt : 0);
     if (!isWaiting(holder) || isReplaced(holder) || nextAttemptAt < model.deadlineOf(holder)) {
       return;
     }

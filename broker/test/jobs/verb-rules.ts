@@ -1,15 +1,18 @@
 // The rule of each `chasqui queue` verb in the model of jobs. A rule makes the verb's request,
 // checks the answer, and changes the model's jobs. The test then compares them with the leader. A
 // verb without a row here fails the test.
+
 import * as assert from 'uvu/assert';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import { groupOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { postponedAt } from '../../core/groups/postponed-messages.ts';
 import type { SettleAction } from '../../core/partition/partition-input.ts';
 import { findInStore } from './find-in-store.ts';
-import { isLive, isWaiting, type Job, type JobModel, mustWait, never } from './job-model.ts';
+import { isLive, isWaiting, type Job, type JobModel, never } from './job-model.ts';
 import { type NoEffect, type OptionRule, queueOptionRules } from './option-rules.ts';
 import { deleteMatches, postpone, retryPostponed } from './postpone-rules.ts';
+import { hasConditions, hasPassedRule, mustWait } from './postponed-jobs.ts';
 import { correct, send, users } from './send-rules.ts';
 
 export interface VerbRule {
@@ -65,13 +68,12 @@ function receive(model: JobModel): void {
     model.leader.tell({ type: 'cancelReceive', group, id });
   }
   const grants = reply?.type === 'received' ? reply.grants : [];
-  // A released job is tested only by its next delivery. With a free turn, it is postponed and due
-  // in the same step.
-  const hadFreeTurn = ({ offset }: Job) =>
-    model.postponeRule?.hasRate && model.leader.group.returned.get(offset)?.at;
   for (const grant of grants) {
     const job = model.jobs.find(({ offset }) => offset === grant.lease.offset)!;
-    const mayRun = isWaiting(job) && job.dueAt <= model.now && model.deadlineOf(job) > model.now;
+    // A released job is tested only by its next delivery, and may pass the rule in the same step.
+    const hasPassed = hasPassedRule(model, job);
+    const isDue = job.dueAt <= model.now || (hasPassed && hasConditions(model));
+    const mayRun = isWaiting(job) && isDue && model.deadlineOf(job) > model.now;
     assert.ok(
       mayRun && !model.isPaused,
       `job ${job.offset} is delivered while it is ${job.state}, or too late`,
@@ -81,14 +83,15 @@ function receive(model: JobModel): void {
       `an option forbids the delivery of ${job.offset}`,
     );
     assert.not(
-      mustWait(model, job) && !hadFreeTurn(job),
+      mustWait(model, job) && !hasPassed,
       `job ${job.offset} is delivered, and should be postponed`,
     );
     assert.equal(
       [grant.lease.attempt, grant.lease.deadline],
       [job.attempts + 1, model.now + model.options.leaseMs!],
     );
-    Object.assign(job, { state: 'leased', grant });
+    Object.assign(job, { state: 'leased', grant, dueAt: Math.min(job.dueAt, model.now) });
+    job.isPostponed = hasPassed && hasConditions(model);
     model.deliveredAt.push(model.now);
   }
   // A receive that meets expired messages may end early.
@@ -96,13 +99,22 @@ function receive(model: JobModel): void {
   if (grants.length > 0 || model.isPaused || metExpired) {
     return;
   }
-  for (const job of model.inState('ready')) {
+  mustHaveNoneToDeliver(model);
+}
+
+/** Demands that an option holds back each job that an empty receive has left. */
+function mustHaveNoneToDeliver(model: JobModel): void {
+  const rules = drawableOptions(model.level).map(([, rule]) => rule);
+  const { whenIdle, hasRate, maxLeased } = model.postponeRule ?? {};
+  const fillsIdle = whenIdle && !hasRate && !maxLeased;
+  const postponed = model.inState('scheduled').filter(({ isPostponed }) => isPostponed);
+  for (const job of [...model.inState('ready'), ...(fillsIdle ? postponed : [])]) {
     const isHeldBack = rules.some(({ forbids, mayHoldBack = forbids }) =>
       mayHoldBack?.(model, job),
     );
     assert.ok(
-      isHeldBack || model.actual(job) !== 'ready',
-      `job ${job.offset} is ready, and was not delivered`,
+      isHeldBack || model.actual(job) !== job.state,
+      `job ${job.offset} is ${job.state}, and was not delivered`,
     );
   }
 }
@@ -168,7 +180,7 @@ function takeBack(model: JobModel, job: Job): void {
     model.expire(job);
   }
   // The rule of postponement may take the job after the answer.
-  const isPostponed = model.leader.group.scheduled.get(job.offset)?.isPostponed;
+  const isPostponed = postponedAt(model.leader.group, job.offset);
   assert.is(reply.type === 'takenBack' && reply.state, isPostponed ? 'ready' : model.actual(job));
 }
 
@@ -336,7 +348,10 @@ export const eventRules: Readonly<Record<string, VerbRule>> = {
     weight: 3,
     run: ({ leader }) => leader.tell({ type: 'trim', below: leader.rows.length }),
   },
-  upgrade: { weight: 1, run: (model) => void Object.assign(model, { level: 8 }) },
+  upgrade: {
+    weight: 1,
+    run: (model) => void Object.assign(model, { level: Math.min(9, model.level + 1) }),
+  },
   crash: {
     weight: 2,
     run(model) {

@@ -10,15 +10,39 @@ export const postponingMutants: readonly Mutant[] = [
   },
   {
     name: 'postponing: all matches get the same turn',
-    find: 'running.nextDueAt = dueAt + running.intervalMs;',
+    find: 'this.#nextTurnAt = turnAt + intervalMsOf(this.#rule);',
     replace: '',
     killer: { test: 'partition/postponing.test' },
   },
   {
     name: 'postponing: a match waits until it has expired',
-    find: 'if (!canWait(dueAt, deadline, now))',
-    replace: 'if (deadline < 0)',
-    killer: { test: 'partition/postponing.test' },
+    find: 'if (latest < end)',
+    replace: 'if (latest < 0)',
+    killer: { test: 'rule-conditions.test' },
+  },
+  {
+    name: 'postponing: a flood is released too late for the pace of the workers',
+    find: 'rest * jobMs * safety >= lifeMs',
+    replace: 'jobMs * safety >= lifeMs',
+    killer: { test: 'rule-conditions.test' },
+  },
+  {
+    name: 'postponing: unused turns are saved up',
+    find: 'return Math.max(this.nextTurnAt, now - turnKeptMs);',
+    replace: 'return Math.min(this.nextTurnAt, now + 1e15);',
+    killer: { test: 'rule-conditions.test' },
+  },
+  {
+    name: 'postponing: the matches starve after the time of their rule',
+    find: 'Math.floor(this.#overtakes / othersPerMatch)',
+    replace: '0',
+    killer: { test: 'rule-conditions.test' },
+  },
+  {
+    name: 'postponing: a rule ends while it has messages without a date',
+    find: 'const isOver = rule.until <= earliest && this.#mayEnd(group);',
+    replace: 'const isOver = rule.until <= earliest;',
+    killer: { test: 'rule-conditions.test' },
   },
   {
     name: 'postponing: the messages behind a match expire',
@@ -28,8 +52,8 @@ export const postponingMutants: readonly Mutant[] = [
   },
   {
     name: 'postponing: a rule fills the limit of scheduled messages',
-    find: 'else if (needsRoom && room < 1)',
-    replace: 'else if (needsRoom && room < -1e9)',
+    find: 'if (needsRoom && room < 1)',
+    replace: 'if (needsRoom && room < -1e9)',
     killer: { test: 'partition/postponing.test' },
   },
   {

@@ -1,7 +1,7 @@
 import { Entry, type IEntry, Outcome, PurgeScope } from '../../../proto/log/log-messages.ts';
 import { reachesNaively } from './naive-filter.ts';
 import { NaiveInboxes } from './naive-inboxes.ts';
-import { postpone, setPostponeRule } from './naive-postponing.ts';
+import { mayReturnEarly, postpone, setPostponeRule, shownState } from './naive-postponing.ts';
 import {
   accept,
   acceptFilled,
@@ -126,7 +126,7 @@ export class NaivePartition {
     } else if (returned) {
       this.#giveBack(returned);
     } else if (due) {
-      this.#due(due.group ?? 0, due.offsets ?? [], entry.timestamp ?? 0, Boolean(due.by));
+      this.#due(due, entry.timestamp ?? 0);
     } else if (redriven) {
       this.#redrive(redriven, entry.timestamp ?? 0);
     } else if (purged) {
@@ -488,29 +488,38 @@ export class NaivePartition {
       message.dueAt = one.dueAt ?? 0;
       message.hasFailed = true;
       message.isPostponed = false;
+      message.isStaged = false;
       message.state = message.dueAt > 0 ? 'scheduled' : 'waiting';
     }
   }
 
-  #due(group: number, offsets: readonly number[], now: number, isEarly: boolean): void {
-    const queue = this.#live(group);
+  #due(due: NonNullable<IEntry['due']>, now: number): void {
+    const queue = this.#live(due.group ?? 0);
+    const offsets = due.offsets ?? [];
+    const isEarly = Boolean(due.by);
     must(offsets.length > 0 && isAscending(offsets), 'due offsets ascend');
     for (const offset of offsets.toSorted((a, b) => find(queue, a).dueAt - find(queue, b).dueAt)) {
       const message = find(queue, offset);
-      must(message.state === 'scheduled', `${offset} comes due and is ${message.state}`);
+      must(shownState(message) === 'scheduled', `${offset} comes due and is ${message.state}`);
+      if (message.isStaged) {
+        must(!due.isStaged, `${offset} is staged twice`);
+        message.isStaged = false;
+        continue;
+      }
+      must(!due.isStaged || message.isPostponed === true, `${offset} is staged, not postponed`);
+      message.isStaged = Boolean(due.isStaged);
       must(!isBehind(queue, message), `${offset} comes due while an earlier message holds its id`);
       if (isEarly && !message.hasFailed && !message.isPostponed) {
         message.wasHurried = true;
       }
-      // A postponement ends early for a message that would expire behind it.
-      const freesKey = message.isPostponed && queue.isOrdered && message.key !== '';
+      const endsEarly = mayReturnEarly(queue, message);
       message.isPostponed = false;
       const isPause = message.hasFailed || message.attempts > 0;
       // A retry pause keeps its length when the leader's time jumps, so its date may not have come.
       const isShifted = isPause && Number.isFinite(this.#rightTime);
       const passed = Math.min(now, this.#rightTime);
       must(
-        isEarly || freesKey || isShifted || message.dueAt <= passed,
+        isEarly || endsEarly || isShifted || message.dueAt <= passed,
         `${offset} is due at ${message.dueAt}, not at ${passed}`,
         'early',
       );

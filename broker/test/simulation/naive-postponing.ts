@@ -1,4 +1,5 @@
 import type { IPostponeRule, IReturned } from '../../../proto/log/log-messages.ts';
+import { undatedAt } from '../../../proto/postponement.ts';
 import {
   find,
   inIntervals,
@@ -8,21 +9,41 @@ import {
 } from './naive-queue.ts';
 import { must } from './naive-violation.ts';
 
-export function setPostponeRule(queue: NaiveQueue, { search, rate, until }: IPostponeRule): void {
-  queue.postponeRule = search
-    ? { word: search, hasRate: Boolean(rate), until: until ?? 0 }
-    : undefined;
+export function setPostponeRule(queue: NaiveQueue, stored: IPostponeRule): void {
+  const { search, or, rate, whenIdle, maxLeased, until, isCorrected } = stored;
+  if (search) {
+    queue.postponeRule = {
+      words: [search, ...(or ?? [])],
+      hasConditions: Boolean(rate || whenIdle || maxLeased),
+      givesTurns: !isCorrected,
+      until: until ?? 0,
+    };
+    return;
+  }
+
+  for (const message of queue.messages) {
+    const isStranded = message.state === 'scheduled' && message.dueAt === undatedAt;
+    must(!isStranded, `the rule ends, and nothing brings ${message.offset} back`);
+    message.isStaged = false;
+  }
+  queue.postponeRule = undefined;
 }
 
 const isReadyOrPostponed = ({ state, isPostponed }: NaiveMessage) =>
   state === 'waiting' || (state === 'scheduled' && isPostponed === true);
+
+/** Whether a message matches a rule in its time, or may be taken over from an earlier rule. */
+function covers(rule: NonNullable<NaiveQueue['postponeRule']>, message: NaiveMessage, now: number) {
+  const matches = now < rule.until && rule.words.some((word) => message.payload.includes(word));
+  return matches || (!rule.givesTurns && message.wasPostponed === true);
+}
 
 /**
  * Postpones messages, after checking that the queue's rule covers them and that none would expire.
  */
 export function postpone(queue: NaiveQueue, entry: IReturned, now: number): void {
   const rule = queue.postponeRule;
-  must(rule !== undefined && now < rule.until, `queue ${queue.id} postpones without a rule`);
+  must(rule !== undefined, `queue ${queue.id} postpones without a rule`);
   const inOrder = inIntervals(queue, entry.intervals ?? []);
   const offsets = (entry.messages ?? []).map(({ offset }) => offset ?? 0);
   must(offsets.length > 0 && isAscending(offsets), 'postponed messages ascend');
@@ -38,13 +59,13 @@ export function postpone(queue: NaiveQueue, entry: IReturned, now: number): void
       message.isException || inOrder.includes(message),
       `${offset} is postponed without its interval`,
     );
-    must(message.payload.includes(rule.word), `${offset} is postponed and does not match`);
+    must(covers(rule, message, now), `${offset} is postponed and does not match`);
     must(
       one.size === message.size && one.attempts === message.attempts,
       `${offset} changes as it is postponed`,
     );
     must(
-      rule.hasRate ? dueAt >= now : dueAt === rule.until,
+      rule.hasConditions ? dueAt >= now : dueAt <= rule.until,
       `${offset} is postponed until ${dueAt}`,
     );
     must(
@@ -55,8 +76,19 @@ export function postpone(queue: NaiveQueue, entry: IReturned, now: number): void
       state: 'scheduled',
       isException: true,
       isPostponed: true,
+      isStaged: false,
       wasPostponed: true,
       dueAt,
     });
   }
+}
+
+/** The state that users see. A staged message counts as scheduled. */
+export const shownState = ({ state, isStaged }: NaiveMessage): NaiveMessage['state'] =>
+  state === 'waiting' && isStaged ? 'scheduled' : state;
+
+/** Whether a postponement may end early: by its rule, or so that its key does not expire. */
+export function mayReturnEarly(queue: NaiveQueue, { isPostponed, key }: NaiveMessage): boolean {
+  const holdsKey = queue.isOrdered && key !== '';
+  return isPostponed === true && (queue.postponeRule?.givesTurns === false || holdsKey);
 }

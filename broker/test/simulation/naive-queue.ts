@@ -37,6 +37,8 @@ export interface NaiveMessage {
   hasFailed?: boolean;
   isPostponed?: boolean;
   wasPostponed?: boolean;
+  /** Whether a waiting message is still postponed, although the leader may lease it. */
+  isStaged?: boolean;
   /** Whether a user made the message ready before its first due time. */
   wasHurried?: boolean;
   /**
@@ -94,9 +96,14 @@ export interface NaiveQueue {
   /** The offset and time from which the subscription is filled, or `nothing`. */
   readonly fill: string;
   isPaused: boolean;
-  /** The rule of postponement. Its search is one word. */
+  /** The rule of postponement. Each of its searches is one word. */
   postponeRule?:
-    | { readonly word: string; readonly hasRate: boolean; readonly until: number }
+    | {
+        readonly words: readonly string[];
+        readonly hasConditions: boolean;
+        readonly givesTurns: boolean;
+        readonly until: number;
+      }
     | undefined;
   readonly isOrdered: boolean;
   readonly isFair: boolean;

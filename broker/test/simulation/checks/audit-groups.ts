@@ -4,6 +4,7 @@ import type { GroupView } from '../../../router/lists/view-types.ts';
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router.ts';
 import type { BrowseState } from '../../../runtime/queries/partition-query.ts';
+import { shownState } from '../naive-postponing.ts';
 import {
   countsOf,
   intervalsNeeded,
@@ -92,7 +93,9 @@ async function auditCounts(simulation: Audited, group: LiveGroup): Promise<void>
   ledger.checks += 1;
   const messages = places.flatMap(({ queue }) => [...queue.former, ...queue.messages]);
   const live = messages.filter(isLive);
-  const { waiting, ...rest } = countsOf({ messages });
+  const { waiting, ...rest } = countsOf({
+    messages: messages.map((message) => ({ ...message, state: shownState(message) })),
+  });
   if (isSubscription && view.counts.accepted !== rest.accepted) {
     const kind = view.counts.accepted < rest.accepted ? 'missed' : 'misdirected';
     ledger.report(
@@ -130,7 +133,7 @@ async function auditBrowsing(
   ];
   const wanted = places.flatMap(({ partition, queue }) =>
     queue.messages
-      .filter((message) => message.state === modelState)
+      .filter((message) => shownState(message) === modelState)
       .map(
         ({ offset, attempts, payload, reason }) =>
           `${partition}-${offset} ${attempts} ${payload} ${reason}`,

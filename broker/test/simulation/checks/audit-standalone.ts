@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import { MemoryStorageAdapter } from '../../../../storage-adapters/memory-storage-adapter.ts';
+import { isStaged } from '../../../core/groups/postponed-messages.ts';
 import { placesOf } from '../../../core/routing/place.ts';
 import type { QueueRunner } from '../../../runtime/partition/partition-runner.ts';
 import { installSnapshot } from '../../../runtime/store/snapshot.ts';
@@ -133,7 +134,7 @@ function readyIn(
     return [];
   }
   const isFree = (offset: number) =>
-    group.stateOf(offset) === 'waiting' && !dispatcher?.isTaken(offset);
+    group.stateOf(offset) === 'waiting' && !isStaged(group, offset) && !dispatcher?.isTaken(offset);
   // On a full disk an expired message cannot be removed, but it must not be delivered.
   return queue.messages
     .filter(

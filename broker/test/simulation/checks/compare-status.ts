@@ -1,4 +1,5 @@
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
+import { shownState } from '../naive-postponing.ts';
 import type { NaiveMessage } from '../naive-queue.ts';
 import type { Audited } from './audited.ts';
 
@@ -43,7 +44,8 @@ export function compareStatus(
   );
 }
 
-function shownAs({ state }: NaiveMessage): string {
+function shownAs(message: NaiveMessage): string {
+  const state = shownState(message);
   return state === 'waiting' ? 'ready' : state;
 }
 

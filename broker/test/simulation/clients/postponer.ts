@@ -56,10 +56,16 @@ export class Postponer implements Participant {
   async #postpone(matches: GroupCalls['matches'], name: string, search: string): Promise<void> {
     const random = this.#random;
     const rate = random.chance(0.5) && { rate: `${random.between(20, 50)}/s` };
+    const whenIdle = random.chance(0.5) && { whenIdle: true };
+    const maxLeased = random.chance(0.3) && { maxLeased: random.between(1, 3) };
+    const or = random.chance(0.3) && { or: [random.pick(searches)] };
     await matches.postpone(this.#around.world.actor, name, {
       search,
       forMs: random.between(100, 2_000),
       ...rate,
+      ...whenIdle,
+      ...maxLeased,
+      ...or,
     });
   }
 
@@ -72,7 +78,13 @@ export class Postponer implements Participant {
 
   async #delete(matches: GroupCalls['matches'], name: string, search: string): Promise<void> {
     const { world } = this.#around;
-    const state = this.#random.pick(['ready', 'scheduled', 'retrying', 'dead'] as const);
+    const state = this.#random.pick([
+      'ready',
+      'scheduled',
+      'retrying',
+      'postponed',
+      'dead',
+    ] as const);
     const { ids, newestAt } = await matches.list(world.actor, name, { search, state, limit: 5 });
     if (newestAt === undefined) {
       return;

@@ -3,7 +3,7 @@
 import type { Incident } from '../../../proto/diagnosis/incidents.ts';
 import { rowOf } from '../../../proto/diagnosis/verdict.ts';
 import { culpritsIn } from '../../../proto/diagnosis/wait-findings.ts';
-import { errorWords, instantOf, runTimeWords } from '../../../proto/diagnosis/words.ts';
+import { errorWords, instantOf, listWords, runTimeWords } from '../../../proto/diagnosis/words.ts';
 import type { StoredIncident } from '../groups/incident-records.ts';
 import { type Findings, figuresIn, findingsIn, termsOfCause } from './known-findings.ts';
 import { withWords } from './trait-words.ts';
@@ -45,7 +45,7 @@ function publicWords(incident: StoredIncident): string {
     figures?.runTimeRoseAt && 'slower jobs',
     figures?.workersFellAt && 'fewer workers',
   ];
-  return causes.filter(Boolean).join(' and ');
+  return listWords(causes.filter((words) => words !== undefined));
 }
 
 function culpritWords(found: Findings): string {

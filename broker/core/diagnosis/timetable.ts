@@ -1,8 +1,5 @@
 // The examiner's timetable: when the next survey and each look are due, and whether the node has
 // time for them. Times are monotonic ms.
-//
-// A task is charged all the time in which the node's thread worked while it ran. That includes
-// other work, so a busy node examines more slowly, and never takes more than its share.
 import type { IncidentKind } from '../groups/incident-records.ts';
 
 /** A survey begins at least `ms` after the last, and so late that surveys take 1 % of the time. */
@@ -31,6 +28,8 @@ export interface Look extends Trouble {
   state?: string;
 }
 
+export type Task = 'survey' | Look;
+
 const keyOf = ({ group, kind }: Trouble): string => `${group} ${kind}`;
 
 export class Timetable {
@@ -45,7 +44,7 @@ export class Timetable {
   }
 
   /** The task to do now. An incident without a look goes before those that have had one. */
-  due(now: number): 'survey' | Look | undefined {
+  due(now: number): Task | undefined {
     if (now >= this.#surveyAt) {
       return 'survey';
     }
@@ -65,7 +64,7 @@ export class Timetable {
   }
 
   /** Charges a task, and sets the time of its repetition. */
-  done(task: 'survey' | Look, beganAt: number, costMs: number): void {
+  done(task: Task, beganAt: number, costMs: number): void {
     if (costMs > 0) {
       this.#costs.push({ at: beganAt + costMs, ms: costMs });
     }

@@ -53,6 +53,8 @@ export interface RemovedGroup {
 export class Garbage implements EndObserver {
   /** Log entries below this offset are kept only while they are needed. */
   floor = 0;
+  /** The checkpoints to write until no stored one has the erased findings of an incident. */
+  checkpointsOwed = 0;
   readonly #intervals = new Map<number, IntervalSet>();
   readonly #offsets: number[] = [];
   readonly #removedGroups: RemovedGroup[] = [];
@@ -138,6 +140,11 @@ export class Garbage implements EndObserver {
     this.#removedGroups.push(removed);
   }
 
+  /** Notes that findings were removed. A store keeps its last two checkpoints. */
+  findingsErased(): void {
+    this.checkpointsOwed = 2;
+  }
+
   /** Whether the entry at this offset holds the reason of a dead letter. */
   isReason(offset: number): boolean {
     return this.#reasons.has(offset);
@@ -172,6 +179,7 @@ export class Garbage implements EndObserver {
       [...set].map(([from, to]) => ({ group, from, to })),
     );
     this.#intervals.clear();
+    this.checkpointsOwed = Math.max(0, this.checkpointsOwed - 1);
     const offsets = this.#offsets.splice(0).sort((a, b) => a - b);
     return { offsets, intervals, removedGroups: this.#removedGroups.splice(0), floor: this.floor };
   }

@@ -7,7 +7,6 @@ import {
   type IGroupDefined,
   type IGroupRemoved,
   type IGroupSealed,
-  type IIncident,
   type ILeases,
   type IMessage,
   type IRedriven,
@@ -15,7 +14,6 @@ import {
   PartState,
   PurgeScope,
 } from '../../../proto/log/log-messages.ts';
-import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { assert, fail } from '../assert.ts';
 import { DedupTable, type KnownId } from '../dedup/dedup-table.ts';
 import { PackedDedupIds } from '../dedup/packed-dedup-ids.ts';
@@ -36,7 +34,7 @@ import { type EndObserver, Garbage } from './garbage.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { advanceSeek, beginSeek } from './group-seek.ts';
 import { decodeGroupState } from './group-state.ts';
-import { erased, withChange } from './incident-records.ts';
+import { IncidentTable } from './incident-table.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
 import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { decodePostponeRule } from './postpone-rule.ts';
@@ -72,8 +70,6 @@ export class GroupFold implements Fold {
   readonly moving = new Set<DeliveryGroup>();
   /** Groups that may have leases logged for a planned leader change. */
   readonly leasing = new Set<DeliveryGroup>();
-  /** Groups that have records of incidents. */
-  readonly withIncidents = new Set<DeliveryGroup>();
   /** The queue or subscriptions that received the most recently applied message. */
   reached: readonly DeliveryGroup[] = [];
   /**
@@ -112,6 +108,7 @@ export class GroupFold implements Fold {
   readonly exceptionParts = new ExceptionParts(this.#dirty);
   readonly inboxes = new Inboxes(this.garbage, this.#dirty);
   readonly schedules = new ScheduleTable(this.#dirty);
+  readonly incidents = new IncidentTable(this.garbage, this.#dirty);
 
   // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one flat list of all kinds, the frequent ones first
   apply(offset: number, entry: IEntry): void {
@@ -160,7 +157,7 @@ export class GroupFold implements Fold {
     } else if (entry.inboxDefined) {
       this.#defineInbox(entry.inboxDefined);
     } else if (entry.incidentsChanged) {
-      this.#changeIncidents(entry.incidentsChanged.changes ?? []);
+      this.incidents.change(entry.incidentsChanged.changes ?? [], (id) => this.#group(id));
     } else if (entry.movedAgain) {
       this.lastMove = offset;
     } else if (entry.runSkipped) {
@@ -195,19 +192,6 @@ export class GroupFold implements Fold {
   #setPostponeRule(offset: number, { postponeRule: rule, timestamp }: IEntry): void {
     const decoded = decodePostponeRule({ ...rule, offset, since: timestamp ?? 0 });
     this.#group(rule!.group).setPostponeRule(decoded, offset);
-  }
-
-  #changeIncidents(changes: readonly IIncident[]): void {
-    for (const change of changes) {
-      const group = this.#group(change.group);
-      group.incidents = withChange(group.incidents, change);
-      this.#classify(group);
-    }
-  }
-
-  #eraseIncidents(id: number | null | undefined): void {
-    const group = this.#group(id);
-    group.incidents = group.incidents.map(erased);
   }
 
   #redrive(entryOffset: number, redriven: IRedriven, timestamp: number): void {
@@ -434,6 +418,7 @@ export class GroupFold implements Fold {
 
   #add(group: DeliveryGroup): void {
     this.groups.set(group.id, group);
+    this.incidents.classify(group);
     this.#classify(group);
     if (group.handOver.hasLeases) {
       this.leasing.add(group);
@@ -547,10 +532,10 @@ export class GroupFold implements Fold {
 
   #purge(id: number | null | undefined, scope: number): void {
     const group = this.#group(id);
-    this.#eraseIncidents(id);
     if (scope !== PurgeScope.PURGE_DEAD) {
       group.purgeWaiting();
     }
+    this.incidents.erase(group);
     this.#classify(group);
     if (scope !== PurgeScope.PURGE_WAITING) {
       group.purgeDead();
@@ -597,7 +582,7 @@ export class GroupFold implements Fold {
 
   /**
    * Updates the sets of groups that are backfilling, seeking, closed for deletion or moving dead
-   * letters, or that have incidents.
+   * letters.
    */
   #classify(group: DeliveryGroup): void {
     const include = (set: Set<DeliveryGroup>, isMember: boolean) =>
@@ -605,7 +590,6 @@ export class GroupFold implements Fold {
     include(this.filling, group.fillFrom !== undefined);
     include(this.seeking, group.seek !== undefined);
     include(this.sealed, group.seal !== undefined);
-    include(this.withIncidents, group.incidents.length > 0);
     include(this.moving, group.definition.deadTo !== undefined);
   }
 
@@ -662,13 +646,11 @@ export class GroupFold implements Fold {
     topic.trim(below);
     if (trimmed.clearsRetained) {
       this.retained.clear(id);
-      for (const group of this.withIncidents) {
-        if (firstLevel(group.definition.filter) === topic.definition.name) {
-          this.#eraseIncidents(group.id);
-        }
-      }
     } else {
       this.retained.expire(id, timestamp);
+    }
+    if (trimmed.by) {
+      this.incidents.eraseOfTopic(topic.definition.name);
     }
     this.#dirty.add(id);
   }
@@ -688,8 +670,8 @@ export class GroupFold implements Fold {
     const topic = this.topics.get(id);
     if (group !== undefined) {
       group.end();
+      this.incidents.remove(group);
       this.#subscriptions.remove(group);
-      this.withIncidents.delete(group);
       for (const set of [this.filling, this.seeking, this.sealed, this.leasing, this.moving]) {
         set.delete(group);
       }

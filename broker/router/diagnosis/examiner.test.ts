@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { limits } from '../../../proto/limits.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
@@ -18,12 +19,19 @@ async function withQueue(...bodies: Body[]): Promise<void> {
   }
 }
 
+/** Creates the topic `t` with one partition, and a subscription of builds. */
+async function subscribe(rig: RuntimeRig, filter: string): Promise<Builds> {
+  await rig.router.topics.create(ann, 't', { partitions: 1 });
+  await rig.router.subscriptions.put(ann, 's', { filter }, {});
+  return buildsOf(rig, 'subscription', 's', { topic: { name: 't', path: 'builds' } });
+}
+
 const admin = { user: 'root', admin: true };
 const searchesOf = (reasons: readonly Reason[]) =>
   reasons.flatMap(({ findings = [] }) => findings.flatMap(({ search }) => search ?? []));
 const stored = ({ runtime }: RuntimeRig) =>
   runtime.queueRunners.flatMap(({ log }) =>
-    [...log.fold.withIncidents].flatMap((g) => g.incidents),
+    [...log.fold.incidents.groups].flatMap((g) => g.incidents),
   );
 const rejectP7 = (project: string) => (project === 'p7' ? { error: 'no licence' } : 'ack');
 
@@ -111,10 +119,21 @@ test('after a restart, jobs that got slower are not called as before, and keep t
   );
 });
 
+test('after a restart, a figure that had not changed is measured again', () =>
+  withQueue(
+    (q) => flood(q),
+    async (q) => {
+      q.workers.splice(1);
+      await q.work(70);
+      const { facts } = (await q.why())[0]!;
+      assert.equal(facts, { ...facts, arrivalsBefore: 3.86, workersBefore: 4, workersAfter: 1 });
+    },
+  ));
+
 test('a look that knows less keeps the finding, and a fresh comparison falls back on it', () =>
   withQueue(async (q, { runtime, router }) => {
     await flood(q);
-    const runner = runtime.queueRunners.find(({ log }) => log.fold.withIncidents.size > 0)!;
+    const runner = runtime.queueRunners.find(({ log }) => log.fold.incidents.groups.size > 0)!;
     runner.tell({ type: 'trim', below: runner.log.highWatermark });
     await q.work(80);
 
@@ -175,19 +194,15 @@ test('dead letters keep their culprit when their successes have left the history
 
 test('a subscription is examined even if its first partition is calm', () =>
   withRuntime(async (rig) => {
-    const { router } = rig;
-    await router.topics.create(ann, 't', { partitions: 1 });
-    await router.subscriptions.put(ann, 's', { filter: '*/builds' }, {});
-    assert.is.not((await router.topics.get(ann, 't')).partitions[0], 1);
-    const to = () => ({ topic: { name: 't', path: 'builds' } });
-    const s = buildsOf(rig, { name: 's', kind: 'subscription', to });
+    const s = await subscribe(rig, '*/builds');
+    assert.is.not((await rig.router.topics.get(ann, 't')).partitions[0], 1);
 
     await flood(s);
     assert.equal(
       (await s.incidents()).map(({ summary }) => summary),
       ['a flood with project wonka'],
     );
-    assert.is(rig.runtime.runner(1)!.log.fold.withIncidents.size, 1);
+    assert.is(rig.runtime.runner(1)!.log.fold.incidents.groups.size, 1);
   }));
 
 test('a caller who may only see the queue gets no value and no error', () =>
@@ -232,11 +247,11 @@ test('a purge erases the findings for good, and keeps the times', () =>
     assert.not.match(JSON.stringify(stored(rig)), 'wonka');
   }));
 
-for (const [historyMs, then] of [
-  [7_200_000, 3_600_000],
-  [600_000, 600_000],
+for (const [title, historyMs, then] of [
+  ['shortening the history erases the findings', 7_200_000, 3_600_000],
+  ['a history of under an hour limits the age of findings', 600_000, 600_000],
 ] as const) {
-  test(`a history of ${historyMs} ms and then ${then} ms erases the findings`, () =>
+  test(title, () =>
     withQueue(async (q, rig) => {
       await rig.router.updateSettings(admin, { historyMs });
       await flood(q);
@@ -247,7 +262,8 @@ for (const [historyMs, then] of [
       await q.pass(600_000);
       assert.not.match(JSON.stringify(stored(rig)), 'wonka');
       assert.is((await q.incidents())[0]!.isErased, true);
-    }));
+    }),
+  );
 }
 
 test('a queue keeps its last five incidents for three days, and a short pause ends none', () =>
@@ -274,6 +290,39 @@ test('a queue keeps its last five incidents for three days, and a short pause en
     assert.is(stored(rig).length, 5);
     await q.pass(600_000);
     assert.is(stored(rig).length, 0);
+  }));
+
+test('a purge that commits during a look keeps its values out of the log', () =>
+  withQueue(async (q, rig) => {
+    const { runtime, router } = rig;
+    const { query } = runtime;
+    runtime.query = async (runner, asked, signal) => {
+      const answer = await query.call(runtime, runner, asked, signal);
+      if (asked.type === 'waitSample') {
+        await router.queues.purge(ann, 'q', 'dead');
+      }
+      return answer as never;
+    };
+    await flood(q);
+
+    const { partition, log } = runtime.queueRunners.find(({ log }) => log.fold.groups.size > 0)!;
+    const rows = await rig.storage.read(partition, 0, log.logEnd, { rows: 9_999, bytes: 1e8 });
+    const changes = rows.flatMap(
+      ({ bytes }) => Entry.decode(bytes).incidentsChanged?.changes ?? [],
+    );
+    assert.ok(changes.length > 0);
+    assert.not.match(JSON.stringify(changes), 'wonka');
+  }));
+
+test('the purge of a topic erases the findings of its subscriptions', () =>
+  withRuntime(async (rig) => {
+    const s = await subscribe(rig, 't/builds');
+    await flood(s);
+    await rig.router.topics.purge(ann, 't');
+    assert.equal(
+      stored(rig).map(({ findings }) => findings),
+      [''],
+    );
   }));
 
 test('a deleted queue takes its records with it', () =>

@@ -43,7 +43,7 @@ import {
   findingsIn,
   mergeFindings,
 } from '../../core/diagnosis/known-findings.ts';
-import { type Look, Timetable } from '../../core/diagnosis/timetable.ts';
+import { type Look, type Task, Timetable } from '../../core/diagnosis/timetable.ts';
 import {
   changeOf,
   type IncidentChange,
@@ -54,6 +54,7 @@ import {
 } from '../../core/groups/incident-records.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
+import { WorkMeter } from '../../runtime/queries/work-meter.ts';
 import type { Directory } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/views.ts';
@@ -87,7 +88,7 @@ export class Examiner {
     return this.#running;
   }
 
-  #due(): 'survey' | Look | undefined {
+  #due(): Task | undefined {
     const { runtime, catalog } = this.#directory;
     const mayWork =
       !runtime.notServing && !runtime.isStoreAway && catalog.featureLevel >= incidentsFeatureLevel;
@@ -97,17 +98,25 @@ export class Examiner {
   async #run(): Promise<void> {
     const { runtime } = this.#directory;
     for (let task = this.#due(); task !== undefined; task = this.#due()) {
-      const { busyMs, steadyNow } = runtime;
+      const beganAt = runtime.steadyNow;
       const timeout = new AbortController();
       const stopTimer = runtime.after(taskMsMax, () => timeout.abort());
-      const survey = new LeaderSurvey(this.#directory, undefined, timeout.signal);
+      const meter = new WorkMeter(timeout.signal, () => runtime.busyMs);
 
       // A group may be deleted, or a leader may move, at any step. An error's text may hold values,
       // so it is not logged. A fault of the comparison shows in `queue why` too.
-      await (task === 'survey' ? this.#survey(survey) : this.#look(survey, task)).catch(() => {});
+      await this.#perform(task, timeout.signal).catch(() => {});
       stopTimer();
-      this.#timetable.done(task, steadyNow, runtime.busyMs - busyMs);
+      this.#timetable.done(task, beganAt, meter.ms);
     }
+  }
+
+  async #perform(task: Task, signal: AbortSignal): Promise<void> {
+    const survey = new LeaderSurvey(this.#directory, undefined, signal);
+    // The node's tick goes on first.
+    await Promise.resolve();
+    await survey.pace.giveWay();
+    await (task === 'survey' ? this.#survey(survey) : this.#look(survey, task));
   }
 
   async #survey(survey: LeaderSurvey): Promise<void> {
@@ -172,7 +181,7 @@ export class Examiner {
 
   #tidy(runner: QueueRunner): Promise<boolean> {
     const keeping = keepingOf(this.#directory);
-    const groups = [...runner.log.fold.withIncidents];
+    const groups = [...runner.log.fold.incidents.groups];
     return this.#write(
       runner,
       groups.flatMap((group) => tidyingOf(group, keeping)),
@@ -220,7 +229,7 @@ export class Examiner {
       return false;
     }
     const bytesMax = limits.incidentBytesMax / this.#directory.ports.all.length;
-    const changes = withinBudget(runner.log.fold.withIncidents, wanted, bytesMax);
+    const changes = withinBudget(runner.log.fold.incidents.groups, wanted, bytesMax);
     const reply = await runner.request({ type: 'recordIncidents', changes });
     return reply.type === 'done' && reply.count > 0;
   }
@@ -238,7 +247,7 @@ const incidentsOf = (runner: QueueRunner, group: number): readonly StoredInciden
   runner.log.fold.groups.get(group)?.incidents ?? [];
 
 const lastingIn = (runner: QueueRunner) =>
-  [...runner.log.fold.withIncidents].flatMap(({ id: group, incidents }) =>
+  [...runner.log.fold.incidents.groups].flatMap(({ id: group, incidents }) =>
     incidents.filter(isOpen).map(({ kind }) => ({ group, kind })),
   );
 

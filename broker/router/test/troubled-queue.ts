@@ -14,24 +14,23 @@ type Job = (project: string, worker: string) => 'ack' | 'hold' | { readonly erro
 
 /**
  * A queue or subscription of builds with four workers, on a test clock. Each step of the clock
- * waits for the examiner. `to` gives the destination of a project's builds.
+ * waits for the examiner. `to` is the destination of the builds.
  */
 export function buildsOf(
   { router, clock }: RuntimeRig,
-  {
-    name = 'q',
-    kind = 'queue' as 'queue' | 'subscription',
-    to = (_project: string): object => ({ queue: name }),
-  } = {},
+  kind: 'queue' | 'subscription' = 'queue',
+  name = 'q',
+  to: object = { queue: name },
 ) {
   const groups = kind === 'queue' ? router.queues : router.subscriptions;
+  const workers = ['web-1', 'web-2', 'web-3', 'web-4'];
   let sent = 0;
 
   async function send(length: number, only?: string): Promise<void> {
     const messages = Array.from({ length }, () => {
       const project = only ?? `p${(sent++ * 7) % 20}`;
       const payload = Buffer.from(JSON.stringify({ project }));
-      return { ...blank, queue: '', sequence: undefined, payload, ...to(project) };
+      return { ...blank, queue: '', sequence: undefined, payload, ...to };
     });
     while (messages.length > 0) {
       await router.send(ann, messages.splice(0, 500), {});
@@ -59,13 +58,13 @@ export function buildsOf(
   }
 
   return {
+    workers,
     send,
     pass,
     /** In each second, four builds arrive, and each worker runs up to `max`. */
     async work(seconds: number, job: Job = () => 'ack', max = 1): Promise<void> {
       for (let second = 0; second < seconds; second++) {
         await send(4);
-        const workers = ['web-1', 'web-2', 'web-3', 'web-4'];
         const settles = await Promise.all(workers.map((worker) => run(worker, max, job)));
         await pass(1_000);
         await Promise.all(settles.map((settle) => settle()));

@@ -70,6 +70,6 @@ export function storedIncidents(
   { group }: QueryOf<'incidents'>,
 ): Answers['incidents'] {
   const groups =
-    group === undefined ? [...fold.withIncidents] : [fold.groups.get(group) ?? []].flat();
+    group === undefined ? [...fold.incidents.groups] : [fold.groups.get(group) ?? []].flat();
   return groups.map(({ id, incidents }) => ({ id, incidents }));
 }

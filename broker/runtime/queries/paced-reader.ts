@@ -26,6 +26,7 @@ import type { Steps } from '../../../proto/steps.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import { WorkMeter } from './work-meter.ts';
 
 /**
  * The time that paced work may take in one turn of the event loop. The simulator lifts it, because
@@ -64,10 +65,12 @@ const lineOfReads = new PacedLine();
 /** Splits long work into short turns of the event loop, and stops it when `signal` aborts. */
 export class Pace {
   readonly #signal: AbortSignal | undefined;
+  readonly #meter: WorkMeter | undefined;
   readonly #line: PacedLine;
 
   constructor(signal?: AbortSignal, line = lineOfReads) {
     this.#signal = signal;
+    this.#meter = WorkMeter.of(signal);
     this.#line = line;
   }
 
@@ -80,6 +83,7 @@ export class Pace {
       await turn;
     }
     stopIfAborted(this.#signal);
+    this.#meter?.step();
   }
 
   /** Runs all steps, and gives way before each. */

@@ -309,6 +309,9 @@ export class Maintenance {
     if (isLong && age >= checkpointMs) {
       return true;
     }
+    if (age >= garbageMs && log.fold instanceof GroupFold && log.fold.garbage.checkpointsOwed > 0) {
+      return true;
+    }
     if (age < garbageMs || !hasGarbage(log, progress)) {
       return false;
     }

@@ -10,6 +10,7 @@ import { edge } from './edge.bench.ts';
 import { failures } from './failures.bench.ts';
 import { guards } from './guards.bench.ts';
 import { idle } from './idle.bench.ts';
+import { incidents } from './incidents.bench.ts';
 import { atTheLimits, clusterAtTheLimits } from './limits.bench.ts';
 import { matches } from './matches.bench.ts';
 import { fleet, mqtt } from './mqtt.bench.ts';
@@ -38,6 +39,7 @@ const longQuestions: readonly Question[] = [
   edge,
   idle,
   causes,
+  incidents,
   timings,
   failures,
   matches,

@@ -1,0 +1,95 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Incident } from '../../proto/diagnosis/incidents.ts';
+import { type BenchBroker, startBroker } from './bench-broker.ts';
+import { createQueues } from './create-queues.ts';
+import { readThreadTimes, sumTimes } from './measure.ts';
+import type { Answer, Finding, Question, Scale } from './question.ts';
+
+const atOnce = 50;
+const minuteMs = 60_000;
+/** The benchmark gives up after this many minutes. */
+const minutesMax = 30;
+
+async function forEach(queues: readonly string[], act: (queue: string) => Promise<unknown>) {
+  for (let start = 0; start < queues.length; start += atOnce) {
+    await Promise.all(queues.slice(start, start + atOnce).map(act));
+  }
+}
+
+/** Gives each queue usual work, and then a flood of one project. No queue is late yet. */
+async function flood({ client: { messages } }: BenchBroker, queues: readonly string[]) {
+  const send = (queue: string, length: number, project?: string) =>
+    messages.send(
+      Array.from({ length }, (_, id) => ({ queue, payload: { id, project: project ?? `p${id}` } })),
+    );
+  const work = async (queue: string) => {
+    await send(queue, 10);
+    const received = await messages.receive(queue, { max: 10 });
+    await messages.settle(queue, { ack: received.map(({ lease }) => lease) });
+  };
+
+  for (let round = 0; round < 4; round++) {
+    await forEach(queues, work);
+    await pause(3_000);
+  }
+  await forEach(queues, (queue) => send(queue, 300, 'wonka'));
+}
+
+/** The CPU time of all threads of the node in a period without requests, in percent of a core. */
+async function shareOfCore({ processes }: BenchBroker, ms: number): Promise<number> {
+  const cpuMs = () => sumTimes(readThreadTimes([processes[0]!.pid])) / 1_000;
+  const before = cpuMs();
+  await pause(ms);
+  return (100 * (cpuMs() - before)) / ms;
+}
+
+async function answer(scale: Scale): Promise<Answer> {
+  await using node = await startBroker(scale);
+  const names = Array.from({ length: scale.queues }, (_, n) => `q-${n}`);
+  const late = names.slice(0, scale.queues / 10);
+  scale.note(`creating ${names.length} queues, and flooding ${late.length} of them`);
+  await createQueues(node.client, names);
+  await flood(node, late);
+
+  await pause(minuteMs / 4); // The node is still busy with checkpoints.
+  const idle = await shareOfCore(node, minuteMs / 2);
+
+  const lateAt = Date.now();
+  await forEach(late, (queue) => node.client.queues.update(queue, { lateAfterMs: 1_000 }));
+  const shares: number[] = [];
+  for (let minute = 1; minute <= minutesMax; minute++) {
+    shares.push(await shareOfCore(node, minuteMs));
+    const incidents: Incident[] = [];
+    await forEach(late, async (queue) =>
+      incidents.push(...(await node.client.queues.incidents(queue))),
+    );
+    const examined = incidents.filter(({ findings }) => findings);
+    scale.note(`minute ${minute}: ${shares.at(-1)!.toFixed(1)} %, ${examined.length} examined`);
+    if (examined.length < late.length) {
+      continue;
+    }
+
+    const secondsUntil = (field: 'since' | 'examinedAt') =>
+      (Math.max(...incidents.map((one) => Date.parse(one[field]))) - lateAt) / 1_000;
+    const findings: Finding[] = [
+      { what: `${names.length} queues, none late`, value: idle, unit: '% of a core' },
+      {
+        what: `${late.length} of them late: the worst minute, above that`,
+        value: Math.max(...shares) - idle,
+        unit: '% of a core',
+        atMost: 5,
+      },
+      { what: 'until all have a record', value: secondsUntil('since'), unit: 's' },
+      { what: 'until all have findings', value: secondsUntil('examinedAt'), unit: 's' },
+      { what: 'all records as JSON', value: JSON.stringify(incidents).length / 1_000, unit: 'KB' },
+    ];
+    return { rows: [], findings, durability: node.durability };
+  }
+  throw new Error(`Some queues had no findings after ${minutesMax} minutes.`);
+}
+
+export const incidents: Question = {
+  name: 'incidents',
+  asks: 'What does the node spend on 1,000 queues that turn late together?',
+  answer,
+};

@@ -44,4 +44,22 @@ export const diagnosisMutants: readonly Mutant[] = [
     replace: 'const isCatchingUp = false;',
     killer: { test: 'router/diagnosis/lateness.test' },
   },
+  {
+    name: 'diagnosis: a look that knows less replaces a finding',
+    find: 'const { merged, hasOld } = mergeFindings(fresh, findingsIn(incident));',
+    replace: 'const { merged, hasOld } = mergeFindings(fresh);',
+    killer: { test: 'diagnosis/examiner.test' },
+  },
+  {
+    name: 'diagnosis: a new leader ignores the recorded figures of before',
+    find: 'if (own.some(({ openIncidents }) => openIncidents)) {',
+    replace: 'if (own.length < 0) {',
+    killer: { test: 'diagnosis/examiner.test' },
+  },
+  {
+    name: 'diagnosis: erased findings stay in the previous checkpoint',
+    find: 'this.checkpointsOwed = 2;',
+    replace: 'this.checkpointsOwed = 0;',
+    killer: { test: 'erased-incidents.test' },
+  },
 ];

@@ -225,6 +225,16 @@ test('a rule with conditions says them, and its messages have no date in the yea
     assert.not.match(JSON.stringify([rows, status]), 'dueAt');
   }));
 
+test('a subscription says the real total of a limit that its partitions share', () =>
+  withCommands(async ({ run }) => {
+    succeeded(await run('topic create news --partitions 2'));
+    succeeded(await run('sub create s news/#'));
+
+    const { err, rows } = succeeded(await run('sub postpone s --search a --max-leased 1 --yes'));
+    assert.is(rows[0].rule.maxLeased, 2);
+    assert.match(err, 'The limit is 2 instead of 1');
+  }));
+
 test('postpone warns of each limit that its messages will fill', () =>
   withCommands(async ({ run }) => {
     const warningFor = async (name: string, ...options: string[]) => {

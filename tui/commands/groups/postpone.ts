@@ -193,7 +193,7 @@ function limitText(
 
   const harm =
     overflow === 'reject' ? 'refuses the sends of the others too' : 'drops postponed messages';
-  const wayOut = `Raise the limit with ${noun} update, or make room with ${noun} delete --state postponed.`;
+  const wayOut = `Raise the limit with ${noun} update, or make room with ${noun} delete --search … --state postponed.`;
   return `Postponed messages fill the ${word}'s ${sizes.join(' and its ')}. A full ${word} ${harm}. ${wayOut}`;
 }
 
@@ -239,11 +239,11 @@ function resultText({ rule, ready }: Postponement): string[] {
   const conditions = conditionsText(rule);
   const lines = [
     `${thousandsText(count)} postponed${last ?? ''}. ${readyNow}`,
-    conditions ? `Matches run ${conditions}.` : allAtOnce,
     lastDueAt === undefined &&
       (hasEnded(rule)
         ? 'The rule has ended, and covers no further matches.'
         : `The rule covers further matches until ${clockText(rule.until)}.`),
+    conditions ? `Matches run ${conditions}.` : allAtOnce,
     leftExpiring > 0 &&
       `${thousandsText(leftExpiring)} left ready: they, or messages of their key, would have expired.`,
     leftOverLimit > 0 &&

@@ -21,6 +21,7 @@ import { keepCharts } from './runtime/charts/keep-charts.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
 import { queueFigures } from './runtime/figures/queue-figures.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
+import { processCpuMs } from './runtime/queries/work-meter.ts';
 import { RecordsDistrusted } from './runtime/recovery/admission.ts';
 import { prepareDataFolder, removeNodeFiles, writeNodeFile } from './runtime/store/data-folder.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
@@ -221,6 +222,7 @@ async function assembleNode(
   const runtime: NodeRuntime = new NodeRuntime({
     onJournalWritten: metrics.journalWrote,
     busyMs: () => performance.now() - performance.nodeTiming.idleTime,
+    cpuMs: processCpuMs,
     events,
     name: settings.node,
     about: () => ({ address: addresses[0] ?? '', version, startedAt }),

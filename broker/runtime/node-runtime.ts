@@ -71,6 +71,8 @@ export interface RuntimeOptions extends NodeBasics {
    * as idle.
    */
   readonly busyMs?: () => number;
+  /** Returns the CPU time of the process. Without it, background work counts as free. */
+  readonly cpuMs?: () => number;
   /** Reports the duration and size of each group commit to the store, for metrics. */
   readonly onJournalWritten?: ((seconds: number, bytes: number) => void) | undefined;
 }
@@ -340,9 +342,9 @@ export class NodeRuntime {
     return this.#options.clock.steady();
   }
 
-  /** The total time that the node's thread has spent working, in ms. */
-  get busyMs(): number {
-    return this.#options.busyMs?.() ?? 0;
+  /** The CPU time that the node's process has used, in ms. */
+  get cpuMs(): number {
+    return this.#options.cpuMs?.() ?? 0;
   }
 
   /** Why the node does not serve; undefined when it does. */

@@ -8,7 +8,7 @@ export const recentDeadMs = 3_600_000;
 /** Fewer failures are normal: this share of the recent attempts, and so many of them. */
 export const failingMin = { failures: 5, percent: 10 };
 /** Dead letters have stopped coming after this pause. */
-const dyingMs = 60_000;
+export const dyingMs = 60_000;
 /** A single late ack may follow from a pause of its worker. */
 const lateAcksMin = 2;
 

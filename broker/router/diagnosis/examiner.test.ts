@@ -192,6 +192,15 @@ test('dead letters keep their culprit when their successes have left the history
     assert.ok(dead!.examinedAt);
   }));
 
+test('old dead letters do not explain a new incident', () =>
+  withQueue(async (q) => {
+    await q.work(90, rejectP7, 100);
+    await q.pass(60_000);
+    await q.pass(600_000);
+    await q.work(7, () => ({ error: 'disk full' }), 100);
+    assert.is((await q.incidents())[0]!.summary, 'disk full');
+  }));
+
 test('a subscription is examined even if its first partition is calm', () =>
   withRuntime(async (rig) => {
     const s = await subscribe(rig, '*/builds');

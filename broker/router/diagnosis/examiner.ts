@@ -25,6 +25,9 @@
 //
 // The examiner's own memory is only a timetable, and no write is repeated. After a refusal or an
 // error, the next survey or look finds the same difference between the group and its record.
+
+import { dyingMs } from '../../../proto/diagnosis/failed-attempts.ts';
+import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
@@ -52,6 +55,7 @@ import {
   openIncident,
   type StoredIncident,
 } from '../../core/groups/incident-records.ts';
+import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { WorkMeter } from '../../runtime/queries/work-meter.ts';
@@ -59,7 +63,7 @@ import type { Directory } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/views.ts';
 import { explainFailures } from './explain-failures.ts';
-import { compareWaitsOf, type Judged } from './explain-group.ts';
+import { askForErrors, compareWaitsOf, type Judged } from './explain-group.ts';
 import { keepingOf } from './list-incidents.ts';
 
 /** The examiner reads everything. The answers decide who sees the values. */
@@ -101,7 +105,7 @@ export class Examiner {
       const beganAt = runtime.steadyNow;
       const timeout = new AbortController();
       const stopTimer = runtime.after(taskMsMax, () => timeout.abort());
-      const meter = new WorkMeter(timeout.signal, () => runtime.busyMs);
+      const meter = new WorkMeter(timeout.signal, () => runtime.cpuMs);
 
       // A group may be deleted, or a leader may move, at any step. An error's text may hold values,
       // so it is not logged. A fault of the comparison shows in `queue why` too.
@@ -208,7 +212,7 @@ export class Examiner {
     }
 
     survey.waitForSlowLeaders();
-    const fresh = incident.isErased ? {} : await compare(survey, judged, look.kind);
+    const fresh = incident.isErased ? {} : await compare(survey, judged, incident);
     const { merged, hasOld } = mergeFindings(fresh, findingsIn(incident));
     const change = {
       ...changeOf(record.id, incident),
@@ -251,13 +255,23 @@ const lastingIn = (runner: QueueRunner) =>
     incidents.filter(isOpen).map(({ kind }) => ({ group, kind })),
   );
 
-async function compare(survey: LeaderSurvey, judged: Judged, kind: IncidentKind) {
+async function compare(survey: LeaderSurvey, judged: Judged, { kind, since }: StoredIncident) {
   if (kind === 'late') {
     const reasons = await compareWaitsOf(survey, judged);
     return { findings: reasons.flatMap(({ findings = [] }) => findings) };
   }
+
   const reasons = await explainFailures(survey, judged.record, judged.reasons);
-  return { causes: reasons.flatMap(({ causes = [] }) => causes) };
+  const counted = await askForErrors(survey, judged.record);
+  const counts = counted.flatMap(({ errors }) => errors?.counts ?? []);
+  // The dead letters of an earlier time do not explain this incident.
+  const isOld = ({ id }: FailureCause) => {
+    const same = counts.filter((count) => count.id === id);
+    const isOver = ({ retrying, lastDeadAt = since }: ErrorCount) =>
+      retrying === 0 && lastDeadAt < since - dyingMs;
+    return same.length > 0 && same.every(isOver);
+  };
+  return { causes: reasons.flatMap(({ causes = [] }) => causes).filter((one) => !isOld(one)) };
 }
 
 /** The part of a verdict that a record keeps for everyone who sees the group. */

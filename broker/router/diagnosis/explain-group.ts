@@ -164,16 +164,20 @@ function recalled(
   return { ...counts, compared, shared, workers, succeedsAgain: false };
 }
 
-/**
- * Fetches the errors that the leaders have counted for the list of causes, which costs no sample of
- * payloads. Returns a function that gives a reason's causes, without a comparison.
- */
+/** Fetches the errors that the leaders count for the list of causes. That reads no payloads. */
+export async function askForErrors(
+  survey: LeaderSurvey,
+  record: GroupRecord,
+): Promise<GroupPart[]> {
+  const ports = survey.directory.ports.ofRecord(record);
+  const asked = ports.map((port) => survey.ask(port, troubledGroupsQuery([record.id])));
+  return (await Promise.all(asked)).flatMap((answer) => answer ?? []);
+}
+
+/** Returns a function that gives a reason's causes with live counts, but without a comparison. */
 async function countErrors(survey: LeaderSurvey, { record, reasons }: Judged) {
-  const { ports, runtime } = survey.directory;
-  const asked = ports
-    .ofRecord(record)
-    .map((port) => survey.ask(port, troubledGroupsQuery([record.id])));
-  const parts = (await Promise.all(asked)).flatMap((answer) => answer ?? []);
+  const { runtime } = survey.directory;
+  const parts = await askForErrors(survey, record);
   if (survey.missing.size > 0) {
     return undefined;
   }

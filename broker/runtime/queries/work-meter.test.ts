@@ -7,16 +7,16 @@ const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 
 /** Measures three steps of 10 ms. Between them, the thread does other work for `otherMs`. */
 async function measure(otherMs: number): Promise<number> {
-  let busyMs = 0;
+  let cpuMs = 0;
   const { signal } = new AbortController();
-  const meter = new WorkMeter(signal, () => busyMs);
+  const meter = new WorkMeter(signal, () => cpuMs);
   await nextTurn();
 
   for (let step = 0; step < 3; step++) {
     await new Pace(signal).giveWay();
-    busyMs += 10;
+    cpuMs += 10;
     await nextTurn();
-    busyMs += otherMs;
+    cpuMs += otherMs;
   }
   return meter.ms;
 }

@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { causes } from './causes.bench.ts';
 import { copies, failover, forward, partitions } from './cluster.bench.ts';
 import { costs } from './costs.bench.ts';
+import { cure } from './cure.bench.ts';
 import { edge } from './edge.bench.ts';
 import { failures } from './failures.bench.ts';
 import { guards } from './guards.bench.ts';
@@ -51,6 +52,7 @@ const clusterQuestions: readonly Question[] = [
   forward,
   failover,
   partitions,
+  cure,
   clusterPeers,
   clusterSteady,
   clusterAtTheLimits,

@@ -81,4 +81,36 @@ test('no search of a rule may ask for an error, a cause or a consumer', () =>
     assert.ok((await postpone({ search: 'json.error:429 "error:429" attempts:>0' })).rule);
   }));
 
+test('the rate and the limit of a subscription are divided among the partitions that have matches', () =>
+  withBrokerEdge(async ({ as }) => {
+    const alice = await as('alice');
+    await alice('POST', '/v1/topics', { json: { name: 'news', partitions: 3 } });
+    await alice('PUT', '/v1/subscriptions/all', { json: { filter: 'news/#' } });
+    const publish = async (payload: object, paths: readonly string[]) => {
+      const json = { messages: paths.map((path) => ({ topic: 'news', path, payload })) };
+      const { results } = (await alice('POST', '/v1/messages', { json })).body;
+      return new Set(results.map(({ id }: { id: string }) => id.split('-')[0])).size;
+    };
+    const limitOf = async (maxLeased: number) => {
+      const json = { search, maxLeased };
+      return (await alice('POST', '/v1/subscriptions/all/postpone', { json })).body.rule.maxLeased;
+    };
+    const manyPaths = Array.from({ length: 40 }, (_, n) => `p${n}`);
+
+    assert.is(await publish({ customer: 'other' }, manyPaths), 3);
+    assert.is(await limitOf(1), 3, 'without a match, all partitions share the limit');
+
+    await publish({ customer: 'geheim' }, ['p1', 'p1', 'p1', 'p1']);
+    assert.is(await limitOf(2), 2);
+    const received = async (): Promise<number> => {
+      const json = { max: 100 };
+      const { messages } = (await alice('POST', '/v1/subscriptions/all/receive', { json })).body;
+      return messages.length === 0 ? 0 : messages.length + (await received());
+    };
+    assert.is(await received(), 40 + 2);
+
+    await publish({ customer: 'geheim' }, manyPaths);
+    assert.equal([await limitOf(2), await limitOf(7)], [3, 6]);
+  }));
+
 test.run();

@@ -12,7 +12,7 @@ const search = 'text';
 
 /**
  * Builds a row whose messages are all postponed through the mishap. After it, a second rule lets
- * them run at a rate. With `holdsLater`, the clients first take the messages that they would have
+ * them run when idle. With `holdsLater`, the clients first take the messages that they would have
  * held through the mishap.
  */
 function postponed(row: Row, holdsLater = false): Row {
@@ -41,7 +41,7 @@ function postponed(row: Row, holdsLater = false): Row {
         hold: async () => {},
         async letGo() {
           isWaiting = false;
-          await group.postpone(search, { rate: '100/s' });
+          await group.postpone(search, { rate: '100/s', whenIdle: true });
           if (holdsLater) {
             await clients.hold!();
           }

@@ -1,0 +1,111 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { adviceOf } from '../../proto/diagnosis/advice.ts';
+import { limits } from '../../proto/limits.ts';
+import type { Chasqui, ReceivedMessage } from '../../tui/client/client.ts';
+import { waitUntil } from '../test/rig/wait-until.ts';
+import { startCluster, withBenchZooKeeper } from './bench-broker.ts';
+import type { Answer, Finding, Question } from './question.ts';
+
+const jobMs = 10;
+const slots = 8;
+/** The flood takes the workers about a minute. */
+const floodSize = 50_000;
+const othersEveryMs = 20;
+const calmMs = 45_000;
+const measuredMs = 20_000;
+
+interface Build {
+  readonly project: number;
+  readonly sentAt: number;
+}
+
+/** Sends the builds of many projects at a steady rate, until it is disposed of. */
+function sendOthers(client: Chasqui, queue: string): Disposable {
+  let sent = 0;
+  const timer = setInterval(() => {
+    sent += 1;
+    const payload = { project: sent % 50, sentAt: performance.now() };
+    // Only the end of the benchmark interrupts a send.
+    client.messages.send([{ queue, payload }]).catch(() => {});
+  }, othersEveryMs);
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}
+
+async function sendFlood(client: Chasqui, queue: string): Promise<void> {
+  for (let sent = 0; sent < floodSize; sent += limits.batchMessagesMax) {
+    const payload = { project: 88213, sentAt: performance.now() };
+    await client.messages.send(
+      Array.from({ length: limits.batchMessagesMax }, () => ({ queue, payload })),
+    );
+  }
+}
+
+/** Waits until `why` offers to postpone, and returns the words of that command. */
+function offerFor(client: Chasqui, name: string): Promise<readonly string[]> {
+  const look = async () => {
+    const verdict = await client.queues.why(name, { compare: true });
+    const advice = verdict.map((one) => adviceOf(one, { noun: 'queue', name }, undefined, verdict));
+    return advice.map(({ repair }) => repair?.command).find((words) => words?.[1] === 'postpone');
+  };
+  return waitUntil('why offers to postpone', look, { everyMs: 1_000, deadlineMs: 60_000 });
+}
+
+/** Floods a queue, follows the advice of `why`, and measures the time after it. */
+async function cureFlood(client: Chasqui, name: string, prefetch: number) {
+  await client.queues.create({ name, lateAfterMs: 5_000 });
+  const queue = client.queue<Build>(name);
+
+  let seen = { busyMs: 0, longestWaitMs: 0 };
+  const build = async (message: ReceivedMessage<Build>) => {
+    const payload = message.json();
+    const since = performance.now();
+    if (payload.project !== 88213) {
+      seen.longestWaitMs = Math.max(seen.longestWaitMs, since - payload.sentAt);
+    }
+    await pause(jobMs);
+    seen.busyMs += performance.now() - since;
+  };
+  const worker = queue.work(build, { concurrency: slots, prefetch });
+  using _others = sendOthers(client, name);
+
+  await pause(calmMs);
+  await sendFlood(client, name);
+  const command = await offerFor(client, name);
+  const search = command[command.indexOf('--search') + 1]!;
+  await queue.postpone(search, { whenIdle: command.includes('--when-idle') });
+
+  // The others that have waited behind the flood are done within this time.
+  await pause(3_000);
+  seen = { busyMs: 0, longestWaitMs: 0 };
+  await pause(measuredMs);
+  const { busyMs, longestWaitMs } = seen;
+  await worker.stop();
+
+  const what = `with a prefetch of ${prefetch}`;
+  const busy = (100 * busyMs) / (slots * measuredMs);
+  const findings: Finding[] = [
+    {
+      what: `${what}: longest wait of the others`,
+      value: longestWaitMs,
+      unit: 'ms',
+      atMost: 5_000,
+    },
+    { what: `${what}: workers busy`, value: busy, unit: '%', atLeast: 90 },
+  ];
+  return { findings, remark: `The advice was: ${command.join(' ')}` };
+}
+
+export const cure: Question = {
+  name: 'cure',
+  asks: 'After a flood of jobs of 10 ms, how long do the others wait with the advice of why, and how busy are the workers?',
+  answer: (scale): Promise<Answer> =>
+    withBenchZooKeeper(async (ensemble) => {
+      await using cluster = await startCluster(scale, ensemble, 'cure');
+      const plain = await cureFlood(cluster.client, 'builds', 0);
+      const prefetching = await cureFlood(cluster.client, 'prefetched', 2 * slots);
+
+      const findings = [...plain.findings, ...prefetching.findings];
+      const remarks = [plain.remark, prefetching.remark];
+      return { rows: [], findings, remarks, durability: cluster.durability };
+    }),
+};

@@ -12,7 +12,10 @@ const slots = 8;
 const floodSize = 50_000;
 const othersEveryMs = 20;
 const calmMs = 45_000;
-const measuredMs = 20_000;
+const floodedMs = 10_000;
+/** The time in which the others that have waited behind the flood are done. */
+const catchUpMs = 3_000;
+const curedMs = 20_000;
 
 interface Build {
   readonly project: number;
@@ -68,29 +71,33 @@ async function cureFlood(client: Chasqui, name: string, prefetch: number) {
   const worker = queue.work(build, { concurrency: slots, prefetch });
   using _others = sendOthers(client, name);
 
+  const observe = async (ms: number) => {
+    seen = { busyMs: 0, longestWaitMs: 0 };
+    await pause(ms);
+    return { busy: (100 * seen.busyMs) / (slots * ms), longestWaitMs: seen.longestWaitMs };
+  };
+
   await pause(calmMs);
   await sendFlood(client, name);
+  const flooded = await observe(floodedMs);
+
   const command = await offerFor(client, name);
   const search = command[command.indexOf('--search') + 1]!;
   await queue.postpone(search, { whenIdle: command.includes('--when-idle') });
-
-  // The others that have waited behind the flood are done within this time.
-  await pause(3_000);
-  seen = { busyMs: 0, longestWaitMs: 0 };
-  await pause(measuredMs);
-  const { busyMs, longestWaitMs } = seen;
+  await pause(catchUpMs);
+  const cured = await observe(curedMs);
   await worker.stop();
 
   const what = `with a prefetch of ${prefetch}`;
-  const busy = (100 * busyMs) / (slots * measuredMs);
   const findings: Finding[] = [
     {
       what: `${what}: longest wait of the others`,
-      value: longestWaitMs,
+      value: cured.longestWaitMs,
       unit: 'ms',
       atMost: 5_000,
     },
-    { what: `${what}: workers busy`, value: busy, unit: '%', atLeast: 90 },
+    { what: `${what}: workers busy before the rule`, value: flooded.busy, unit: '%' },
+    { what: `${what}: workers busy with the rule`, value: cured.busy, unit: '%', atLeast: 90 },
   ];
   return { findings, remark: `The advice was: ${command.join(' ')}` };
 }

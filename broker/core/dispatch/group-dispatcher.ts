@@ -1,6 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { Entry } from '../../../proto/log/log-messages.ts';
-import { assert, fail } from '../assert.ts';
+import { assert } from '../assert.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Choice, DeliveryOrder } from '../groups/delivery-order.ts';
 import { type GroupFold, messageSize } from '../groups/group-fold.ts';
@@ -16,6 +15,7 @@ import type { EndingMessage, Grant, Lease, Waiter } from './lease.ts';
 import { LeaseTable } from './lease-table.ts';
 import type { Candidate } from './match-window.ts';
 import type { RateLimits } from './rate-limits.ts';
+import { endOverdue, pairWithRows } from './read-rows.ts';
 import type { RuleConditions } from './rule-conditions.ts';
 import { type RuleTest, ruleTestOf } from './rule-test.ts';
 import { StagedGate } from './staged-gate.ts';
@@ -142,7 +142,7 @@ export class GroupDispatcher {
     if (this.group.live > 0 && this.#audiences?.readers.length) {
       return false;
     }
-    // Its first pick would not know the staged messages, so they would never go first.
+    // And its first pick would not know the staged messages, so that they would never go first.
     if (this.group.returned.postponed > 0) {
       return false;
     }
@@ -169,6 +169,7 @@ export class GroupDispatcher {
     if (this.#reading !== undefined || host.locks.isLocked(this.group.id)) {
       return;
     }
+    // Unlike `ready`, this count has the staged messages.
     const unleased = this.group.live - this.group.scheduled.count - this.leases.size;
     if (this.waiters.size > 0 && unleased > 0) {
       if (this.group.definition.routes) {
@@ -519,9 +520,9 @@ export class GroupDispatcher {
       const free = reading.picked.filter(
         ({ offset }) => this.#isFree(offset) || this.#isFreeAndScheduled(offset),
       );
-      const { taken, unread } = this.#match(free, rows, host);
+      const { taken, unread } = pairWithRows(this, free, rows, host);
       check.putBack(unread);
-      const [fresh] = this.#endOverdue(taken, host);
+      const [fresh] = endOverdue(this, taken, host);
       if (fresh && check.endsAt(fresh.candidate.offset, fresh.publishedAt)) {
         this.#endHeadCheck(check, host);
       }
@@ -544,7 +545,7 @@ export class GroupDispatcher {
       this.#read('delivery', free, false, host);
       return;
     }
-    const { taken, unread } = this.#match(free, rows, host);
+    const { taken, unread } = pairWithRows(this, free, rows, host);
     if (unread.length > 0 && isReordered(picked)) {
       // The read hit its byte limit. It has the oldest messages instead of the first ones, so it is
       // repeated for fewer.
@@ -554,7 +555,7 @@ export class GroupDispatcher {
       this.#read('delivery', free, false, host);
       return;
     }
-    const alive = this.#withinKeyLimit(this.#endOverdue(taken, host));
+    const alive = this.#withinKeyLimit(endOverdue(this, taken, host));
     const fresh = this.#audience?.select(alive) ?? alive;
     const given = this.#share(fresh, host, now);
     for (const { candidate } of fresh.slice(given)) {
@@ -635,63 +636,6 @@ export class GroupDispatcher {
       return 0;
     }
     return Math.min(maxLeased - this.leases.size, host.rateLimits.allowance(this.group, host.now));
-  }
-
-  /**
-   * Pairs picked messages with the log entries read for them. `unread` has those beyond the read's
-   * byte limit.
-   */
-  #match(picked: readonly Choice[], rows: readonly ReadRow[], host: DispatchHost) {
-    const taken: Taken[] = [];
-    const unread: Choice[] = [];
-    const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
-    let byOffset: Map<number, ReadRow> | undefined;
-    for (const candidate of picked) {
-      let row = rows[taken.length];
-      if (row?.offset !== candidate.offset) {
-        byOffset ??= new Map(rows.map((one) => [one.offset, one]));
-        row = byOffset.get(candidate.offset);
-      }
-      if (row === undefined) {
-        assert(
-          candidate.offset > readUntil,
-          `message ${candidate.offset} of group ${this.group.id} has no row`,
-        );
-        unread.push(candidate);
-        continue;
-      }
-      const { message, timestamp } = Entry.decode(row.bytes);
-      const isOurs = message && (this.group.isSubscription || message.stream === this.group.id);
-      if (isOurs) {
-        taken.push({ candidate, message, publishedAt: timestamp });
-      } else if (this.group.returned.has(candidate.offset)) {
-        host.forgetPhantom(this, candidate.offset);
-      } else {
-        fail(`row ${candidate.offset} is no message of group ${this.group.id}`);
-      }
-    }
-    return { taken, unread };
-  }
-
-  /** Expires the overdue messages and returns the others. */
-  #endOverdue(taken: readonly Taken[], host: DispatchHost): readonly Taken[] {
-    const neverExpires = this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty;
-    if (neverExpires || host.locks.isLocked(this.group.id)) {
-      return taken;
-    }
-    const { earliest } = host;
-    const isOver = (one: Taken) =>
-      this.group.deadlineOf(one.candidate.offset, one.publishedAt) <= earliest;
-    const overdue = taken.filter(isOver);
-    if (overdue.length === 0) {
-      return taken;
-    }
-    const messages = overdue.map(({ candidate: { offset, from }, message }) => {
-      const isReturned = this.group.returned.has(offset) || this.group.scheduled.has(offset);
-      return { offset, from, size: messageSize(message), isReturned };
-    });
-    host.expire(this, messages);
-    return taken.filter((one) => !isOver(one));
   }
 
   isTaken(offset: number): boolean {

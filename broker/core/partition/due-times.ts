@@ -4,8 +4,19 @@ import type { PostponedMessage } from './settle-entries.ts';
 
 /** The share of its remaining life that a message may spend postponed. */
 export const postponedShare = 0.5;
-/** The same share for a turn. */
+/** The same share for a turn from below feature level 9, which may outlast its rule. */
 const turnShare = 0.9;
+
+/** Whether a message that expires at `deadline` can wait until `dueAt`. */
+export function canWait(
+  rule: PostponeRule | undefined,
+  dueAt: number,
+  deadline: number,
+  now: number,
+): boolean {
+  const share = rule?.isCorrected ? postponedShare : turnShare;
+  return dueAt - now <= (deadline - now) * share;
+}
 
 /** Gives the matches of one rule their due times: the latest times at which they become ready. */
 export class DueTimes {
@@ -27,7 +38,7 @@ export class DueTimes {
       return undefined;
     }
 
-    const latest = Math.ceil(now + (deadline - now) * postponedShare);
+    const latest = Math.floor(now + (deadline - now) * postponedShare);
     const end = hasConditions(this.#rule) ? undatedAt : this.#rule.until;
     if (latest < end) {
       return { dueAt: latest };
@@ -37,7 +48,7 @@ export class DueTimes {
 
   #nextTurn(deadline: number, now: number): { readonly dueAt: number } | undefined {
     const turnAt = Math.max(now, this.#nextTurnAt);
-    if (turnAt - now > (deadline - now) * turnShare) {
+    if (!canWait(this.#rule, turnAt, deadline, now)) {
       return undefined;
     }
 

@@ -1,7 +1,7 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Exception } from '../groups/exception-set.ts';
 import { postponedAt } from '../groups/postponed-messages.ts';
-import { postponedShare } from './due-times.ts';
+import { canWait } from './due-times.ts';
 
 /** The earliest expiry of a key is remembered if the key has more messages than this. */
 const longLine = 16;
@@ -124,7 +124,7 @@ export function holdingBackTooLong(
   const { order } = group.index!;
   const [first = -1] = order.lineOf(key);
   const latest = postponedAt(group, order.lastPausing(key) ?? first);
-  if (latest === undefined || latest.at - now <= (deadline - now) * postponedShare) {
+  if (latest === undefined || canWait(group.postponeRule, latest.at, deadline, now)) {
     return [];
   }
 

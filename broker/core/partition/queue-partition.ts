@@ -303,8 +303,8 @@ export class QueuePartition {
     retry: (input) => this.#parts.dueMessages.retry(input),
     deleteMessage: (input) => this.#parts.operations.operate(input),
     deleteMessages: (input) => this.#parts.operations.operate(input),
-    postpone: (input) => this.#parts.postponing.request(input),
-    retryPostponed: (input) => this.#parts.postponing.request(input),
+    postpone: (input) => this.#parts.postponing.changes.request(input),
+    retryPostponed: (input) => this.#parts.postponing.changes.request(input),
     dropMoved: (input) => this.#parts.operations.operate(input),
     movedAgain: ({ id }) =>
       this.#leader.answerWhenCommitted(id, this.#leader.append({ movedAgain: {} }), () => 0),

@@ -40,8 +40,8 @@ export const postponingMutants: readonly Mutant[] = [
   },
   {
     name: 'postponing: a rule ends while it has messages without a date',
-    find: 'const isOver = rule.until <= earliest && this.#mayEnd(group);',
-    replace: 'const isOver = rule.until <= earliest;',
+    find: 'if (this.#mayEnd(group) && !this.#leader.locks.isFrozen(group.id))',
+    replace: 'if (!this.#leader.locks.isFrozen(group.id))',
     killer: { test: 'rule-conditions.test' },
   },
   {

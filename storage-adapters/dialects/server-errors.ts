@@ -86,16 +86,19 @@ const kinds: ReadonlyMap<string | number, ServerErrorKind> = new Map(
   ),
 );
 
+/** The advice fits a first start, and a node that waits: for it, an empty database is a loss. */
+const missingDatabaseAdvice = 'create it first, or bring it back if the node has used it before';
+
 /** Advice to add to a PostgreSQL error message, by SQLSTATE. */
 const postgresAdvice: Readonly<Record<string, string>> = {
   '28P01': 'the URL of the store has the password, with %25 for %',
-  '3D000': 'create it first',
+  '3D000': missingDatabaseAdvice,
   '42501': 'the user of the store must own its database',
 };
 const mysqlAdvice: Readonly<Record<number, string>> = {
   1045: 'the URL of the store has the password, with %25 for %',
   1044: 'create the database, and grant the user all rights to it',
-  1049: 'create it first',
+  1049: missingDatabaseAdvice,
   1153: 'raise max_allowed_packet',
 };
 

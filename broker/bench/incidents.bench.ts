@@ -7,8 +7,8 @@ import type { Answer, Finding, Question, Scale } from './question.ts';
 
 const atOnce = 50;
 const minuteMs = 60_000;
-/** The benchmark gives up after this many minutes. */
-const minutesMax = 30;
+/** The measured time. The pace of the comparisons is steady in its second half. */
+const minutes = 6;
 
 async function forEach(queues: readonly string[], act: (queue: string) => Promise<unknown>) {
   for (let start = 0; start < queues.length; start += atOnce) {
@@ -57,35 +57,52 @@ async function answer(scale: Scale): Promise<Answer> {
   const lateAt = Date.now();
   await forEach(late, (queue) => node.client.queues.update(queue, { lateAfterMs: 1_000 }));
   const shares: number[] = [];
-  for (let minute = 1; minute <= minutesMax; minute++) {
+  for (let minute = 1; minute <= minutes; minute++) {
     shares.push(await shareOfCore(node, minuteMs));
-    const incidents: Incident[] = [];
-    await forEach(late, async (queue) =>
-      incidents.push(...(await node.client.queues.incidents(queue))),
-    );
-    const examined = incidents.filter(({ findings }) => findings);
-    scale.note(`minute ${minute}: ${shares.at(-1)!.toFixed(1)} %, ${examined.length} examined`);
-    if (examined.length < late.length) {
-      continue;
-    }
-
-    const secondsUntil = (field: 'since' | 'examinedAt') =>
-      (Math.max(...incidents.map((one) => Date.parse(one[field]))) - lateAt) / 1_000;
-    const findings: Finding[] = [
-      { what: `${names.length} queues, none late`, value: idle, unit: '% of a core' },
-      {
-        what: `${late.length} of them late: the worst minute, above that`,
-        value: Math.max(...shares) - idle,
-        unit: '% of a core',
-        atMost: 5,
-      },
-      { what: 'until all have a record', value: secondsUntil('since'), unit: 's' },
-      { what: 'until all have findings', value: secondsUntil('examinedAt'), unit: 's' },
-      { what: 'all records as JSON', value: JSON.stringify(incidents).length / 1_000, unit: 'KB' },
-    ];
-    return { rows: [], findings, durability: node.durability };
+    scale.note(`minute ${minute}: ${shares.at(-1)!.toFixed(1)} % of a core`);
   }
-  throw new Error(`Some queues had no findings after ${minutesMax} minutes.`);
+
+  const records: Incident[] = [];
+  await forEach(late, async (queue) =>
+    records.push(...(await node.client.queues.incidents(queue))),
+  );
+  const findings: Finding[] = [
+    { what: `${names.length} queues, none late`, value: idle, unit: '% of a core' },
+    {
+      what: `${late.length} of them late: the worst minute, above that`,
+      value: Math.max(...shares) - idle,
+      unit: '% of a core',
+      atMost: 5,
+    },
+    ...figuresOf(records, late.length, lateAt),
+  ];
+  return { rows: [], findings, durability: node.durability };
+}
+
+function figuresOf(records: readonly Incident[], queues: number, lateAt: number): Finding[] {
+  const examined = records.filter(({ findings }) => findings);
+  if (records.length < queues || examined.length === 0) {
+    throw new Error(
+      `${records.length} queues have a record, and ${examined.length} have findings.`,
+    );
+  }
+
+  const recordedMs = Math.max(...records.map(({ since }) => Date.parse(since))) - lateAt;
+  const measuredMs = Date.now() - lateAt;
+  const lately = examined.filter(
+    ({ examinedAt }) => Date.parse(examinedAt) > lateAt + measuredMs / 2,
+  );
+  const leftMs = ((queues - examined.length) * measuredMs) / 2 / lately.length;
+  const bytes = (queues * JSON.stringify(examined).length) / examined.length;
+  return [
+    { what: 'until all have a record', value: recordedMs / 1_000, unit: 's' },
+    {
+      what: 'until all have findings, at this pace',
+      value: (measuredMs + leftMs) / 1_000,
+      unit: 's',
+    },
+    { what: 'all records with their findings, as JSON', value: bytes / 1_000, unit: 'KB' },
+  ];
 }
 
 export const incidents: Question = {

@@ -70,6 +70,8 @@ import { keepingOf } from './list-incidents.ts';
 const broker = { user: '$examiner', admin: true };
 /** A task is given up after this time, so that one slow leader does not stop all others. */
 const taskMsMax = 120_000;
+/** The most new suspects that one survey judges, so that it stays within the budget. */
+const suspectsMax = 500;
 
 /** Finds, examines and records the incidents of the groups whose first partition is led here. */
 export class Examiner {
@@ -157,10 +159,11 @@ export class Examiner {
       .map((port) => survey.ask(port, { type: 'suspects', onlySubscriptions: !port.isLedHere }));
     const suspected = (await Promise.all(asked)).flatMap((ids) => ids ?? []);
 
-    const ids = new Set([...suspected, ...led.flatMap(lastingIn).map(({ group }) => group)]);
-    return [...ids]
-      .flatMap((id) => catalog.groupById(id) ?? [])
-      .filter((record) => this.#runnerOf(record) !== undefined);
+    const ownOf = (ids: readonly number[]) =>
+      ids.flatMap((id) => catalog.groupById(id) ?? []).filter((record) => this.#runnerOf(record));
+    const lasting = new Set(led.flatMap(lastingIn).map(({ group }) => group));
+    const others = ownOf([...new Set(suspected)].filter((id) => !lasting.has(id)));
+    return [...ownOf([...lasting]), ...others.slice(0, suspectsMax)];
   }
 
   /** The changes that bring a group's records up to date with its health. */

@@ -15,16 +15,11 @@ import type { EndingMessage, Grant, Lease, Waiter } from './lease.ts';
 import { LeaseTable } from './lease-table.ts';
 import type { Candidate } from './match-window.ts';
 import type { RateLimits } from './rate-limits.ts';
-import { endOverdue, pairWithRows } from './read-rows.ts';
+import { expiredAmong, pairWithRows, type ReadRow } from './read-rows.ts';
 import type { RuleConditions } from './rule-conditions.ts';
 import { type RuleTest, ruleTestOf } from './rule-test.ts';
 import { StagedGate } from './staged-gate.ts';
 import { type RoomHost, WaiterRooms } from './waiter-rooms.ts';
-
-export interface ReadRow {
-  readonly offset: number;
-  readonly bytes: Uint8Array;
-}
 
 /**
  * The services that a partition's leader provides to the code that delivers messages to consumers.
@@ -520,9 +515,9 @@ export class GroupDispatcher {
       const free = reading.picked.filter(
         ({ offset }) => this.#isFree(offset) || this.#isFreeAndScheduled(offset),
       );
-      const { taken, unread } = pairWithRows(this, free, rows, host);
+      const { taken, unread } = this.#pair(free, rows, host);
       check.putBack(unread);
-      const [fresh] = endOverdue(this, taken, host);
+      const [fresh] = this.#endOverdue(taken, host);
       if (fresh && check.endsAt(fresh.candidate.offset, fresh.publishedAt)) {
         this.#endHeadCheck(check, host);
       }
@@ -545,7 +540,7 @@ export class GroupDispatcher {
       this.#read('delivery', free, false, host);
       return;
     }
-    const { taken, unread } = pairWithRows(this, free, rows, host);
+    const { taken, unread } = this.#pair(free, rows, host);
     if (unread.length > 0 && isReordered(picked)) {
       // The read hit its byte limit. It has the oldest messages instead of the first ones, so it is
       // repeated for fewer.
@@ -555,7 +550,7 @@ export class GroupDispatcher {
       this.#read('delivery', free, false, host);
       return;
     }
-    const alive = this.#withinKeyLimit(endOverdue(this, taken, host));
+    const alive = this.#withinKeyLimit(this.#endOverdue(taken, host));
     const fresh = this.#audience?.select(alive) ?? alive;
     const given = this.#share(fresh, host, now);
     for (const { candidate } of fresh.slice(given)) {
@@ -636,6 +631,30 @@ export class GroupDispatcher {
       return 0;
     }
     return Math.min(maxLeased - this.leases.size, host.rateLimits.allowance(this.group, host.now));
+  }
+
+  /** Pairs picked messages with their rows, and removes the offsets that hold no message. */
+  #pair(picked: readonly Choice[], rows: readonly ReadRow[], host: DispatchHost) {
+    const paired = pairWithRows(this.group, picked, rows);
+    for (const offset of paired.phantoms) {
+      host.forgetPhantom(this, offset);
+    }
+    return paired;
+  }
+
+  /** Expires the overdue messages and returns the others. */
+  #endOverdue(taken: readonly Taken[], host: DispatchHost): readonly Taken[] {
+    const neverExpires = this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty;
+    if (neverExpires || host.locks.isLocked(this.group.id)) {
+      return taken;
+    }
+
+    const expired = expiredAmong(this.group, taken, host.earliest);
+    if (expired.length === 0) {
+      return taken;
+    }
+    host.expire(this, expired);
+    return taken.filter(({ candidate }) => !this.ending.has(candidate.offset));
   }
 
   isTaken(offset: number): boolean {

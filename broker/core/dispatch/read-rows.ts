@@ -1,24 +1,29 @@
 // The messages in the rows that a dispatcher has read, for delivery or for an expiry check.
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { assert, fail } from '../assert.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Choice } from '../groups/delivery-order.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import type { Taken } from './grant-lease.ts';
-import type { DispatchHost, GroupDispatcher, ReadRow } from './group-dispatcher.ts';
+import type { EndingMessage } from './lease.ts';
+
+export interface ReadRow {
+  readonly offset: number;
+  readonly bytes: Uint8Array;
+}
 
 /**
  * Pairs picked messages with the log entries read for them. `unread` has those beyond the read's
- * byte limit.
+ * byte limit, and `phantoms` the requeued offsets that hold no message of the group.
  */
 export function pairWithRows(
-  dispatcher: GroupDispatcher,
+  group: DeliveryGroup,
   picked: readonly Choice[],
   rows: readonly ReadRow[],
-  host: DispatchHost,
 ) {
-  const { group } = dispatcher;
   const taken: Taken[] = [];
   const unread: Choice[] = [];
+  const phantoms: number[] = [];
   const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
   let byOffset: Map<number, ReadRow> | undefined;
   for (const candidate of picked) {
@@ -40,36 +45,25 @@ export function pairWithRows(
     if (isOurs) {
       taken.push({ candidate, message, publishedAt: timestamp });
     } else if (group.returned.has(candidate.offset)) {
-      host.forgetPhantom(dispatcher, candidate.offset);
+      phantoms.push(candidate.offset);
     } else {
       fail(`row ${candidate.offset} is no message of group ${group.id}`);
     }
   }
-  return { taken, unread };
+  return { taken, unread, phantoms };
 }
 
-/** Expires the overdue messages and returns the others. */
-export function endOverdue(
-  dispatcher: GroupDispatcher,
+/** The messages whose time to live was over at `earliest`. */
+export function expiredAmong(
+  group: DeliveryGroup,
   taken: readonly Taken[],
-  host: DispatchHost,
-): readonly Taken[] {
-  const { group } = dispatcher;
-  const neverExpires = group.definition.ttlMs === 0 && group.expiries.isEmpty;
-  if (neverExpires || host.locks.isLocked(group.id)) {
-    return taken;
-  }
-  const { earliest } = host;
-  const isOver = (one: Taken) =>
-    group.deadlineOf(one.candidate.offset, one.publishedAt) <= earliest;
-  const overdue = taken.filter(isOver);
-  if (overdue.length === 0) {
-    return taken;
-  }
-  const messages = overdue.map(({ candidate: { offset, from }, message }) => {
+  earliest: number,
+): EndingMessage[] {
+  const expired = taken.filter(
+    ({ candidate, publishedAt }) => group.deadlineOf(candidate.offset, publishedAt) <= earliest,
+  );
+  return expired.map(({ candidate: { offset, from }, message }) => {
     const isReturned = group.returned.has(offset) || group.scheduled.has(offset);
     return { offset, from, size: messageSize(message), isReturned };
   });
-  host.expire(dispatcher, messages);
-  return taken.filter((one) => !isOver(one));
 }

@@ -27,9 +27,10 @@
 // (`handing-over.ts`).
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
-import type { GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { isNonceOf } from '../dispatch/lease-nonce.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import type { ReadRow } from '../dispatch/read-rows.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import type { MatchRun } from '../groups/known-matches.ts';
 import { isRecoveryBetween } from '../recovery/timeline.ts';

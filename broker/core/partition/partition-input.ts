@@ -1,9 +1,9 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IEntry, IMessage, IMovedLetter } from '../../../proto/log/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
-import type { ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { Grant, LeaseHolder, Waiter } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import type { ReadRow } from '../dispatch/read-rows.ts';
 import type { RuleResult, RuleTest } from '../dispatch/rule-test.ts';
 import type { IncidentChange } from '../groups/incident-records.ts';
 import type { MatchRun } from '../groups/known-matches.ts';

@@ -1,7 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
-import type { GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../dispatch/read-rows.ts';
 import {
   hasWaited,
   type RuleMatch,

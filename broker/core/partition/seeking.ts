@@ -4,8 +4,9 @@ import {
   type IFilledMessage,
   type IMessage,
 } from '../../../proto/log/log-messages.ts';
-import type { GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
+import type { ReadRow } from '../dispatch/read-rows.ts';
 import type { DeliveryGroup, Seek } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import { isSeekStalled } from '../groups/group-seek.ts';

@@ -1,6 +1,6 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { Steps } from '../../../proto/steps.ts';
-import type { ReadRow } from '../dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../dispatch/read-rows.ts';
 import type { RuleMatch, RuleResult, RuleTest } from '../dispatch/rule-test.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import { formatMessageId } from '../routing/message-id.ts';

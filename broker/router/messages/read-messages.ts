@@ -10,7 +10,7 @@ import { may } from '../../core/catalog/may.ts';
 import { narrowedFilter } from '../../core/catalog/readers.ts';
 import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { isMoveKey } from '../../core/groups/moved-letters.ts';
 import { parseFilter, withoutMark } from '../../core/routing/filter.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../proto/text/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadablePart } from '../../core/catalog/readers.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';

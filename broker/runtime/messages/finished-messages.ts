@@ -1,5 +1,5 @@
 import { Entry, Outcome } from '../../../proto/log/log-messages.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { pacedSearch, type RowSearch } from '../queries/paced-search.ts';
 import type { Answers, FinishedRow, QueryOf } from '../queries/partition-query.ts';

@@ -2,7 +2,7 @@
 // forgets ended messages.
 import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { firstKept, groupIn, type QuerySource } from '../queries/query-source.ts';
 import { lastMatches, type Range } from './find-matches.ts';

@@ -1,5 +1,5 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { KeyOrder } from '../queries/partition-query.ts';

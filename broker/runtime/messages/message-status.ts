@@ -1,7 +1,7 @@
 import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import { shownDueTime } from '../../../proto/postponement.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/groups/group-fold.ts';
 import { isStaged, scheduledAt } from '../../core/groups/postponed-messages.ts';

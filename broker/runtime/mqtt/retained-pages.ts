@@ -1,5 +1,5 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { Retained, RetainedIndex } from '../../core/mqtt/retained-addresses.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
 import { anyLevels, formatLevels, oneLevel } from '../../core/routing/filter.ts';

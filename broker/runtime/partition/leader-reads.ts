@@ -1,5 +1,5 @@
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { RuleTest } from '../../core/dispatch/rule-test.ts';
 import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
 import { testRule } from '../../core/search/test-rule.ts';

@@ -3,8 +3,8 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { CatalogInput, CatalogPartition } from '../../core/catalog/catalog-partition.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { GroupFold } from '../../core/groups/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
 import {

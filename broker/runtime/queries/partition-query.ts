@@ -7,7 +7,7 @@ import type { WorkerReport } from '../../core/diagnosis/attempt-record.ts';
 import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
 import type { WaitQuestion, WaitSample } from '../../core/diagnosis/wait-sample.ts';
 import type { Work } from '../../core/diagnosis/what-changed.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeletingOptions } from '../../core/groups/deleting-options.ts';
 import type { StoredIncident } from '../../core/groups/incident-records.ts';
 import type { PostponeRule } from '../../core/groups/postpone-rule.ts';
@@ -453,7 +453,7 @@ export interface ConsumerPart {
 
 /** A stored message and its delivery state in one group, as listed by browsing. */
 export interface BrowsedRow extends ReadRow, DeliveryProgress {
-  /** The message's delivery state. Set only in a list of blocking, retrying or postponed messages. */
+  /** The message's state. Set only in a list of blocking, retrying or postponed messages. */
   readonly state?: BrowseState;
   readonly keyOrder?: KeyOrder;
   readonly postponed?: true;

@@ -1,8 +1,8 @@
 import type { Sickness } from '../../../proto/diagnosis/node-problems.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { RateMeter } from '../../core/dispatch/rate-meter.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { GroupFold } from '../../core/groups/group-fold.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';

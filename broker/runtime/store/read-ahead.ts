@@ -1,5 +1,5 @@
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { storedMatches } from './stored-matches.ts';
 
 /** The minimum number of messages per prefetch, once consumers have used an earlier prefetch. */

@@ -1,6 +1,6 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
 import { lastMatches, matchesFrom } from '../messages/find-matches.ts';
 import { lastCandidates } from '../messages/history-offsets.ts';

@@ -2,7 +2,7 @@
 // search selects a key.
 import * as assert from 'uvu/assert';
 import type { JobModel } from './job-model.ts';
-import { mustWait } from './postponed-jobs.ts';
+import { mustWait } from './job-model.ts';
 
 const group = 1;
 const by = 'operator';

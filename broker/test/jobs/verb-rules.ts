@@ -9,10 +9,18 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { postponedAt } from '../../core/groups/postponed-messages.ts';
 import type { SettleAction } from '../../core/partition/partition-input.ts';
 import { findInStore } from './find-in-store.ts';
-import { isLive, isWaiting, type Job, type JobModel, never } from './job-model.ts';
+import {
+  hasConditions,
+  hasPassedRule,
+  isLive,
+  isWaiting,
+  type Job,
+  type JobModel,
+  mustWait,
+  never,
+} from './job-model.ts';
 import { type NoEffect, type OptionRule, queueOptionRules } from './option-rules.ts';
 import { deleteMatches, postpone, retryPostponed } from './postpone-rules.ts';
-import { hasConditions, hasPassedRule, mustWait } from './postponed-jobs.ts';
 import { correct, send, users } from './send-rules.ts';
 
 export interface VerbRule {

@@ -42,8 +42,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'expiry: a message that expires during its read is delivered',
-    find: 'if (overdue.length === 0) { return taken; }',
-    replace: 'if (overdue.length !== -1) { return taken; }',
+    find: 'if (expired.length === 0) { return taken; }',
+    replace: 'if (expired.length !== -1) { return taken; }',
     killer: { simulator: 'standalone' },
   },
   {

@@ -77,6 +77,15 @@ export function lastSmall(readings: readonly Reading[], end: Reading): Reading |
   return [...earlier, end].findLast((reading) => isSmall(readings, reading));
 }
 
+/** The start of the first backlog in the period before `end`, if that period had one. */
+export function beforeEarlierBacklog(readings: readonly Reading[], end: Reading): Reading | undefined {
+  const { from } = calmBefore(readings, end);
+  const backlog = readings.find(
+    (reading) => reading.at >= from.at && reading.at < end.at && !isSmall(readings, reading),
+  );
+  return backlog && lastSmall(readings, backlog);
+}
+
 function isSmall(readings: readonly Reading[], reading: Reading): boolean {
   const { at: ms, finished } = workBetween(periodBefore(readings, reading).from, reading);
   return !isBacklog(reading.ready, ms > 0 ? (1_000 * finished) / ms : 0);

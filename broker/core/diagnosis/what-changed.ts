@@ -7,6 +7,7 @@
 import { type Changes, changeDates } from '../../../proto/diagnosis/changes.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
 import {
+  beforeEarlierBacklog,
   calmBefore,
   lastSmall,
   type Period,
@@ -99,9 +100,21 @@ export function whatChanged(parts: readonly Work[], since?: number): Changes | u
   }
 
   const changes = compare(trouble, end);
-  const mayBeGradual = since === undefined && changes !== undefined && !isSudden(changes);
-  return mayBeGradual ? compare(trouble, startOfLoad(readings, end)) : changes;
+  if (since !== undefined || changes === undefined) {
+    return changes;
+  }
+
+  // A flood of a few minutes ago would make the next one look usual.
+  const earlier = beforeEarlierBacklog(readings, end);
+  const sinceEarlier = earlier && !hasChange(changes) ? compare(trouble, earlier, end) : undefined;
+  if (hasChange(sinceEarlier)) {
+    return sinceEarlier;
+  }
+  return isSudden(changes) ? changes : compare(trouble, startOfLoad(readings, end));
 }
+
+const hasChange = (changes: Changes | undefined): boolean =>
+  changeDates.some((name) => changes?.[name]);
 
 /** The run time and the workers of the latest jobs. They need no time before the trouble. */
 export function presentFigures(parts: readonly Work[]): Partial<Changes> {
@@ -132,12 +145,11 @@ const isSudden = (changes: Changes): boolean =>
  */
 function changesOnBacklog(trouble: Trouble): Changes | undefined {
   const changes = compare(trouble, trouble.from);
-  const hasChange = changeDates.some((name) => changes?.[name]);
-  return hasChange ? { ...changes!, backlogBefore: Math.round(trouble.from.ready) } : undefined;
+  return hasChange(changes) ? { ...changes!, backlogBefore: Math.round(trouble.from.ready) } : undefined;
 }
 
-/** Compares a trouble with the period that ends at `end`. */
-function compare(trouble: Trouble, end: Reading): Changes | undefined {
+/** Compares a trouble, which began after `start`, with the period that ends at `end`. */
+function compare(trouble: Trouble, end: Reading, start = end): Changes | undefined {
   const { readings, running } = trouble;
   const calm = calmBefore(readings, end);
   const before = workBetween(calm.from, calm.to);
@@ -158,11 +170,11 @@ function compare(trouble: Trouble, end: Reading): Changes | undefined {
   );
   const workers = clearest(periods.map((period) => workerTrend(before, period)));
 
-  // A change that was there when the backlog piled up has begun at some time since `end`.
+  // A change that was there when the backlog piled up has begun at some time since `start`.
   const dateOf = ({ changedAt }: Trend) =>
     changedAt === undefined
       ? undefined
-      : instantOf(changedAt === trouble.from.at ? end.at : changedAt);
+      : instantOf(changedAt === trouble.from.at ? start.at : changedAt);
   return {
     arrivalsBefore: rounded(arrivals.before),
     arrivalsAfter: rounded(arrivals.after),

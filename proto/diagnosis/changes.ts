@@ -1,10 +1,12 @@
 // What changed in a queue or subscription that is late. The fields are facts of its findings.
 
 /**
- * Arrivals, run time and workers, before and after the trouble began. A date (RFC 3339) is set only
- * for a change.
+ * Arrivals, run time and workers, before and after the trouble began. The date (RFC 3339) of a
+ * figure is set only for a change.
  */
 export type Changes = {
+  /** The start of the trouble. Release 0.5.0 does not tell it. */
+  readonly troubleSince?: string | undefined;
   /** Messages per second. */
   readonly arrivalsBefore: number;
   readonly arrivalsAfter: number;
@@ -61,6 +63,7 @@ export function isRunTimeUsual(changes: Changes): boolean {
 
 /** The facts of `Changes` for a row of causes. Everyone who sees the queue may see them. */
 export const changeFacts = {
+  troubleSince: 'public',
   arrivalsBefore: 'public',
   arrivalsAfter: 'public',
   arrivalsRoseAt: 'public',

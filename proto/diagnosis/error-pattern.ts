@@ -41,7 +41,7 @@ const remote = new RegExp(
   'i',
 );
 
-/** Whether an error seems to come from another service: it has a status, a URL or a network fault. */
+/** Whether an error has a sign of another service: a status, a URL or a network fault. */
 export const isRemote = (error: string): boolean => remote.test(error);
 
 /** The characters of an error that are examined, and those of its pattern that decide the cause. */

@@ -34,7 +34,7 @@ import {
 const secondsWords = (ms: number): string =>
   ms < 600_000 ? `${Math.round(ms / 100) / 10}s` : ageWords(ms);
 
-/** A part of some messages. Of fewer than 100 it is a count, because a percentage would split one. */
+/** A part of some messages. Of fewer than 100, it is a count and no percentage. */
 const partWords = (percent: number, total: number): string =>
   total < 100 ? `${Math.round((percent * total) / 100)}` : `${percent}%`;
 

@@ -1,5 +1,6 @@
 // Finds the traits that explain a rise of the arrivals.
 import type { Steps } from '../../../proto/steps.ts';
+import { termsOf } from '../../../proto/text/search-term.ts';
 import { failuresMin } from './chance.ts';
 import { type Compared, hasTrait, lacksTrait, shareHaving, valueIn } from './compared-message.ts';
 import {
@@ -37,8 +38,8 @@ const contrastMin = 3;
  * the shares of it.
  */
 const riseMin = 0.2;
-/** A rise may be gradual if its second half has this share of its messages. */
-const gradualShare = 0.5;
+/** A rise may be gradual if its second half has this share of the sample, and so many messages. */
+const gradual = { shareMin: 0.55, lengthMin: 100 };
 /** The last part of the time before a rise is left out, because the rise is dated only roughly. */
 const marginPart = 0.1;
 /**
@@ -72,12 +73,40 @@ export function* compareArrivals(
   const roseAt = (rise.roseAt + rise.now) / 2;
   const messages = arrived.messages.filter(({ sentAt }) => sentAt >= roseAt);
   const share = messages.length / arrived.messages.length;
-  if (verdict.kind === 'flood' || verdict.kind === 'uncompared' || share < gradualShare) {
+  const hasNobody = verdict.kind === 'alike' || verdict.kind === 'spread';
+  if (!hasNobody || share < gradual.shareMin || messages.length < gradual.lengthMin) {
     return verdict;
   }
   const half = { messages, total: share * arrived.total };
   const ofHalf = yield* judge(new Rates(earlier, half, { ...rise, roseAt }), rise);
   return ofHalf.kind === 'flood' ? ofHalf : verdict;
+}
+
+/**
+ * Looks for a flood among the messages that a rule does not postpone. The postponed ones delay
+ * nobody, but would outweigh it. A search counts only as far as its terms are traits.
+ */
+export function* floodBesideRule(
+  earlier: SampledSet<Compared>,
+  arrived: SampledSet<Compared>,
+  rise: Rise,
+  searches: readonly string[],
+): Steps<ArrivalVerdict | undefined> {
+  if (searches.length === 0) {
+    return undefined;
+  }
+  const tests = searches.map((search) => termsOf(search).map(({ text }) => hasTrait(text)));
+  const isOther = (message: Compared) => !tests.some((all) => all.every((has) => has(message)));
+  const othersIn = ({ messages: all, total }: SampledSet<Compared>) => {
+    const messages = all.filter(isOther);
+    return { messages, total: (total * messages.length) / all.length };
+  };
+
+  const others = othersIn(earlier);
+  const earlierMs = rise.roseAt - Math.min(...earlier.messages.map(({ sentAt }) => sentAt));
+  const before = (1_000 * others.total) / earlierMs;
+  const verdict = yield* compareArrivals(others.messages, othersIn(arrived), { ...rise, before });
+  return verdict.kind === 'flood' ? verdict : undefined;
 }
 
 function* judge(rates: Rates, rise: Rise): Steps<ArrivalVerdict> {

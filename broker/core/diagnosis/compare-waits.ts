@@ -3,7 +3,7 @@
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Steps } from '../../../proto/steps.ts';
-import { compareArrivals, type Flood } from './compare-arrivals.ts';
+import { compareArrivals, type Flood, floodBesideRule } from './compare-arrivals.ts';
 import {
   type ComparedRun,
   compareRuns,
@@ -82,7 +82,13 @@ function* arrivalFindings(
   };
   const earlier = yield* unpackSet(samples.map(({ earlier }) => earlier));
   const arrived = yield* unpackSet(samples.map(({ arrived }) => arrived));
-  const verdict = yield* compareArrivals(earlier.messages, arrived, { ...question.arrivals, now });
+  const rise = { ...question.arrivals, now };
+  const verdict =
+    (yield* floodBesideRule(earlier, arrived, rise, question.postponed ?? [])) ??
+    (yield* compareArrivals(earlier.messages, arrived, rise));
+  if (verdict.kind !== 'flood' && question.mayNotHaveRisen) {
+    return [];
+  }
   if (verdict.kind === 'replaced') {
     return [described(ready, verdict.term, nobodyText.ready.alone)];
   }

@@ -105,17 +105,23 @@ export function stuckText(stuck: StuckWorkers, isAll: boolean): string {
   const who = listWords(
     unnamed > 1 ? [...names.slice(0, namesMax), `${countWords(unnamed)} more`] : names,
   );
-  const held = `${isAll ? '' : 'at least '}${countWords(jobs.length)} job${jobs.length === 1 ? '' : 's'}`;
+  const count = `${countWords(jobs.length)} job${jobs.length === 1 ? '' : 's'}`;
+  const held = isAll ? count : `at least ${count}`;
   const verbs = names.length === 1 ? `holds ${held}, and has` : `hold ${held}, and have`;
   const fact = `${who} ${verbs} finished none for ${ageWords(forMs)}.`;
   if (shared === undefined) {
     return fact;
   }
 
-  const all = `${isAll ? 'These jobs all' : 'The sampled ones all'} have ${traitWords(shared.term).object}.`;
+  const these = isAll ? 'These jobs' : 'The sampled ones';
+  const all = `${fact} ${these} all have ${traitWords(shared.term).object}.`;
+  if (successes === 0) {
+    return all;
+  }
+
   const having = Math.round(shared.otherShare * successes);
-  const others = `${having === 0 ? 'None' : countWords(having)} of ${successesText({ of: successes, isAll: false })} did.`;
-  return [fact, all, successes > 0 && others].filter(Boolean).join(' ');
+  const others = successesText({ of: successes, isAll: false });
+  return `${all} ${having === 0 ? 'None' : countWords(having)} of ${others} did.`;
 }
 
 /** The sentences of a comparison that names nobody. */

@@ -78,7 +78,10 @@ export function lastSmall(readings: readonly Reading[], end: Reading): Reading |
 }
 
 /** The start of the first backlog in the period before `end`, if that period had one. */
-export function beforeEarlierBacklog(readings: readonly Reading[], end: Reading): Reading | undefined {
+export function beforeEarlierBacklog(
+  readings: readonly Reading[],
+  end: Reading,
+): Reading | undefined {
   const { from } = calmBefore(readings, end);
   const backlog = readings.find(
     (reading) => reading.at >= from.at && reading.at < end.at && !isSmall(readings, reading),

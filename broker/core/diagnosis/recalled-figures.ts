@@ -43,7 +43,7 @@ export function recalledChanges(reports: Reports, live: Symptoms): Symptoms {
   };
 }
 
-/** A figure that had not changed at the recorded look gets its present value, and a later change. */
+/** A figure without a change in the record gets its present value, and a later change. */
 function withLive(recorded: Changes, live: Partial<Changes>): Changes {
   const changes = { ...recorded };
   for (const [date, ...others] of figureNames) {

@@ -1,5 +1,6 @@
 // The data with which a queue's waiting and running messages are compared with earlier ones.
 import { changesIn } from '../../../proto/diagnosis/changes.ts';
+import type { KnownRule } from '../../../proto/diagnosis/postponing.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { msOf } from '../../../proto/diagnosis/words.ts';
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
@@ -9,8 +10,12 @@ import type { Traits } from './message-traits.ts';
 
 /** The known changes of a queue. Times are ms since 1970. */
 export interface WaitQuestion {
-  /** Set if arrivals rose: the time, and the messages per second before it. */
+  /** Set if arrivals rose, or a rule may hide that: the time, and the rate per second before it. */
   readonly arrivals?: { readonly roseAt: number; readonly before: number } | undefined;
+  /** Set if `arrivals` is only asked for because of a rule. */
+  readonly mayNotHaveRisen?: boolean;
+  /** The searches of a rule that postpones new messages. */
+  readonly postponed?: readonly string[];
   readonly runTimeRoseAt?: number | undefined;
   /** Whether a job is held too long. */
   readonly isHeld: boolean;
@@ -68,15 +73,22 @@ const heldCauses = ['held_too_long', 'no_consumers', 'webhook_down'];
  */
 export function questionOf(
   waits: readonly Pick<Reason, 'cause' | 'facts'>[],
+  rule?: KnownRule,
 ): WaitQuestion | undefined {
   const changes = waits.flatMap(({ facts }) => changesIn(facts) ?? []);
-  const flooded = changes.find(({ arrivalsRoseAt }) => arrivalsRoseAt);
+  const postponed = rule?.endsInMs ? rule.searches : [];
+  // The arrivals include the postponed messages, and beside those a second flood may not show.
+  const flooded =
+    changes.find(({ arrivalsRoseAt }) => arrivalsRoseAt) ??
+    changes.findLast(({ troubleSince }) => troubleSince && postponed.length > 0);
   const slowed = changes.find(({ runTimeRoseAt }) => runTimeRoseAt);
   const question = {
     arrivals: flooded && {
-      roseAt: msOf(flooded.arrivalsRoseAt!) - storingMs,
+      roseAt: msOf(flooded.arrivalsRoseAt ?? flooded.troubleSince!) - storingMs,
       before: flooded.arrivalsBefore,
     },
+    mayNotHaveRisen: flooded?.arrivalsRoseAt === undefined,
+    postponed,
     runTimeRoseAt: slowed && msOf(slowed.runTimeRoseAt!),
     isHeld: waits.some(({ cause, facts }) => heldCauses.includes(cause) || 'oldestJobMs' in facts),
   };

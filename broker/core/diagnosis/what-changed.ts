@@ -89,28 +89,43 @@ export function whatChanged(parts: readonly Work[], since?: number): Changes | u
   if (period === undefined || period.to.at <= period.from.at) {
     return undefined;
   }
-  const from = since === undefined ? startOfRise(readings, period.from) : period.from;
-  const trouble = { from, to: period.to, readings, running };
 
+  const { from, to } = period;
+  return since === undefined
+    ? changesOf({ from: startOfRise(readings, from), to, readings, running }, compareWithUsual)
+    : changesOf({ from, to, readings, running }, compare);
+}
+
+/** Compares a trouble with the time before the backlog was last small, if that is known. */
+function changesOf(
+  trouble: Trouble,
+  compareWith: (trouble: Trouble, end: Reading) => Changes | undefined,
+): Changes | undefined {
+  const { readings, from } = trouble;
   const end = lastSmall(readings, from);
-  const isOnBacklog = end === undefined || (end !== from && hasStood(readings, from));
-  const onBacklog = isOnBacklog ? changesOnBacklog(trouble) : undefined;
-  if (onBacklog !== undefined || end === undefined) {
-    return onBacklog;
+  if (end === undefined) {
+    return changesOnBacklog(trouble);
   }
+  const hasStood =
+    end !== from && calmBefore(readings, from).from.ready >= standingShare * from.ready;
+  return (hasStood ? changesOnBacklog(trouble) : undefined) ?? compareWith(trouble, end);
+}
 
+/** Looks further back than `end` if the minutes before it were not usual. */
+function compareWithUsual(trouble: Trouble, end: Reading): Changes | undefined {
+  const { readings } = trouble;
   const changes = compare(trouble, end);
-  if (since !== undefined || changes === undefined) {
-    return changes;
+  if (changes === undefined) {
+    return undefined;
   }
 
   // A flood of a few minutes ago would make the next one look usual.
-  const earlier = beforeEarlierBacklog(readings, end);
-  const sinceEarlier = earlier && !hasChange(changes) ? compare(trouble, earlier, end) : undefined;
+  const earlier = hasChange(changes) ? undefined : beforeEarlierBacklog(readings, end);
+  const sinceEarlier = earlier && compare(trouble, earlier, end);
   if (hasChange(sinceEarlier)) {
     return sinceEarlier;
   }
-  return isSudden(changes) ? changes : compare(trouble, startOfLoad(readings, end));
+  return isSudden(changes) ? changes : (compare(trouble, startOfLoad(readings, end)) ?? changes);
 }
 
 const hasChange = (changes: Changes | undefined): boolean =>
@@ -131,9 +146,6 @@ export function presentFigures(parts: readonly Work[]): Partial<Changes> {
   };
 }
 
-const hasStood = (readings: readonly Reading[], reading: Reading): boolean =>
-  calmBefore(readings, reading).from.ready >= standingShare * reading.ready;
-
 const isSudden = (changes: Changes): boolean =>
   changes.workersFellAt !== undefined ||
   changes.arrivalsAfter >= suddenFactor * changes.arrivalsBefore ||
@@ -145,7 +157,9 @@ const isSudden = (changes: Changes): boolean =>
  */
 function changesOnBacklog(trouble: Trouble): Changes | undefined {
   const changes = compare(trouble, trouble.from);
-  return hasChange(changes) ? { ...changes!, backlogBefore: Math.round(trouble.from.ready) } : undefined;
+  return hasChange(changes)
+    ? { ...changes!, backlogBefore: Math.round(trouble.from.ready) }
+    : undefined;
 }
 
 /** Compares a trouble, which began after `start`, with the period that ends at `end`. */
@@ -176,6 +190,7 @@ function compare(trouble: Trouble, end: Reading, start = end): Changes | undefin
       ? undefined
       : instantOf(changedAt === trouble.from.at ? start.at : changedAt);
   return {
+    troubleSince: instantOf(start.at),
     arrivalsBefore: rounded(arrivals.before),
     arrivalsAfter: rounded(arrivals.after),
     arrivalsRoseAt: dateOf(arrivals),

@@ -125,6 +125,44 @@ test('a flood that goes on is sampled, and its sender is named', () =>
     assert.equal(finding, { ...finding, kind: 'flood', isSample: true, goesOn: true });
   }));
 
+/** Postpones a project, and returns the options that the advice offers after `later`. */
+async function offerAfterRule({ router }: RuntimeRig, later: () => Promise<void>) {
+  await router.queues.matches.postpone(ann, 'q', { search: 'json.project:88213', whenIdle: true });
+  await later();
+  const reasons = await router.overview.why(ann, 'queue', 'q', { compare: true });
+  return adviceOf(reasons[0]!, anyQueue, undefined, reasons).repair?.command.slice(3).join(' ');
+}
+
+const offerForBoth = '--search json.project:88213 --or json.project:777 --when-idle';
+
+test('a burst that follows a postponed one within a minute is named, and offered with it', () =>
+  withQueue(async (q, rig) => {
+    await q.work(30);
+    await q.send(900, 88213);
+    q.workers.push('web-5', 'web-6');
+    await q.work(4);
+    const offer = await offerAfterRule(rig, async () => {
+      await q.work(30);
+      await q.send(600, 777);
+      await q.work(10);
+    });
+    assert.is(offer, offerForBoth);
+  }));
+
+test('a small flood is named beside a large one that a rule postpones', () =>
+  withQueue(async (q, rig) => {
+    q.workers.push('web-5');
+    const large = () => q.send(30, 88213);
+    const offer = await offerAfterRule(rig, async () => {
+      await q.work(60, undefined, large);
+      await q.work(100, undefined, async () => {
+        await large();
+        await q.send(6, 777);
+      });
+    });
+    assert.is(offer, offerForBoth);
+  }));
+
 test('a flood of delayed messages that come due together is named', () =>
   withQueue(async (q, { clock }) => {
     await q.send(600, 88213, { dueAt: clock.now() + 400_000 });

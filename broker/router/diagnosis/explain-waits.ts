@@ -1,4 +1,5 @@
 import { isWait } from '../../../proto/diagnosis/missing-comparison.ts';
+import { ruleIn } from '../../../proto/diagnosis/postponing.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
@@ -26,7 +27,7 @@ export async function explainWaits(
 ): Promise<readonly Reason[]> {
   const { catalog, runtime } = survey.directory;
   const waits = reasons.filter(isWait);
-  const question = questionOf(waits);
+  const question = questionOf(waits, ruleIn(reasons));
   if (question === undefined || catalog.featureLevel < waitSampleFeatureLevel) {
     return reasons;
   }

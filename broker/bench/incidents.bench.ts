@@ -67,7 +67,11 @@ async function answer(scale: Scale): Promise<Answer> {
     records.push(...(await node.client.queues.incidents(queue))),
   );
   const findings: Finding[] = [
-    { what: `${names.length} queues, none late`, value: idle, unit: '% of a core' },
+    {
+      what: `${names.length} queues, none late, soon after the floods`,
+      value: idle,
+      unit: '% of a core',
+    },
     {
       what: `${late.length} of them late: the worst minute, above that`,
       value: Math.max(...shares) - idle,

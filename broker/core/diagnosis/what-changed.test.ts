@@ -50,6 +50,11 @@ test('a burst is counted as a whole, and arrivals that go on are no burst', () =
   assert.equal([lasting.arrivalsAfter, lasting.burstAt], [408, undefined]);
 });
 
+test('a flood of a minute ago does not make the next one usual', () => {
+  const { arrivalsBefore, arrivalsRoseAt } = changesWith({ 10: 700, 22: 700 })!;
+  assert.equal([arrivalsBefore, Date.parse(arrivalsRoseAt!)], [8, 21 * stepMs]);
+});
+
 test('a leader that has never seen a small backlog knows no usual figures', () => {
   assert.is(changesWith(inSteps(1, 200), 5_000), undefined);
 

@@ -17,10 +17,17 @@ const flood: WaitFinding = {
   isSample: false,
   sentence: 'A flood.',
 };
+const slow: WaitFinding = {
+  ...flood,
+  kind: 'slow',
+  search: 'name:"Big one"',
+  slots: 8,
+  sentence: 'Slow.',
+};
 
 test.after.each(() => mock.restoreAll());
 
-test('on home, P postpones the culprit and shows the counts and the undo', () => {
+test('on home, P postpones all culprits, and shows the counts and the undo', () => {
   const given = async (client: Chasqui) => {
     await client.queues.create({ name: 'builds' });
     await client
@@ -35,7 +42,10 @@ test('on home, P postpones the culprit and shows the counts and the undo', () =>
       Groups.prototype,
       'why',
       async function (this: Groups<unknown>, ...asked: Parameters<typeof why>) {
-        return (await why.apply(this, asked)).map((reason) => ({ ...reason, findings: [flood] }));
+        return (await why.apply(this, asked)).map((reason) => ({
+          ...reason,
+          findings: [flood, slow],
+        }));
       },
     );
   };
@@ -46,7 +56,8 @@ test('on home, P postpones the culprit and shows the counts and the undo', () =>
     await ui.until(/3 of 4 waiting messages match/);
     await ui.press('<enter>');
     await ui.until(/3 postponed.*--postponed/s);
-    assert.is((await client.queue('builds').postponement()).rule!.search, search);
+    const { rule } = await client.queue('builds').postponement();
+    assert.equal(rule, { ...rule, search, or: [slow.search], whenIdle: true, maxLeased: 4 });
     mock.restoreAll();
     await ui.press('1');
     await ui.until(/A undo postpone/);

@@ -144,7 +144,7 @@ const tokenOf = async (run: (line: string) => Promise<{ out: string }>): Promise
 test('if the comparison takes too long, why prints the causes without it, and says so', () => {
   const reason = { cause: 'falling_behind', severity: 'warning', sentence: 'Late.', facts: {} };
   const answer = ({ path }: Asked) => {
-    if (path.includes('rights')) {
+    if (path.includes('rights') || path.includes('incidents')) {
       return problem('route_not_found');
     }
     return path.includes('compare') ? problem('timed_out') : { body: [reason] };

@@ -54,8 +54,9 @@ export function lastingTroubleOf(
   return waitOf(latenessOf(symptoms.waiting, lateAfterMs, true, now)) ?? (isUnsure ? 0 : undefined);
 }
 
+/** The wait that a message has really had. After a cure, nobody has the one that was foreseen. */
 const waitOf = (late: ReturnType<typeof lateness>): number | undefined =>
-  late && Math.round(Math.max(late.waitedMs, late.newWaitMs ?? 0));
+  late && Math.round(late.waitedMs);
 
 /** The causes of a verdict that say more about an incident than its kind does. */
 const problems: Record<IncidentKind, readonly Cause[]> = {

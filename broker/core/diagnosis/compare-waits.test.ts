@@ -57,6 +57,14 @@ test('a flood from two customers names both, and not the range of numbers that h
   assert.equal(searchesOf(flood), ['json.customer:85', 'json.customer:97']);
 });
 
+test('two new customers who flood are named, although nobody else has such a large number', () => {
+  const flood = sendsOf(2_000, changeAt, now, (n) => ({
+    name: 'Mail',
+    payload: { customer: n % 7 < 4 ? 88_213 : 99_417 },
+  }));
+  assert.equal(searchesOf(flood), ['json.customer:88213', 'json.customer:99417']);
+});
+
 test('a flood of many different large numbers is named by their range', () => {
   const flood = sendsOf(2_000, changeAt, now, (n) => ({
     name: 'Mail',

@@ -12,6 +12,7 @@ import {
   isUnknown,
   isValue,
   shareHaving,
+  valueIn,
 } from './compared-message.ts';
 import { countTraits } from './count-traits.ts';
 import { merelyGrows } from './growing-fields.ts';
@@ -115,7 +116,9 @@ function takesInBystanders(
   const lacksValues = ({ terms }: Compared) => !values.some((value) => terms.has(value));
   const share = shareHaving(sets.suspected.filter(lacksValues), range);
   const otherShare = shareHaving(sets.others.filter(lacksValues), range);
-  return otherShare > 0 && !isStrong(share, otherShare);
+  // A range that has only a few values would still accuse each customer who comes later.
+  const hasOnlyValues = share === 0 && new Set(values.map(valueIn)).size <= findingsMax;
+  return hasOnlyValues || (otherShare > 0 && !isStrong(share, otherShare));
 }
 
 /**

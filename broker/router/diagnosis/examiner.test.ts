@@ -156,6 +156,13 @@ test('an answer from the record reads no sample, and has its age in the list of 
     assert.is((await q.why())[0]!.examinedAt, undefined);
   }));
 
+test('a record from before a rule is compared afresh, because the rule may uncover a culprit', () =>
+  withQueue(async (q, rig) => {
+    await flood(q);
+    await rig.router.queues.matches.postpone(ann, 'q', { search: 'json.project:p7' });
+    assert.ok((await queriesOf(rig, () => q.why({ recorded: true }))).includes('waitSample'));
+  }));
+
 test('failures are recorded with their value, and answered with live counts', () =>
   withQueue(async (q, rig) => {
     await q.work(30, (project) => (project < 'p13' ? { error: 'no licence' } : 'ack'));

@@ -67,14 +67,24 @@ export async function explainGroup(
   const figures = { ...survey.health(record, parts), ageMs: undefined };
   reasons = reasons.map((reason) => recounted(reason, figures));
 
-  if (!isAnswered('late')) {
+  const late = openIncident(incidents, 'late');
+  if (!isAnswered('late') || predatesRule(late!, reasons)) {
     reasons = await compareWaitsOf(survey, { ...judged, reasons });
   }
-  reasons = withRecordedFindings(reasons, openIncident(incidents, 'late'));
+  reasons = withRecordedFindings(reasons, late);
 
   return survey.missing.size === 0
     ? reasons
     : reasons.map((reason) => withoutComparison(reason, 'incomplete'));
+}
+
+/**
+ * Whether a record's findings are older than the rule of postponement. If the group is still late,
+ * the rule may have uncovered another culprit.
+ */
+function predatesRule({ examinedAt }: StoredIncident, reasons: readonly Reason[]): boolean {
+  const ruleSince = reasons.find(({ cause }) => cause === 'postponed')?.since;
+  return Boolean(ruleSince) && examinedAt <= msOf(ruleSince!);
 }
 
 /**

@@ -10,7 +10,7 @@ import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.
 import { nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
 import { rowOf } from '../../proto/diagnosis/verdict.ts';
 import { failedCountText } from '../../proto/diagnosis/words.ts';
-import type { AffectedGroup, BrokerCause, FailureCause, Reason } from '../client/client.ts';
+import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
 
 /** The part of a cause that lies in one queue or subscription, according to its verdict. */
 export interface Examined {
@@ -73,23 +73,6 @@ function examineError(
   if (found.length === 0) {
     return uncompared(group, reasons);
   }
-  // The counts of a record are older than those of the list.
-  const examinedAt = found.find(({ reason }) => reason.examinedAt)?.reason.examinedAt;
-  return {
-    group: examinedAt ? group : withCountsOf(found, group),
-    examinedAt,
-    since: found.find(({ reason }) => reason.cause === group.problem)?.reason.since ?? null,
-    findings: [...new Set(found.flatMap(({ reason, failure }) => findingsOf(reason, failure)))],
-    compared: found.flatMap(({ failure }) => [...failure.shared, ...failure.workers]),
-    advice: found.map(({ reason, failure }) => adviceOf(reason, groupNameOf(group), failure)),
-  };
-}
-
-/** Gives a group the counts that the comparisons have for one error. */
-function withCountsOf(
-  found: readonly { reason: Reason; failure: FailureCause }[],
-  group: AffectedGroup,
-): AffectedGroup {
   const countOf = (cause: string) =>
     found.find(({ reason }) => reason.cause === cause)?.failure.count;
   // A verdict leaves out a few retries. No finding counts them then.
@@ -98,13 +81,20 @@ function withCountsOf(
   const estimated = found.some(({ failure }) => failure.isEstimate);
   const { estimated: _listed, ...listed } = group;
   return {
-    ...listed,
-    sentence: failedCountText(retrying, dead, estimated, group.movedTo),
-    messages: retrying + dead,
-    retrying,
-    lastAttempt: Math.min(group.lastAttempt ?? 0, retrying),
-    dead: group.movedTo ? 0 : dead,
-    ...(estimated && { estimated }),
+    group: {
+      ...listed,
+      sentence: failedCountText(retrying, dead, estimated, group.movedTo),
+      messages: retrying + dead,
+      retrying,
+      lastAttempt: Math.min(group.lastAttempt ?? 0, retrying),
+      dead: group.movedTo ? 0 : dead,
+      ...(estimated && { estimated }),
+    },
+    since: found.find(({ reason }) => reason.cause === group.problem)?.reason.since ?? null,
+    findings: [...new Set(found.flatMap(({ reason, failure }) => findingsOf(reason, failure)))],
+    examinedAt: found.find(({ reason }) => reason.examinedAt)?.reason.examinedAt,
+    compared: found.flatMap(({ failure }) => [...failure.shared, ...failure.workers]),
+    advice: found.map(({ reason, failure }) => adviceOf(reason, groupNameOf(group), failure)),
   };
 }
 

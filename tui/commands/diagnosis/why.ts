@@ -69,9 +69,8 @@ async function askCauses(
   const answer = await brokerCauses(await context.client(), query, context.call).catch(
     (error: unknown) => {
       if (hasCode(error, 'timed_out')) {
-        const slow = `The node did not list the causes in time. ${moreTimeText(context.common)}`;
-        const quick = commandLine(context, ['queue', 'ls']);
-        throw new CommandError('timed_out', `${slow} This is quicker: ${quick} --sort trouble`);
+        const advice = moreTimeText(context.common);
+        throw new CommandError('timed_out', `The node did not list the causes in time. ${advice}`);
       }
       if (!hasCode(error, 'route_not_found')) {
         throw error;

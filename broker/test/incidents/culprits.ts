@@ -84,12 +84,12 @@ async function expectOnly(why: Printed, value: string): Promise<void> {
 }
 
 /**
- * A paragraph with a sentence, and below it the search. On a busy machine, a remark on the run time
- * may lie between.
+ * A paragraph with a sentence, and below it the search. The age of the finding may lie between, and
+ * on a busy machine a remark on the run time.
  */
 const finding = (heading: string, sentence: string, search: string) =>
   new RegExp(
-    `^${heading}[^]*\n +${sentence}\n(?:.*\n)? +chasqui queue browse \\S+ --state \\w+ --search '?${search}'?\n`,
+    `^${heading}[^]*\n +${sentence}\n(?:.*\n){0,2} +chasqui queue browse \\S+ --state \\w+ --search '?${search}'?\n`,
   );
 
 const flood = (name: string, cause: RegExp, fields: object): Incident => ({

@@ -1,137 +1,147 @@
 // The incidents that the printed advice cures alone, while their senders keep sending.
-import { setTimeout as workFor } from 'node:timers/promises';
-import * as assert from 'uvu/assert';
-import type { ReceivedMessage } from '../../../tui/client/client.ts';
-import { waitUntil } from '../rig/wait-until.ts';
-import type { Incident } from './incident.ts';
-import { type Printed, type } from './on-call.ts';
-import type { Scene } from './scene.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
+import { expectWhy, type Incident, type Staged } from './incident.ts';
+import { expectRecorded } from './past.ts';
+import { type Check, type Job, queueName, Site, usualJob, usualRunMs } from './site.ts';
 
-const queueName = 'builds';
-const kinds = ['Build', 'Test', 'Lint', 'Notify', 'Package', 'Upload', 'Clean', 'Deploy'];
-const curedWaitMs = 5_000;
+const slowRunMs = 6_000;
+/** The time over which a gradual incident grows. */
+const riseMs = 40_000;
 
-interface Job {
-  readonly name: string;
-  readonly payload: { readonly project: number };
-}
+const jobOf = (project: number) => (n: number) => ({ ...usualJob(n), payload: { project } });
+const isFlood = ({ payload }: Job) => payload.project > 80_000;
+const isDeploy = ({ name }: Job) => name === 'Deploy';
 
-const usualJob = (n: number): Job => ({
-  name: kinds[n % kinds.length]!,
-  payload: { project: 100 + ((n * 7) % 23) },
+/** On an overloaded machine, the workers wait for their acks even while the queue is full. */
+const keepsWorkersBusy: Check = ({ busyShare }, before) =>
+  busyShare >= Math.min(0.9, 0.95 * before.busyShare);
+
+/** Half of the 12 slots. The node counts leases, and those include the acks that are on their way. */
+const halfOfSlots = '--max-leased [5-8]';
+const leavesSlots: Check = ({ culpritSlots }) => culpritSlots <= 8;
+
+/** A late queue whose advice ends with these options of `postpone`. Both texts are patterns. */
+const staged = (site: Site, options: string, cause: string, holds = keepsWorkersBusy): Staged => ({
+  causes: [new RegExp(`^Late: 1 queue[^]*chasqui queue postpone ${queueName} ${options}\n`)],
+  past: { queue: queueName, cause },
+  repair: (why) => site.cure(why, holds),
 });
 
-/** A queue with its senders, and workers that note each run. */
-class Site {
-  isSending = true;
-  /** The time that a job takes. */
-  runMs: (job: Job) => number = () => 40;
-  readonly #scene: Scene;
-  readonly #isCulprit: (job: Job) => boolean;
-  readonly #senders: Promise<void>[] = [];
-  readonly #runs = new Map<string, number>();
-  #culpritRuns = 0;
-  /** The send time and the wait of the latest other job. */
-  #latestOther = { sentAt: 0, waitedMs: 0 };
+const stagedFlood = (site: Site) =>
+  staged(site, '--search json.project:88213 --when-idle', 'a flood with project 88213');
 
-  constructor(scene: Scene, isCulprit: (job: Job) => boolean) {
-    this.#scene = scene;
-    this.#isCulprit = isCulprit;
-  }
+const stagedSlowJobs = (site: Site) =>
+  staged(
+    site,
+    `--search name:Deploy --when-idle ${halfOfSlots}`,
+    'slow jobs with the job name Deploy',
+    leavesSlots,
+  );
 
-  /** Starts the usual traffic, and resolves once the queue has a past. */
-  async start(): Promise<void> {
-    const { client } = this.#scene;
-    await client.queues.create({ name: queueName, lateAfterMs: 3_000 });
-    for (const consumer of ['web-1', 'web-2', 'web-3']) {
-      this.#scene.work(queueName, (message) => this.#run(message), { consumer, concurrency: 2 });
-    }
-    this.keepSending(8, usualJob);
-    await waitUntil(
-      'the queue has a past',
-      async () => (await client.queues.info(queueName)).counts.acked >= 200,
-    );
-  }
-
-  /** Sends `count` jobs five times a second. */
-  keepSending(count: number, make: (n: number) => Job): void {
-    const queue = this.#scene.client.queue(queueName);
-    const send = async () => {
-      for (let first = 0; this.isSending && !this.#scene.signal.aborted; first += count) {
-        await Promise.all([
-          queue.send(Array.from({ length: count }, (_, n) => make(first + n))),
-          workFor(200),
-        ]);
-      }
-    };
-    this.#senders.push(send());
-  }
-
-  #run(message: ReceivedMessage): Promise<void> {
-    const job = { name: message.name, payload: message.json() } as Job;
-    const sentAt = new Date(message.publishedAt).getTime();
-    this.#runs.set(message.id, (this.#runs.get(message.id) ?? 0) + 1);
-    if (this.#isCulprit(job)) {
-      this.#culpritRuns += 1;
-    } else {
-      this.#latestOther = { sentAt, waitedMs: Date.now() - sentAt };
-    }
-    return workFor(this.runMs(job));
-  }
-
-  /**
-   * Follows the advice, and checks the cure while the senders go on. Then it ends the incident, and
-   * undoes the cure.
-   */
-  async cure(why: Printed): Promise<void> {
-    const answer = await why.follow('queue postpone');
-    const curedAt = Date.now();
-    const culpritRuns = this.#culpritRuns;
-    const isPrompt = () =>
-      this.#latestOther.sentAt > curedAt && this.#latestOther.waitedMs < curedWaitMs;
-    await waitUntil('the other jobs are prompt again', isPrompt, { seen: () => this.#latestOther });
-    await waitUntil('a postponed job has its turn', () => this.#culpritRuns > culpritRuns);
-    (await type('queue', 'why', queueName)).says(
-      /postponed: matches of \S+ run when no other message/,
-    );
-    this.isSending = false;
-    await Promise.all(this.#senders);
-    this.runMs = () => 0;
-    await answer.follow('queue retry');
-    await this.#scene.allDone(queueName);
-    assert.is(this.#runs.size, (await this.#scene.client.queues.info(queueName)).counts.accepted);
-    assert.equal([...new Set(this.#runs.values())], [1], 'a job ran twice');
-  }
+/** Lets a share grow from 0 to 1, and resolves when it is there. */
+async function rise(begin: (share: () => number) => void): Promise<void> {
+  const begunAt = Date.now();
+  const share = () => Math.min(1, (Date.now() - begunAt) / riseMs);
+  begin(share);
+  await waitUntil('the rise is over', () => share() === 1, slowly);
 }
 
-const offer = (search: string) =>
-  new RegExp(`^Late: 1 queue[^]*chasqui queue postpone builds --search ${search} --when-idle`);
-
-const flood: Incident = {
+export const lastingFlood: Incident = {
   name: 'a flood that goes on is postponed',
   async stage(scene) {
-    const site = new Site(scene, ({ payload }) => payload.project === 88213);
+    const site = new Site(scene, isFlood);
     await site.start();
-    site.keepSending(100, (n) => ({ ...usualJob(n), payload: { project: 88213 } }));
-    return {
-      causes: [offer('json.project:88213')],
-      async repair(why) {
-        why.says(/More keep arriving from/);
-        await site.cure(why);
-      },
-    };
+    site.keepSending(() => 24, jobOf(88213));
+    return stagedFlood(site);
   },
 };
 
-const slowKind: Incident = {
+export const burst: Incident = {
+  name: 'a flood that came at once is postponed',
+  async stage(scene) {
+    const site = new Site(scene, isFlood);
+    await site.start();
+    await scene.client
+      .queue(queueName)
+      .send(Array.from({ length: 6_000 }, (_, n) => jobOf(88213)(n)));
+    return stagedFlood(site);
+  },
+};
+
+export const slowKind: Incident = {
   name: 'a slow kind of job that keeps coming is postponed',
   async stage(scene) {
-    const isDeploy = ({ name }: Job) => name === 'Deploy';
     const site = new Site(scene, isDeploy);
     await site.start();
-    site.runMs = (job) => (isDeploy(job) ? 3_000 : 40);
-    return { causes: [offer('name:Deploy')], repair: (why) => site.cure(why) };
+    site.runMs = (job) => (isDeploy(job) ? slowRunMs : usualRunMs);
+    return stagedSlowJobs(site);
   },
 };
 
-export const cures = [flood, slowKind];
+export const twoFloods: Incident = {
+  name: 'two projects that flood are postponed by one command',
+  async stage(scene) {
+    const site = new Site(scene, isFlood);
+    await site.start();
+    site.keepSending(() => 14, jobOf(88213));
+    site.keepSending(() => 14, jobOf(99417));
+    const either = '(88213|99417)';
+    return staged(
+      site,
+      `--search json.project:${either} --or json.project:${either} --when-idle`,
+      `(?=.*88213)(?=.*99417)a flood .*`,
+    );
+  },
+};
+
+/** The flood leaves few slots to the slow jobs, so they may show only once it is postponed. */
+const floodAndSlowKind: Incident = {
+  name: 'a flood and a slow kind of job are postponed by one rule',
+  async stage(scene) {
+    const site = new Site(scene, (job) => isFlood(job) || isDeploy(job));
+    await site.start();
+    site.runMs = (job) => (isDeploy(job) ? slowRunMs : usualRunMs);
+    site.keepSending(
+      () => 16,
+      () => ({ name: 'Build', payload: { project: 88213 } }),
+    );
+
+    const first = await expectWhy([/^Late: 1 queue.*queue postpone .*json.project:88213/s]);
+    if (!first.text.includes('--or')) {
+      await first.follow('queue postpone');
+    }
+
+    // The command `chasqui why` learns of the second culprit at the next look of the broker.
+    const both = '(?=.*88213)(?=.*Deploy).*';
+    await expectRecorded({ queue: queueName, cause: both });
+
+    const either = '(json.project:88213|name:Deploy)';
+    const options = `--search ${either} --or ${either} --when-idle ${halfOfSlots}`;
+    return staged(site, options, both, leavesSlots);
+  },
+};
+
+const growingProject: Incident = {
+  name: 'the largest project grows gradually, and is postponed',
+  async stage(scene) {
+    const site = new Site(scene, isFlood);
+    await site.start((n) => (n % 5 === 0 ? jobOf(88213)(n) : usualJob(n)));
+    await rise((share) => site.keepSending(() => Math.round(20 * share()), jobOf(88213)));
+    return stagedFlood(site);
+  },
+};
+
+const slowingKind: Incident = {
+  name: 'a kind of job slows down gradually, and is postponed',
+  async stage(scene) {
+    const site = new Site(scene, isDeploy);
+    await site.start();
+    await rise((share) => {
+      site.runMs = (job) => usualRunMs + (isDeploy(job) ? slowRunMs * share() : 0);
+    });
+    return stagedSlowJobs(site);
+  },
+};
+
+export const cures = [lastingFlood, burst, slowKind, twoFloods, floodAndSlowKind];
+export const gradualOnsets = [growingProject, slowingKind];

@@ -1,10 +1,11 @@
-// The four checks of each row: the cause is named, nothing innocent is accused, the commands that
-// stand on their own line do no harm, and the printed advice repairs the incident.
+// The checks of each row: the cause is named, nothing innocent is accused, the commands that stand
+// on their own line do no harm, the printed advice repairs the incident, and the broker keeps it.
 
 import * as assert from 'uvu/assert';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { expectNoHarm, type WithTwin } from './no-harm.ts';
 import { Printed, type } from './on-call.ts';
+import { expectEnded, expectRecorded, type Past } from './past.ts';
 import { askAt, bystander, type Scene } from './scene.ts';
 
 /** An incident that has begun. */
@@ -18,6 +19,8 @@ export interface Staged {
   readonly askedNodes?: readonly string[];
   /** Whether the incident stops the healthy queue too. */
   readonly hitsBystander?: boolean;
+  /** The record that the incident must leave. The repair waits until the broker has made it. */
+  readonly past?: Past;
   /** Repairs the incident. It does only what the printed text tells it to. */
   repair(why: Printed): Promise<void>;
 }
@@ -71,7 +74,7 @@ export async function checkIncident(
   staged: Staged,
   withTwin?: WithTwin,
 ): Promise<void> {
-  const { causes, askedNodes = scene.place.nodes, hitsBystander } = staged;
+  const { causes, askedNodes = scene.place.nodes, hitsBystander, past } = staged;
   const isCluster = scene.place.nodes.length > 1;
   let why = new Printed('');
   for (const node of askedNodes) {
@@ -80,6 +83,9 @@ export async function checkIncident(
     if (!hitsBystander) {
       assert.not.match(why.text, bystander);
     }
+  }
+  if (past) {
+    await expectRecorded(past);
   }
   await expectNoHarm(scene, why, withTwin);
   await staged.repair(why);
@@ -90,5 +96,8 @@ export async function checkIncident(
   }
   for (const { name } of (await scene.client.queues.list({ limit: 500 })).queues) {
     await scene.allDone(name);
+  }
+  if (past) {
+    await expectEnded(past);
   }
 }

@@ -24,6 +24,8 @@ export const bystander = 'newsletter';
 export class Scene {
   readonly place: Place;
   readonly client: Chasqui;
+  /** Whether a node was killed during the incident. */
+  hasCrashed = false;
   readonly #ending = new AbortController();
   readonly #workers: Promise<unknown>[] = [];
 

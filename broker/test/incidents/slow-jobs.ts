@@ -35,6 +35,7 @@ const allSlower: Incident = {
       /Run time rose from \d+ms to \S+, \d+s ago\. Arrivals and workers are as before\./;
     return {
       causes: [new RegExp(`^Late: 1 queue.*\n +queue orders: Late: [\\s\\S]*${changed.source}`)],
+      past: { queue: 'orders', cause: 'slower jobs' },
       async repair(why) {
         why.says(/Find out why the jobs take longer/);
         assert.not.match(why.text, /add consumers/i);

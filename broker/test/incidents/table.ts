@@ -3,7 +3,7 @@
 // `INCIDENT=link npm test -- incidents` runs the rows whose names contain that text.
 import type { NodeSettings } from '../../main.ts';
 import { testUnless } from '../rig/test-unless.ts';
-import { withNodeProcess } from '../rig/with-node-process.ts';
+import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import { checkIncident, expectWhy, type Incident } from './incident.ts';
 import type { WithTwin } from './no-harm.ts';
 import { type Scene, withScene } from './scene.ts';
@@ -29,13 +29,12 @@ export const titleOf = ({ name }: { name: string }) =>
 
 export function onOneNode(
   settings: Partial<NodeSettings>,
-  body: (scene: Scene) => Promise<void>,
+  body: (scene: Scene, node: NodeProcess) => Promise<void>,
 ): Promise<void> {
-  return withNodeProcess(
-    { webhookAllow: ['127.0.0.1'], ...settings },
-    ({ address, token, adminToken }) =>
-      withScene({ nodes: [address], token, onCallToken: adminToken }, body),
-  );
+  return withNodeProcess({ webhookAllow: ['127.0.0.1'], ...settings }, (node) => {
+    const place = { nodes: [node.address], token: node.token, onCallToken: node.adminToken };
+    return withScene(place, (scene) => body(scene, node));
+  });
 }
 
 function checkOnOneNode(incident: Incident): Promise<void> {

@@ -1,9 +1,10 @@
 import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Incident } from '../../client/client.ts';
+import { ChasquiError, connect, type Incident, type WhyOptions } from '../../client/client.ts';
 import { type Asked, problem } from '../../client/test/scripted-node.ts';
 import { withCluster } from '../../client/test/with-cluster.ts';
+import { comparedVerdict } from '../../operations/compared-verdict.ts';
 import { inTimeZone } from '../../screen/test/in-time-zone.ts';
 import { incidentText } from '../../text/incident-text.ts';
 import { runCommandLine } from '../test/with-commands.ts';
@@ -19,23 +20,25 @@ const flood: Incident = {
   facts: {},
   findings: [{ kind: 'flood', state: 'ready', of: 9, isSample: false, sentence: 'All\u202e do.' }],
 };
-const floodWords =
-  'from 2020-01-31 03:02 to 03:41, by up to 6m: a flood with project ␛[2J␊88213.';
+const floodWords = 'from 2020-01-31 03:02 to 03:41, by up to 6m: a flood with project ␛[2J␊88213.';
 const keepsUp = { cause: 'keeping_up', since: null, facts: {}, sentence: 'Keeps up.' };
 
 type Run = (line: string, isTerminal?: boolean) => ReturnType<typeof runCommandLine>;
 
 /** Runs commands in UTC, against a node that has only the routes for which `bodyOf` has a body. */
-function withAnswers(bodyOf: (path: string) => unknown, body: (run: Run) => Promise<void>) {
+function withAnswers(
+  bodyOf: (path: string) => unknown,
+  body: (run: Run, url: string) => Promise<void>,
+) {
   const answer = ({ path }: Asked) => {
     const found = bodyOf(path);
     return typeof found === 'string' ? problem(found as 'timed_out') : { body: found };
   };
   return withCluster(1, answer, async ({ nodes: [node] }) => {
     using _ = inTimeZone('UTC');
-    await body((line, stdout = true) =>
-      runCommandLine(`${line} --url ${node!.url} --token x`, { terminal: { stdout } }),
-    );
+    const run: Run = (line, stdout = true) =>
+      runCommandLine(`${line} --url ${node!.url} --token x`, { terminal: { stdout } });
+    await body(run, node!.url);
   });
 }
 
@@ -88,6 +91,25 @@ test('--past lists the incidents with their findings, for a subscription and for
   );
 });
 
+test('a finding from a record has its age', () => {
+  const examinedAt = new Date(Date.now() - 7_230_000).toISOString();
+  const late = { ...keepsUp, cause: 'falling_behind', findings: flood.findings, examinedAt };
+  return withAnswers(
+    (path) => (path.includes('/why') ? [late] : 'route_not_found'),
+    async (run) => assert.match((await run('queue why q')).out, 'do.\n  This finding is 2h old.\n'),
+  );
+});
+
+test('a comparison that times out falls back on the record of the present incident', async () => {
+  const { until: _end, ...lasting } = flood;
+  const groups = {
+    incidents: async () => [lasting],
+    why: async (_name: string, { recorded }: WhyOptions = {}) =>
+      recorded ? [keepsUp] : Promise.reject(new ChasquiError('timed_out')),
+  };
+  assert.equal(await comparedVerdict(groups, 'q', {}), [keepsUp]);
+});
+
 test('a node of release 0.5.0 still compares, and --past asks for an upgrade', () => {
   const bodyOf = (path: string) => {
     if (path.includes('recorded')) {
@@ -95,7 +117,9 @@ test('a node of release 0.5.0 still compares, and --past asks for an upgrade', (
     }
     return path.includes('compare') ? [keepsUp] : 'route_not_found';
   };
-  return withAnswers(bodyOf, async (run) => {
+  return withAnswers(bodyOf, async (run, url) => {
+    await using client = await connect({ nodes: url, token: 'x' });
+    assert.equal(await client.queues.why('q', { compare: true, recorded: true }), [keepsUp]);
     assert.is((await run('queue why q')).out, 'Keeps up.\n');
     for (const line of ['queue why q --past', 'why --past']) {
       assert.match((await run(line, false)).err, 'upgrade_needed');

@@ -54,6 +54,23 @@ for (const view of ['home', 'queues']) {
     }));
 }
 
+test('home asks for the record of an incident, and shows the age of its finding', () => {
+  const given = async (client: Chasqui) => {
+    await fallBehind(client);
+    const examinedAt = new Date(Date.now() - 7_230_000).toISOString();
+    const { why } = Groups.prototype;
+    mock.method(
+      Groups.prototype,
+      'why',
+      async function (this: Groups<unknown>, ...asked: Parameters<typeof why>) {
+        const reasons = await why.apply(this, asked);
+        return asked[1]?.recorded ? reasons.map((reason) => ({ ...reason, examinedAt })) : reasons;
+      },
+    );
+  };
+  return withScreen({ given }, async (ui) => void (await ui.until(/This finding is 2h old/)));
+});
+
 test('home shows the troubled queues although the list of causes has never come', () => {
   const given = async (client: Chasqui) => {
     await fallBehind(client);

@@ -16,7 +16,7 @@ const isDeploy = ({ name }: Job) => name === 'Deploy';
 const keepsWorkersBusy: Check = ({ busyShare }, before) =>
   busyShare >= Math.min(0.9, 0.95 * before.busyShare);
 
-/** Half of the 12 slots. The node counts leases, and those include the acks that are on their way. */
+/** Half of the 12 slots. The node counts leases, also those whose acks are on their way. */
 const halfOfSlots = '--max-leased [5-8]';
 const leavesSlots: Check = ({ culpritSlots }) => culpritSlots <= 8;
 

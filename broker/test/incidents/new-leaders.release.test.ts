@@ -1,5 +1,5 @@
-// The incidents whose leader forgets all that it had in memory: once while they last, and once after
-// their end. table.ts explains the table.
+// The incidents whose leader forgets all that it had in memory: once while they last, and once
+// after their end. table.ts explains the table.
 import { test } from 'uvu';
 import { missingPackage } from '../rig/test-unless.ts';
 import { type ClusterRig, withCluster } from '../rig/with-cluster.ts';

@@ -34,6 +34,7 @@ export function commandLine(context: CommandContext, words: Command): string {
 export interface Reader {
   /** Whether the user may repair the queue or subscription. */
   readonly mayChange: boolean;
+  readonly mayBrowse: boolean;
   readonly isAdmin: boolean;
 }
 
@@ -47,13 +48,17 @@ export async function readerOf(context: CommandContext, group: RightsQuery = {})
   const rights = await client.users.rights(group, call).catch(() => undefined);
   return {
     mayChange: rights?.actions.includes('redrive') ?? true,
+    mayBrowse: rights?.actions.includes('browse') ?? true,
     isAdmin: rights?.actions.includes('manageNodes') ?? true,
   };
 }
 
 /** Leaves out the commands that the reader may not run, and says whom to ask instead. */
-function adviceFor({ mayChange, isAdmin }: Reader, advice: Advice): Advice {
+function adviceFor({ mayChange, mayBrowse, isAdmin }: Reader, advice: Advice): Advice {
   const mayRun = ([noun, verb]: Command) => {
+    if (verb === 'browse') {
+      return mayBrowse;
+    }
     const isForAdmins = noun === 'cluster' && verb === 'events';
     return isAdmin || (noun === 'user' ? mayChange : !isForAdmins);
   };

@@ -90,7 +90,9 @@ function advised(
 ): AdvisedCause {
   const printFor = (groups: readonly AffectedGroup[]) => {
     const mayChange = groups.length === 0 || groups.some((group) => group.mayChange);
-    return (advice: Advice) => printedAdvice(advice, context, { mayChange, isAdmin });
+    // The list of causes does not tell who may browse.
+    const reader = { mayChange, mayBrowse: true, isAdmin };
+    return (advice: Advice) => printedAdvice(advice, context, reader);
   };
   const print = printFor(listed.affected);
   const ofBroker = adviceOfBroker(listed);

@@ -181,4 +181,25 @@ test('why does not wait for a node that cannot tell the rights of the user', () 
   });
 });
 
+test('why tells only a user who may browse to do so', async () => {
+  const reason = {
+    cause: 'postponed',
+    severity: 'fine',
+    sentence: 'One.',
+    facts: { postponed: 1 },
+  };
+  const lookOf = (actions: readonly string[]) => {
+    const answer = ({ path }: Asked) => ({
+      body: path.includes('rights') ? { actions } : [reason],
+    });
+    return withCluster(1, answer, async ({ nodes: [node] }) => {
+      const { rows } = await runCommandLine(`queue why q --url ${node!.url} --token x`);
+      return String(rows[0].command);
+    });
+  };
+
+  assert.match(await lookOf(['browse']), 'queue browse q');
+  assert.is(await lookOf(['publish']), 'undefined');
+});
+
 test.run();

@@ -112,7 +112,7 @@ export const cure: Question = {
       const prefetching = await cureFlood(cluster.client, 'prefetched', 2 * slots);
 
       const findings = [...plain.findings, ...prefetching.findings];
-      const remarks = [plain.remark, prefetching.remark];
+      const remarks = [plain.remark, prefetching.remark, 'Messages have about 45 bytes.'];
       return { rows: [], findings, remarks, durability: cluster.durability };
     }),
 };

@@ -188,18 +188,18 @@ test('why tells only a user who may browse to do so', async () => {
     sentence: 'One.',
     facts: { postponed: 1 },
   };
-  const lookOf = (actions: readonly string[]) => {
+  const mustAdvise = (actions: readonly string[], command: RegExp) => {
     const answer = ({ path }: Asked) => ({
       body: path.includes('rights') ? { actions } : [reason],
     });
     return withCluster(1, answer, async ({ nodes: [node] }) => {
       const { rows } = await runCommandLine(`queue why q --url ${node!.url} --token x`);
-      return String(rows[0].command);
+      assert.match(rows[0].command ?? 'none', command);
     });
   };
 
-  assert.match(await lookOf(['browse']), 'queue browse q');
-  assert.is(await lookOf(['publish']), 'undefined');
+  await mustAdvise(['browse'], /queue browse q/);
+  await mustAdvise(['publish'], /^none$/);
 });
 
 test.run();

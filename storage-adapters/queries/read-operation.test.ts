@@ -74,6 +74,16 @@ const cases: readonly {
     statementsMax: 12,
   },
   {
+    what: 'streams',
+    read: { kind: 'streams', partition: 1, from: 7, until: 2_900, rows: 5_000 },
+    statementsMax: 7,
+  },
+  {
+    what: 'summary',
+    read: { kind: 'summary', partition: 1, from: 7, until: 2_900 },
+    statementsMax: 7,
+  },
+  {
     what: 'beyond the end',
     read: { kind: 'offsets', partition: 1, offsets: [5_000], limit: unlimited },
     statementsMax: 2,

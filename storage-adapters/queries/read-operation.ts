@@ -45,6 +45,14 @@ export function performRead(operation: ReadOperation): Query<ReadResult> {
  */
 export function performReadAhead(operation: ReadOperation): Query<ReadResult> {
   const { kind, partition } = operation;
+  if (kind === 'streams' || kind === 'summary') {
+    const heads = new SegmentsAhead<StoredHeads>(partition, operation, sql.readHeads);
+    const findHeads = (offset: number) => heads.reaching(offset);
+    return kind === 'streams'
+      ? readStreams(partition, operation, findHeads)
+      : summarizeRows(partition, operation, findHeads);
+  }
+
   if (kind !== 'range' && kind !== 'offsets') {
     return performRead(operation);
   }
@@ -153,20 +161,26 @@ function* readOffsets(
   return result.rows;
 }
 
+/** Like `FindSegment`, but without the bodies of the entries. */
+type FindHeads = (offset: number) => Query<StoredHeads | undefined>;
+
+const headsOneByOne =
+  (partition: number): FindHeads =>
+  (offset) =>
+    selectFirst<StoredHeads>(sql.readHeads.first({ partition, offset }));
+
 /**
  * Calls `visit` for the header of each log entry in [from, until), until it returns false. No body
  * is read.
  */
 function* scanHeads(
-  partition: number,
+  find: FindHeads,
   from: number,
   until: number,
   visit: (heads: OpenHeads, i: number) => boolean,
 ) {
   for (let next = from; next < until; ) {
-    const segment = yield* selectFirst<StoredHeads>(
-      sql.readHeads.first({ partition, offset: next }),
-    );
+    const segment = yield* find(next);
     if (segment === undefined) {
       return;
     }
@@ -181,12 +195,16 @@ function* scanHeads(
   }
 }
 
-function* readStreams(partition: number, { from, until, rows }: Range & { readonly rows: number }) {
+function* readStreams(
+  partition: number,
+  { from, until, rows }: Range & { readonly rows: number },
+  find = headsOneByOne(partition),
+) {
   const result: { offset: number; stream: number }[] = [];
   if ((yield* readMarks(partition)) === undefined) {
     return result;
   }
-  yield* scanHeads(partition, from, until, (heads, i) => {
+  yield* scanHeads(find, from, until, (heads, i) => {
     result.push({ offset: heads.offsetAt(i), stream: heads.streamAt(i) });
     return result.length < rows;
   });
@@ -197,9 +215,13 @@ function* readStreams(partition: number, { from, until, rows }: Range & { readon
  * Counts and checksums the log entries in [from, until) to verify a snapshot. Bodies were verified
  * on arrival.
  */
-function* summarizeRows(partition: number, { from, until }: Range): Query<RowSum> {
+function* summarizeRows(
+  partition: number,
+  { from, until }: Range,
+  find = headsOneByOne(partition),
+): Query<RowSum> {
   const summary = { rows: 0, bytes: 0, checksum: 0 };
-  yield* scanHeads(partition, from, until, (open, i) => {
+  yield* scanHeads(find, from, until, (open, i) => {
     summary.rows += 1;
     summary.bytes += open.lengthAt(i);
     summary.checksum = retainedChecksum(summary.checksum, open.offsetAt(i), open.crcAt(i));

@@ -53,6 +53,9 @@ const lately = { share: 0.25, part: 0.1, ms: 5_000 };
  */
 const stopped = { expectedMin: 8, share: 0.25 };
 
+/** The rate around a sampled message is measured over so many others on each side. */
+const neighbours = 3;
+
 type Rise = NonNullable<WaitQuestion['arrivals']> & { readonly now: number };
 
 const isStrong = (share: number, earlierShare: number): boolean =>
@@ -80,6 +83,33 @@ export function* compareArrivals(
   const half = { messages, total: share * arrived.total };
   const ofHalf = yield* judge(new Rates(earlier, half, { ...rise, roseAt }), rise);
   return ofHalf.kind === 'flood' ? ofHalf : verdict;
+}
+
+/**
+ * Leaves an earlier flood out of the earlier messages, if they are far more than the rate of before
+ * explains. Its culprit would look usual, and so not be named when it floods again.
+ */
+export function withoutEarlierFlood(
+  earlier: SampledSet<Compared>,
+  rise: Rise,
+): SampledSet<Compared> {
+  const sorted = earlier.messages.toSorted((a, b) => a.sentAt - b.sentAt);
+  const weight = earlier.total / sorted.length;
+  const usualIn = (ms: number) => (rise.before * ms) / 1_000;
+  if (
+    sorted.length === 0 ||
+    earlier.total <= contrastMin * usualIn(rise.roseAt - sorted[0]!.sentAt)
+  ) {
+    return earlier;
+  }
+
+  const isInFlood = (index: number) => {
+    const around = sorted.slice(Math.max(0, index - neighbours), index + neighbours + 1);
+    const ms = around.at(-1)!.sentAt - around[0]!.sentAt;
+    return (around.length - 1) * weight > contrastMin * usualIn(ms);
+  };
+  const messages = sorted.filter((_, index) => !isInFlood(index));
+  return messages.length < failuresMin ? earlier : { messages, total: weight * messages.length };
 }
 
 /**

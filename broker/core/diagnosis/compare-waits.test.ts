@@ -81,6 +81,13 @@ test('a flood in one batch is named although it was counted a moment after its d
   assert.equal(searchesOf(flood, changeAt + 300), ['json.customer:12']);
 });
 
+test('a customer who floods again within minutes is named again', () => {
+  const floodAt = (time: number) =>
+    sendsOf(4_000, time, time + 5_000, () => ({ name: 'Mail', payload: { customer: 12 } }));
+  const floods = [...floodAt(start + 20_000), ...floodAt(changeAt)];
+  assert.equal(searchesOf(floods), ['json.customer:12']);
+});
+
 test('if two jobs hold all places, the answer says what they share, and accuses nobody', () => {
   const long = sendsOf(2, changeAt, changeAt, (month) => ({
     name: 'Backfill',

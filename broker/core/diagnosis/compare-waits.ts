@@ -3,7 +3,12 @@
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Steps } from '../../../proto/steps.ts';
-import { compareArrivals, type Flood, floodBesideRule } from './compare-arrivals.ts';
+import {
+  compareArrivals,
+  type Flood,
+  floodBesideRule,
+  withoutEarlierFlood,
+} from './compare-arrivals.ts';
 import {
   type ComparedRun,
   compareRuns,
@@ -80,9 +85,11 @@ function* arrivalFindings(
     ...(yield* unpackSet(samples.map(({ ready }) => ready))),
     state: 'ready',
   };
-  const earlier = yield* unpackSet(samples.map(({ earlier }) => earlier));
-  const arrived = yield* unpackSet(samples.map(({ arrived }) => arrived));
   const rise = { ...question.arrivals, now };
+  const allEarlier = yield* unpackSet(samples.map(({ earlier }) => earlier));
+  const earlier = withoutEarlierFlood(allEarlier, rise);
+  const arrived = yield* unpackSet(samples.map(({ arrived }) => arrived));
+
   const verdict =
     (yield* floodBesideRule(earlier, arrived, rise, question.postponed ?? [])) ??
     (yield* compareArrivals(earlier.messages, arrived, rise));

@@ -22,7 +22,7 @@ const isFailing = ({ workers }: Pick<Sickness, 'workers'>): boolean =>
   workers.some((worker) => worker.isFailing);
 
 /** Adds the sick workers to a cause, and the evidence that its messages would succeed now. */
-function withAttempts(
+export function withAttempts(
   cause: FailureCause,
   sick: readonly Sickness[],
   record: MergedWorkers,

@@ -38,17 +38,7 @@ export async function explainFailures(
   record: GroupRecord,
   reasons: readonly Reason[],
 ): Promise<readonly Reason[]> {
-  const { ports, runtime } = survey.directory;
-  const query = {
-    type: 'workers',
-    group: record.id,
-    share: 1 / ports.ofRecord(record).length,
-  } as const;
-  const reports = await Promise.all(
-    ports.ofRecord(record).map((port) => askIfDefined(survey, port, query)),
-  );
-  const workers = mergeWorkers(reports.filter((report) => report !== undefined));
-  const sick = await survey.pace.finish(sickWorkers(workers, runtime.now));
+  const { workers, sick } = await askForAttempts(survey, record);
   const hasFailures =
     sick.length > 0 || reasons.some(({ cause }) => cause === 'failing' || cause === 'dead_letters');
   const samples = hasFailures ? await gatherSamples(survey, record) : [];
@@ -56,6 +46,18 @@ export async function explainFailures(
     return reasons;
   }
   return withCauses(reasons, await survey.pace.finish(compareFailures(samples)), sick, workers);
+}
+
+/** Fetches the recent attempts from the leaders' memory, and finds the sick workers in them. */
+export async function askForAttempts(survey: LeaderSurvey, record: GroupRecord) {
+  const { ports, runtime } = survey.directory;
+  const own = ports.ofRecord(record);
+  const query = { type: 'workers', group: record.id, share: 1 / own.length } as const;
+  const reports = await Promise.all(own.map((port) => askIfDefined(survey, port, query)));
+
+  const workers = mergeWorkers(reports.filter((report) => report !== undefined));
+  const sick = await survey.pace.finish(sickWorkers(workers, runtime.now));
+  return { workers, sick };
 }
 
 /** Asks a partition, which may not know a new group yet. */

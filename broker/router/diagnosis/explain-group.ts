@@ -17,12 +17,12 @@ import {
   knowsLessOfWait,
 } from '../../core/diagnosis/known-findings.ts';
 import { forgottenFigures } from '../../core/diagnosis/recalled-figures.ts';
-import { withTarget } from '../../core/diagnosis/with-causes.ts';
+import { withAttempts, withTarget } from '../../core/diagnosis/with-causes.ts';
 import { isOpen, openIncident, type StoredIncident } from '../../core/groups/incident-records.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/carried-queries.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
-import { explainFailures } from './explain-failures.ts';
+import { askForAttempts, explainFailures } from './explain-failures.ts';
 import { explainWaits } from './explain-waits.ts';
 import { errorsOfGroup } from './group-errors.ts';
 
@@ -145,12 +145,26 @@ async function withRecordedCauses(
 
   const recorded = new Map(findingsIn(incident)!.causes!.map((cause) => [cause.id, cause]));
   const examinedAt = instantOf(incident.examinedAt);
+
+  // A record proves nothing about a retry at this moment, so the recent attempts must tell that.
+  const attempts = counted && (await askForAttempts(survey, judged.record));
+  const withRecovery = (cause: FailureCause): FailureCause => {
+    if (!attempts || !recorded.has(cause.id)) {
+      return cause;
+    }
+    const present = withAttempts(cause, attempts.sick, attempts.workers);
+    const isWorkerForgotten = cause.workers.length > 0 && present.workers === cause.workers;
+    return isWorkerForgotten ? cause : present;
+  };
+
   return judged.reasons.map((reason) => {
     const present = isCovered(reason) ? (reason.causes ?? counted?.(reason)) : undefined;
     if (present === undefined) {
       return reason;
     }
-    const causes = present.map((cause) => recalled(cause, recorded.get(cause.id), incident));
+    const causes = present.map((cause) =>
+      withRecovery(recalled(cause, recorded.get(cause.id), incident)),
+    );
     const isFresh = reason.causes?.every((cause, index) => cause === causes[index]);
     return isFresh ? reason : { ...reason, causes, examinedAt };
   });

@@ -7,7 +7,7 @@ import {
   type WorkOptions,
 } from '../../../tui/client/client.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
-import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
+import { longPatienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 
 /**
  * The addresses of a broker's nodes, and the tokens of the queues' owner and of the person on call.
@@ -61,7 +61,7 @@ export class Scene {
       // new message.
       return counts.accepted === counts.acked + (options.deadTo ? counts.dropped : 0);
     };
-    await waitUntil(`all messages of ${queue} are acked`, isDone, { seen: counts });
+    await waitUntil(`all messages of ${queue} are acked`, isDone, { ...slowly, seen: counts });
   }
 
   /** Sends a message through the healthy queue. */

@@ -77,16 +77,13 @@ export function lastSmall(readings: readonly Reading[], end: Reading): Reading |
   return [...earlier, end].findLast((reading) => isSmall(readings, reading));
 }
 
-/** The start of the first backlog in the period before `end`, if that period had one. */
-export function beforeEarlierBacklog(
-  readings: readonly Reading[],
-  end: Reading,
-): Reading | undefined {
+/** The last small readings before each backlog in the period before `end`, oldest first. */
+export function beforeEarlierBacklogs(readings: readonly Reading[], end: Reading): Reading[] {
   const { from } = calmBefore(readings, end);
-  const backlog = readings.find(
+  const backlogs = readings.filter(
     (reading) => reading.at >= from.at && reading.at < end.at && !isSmall(readings, reading),
   );
-  return backlog && lastSmall(readings, backlog);
+  return [...new Set(backlogs.flatMap((backlog) => lastSmall(readings, backlog) ?? []))];
 }
 
 function isSmall(readings: readonly Reading[], reading: Reading): boolean {

@@ -55,6 +55,11 @@ test('a flood of a minute ago does not make the next one usual', () => {
   assert.equal([arrivalsBefore, Date.parse(arrivalsRoseAt!)], [8, 21 * stepMs]);
 });
 
+test("a backlog at the leader's start does not hide that an earlier flood was unusual", () => {
+  const { arrivalsRoseAt } = changesWith({ 10: 700, 22: 700 }, 100)!;
+  assert.is(Date.parse(arrivalsRoseAt!), 21 * stepMs);
+});
+
 test('a leader that has never seen a small backlog knows no usual figures', () => {
   assert.is(changesWith(inSteps(1, 200), 5_000), undefined);
 

@@ -7,7 +7,7 @@
 import { type Changes, changeDates } from '../../../proto/diagnosis/changes.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
 import {
-  beforeEarlierBacklog,
+  beforeEarlierBacklogs,
   calmBefore,
   lastSmall,
   type Period,
@@ -120,9 +120,9 @@ function compareWithUsual(trouble: Trouble, end: Reading): Changes | undefined {
   }
 
   // A flood of a few minutes ago would make the next one look usual.
-  const earlier = hasChange(changes) ? undefined : beforeEarlierBacklog(readings, end);
-  const sinceEarlier = earlier && compare(trouble, earlier, end);
-  if (hasChange(sinceEarlier)) {
+  const earlier = hasChange(changes) ? [] : beforeEarlierBacklogs(readings, end);
+  const sinceEarlier = earlier.map((reading) => compare(trouble, reading, end)).find(hasChange);
+  if (sinceEarlier !== undefined) {
     return sinceEarlier;
   }
   return isSudden(changes) ? changes : (compare(trouble, startOfLoad(readings, end)) ?? changes);

@@ -39,7 +39,8 @@ test('one error in many queues is one row, and R shows their number before it re
     await waitUntil('the details are complete', () => details.test(detailsOf(ui)), {
       seen: () => ui.text,
     });
-    assert.match(await ui.press('R'), /10 messages in 5 queues.*Retry them now/s);
+    await ui.press('R');
+    await ui.until(/10 messages in 5 queues.*Retry them now/s);
     assert.is(await retrying(client, 'e.mail'), 2);
     await ui.press('<enter>');
     await ui.until(/10 messages ready now in 5 queues/);

@@ -59,7 +59,7 @@ const earlierMin = 10;
 const contrastMin = 3;
 /** A culprit must have slowed down this many times as much as the other jobs. */
 const slowdownMin = 2.5;
-/** If the other jobs have slowed down by this factor, a slow kind need not be the cause. */
+/** The slowing of the other jobs from which a slow kind need not be the cause. */
 const unchangedBelow = 2;
 /** All jobs are slower if this share of them takes longer than the earlier median. */
 const alikeShareMin = 0.75;

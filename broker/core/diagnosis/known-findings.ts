@@ -106,7 +106,7 @@ function mergeWaits(fresh: readonly WaitFinding[], recorded: readonly WaitFindin
   return [...fresh, ...recorded.filter((one) => lacking(culpritsOf([one]), named).length > 0)];
 }
 
-/** Keeps one cause for each error. Those with a culprit come first, so the size limit spares them. */
+/** Keeps one cause for each error. Those with a culprit come first, so the limit spares them. */
 function mergeCauses(fresh: readonly FailureCause[], recorded: readonly FailureCause[]) {
   const best = new Map<string, FailureCause>();
   for (const cause of [...fresh, ...recorded]) {

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { intervalMsOf, type PostponeRule } from '../groups/postpone-rule.ts';
 
-/** After a rule has ended, one match is due for so many other deliveries. */
+/** The deliveries of other messages for which one match is due, after the time of its rule. */
 const othersPerMatch = 9;
 /**
  * The time for which an unused turn of the rate is kept. Timers and reads take a few ms, and would

@@ -73,7 +73,7 @@ export function withChange(
   return incidents.map((incident) => (incident === known ? changed : incident));
 }
 
-/** The change that repeats the public fields of an incident. It puts no value into the log again. */
+/** The change that repeats the public fields of an incident. It logs no value again. */
 export function changeOf(group: number, incident: StoredIncident): IncidentChange {
   const { kind, since, until, worst, problem, figures } = incident;
   return { group, kind, since, until, worst, problem, figures };

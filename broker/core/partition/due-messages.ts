@@ -80,7 +80,7 @@ export class DueMessages extends PartitionPart {
   override readonly isBackground = true;
   /** The timers of delayed messages by group, least recently served first. */
   readonly #groups = new Map<number, DueTimers>();
-  /** For each group, the offsets that an uncommitted entry makes ready or stages. */
+  /** The offsets that an uncommitted entry makes ready or stages, by group id. */
   readonly #woken = new Map<number, Set<number>>();
 
   add(dueAt: number, group: number, offset: number): void {

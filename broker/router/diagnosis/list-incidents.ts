@@ -64,7 +64,7 @@ export function listIncidents(
   });
 }
 
-/** Lists the incidents of all groups that the actor may see. It also answers while nodes are down. */
+/** Lists the incidents of all groups that the actor may see, also while nodes are down. */
 export async function listBrokerIncidents(
   directory: Directory,
   actor: Actor,

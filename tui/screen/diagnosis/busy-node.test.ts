@@ -81,6 +81,28 @@ test('home shows the troubled queues although the list of causes has never come'
   });
 });
 
+test('a key works on the list of causes that has replaced its stand-in', () => {
+  let isSlow = true;
+  const given = async (client: Chasqui) => {
+    const queue = client.queue('mail');
+    await client.queues.create({ name: 'mail', retryDelayMs: 600_000 });
+    await queue.send({ payload: 1 });
+    const [message] = await queue.receiveBatch();
+    await message!.nack({ error: 'smtp 421' });
+
+    const why = client.why.bind(client);
+    mock.method(client, 'why', (...asked: Parameters<typeof why>) =>
+      isSlow ? timeOut() : why(...asked),
+    );
+  };
+  return withScreen({ given }, async (ui) => {
+    await ui.until(/✖ .*mail/);
+    isSlow = false;
+    await ui.until(/✖ smtp 421/);
+    assert.not.match(await ui.press('R'), 'The cursor has just moved');
+  });
+});
+
 test('home keeps its last causes when the list times out, and says that they are old', () =>
   withScreen({ given: fallBehind }, async (ui, client) => {
     await ui.until(/! Falling behind/);

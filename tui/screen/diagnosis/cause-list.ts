@@ -84,6 +84,11 @@ export class CauseList extends List<BrokerCause> {
     return this.#shown.read().value !== undefined;
   }
 
+  /** Whether the rows only stand in for the node's list, which is still loading. */
+  get isStandIn(): boolean {
+    return readCauses(this.#screen).value?.isStandIn === true;
+  }
+
   /** Whether the pane is needed: there are causes, or nobody knows that there are none. */
   get isShown(): boolean {
     return !this.isKnown || this.all.length > 0;

@@ -32,6 +32,7 @@ interface SeenCause {
   /** The cause's queue or subscription, if it has only one. */
   readonly group: ListedGroup | undefined;
   readonly repairKeys: readonly Action['key'][];
+  readonly isStandIn: boolean;
 }
 
 const hasOneGroup = (cause: BrokerCause): boolean => cause.queues + cause.subscriptions === 1;
@@ -123,7 +124,9 @@ export class HomeFocus {
     }
 
     // The user expects the end of a cause after a repair. Only a double press needs a guard then.
-    const guardMs = cause.identity === this.#repaired ? reactionMs : readingMs;
+    // A stand-in has not ended at all: the node's list tells of the same trouble.
+    const isExpected = cause.identity === this.#repaired || cause.isStandIn;
+    const guardMs = isExpected ? reactionMs : readingMs;
     this.#ended = { cause, until: this.#screen.steadyNow() + guardMs };
     return cause;
   }
@@ -145,6 +148,7 @@ export class HomeFocus {
       identity: identityOf(cause),
       group: hasOneGroup(cause) ? readWorstGroup(this.#screen, cause)?.value : undefined,
       repairKeys: repairsOf(this.#screen, cause).map(({ key }) => key),
+      isStandIn: this.#panes.causes.isStandIn,
     };
   }
 }

@@ -84,11 +84,12 @@ test('home shows the troubled queues although the list of causes has never come'
 test('a key works on the list of causes that has replaced its stand-in', () => {
   let isSlow = true;
   const given = async (client: Chasqui) => {
-    const queue = client.queue('mail');
-    await client.queues.create({ name: 'mail', retryDelayMs: 600_000 });
-    await queue.send({ payload: 1 });
-    const [message] = await queue.receiveBatch();
-    await message!.nack({ error: 'smtp 421' });
+    for (const name of ['a.mail', 'b.mail']) {
+      await client.queues.create({ name, retryDelayMs: 600_000 });
+      await client.queue(name).send({ payload: 1 });
+      const [message] = await client.queue(name).receiveBatch();
+      await message!.nack({ error: 'smtp 421' });
+    }
 
     const why = client.why.bind(client);
     mock.method(client, 'why', (...asked: Parameters<typeof why>) =>
@@ -96,7 +97,7 @@ test('a key works on the list of causes that has replaced its stand-in', () => {
     );
   };
   return withScreen({ given }, async (ui) => {
-    await ui.until(/✖ .*mail/);
+    await ui.until(/▸ ✖ Failing: .*R retry now/s);
     isSlow = false;
     await ui.until(/✖ smtp 421/);
     assert.not.match(await ui.press('R'), 'The cursor has just moved');

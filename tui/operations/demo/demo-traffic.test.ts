@@ -145,8 +145,7 @@ test('one thing goes wrong at a time, and the demo itself repairs what the user 
 
 test('a broker that cannot postpone gets no flood, and the story goes on', async () => {
   const { troubles } = await runDemo(22, (_, queue) => {
-    queue('demo.thumbnails').browse = () =>
-      Promise.reject(new ChasquiError('upgrade_needed'));
+    queue('demo.thumbnails').browse = () => Promise.reject(new ChasquiError('upgrade_needed'));
   });
   assert.equal(troubles, ['', 'demo.orders']);
 });

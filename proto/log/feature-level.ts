@@ -150,9 +150,7 @@ export const relayedReportsFeatureLevel = 8;
 
 /** The level at which every leader knows the search terms `size:` and `exact.`, and ranges. */
 export const exactSearchFeatureLevel = 8;
-/** The level from which a new rule of postponement matches by the corrected rules of a search. */
-export const correctedSearchFeatureLevel = 9;
-/** The level from which a new rule of postponement has conditions, and gives no turns. */
+/** The level from which a new rule of postponement has conditions and corrected searches. */
 export const conditionsFeatureLevel = 9;
 /** The level at which every leader can sample its waiting and running messages. */
 export const waitSampleFeatureLevel = 8;

@@ -4,7 +4,7 @@ import type { PostponedMessage } from './settle-entries.ts';
 
 /** The share of its remaining life that a message may spend postponed. */
 export const postponedShare = 0.5;
-/** The same share for a turn from below feature level 9, which may outlast its rule. */
+/** The share of its remaining life that a message may wait for a turn, below feature level 9. */
 const turnShare = 0.9;
 
 /** Whether a message that expires at `deadline` can wait until `dueAt`. */

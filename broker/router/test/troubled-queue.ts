@@ -9,7 +9,7 @@ const { signal } = new AbortController();
 const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
 const blank = { key: '', contentType: 'application/json', headers: [], dueAt: 0 };
 
-/** What a worker does with a build: it acks, keeps it running, or rejects it with an error. */
+/** The fate of a build: its worker acks it, keeps it running, or rejects it with an error. */
 type Job = (project: string, worker: string) => 'ack' | 'hold' | { readonly error: string };
 
 /**

@@ -38,6 +38,10 @@ export class BusyMap<Key, Value> {
     return this.#map.delete(key);
   }
 
+  clear(): void {
+    this.#map = new Map();
+  }
+
   keys(): MapIterator<Key> {
     return this.#map.keys();
   }

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { BusyMap } from '../../proto/busy-map.ts';
 import { loginDetails } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
@@ -28,6 +29,11 @@ const forgottenReasons = {
   token: 'The token was revoked: by its user, or by an admin who changed that account.',
 } as const;
 
+interface EndListener {
+  readonly call: () => void;
+  readonly hasLostKey: () => boolean;
+}
+
 /**
  * Knows which log-in sessions are valid, ends them, and notifies listeners.
  *
@@ -37,10 +43,7 @@ const forgottenReasons = {
  */
 export class LiveSessions {
   readonly #env: AuthEnvironment;
-  readonly #listeners = new Map<
-    string,
-    Set<{ readonly call: () => void; readonly hasLostKey: () => boolean }>
-  >();
+  readonly #listeners = new BusyMap<string, BusyMap<EndListener, true>>();
   /**
    * Logged-out sessions that the catalog never stored: session id → expiry time of the access
    * token.
@@ -136,18 +139,23 @@ export class LiveSessions {
       call,
       hasLostKey: () => holder?.isKeyReplaced ?? isKeyReplaced(catalog, keyId),
     };
-    const listeners = this.#listeners.get(sessionId) ?? new Set();
-    this.#listeners.set(sessionId, listeners.add(listener));
+    const listeners = this.#listeners.get(sessionId) ?? new BusyMap();
+    listeners.set(listener, true);
+    this.#listeners.set(sessionId, listeners);
     if (!this.lives(sessionId) || listener.hasLostKey()) {
       queueMicrotask(() => this.notifyEnded());
     }
-    return () => {
-      const left = this.#listeners.get(sessionId);
-      left?.delete(listener);
-      if (left?.size === 0) {
-        this.#listeners.delete(sessionId);
-      }
-    };
+    return () => this.#removeListener(sessionId, listener);
+  }
+
+  /** Returns false if the listener was removed before. */
+  #removeListener(sessionId: string, listener: EndListener): boolean {
+    const listeners = this.#listeners.get(sessionId);
+    const isRemoved = listeners?.delete(listener) ?? false;
+    if (listeners?.size === 0) {
+      this.#listeners.delete(sessionId);
+    }
+    return isRemoved;
   }
 
   /**
@@ -156,15 +164,11 @@ export class LiveSessions {
   notifyEnded(): void {
     for (const [sessionId, listeners] of this.#listeners) {
       const lives = this.lives(sessionId);
-      for (const listener of listeners) {
-        if (lives && !listener.hasLostKey()) {
-          continue;
+      for (const listener of listeners.keys()) {
+        const hasEnded = !lives || listener.hasLostKey();
+        if (hasEnded && this.#removeListener(sessionId, listener)) {
+          listener.call();
         }
-        listeners.delete(listener);
-        if (listeners.size === 0) {
-          this.#listeners.delete(sessionId);
-        }
-        listener.call();
       }
     }
   }

@@ -1,3 +1,4 @@
+import { BusyMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -88,7 +89,7 @@ export class GroupDispatcher {
    * committed.
    */
   readonly ending = new Set<number>();
-  readonly waiters = new Map<number, Waiter>();
+  readonly waiters = new BusyMap<number, Waiter>();
   readonly rooms = new WaiterRooms(this.waiters);
   /** Whether delivery waits while tokens of an earlier leader are compared with their messages. */
   isCheckingTokens = false;

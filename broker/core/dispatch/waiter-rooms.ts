@@ -1,3 +1,4 @@
+import type { BusyMap } from '../../../proto/busy-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Room, Waiter } from './lease.ts';
 
@@ -33,7 +34,7 @@ export const fixedRoom = (bytes: number): Room => ({ isFixed: true, reserve: () 
  * them. A consumer without room for its first message is sent away to reserve it.
  */
 export class WaiterRooms {
-  readonly #waiters: Map<number, Waiter>;
+  readonly #waiters: BusyMap<number, Waiter>;
   /** The consumers that have reserved room for the running read. */
   #readFor: Waiter[] = [];
   /**
@@ -43,7 +44,7 @@ export class WaiterRooms {
   #expected = 0;
   #keptUntil = 0;
 
-  constructor(waiters: Map<number, Waiter>) {
+  constructor(waiters: BusyMap<number, Waiter>) {
     this.#waiters = waiters;
   }
 

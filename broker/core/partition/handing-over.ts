@@ -116,7 +116,7 @@ export class HandOver extends PartitionPart {
     }
     this.#left.clear();
     for (const dispatcher of this.leader.dispatchers.values()) {
-      this.leader.wake.add(dispatcher);
+      this.leader.wake(dispatcher);
     }
   }
 

@@ -72,7 +72,7 @@ export class LeaderState implements DispatchHost {
   readonly leaderEpoch: number;
   readonly dispatchers = new Map<number, GroupDispatcher>();
   readonly pending = new PendingOperations((id, value) => this.reply(id, value));
-  readonly locks = new GroupLocks(this.pending, (dispatcher) => this.wake.add(dispatcher));
+  readonly locks = new GroupLocks(this.pending, (dispatcher) => this.wake(dispatcher));
   readonly sliceMax: number;
   /**
    * How many more messages background work, such as expiry, may process before it must wait for a
@@ -103,7 +103,7 @@ export class LeaderState implements DispatchHost {
    */
   readonly seeking = new Set<number>();
   /** The dispatchers of groups that should try to deliver after the next commit or rollback. */
-  readonly wake = new Set<GroupDispatcher>();
+  #awake = new Set<GroupDispatcher>();
   /** For each group id, when its oldest message must be checked for expiry. */
   readonly headChecks = new Map<number, number>();
   /** The earliest date at which any message may expire, in ms. */
@@ -263,13 +263,13 @@ export class LeaderState implements DispatchHost {
         for (const message of messages) {
           dispatcher.ending.delete(message.offset);
         }
-        this.wake.add(dispatcher);
+        this.wake(dispatcher);
       },
       () => {
         for (const message of messages) {
           dispatcher.undoEnding(message);
         }
-        this.wake.add(dispatcher);
+        this.wake(dispatcher);
         this.checkHeadAt(dispatcher.group, this.now);
       },
     );
@@ -431,6 +431,24 @@ export class LeaderState implements DispatchHost {
     return dispatcher;
   }
 
+  /** Makes a group try to deliver after the next commit or rollback. */
+  wake(dispatcher: GroupDispatcher): void {
+    this.#awake.add(dispatcher);
+  }
+
+  /** Lets the groups deliver that `wake` was called for. */
+  pumpAwake(): void {
+    if (this.#awake.size === 0) {
+      return;
+    }
+    for (const dispatcher of this.#awake) {
+      dispatcher.pump(this);
+      this.dropIfIdle(dispatcher);
+    }
+    // `clear` would make garbage in the old generation. busy-map.ts says why.
+    this.#awake = new Set();
+  }
+
   dropIfIdle(dispatcher: GroupDispatcher): void {
     if (dispatcher.isIdle && !this.locks.isLocked(dispatcher.group.id)) {
       this.#drop(dispatcher);
@@ -537,7 +555,7 @@ export class LeaderState implements DispatchHost {
       }
       dispatcher.leases.delete(lease.offset);
       this.dropIfReplaced(dispatcher, lease.offset);
-      this.wake.add(dispatcher);
+      this.wake(dispatcher);
     }
   }
 

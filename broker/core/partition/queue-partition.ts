@@ -587,7 +587,7 @@ export class QueuePartition {
   #wakeGroup(group: number): void {
     const dispatcher = this.#leader.dispatchers.get(group);
     if (dispatcher) {
-      this.#leader.wake.add(dispatcher);
+      this.#leader.wake(dispatcher);
     }
   }
 
@@ -663,14 +663,7 @@ export class QueuePartition {
     this.#retry('publishes');
     this.#parts.seeking.retryWaiting();
     this.#parts.topics.retryWaiting();
-    if (this.#leader.wake.size === 0) {
-      return;
-    }
-    for (const dispatcher of this.#leader.wake) {
-      dispatcher.pump(this.#leader);
-      this.#leader.dropIfIdle(dispatcher);
-    }
-    this.#leader.wake.clear();
+    this.#leader.pumpAwake();
   }
 
   /**

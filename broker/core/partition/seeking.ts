@@ -289,7 +289,7 @@ export class Seeking extends PartitionPart {
       const dispatcher = this.leader.dispatcherOf(group);
       dispatcher.reset();
       this.leader.limited.defined(group);
-      this.leader.wake.add(dispatcher);
+      this.leader.wake(dispatcher);
     }
     this.resume(group.id);
   }

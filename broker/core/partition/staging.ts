@@ -108,7 +108,9 @@ export class Staging extends PartitionPart {
         this.#stage(watched);
       }
     }
-    lackingStaged.clear();
+    if (lackingStaged.size > 0) {
+      lackingStaged.clear();
+    }
   }
 
   #needsStaging({ group, isStaging }: Watched): boolean {

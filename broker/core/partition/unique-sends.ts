@@ -215,14 +215,14 @@ export class UniqueSends {
    * it is decided.
    */
   withhold({ stream, replaces }: IMessage, entryOffset: number): void {
-    const { fold, pending, wake } = this.#leader;
+    const { fold, pending } = this.#leader;
     const queue = fold.groups.get(stream ?? 0)!;
     const dispatcher = this.#leader.dispatcherOf(queue);
     const offset = replaces!.offset!;
     dispatcher.ending.add(offset);
     const finish = () => {
       dispatcher.ending.delete(offset);
-      wake.add(dispatcher);
+      this.#leader.wake(dispatcher);
     };
     pending.add(entryOffset, finish, () => {
       finish();

@@ -74,7 +74,7 @@ export class SocketCalls {
   readonly #schemas: CallSchemas;
   readonly #open = new BusyMap<number, OpenCall>();
   /** The latest answered calls that leased messages. A cancellation may have crossed the answer. */
-  readonly #cancellable = new Map<number, OpenCall>();
+  readonly #cancellable = new BusyMap<number, OpenCall>();
   readonly #unsent: UnsentAnswers;
   readonly #user: string;
   readonly #acks = new HeldAcks();

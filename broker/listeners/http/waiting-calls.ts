@@ -1,4 +1,5 @@
 import type { FastifyReply } from 'fastify';
+import { BusyMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
@@ -45,11 +46,11 @@ const keyOf = ({ user, sessionId }: Identity, id: string): string => `${user} ${
  */
 export class WaitingCalls {
   readonly #options: WaitingCallsOptions;
-  readonly #open = new Set<AbortController>();
+  readonly #open = new BusyMap<AbortController, true>();
   /** The long-polls that their callers can end, by `keyOf`. */
-  readonly #named = new Map<string, AbortController>();
+  readonly #named = new BusyMap<string, AbortController>();
   /** The number of open long-polls per user. */
-  readonly #counts = new Map<string, number>();
+  readonly #counts = new BusyMap<string, number>();
   readonly #closing = new AbortController();
   /** Aborts when the listener begins to close. */
   readonly closing: AbortSignal = this.#closing.signal;
@@ -101,7 +102,7 @@ export class WaitingCalls {
     };
     const timer = expires ? setTimeout(expire, Math.max(0, untilExpiry)) : undefined;
     const unsubscribe = auth.onSessionEnd(identity.sessionId, () => end('invalid_token'), identity);
-    this.#open.add(controller);
+    this.#open.set(controller, true);
     const key = id && keyOf(identity, id);
     if (key) {
       this.#named.set(key, controller);
@@ -161,7 +162,7 @@ export class WaitingCalls {
   }
 
   #endOpen(): void {
-    for (const controller of this.#open) {
+    for (const controller of this.#open.keys()) {
       controller.abort('shutting_down' satisfies ErrorCode);
     }
   }

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import { BusyMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
@@ -65,7 +66,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   readonly #store: LogStore;
   readonly #requests = new OpenRequests();
   readonly #gathered = new GatheredSends((input) => this.tell(input as I));
-  readonly #confirms = new Map<number, (isLeader: boolean) => void>();
+  readonly #confirms = new BusyMap<number, (isLeader: boolean) => void>();
   readonly #toMachine = this.#oneAtATime((input: I | CommonInput) => this.#stepMachine(input));
   readonly #toReplica = this.#oneAtATime((input: ReplicaInput) => this.#stepReplica(input));
   #replica: ReplicaMachine | undefined;
@@ -340,10 +341,11 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   }
 
   #refuseConfirms(): void {
-    for (const callback of this.#confirms.values()) {
+    const callbacks = [...this.#confirms.values()];
+    this.#confirms.clear();
+    for (const callback of callbacks) {
       callback(false);
     }
-    this.#confirms.clear();
   }
 
   /**

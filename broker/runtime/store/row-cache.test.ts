@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { cachedBytes, RowCache } from './row-cache.ts';
@@ -22,26 +23,29 @@ test('the oldest entries go when there are more bytes than allowed', () => {
   for (let offset = 0; offset < 50; offset++) {
     cache.add(offset % 3, offset, [entry(offset)]);
   }
-  assert.is(cache.bytes, 10 * batchBytes);
-  assert.is(cache.get(0, 0), undefined);
+  assert.is(cache.get(39 % 3, 39), undefined);
+  assert.is(cache.get(40 % 3, 40)?.[0], 40);
   assert.is(cache.get(49 % 3, 49)?.[0], 49);
 });
 
-test('a small batch counts with the objects around it, which take some hundred bytes', () => {
-  const cache = new RowCache(30_000);
-  for (let offset = 0; offset < 200; offset++) {
-    cache.add(1, offset, [entry(1, 10)]);
+test('an entry that was read keeps its bytes when the cache overwrites it', () => {
+  const cache = new RowCache(4 * batchBytes);
+  cache.add(1, 0, [entry(7)]);
+  const read = cache.get(1, 0)!;
+
+  for (let offset = 1; offset < 10; offset++) {
+    cache.add(1, offset, [entry(0)]);
   }
-  assert.is(cache.get(1, 99), undefined);
+
+  assert.equal([...read], [...entry(7)]);
 });
 
-test('entries that were never stored are forgotten with their bytes', () => {
+test('entries that were never stored are forgotten', () => {
   const cache = new RowCache(10_000);
   cache.add(1, 0, [entry(1)]);
   cache.add(1, 1, [entry(2)]);
   cache.removeFrom(1, 1);
   assert.is(cache.get(1, 1), undefined);
-  assert.is(cache.bytes, batchBytes);
   cache.add(1, 1, [entry(7)]);
   assert.is(cache.get(1, 1)?.[0], 7);
 });
@@ -55,21 +59,32 @@ test('a truncation in the middle of a batch leaves none of the truncated entries
   assert.is(cache.get(1, 0)?.[0], 1);
 });
 
-test('a removed chunk is not subtracted again when it is evicted', () => {
-  const cache = new RowCache(4 * batchBytes);
-  for (let round = 0; round < 50; round++) {
-    cache.add(1, round, [entry(1)]);
-    cache.add(2, round, [entry(2)]);
-    if (round % 2 === 0) {
-      cache.removeFrom(2, round);
+test('after any appends and truncations, the cache has the newest batch and no wrong entry', () => {
+  const sizes = fc.array(fc.nat(60), { minLength: 1, maxLength: 4 });
+  const step = fc.record({ partition: fc.nat(2), sizes, cut: fc.option(fc.nat(5), { freq: 2 }) });
+  const property = fc.property(fc.array(step, { minLength: 60, maxLength: 120 }), (steps) => {
+    const cache = new RowCache(1_000);
+    const logs: Uint8Array[][] = [[], [], []];
+    for (const [value, { partition, sizes, cut }] of steps.entries()) {
+      const log = logs[partition]!;
+      if (cut !== null) {
+        log.length = Math.max(0, log.length - cut);
+        cache.removeFrom(partition, log.length);
+        assert.is(cache.get(partition, log.length), undefined);
+      }
+
+      const entries = sizes.map((size) => entry(value, size));
+      cache.add(partition, log.length, entries);
+      log.push(...entries);
+
+      for (const [offset, expected] of log.entries()) {
+        const found = cache.get(partition, offset);
+        const isNewest = offset >= log.length - entries.length;
+        assert.ok(found ? Buffer.compare(found, expected) === 0 : !isNewest, `offset ${offset}`);
+      }
     }
-    assert.ok(
-      cache.bytes <= 4 * batchBytes && cache.bytes >= Math.min(3, round) * batchBytes,
-      `${cache.bytes} bytes`,
-    );
-    assert.is(cache.get(2, round)?.[0], round % 2 === 0 ? undefined : 2);
-    assert.is(cache.get(1, round)?.[0], 1);
-  }
+  });
+  fc.assert(property, { numRuns: 30 });
 });
 
 /** Runs `body`, and counts the elements of the arrays that it shifts or copies. */
@@ -103,6 +118,12 @@ test('the cost of adding stays constant after a hundred thousand evictions', () 
   assert.is(cache.get(0, 149_998), undefined);
   assert.is(cache.get(0, 150_000)?.[0], 1);
   assert.ok(moved < 10 * adds, `${moved} elements were moved`);
+});
+
+test('readers share one copy of a large cached entry', () => {
+  const cache = new RowCache(1_000_000);
+  cache.add(1, 0, [entry(1, 300_000)]);
+  assert.is(cache.get(1, 0)!.buffer, cache.get(1, 0)!.buffer);
 });
 
 test('readers share a large entry that was read from the store, until a truncation removes it', () => {

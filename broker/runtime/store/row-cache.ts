@@ -1,134 +1,67 @@
-import { LargeRows } from './large-rows.ts';
+import { LargeRows, largeRowBytes } from './large-rows.ts';
 
-interface Chunk {
-  readonly partition: number;
-  readonly baseOffset: number;
-  /**
-   * The batch's entries, one after the other. An object for each entry would slow down the garbage
-   * collector.
-   */
-  joined: Uint8Array;
-  /**
-   * The position in `joined` after each entry. Emptied when the batch is removed before its
-   * eviction.
-   */
-  ends: readonly number[];
-}
+// The places of a batch's fields in the ring. `ends` has a number for each entry, which says where
+// the entry ends. The entries follow these numbers.
+const fields = { baseOffset: 0, count: 8, ends: 12 };
+const endBytes = 4;
 
-/**
- * The memory that a cached batch takes: its entries, the objects around them, and each entry's
- * place in `ends`.
- */
+/** The room that a batch takes in the cache. */
 export const cachedBytes = (entryBytes: number, entries: number): number =>
-  entryBytes + 360 + 12 * entries;
-
-const nothing = new Uint8Array(0);
-
-/**
- * A double-ended queue of cached log batches. Unlike `Array.shift`, taking the first one does not
- * move the others.
- */
-class ChunkQueue {
-  readonly #chunks: (Chunk | undefined)[] = [];
-  #head = 0;
-
-  get size(): number {
-    return this.#chunks.length - this.#head;
-  }
-
-  push(chunk: Chunk): void {
-    this.#chunks.push(chunk);
-  }
-
-  at(place: number): Chunk | undefined {
-    return this.#chunks[this.#head + place];
-  }
-
-  takeFirst(): Chunk | undefined {
-    if (this.size === 0) {
-      return undefined;
-    }
-    const first = this.#chunks[this.#head];
-    this.#chunks[this.#head++] = undefined;
-    // Compact the array only occasionally, because that moves all elements.
-    if (this.#head < 1024 || this.#head < this.size) {
-      return first;
-    }
-    this.#chunks.splice(0, this.#head);
-    this.#head = 0;
-    return first;
-  }
-
-  takeLast(): Chunk | undefined {
-    return this.size === 0 ? undefined : this.#chunks.pop();
-  }
-}
+  fields.ends + endBytes * entries + entryBytes;
 
 /**
  * Caches the newest entries of all partitions up to a byte limit, so consumers that keep up never
  * read from disk.
+ *
+ * The batches are copied into one ring of bytes, where the newest overwrite the oldest, and readers
+ * get copies. An entry stays for seconds. In an object of its own it would reach V8's old
+ * generation, and only a full collection would free it.
+ *
+ * A position counts all bytes since the start, so it also tells whether a batch was overwritten.
  */
 export class RowCache {
-  readonly #bytesMax: number;
-  /** The cached batches of log entries of all partitions, in eviction order: oldest first. */
-  readonly #order = new ChunkQueue();
-  readonly #chunks = new Map<number, ChunkQueue>();
   readonly large = new LargeRows();
-  bytes = 0;
+  readonly #ring: Buffer;
+  /** The positions of each partition's batches, oldest first. The first may be overwritten. */
+  readonly #positions = new Map<number, number[]>();
+  /** The position after the newest batch. */
+  #end = 0;
 
   constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+    this.#ring = Buffer.allocUnsafeSlow(bytesMax);
   }
 
   add(partition: number, baseOffset: number, entries: readonly Uint8Array[]): void {
-    let bytes = 0;
-    const ends: number[] = [];
-    for (const { length } of entries) {
-      bytes += length;
-      ends.push(bytes);
-    }
-    // A third of the default size fits the largest message, so its readers share one copy.
-    if (bytes > this.#bytesMax / 3) {
+    const entryBytes = entries.reduce((sum, { length }) => sum + length, 0);
+    const bytes = cachedBytes(entryBytes, entries.length);
+    // No batch may displace most others. A third of the default size fits the largest message.
+    if (bytes > this.#ring.length / 3) {
       return;
     }
-    const chunk = { partition, baseOffset, joined: join(entries, bytes), ends };
-    const chunks = this.#chunks.get(partition) ?? new ChunkQueue();
-    this.#chunks.set(partition, chunks);
-    chunks.push(chunk);
-    this.#order.push(chunk);
-    this.bytes += cachedBytes(bytes, ends.length);
-    while (this.bytes > this.#bytesMax) {
-      this.#evictOldest();
-    }
+
+    const position = this.#makeRoom(bytes);
+    this.#write(position % this.#ring.length, baseOffset, entries);
+
+    const positions = this.#positions.get(partition) ?? [];
+    positions.push(position);
+    this.#positions.set(partition, positions);
   }
 
+  /** Returns a copy of an entry. The readers of a large entry share one copy. */
   get(partition: number, offset: number): Uint8Array | undefined {
-    return this.#newest(partition, offset) ?? this.large.get(partition, offset);
-  }
+    const inRing = this.#find(partition, offset);
+    if (inRing !== undefined && inRing.length < largeRowBytes) {
+      return Buffer.from(inRing);
+    }
 
-  #newest(partition: number, offset: number): Uint8Array | undefined {
-    const chunks = this.#chunks.get(partition);
-    if (chunks === undefined) {
-      return undefined;
+    const shared = this.large.get(partition, offset);
+    if (shared !== undefined || inRing === undefined) {
+      return shared;
     }
-    let low = 0;
-    let high = chunks.size;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (chunks.at(middle)!.baseOffset <= offset) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    if (low === 0) {
-      return undefined;
-    }
-    const { baseOffset, joined, ends } = chunks.at(low - 1)!;
-    const place = offset - baseOffset;
-    return place < ends.length
-      ? joined.subarray(place === 0 ? 0 : ends[place - 1], ends[place])
-      : undefined;
+
+    const bytes = Buffer.from(inRing);
+    this.large.add(partition, [{ offset, bytes }]);
+    return bytes;
   }
 
   /**
@@ -137,49 +70,92 @@ export class RowCache {
    */
   removeFrom(partition: number, from: number): void {
     this.large.removeFrom(partition, from);
-    const chunks = this.#chunks.get(partition);
-    while (chunks !== undefined && chunks.size > 0) {
-      // A truncation can cut a batch in two, because the next leader may have received only its
-      // first entries.
-      const { baseOffset, ends } = chunks.at(chunks.size - 1)!;
-      if (baseOffset + ends.length <= from) {
-        return;
+
+    // A truncation can cut a batch in two, because the next leader may have received only its first
+    // entries.
+    const positions = this.#positions.get(partition) ?? [];
+    positions.length = this.#countBefore(positions, from);
+  }
+
+  /** Takes the room for a batch, in one piece, and returns its position. */
+  #makeRoom(bytes: number): number {
+    const size = this.#ring.length;
+    const nextLap = Math.ceil(this.#end / size) * size;
+    if (this.#end + bytes > nextLap) {
+      this.#end = nextLap;
+      this.#forgetOverwritten();
+    }
+
+    const position = this.#end;
+    this.#end += bytes;
+    return position;
+  }
+
+  #write(start: number, baseOffset: number, entries: readonly Uint8Array[]): void {
+    const ring = this.#ring;
+    ring.writeDoubleLE(baseOffset, start + fields.baseOffset);
+    ring.writeUInt32LE(entries.length, start + fields.count);
+
+    let endAt = start + fields.ends;
+    let at = endAt + endBytes * entries.length;
+    for (const entry of entries) {
+      ring.set(entry, at);
+      at += entry.length;
+      endAt = ring.writeUInt32LE(at, endAt);
+    }
+  }
+
+  /** Finds an entry's bytes in the ring. The next `add` may overwrite them. */
+  #find(partition: number, offset: number): Buffer | undefined {
+    const positions = this.#positions.get(partition) ?? [];
+    const position = positions[this.#countBefore(positions, offset)];
+    if (position === undefined) {
+      return undefined;
+    }
+
+    const ring = this.#ring;
+    const start = position % ring.length;
+    const place = offset - ring.readDoubleLE(start + fields.baseOffset);
+    if (place < 0) {
+      return undefined;
+    }
+
+    const endsAt = start + fields.ends;
+    const endOf = (index: number) => ring.readUInt32LE(endsAt + endBytes * index);
+    const firstAt = endsAt + endBytes * ring.readUInt32LE(start + fields.count);
+    return ring.subarray(place === 0 ? firstAt : endOf(place - 1), endOf(place));
+  }
+
+  /** Counts the leading batches that are overwritten, or that have only entries before `offset`. */
+  #countBefore(positions: readonly number[], offset: number): number {
+    let low = 0;
+    let high = positions.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#endsBefore(positions[middle]!, offset)) {
+        low = middle + 1;
+      } else {
+        high = middle;
       }
-      this.#forget(chunks.takeLast()!);
     }
+    return low;
   }
 
-  #evictOldest(): void {
-    const oldest = this.#order.takeFirst()!;
-    const chunks = this.#chunks.get(oldest.partition);
-    if (chunks?.at(0) === oldest) {
-      chunks.takeFirst();
+  #endsBefore(position: number, offset: number): boolean {
+    const ring = this.#ring;
+    const isOverwritten = position < this.#end - ring.length;
+    if (isOverwritten) {
+      return true;
     }
-    this.#forget(oldest);
+
+    const start = position % ring.length;
+    const baseOffset = ring.readDoubleLE(start + fields.baseOffset);
+    return baseOffset + ring.readUInt32LE(start + fields.count) <= offset;
   }
 
-  /**
-   * Frees a cached batch of log entries. Idempotent, because a removed batch is evicted again
-   * later.
-   */
-  #forget(chunk: Chunk): void {
-    if (chunk.joined === nothing) {
-      return;
+  #forgetOverwritten(): void {
+    for (const positions of this.#positions.values()) {
+      positions.splice(0, this.#countBefore(positions, 0));
     }
-    this.bytes -= cachedBytes(chunk.joined.length, chunk.ends.length);
-    chunk.joined = nothing;
-    chunk.ends = [];
   }
-}
-
-/**
- * Joins entries of `bytes` in total. A leader encodes a batch into one buffer, so its entries need
- * no copy.
- */
-function join(entries: readonly Uint8Array[], bytes: number): Uint8Array {
-  const [first = nothing] = entries;
-  const last = entries.at(-1) ?? first;
-  const areAdjacent =
-    first.buffer === last.buffer && last.byteOffset + last.length === first.byteOffset + bytes;
-  return areAdjacent ? Buffer.from(first.buffer, first.byteOffset, bytes) : Buffer.concat(entries);
 }

@@ -1,12 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import {
-  decodeFrame,
-  encodeFrame,
-  type Frame,
-  frameKinds,
-  unpackDeliveries,
-} from './call-frames.ts';
+import { decodeFrame, encodeFrame, type Frame, frameKinds } from './call-frames.ts';
 import { FrameError, frameOf, MessageReader, opcodes, type Sender } from './call-socket.ts';
 
 /** Reads bytes in chunks of `step`, through one buffer that is overwritten after each chunk. */
@@ -103,15 +97,6 @@ test('a message without a whole head of strings is refused', () => {
   for (let size = 0; size < whole.length; size++) {
     assert.throws(() => decodeFrame(whole.subarray(0, size)), isFrameError);
   }
-});
-
-test('deliveries get their payloads as bytes', () => {
-  const line = '{"messages":[{"key":"ñ","payload":3},{"payload":0},{"payload":1}]}\n';
-  const payloads = unpackDeliveries(Buffer.from(`${line}a\nbc`)).map(({ payload }) =>
-    String(payload),
-  );
-  assert.equal(payloads, ['a\nb', '', 'c']);
-  assert.throws(() => unpackDeliveries(Buffer.from(`${line}abc`)), isFrameError);
 });
 
 test.run();

@@ -15,7 +15,6 @@
  * a `Problem`.
  */
 
-import type { Delivery } from '../http/messages.ts';
 import { allocateFrame, FrameError, opcodes, type Sender, sealFrame } from './call-socket.ts';
 
 export const frameKinds = {
@@ -24,7 +23,7 @@ export const frameKinds = {
   /** `POST /v1/messages` with a JSON body. */
   sendJson: 2,
   /**
-   * A receive from the head's queue or subscription. `unpackDeliveries` reads an answer with
+   * A receive from the head's queue or subscription. `AnswerReader` reads an answer with
    * status 200.
    */
   receive: 3,
@@ -139,28 +138,4 @@ function parseHead(text: string): FrameHead {
     }
   } catch {}
   throw new FrameError('a head is not a JSON object of strings');
-}
-
-/** A delivery whose payload is the stored bytes, whatever its content type. */
-export type RawDelivery = Omit<Delivery, 'payload' | 'payloadBase64' | 'payloadText'> & {
-  payload: Buffer;
-};
-
-/**
- * Reads the answer to a receive. Its first line is the JSON of REST's answer, in which each
- * `payload` is a size in bytes. The payloads follow that line, one after the other. In the result
- * they share the memory of `body`.
- */
-export function unpackDeliveries(body: Buffer): RawDelivery[] {
-  let at = body.indexOf(10) + 1;
-  const { messages } = JSON.parse(body.toString('utf8', 0, at));
-  for (const message of messages) {
-    const start = at;
-    at += message.payload;
-    message.payload = body.subarray(start, at);
-  }
-  if (at !== body.length) {
-    throw new FrameError('the payloads do not fit their sizes');
-  }
-  return messages;
 }

@@ -3,7 +3,8 @@ import { request } from 'node:http';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type FrameHead, frameKinds, unpackDeliveries } from '../../../proto/calls/call-frames.ts';
+import { AnswerReader } from '../../../proto/calls/answer-reader.ts';
+import { type FrameHead, frameKinds } from '../../../proto/calls/call-frames.ts';
 import { callSocket, frameOf, opcodes } from '../../../proto/calls/call-socket.ts';
 import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
@@ -93,6 +94,12 @@ const variantsOf = ({ properties }: { properties: object }, valid: object): obje
   Object.entries({ ...properties, unknown: {} }).flatMap(([name, schema]) =>
     edgesOf(schema).map((value) => ({ ...valid, [name]: value })),
   );
+
+function unpackDeliveries(body: Buffer) {
+  const reader = new AnswerReader(true);
+  reader.add(body);
+  return reader.deliveries();
+}
 
 test('each bound of each field gives the same answer by REST and as a frame', () =>
   withQueue(async (node) => {

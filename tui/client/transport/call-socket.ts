@@ -1,10 +1,6 @@
 import type { Socket } from 'node:net';
-import {
-  decodeFrame,
-  encodeFrame,
-  frameKinds,
-  unpackDeliveries,
-} from '../../../proto/calls/call-frames.ts';
+import { AnswerReader } from '../../../proto/calls/answer-reader.ts';
+import { decodeFrame, encodeFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
 import { callSocket, frameOf, MessageReader, opcodes } from '../../../proto/calls/call-socket.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { patienceMs } from './exchange-poll.ts';
@@ -72,8 +68,8 @@ export class CallSocket {
   #isRetired = false;
   #hasFailed = false;
   #isSweepDue = false;
-  /** The parts of the answer that is arriving. */
-  readonly #parts: Buffer[] = [];
+  /** The answer whose parts are arriving. */
+  #arriving: AnswerReader | undefined;
   /** A settle's frame that waits for the next frame of this turn. */
   #held: Buffer | undefined;
 
@@ -119,8 +115,8 @@ export class CallSocket {
   call(attempt: SocketTry): boolean {
     const { call, token, begun, timeoutMs } = attempt;
     this.#retireIfStale(begun);
-    const isFull =
-      this.#calls.size >= callSocket.openCallsMax / 2 || this.#parts.length >= largeAnswerParts;
+    const parts = this.#arriving?.parts ?? 0;
+    const isFull = this.#calls.size >= callSocket.openCallsMax / 2 || parts >= largeAnswerParts;
     const head = headOf(call);
     const isLarge = head.length > headLengthMax || call.body.length > frameBytesMax;
     if (!this.#hasEcho || !this.isUsable || isFull || isLarge) {
@@ -328,11 +324,11 @@ export class CallSocket {
     if (kind === frameKinds.retire) {
       this.#isRetired = true;
     } else if (kind === frameKinds.part) {
-      this.#parts.push(Buffer.from(body));
+      this.#addPart(id, body);
     } else if (kind !== frameKinds.answer) {
       throw new Error(`the node sent a message of the unknown kind ${kind}`);
     } else if (id === echoId) {
-      this.#parts.length = 0;
+      this.#arriving = undefined;
       this.#hasEcho = true;
       this.#socket.setTimeout(0);
     } else {
@@ -343,26 +339,33 @@ export class CallSocket {
     }
   }
 
+  #addPart(id: number, part: Buffer): AnswerReader {
+    this.#arriving ??= new AnswerReader(this.#calls.get(id)?.attempt?.call.kind === 'receive');
+    this.#arriving.add(part);
+    return this.#arriving;
+  }
+
   #takeAnswer(id: number, status: number, requestId: string | undefined, lastPart: Buffer): void {
+    const answer = this.#addPart(id, lastPart);
+    this.#arriving = undefined;
+
     const open = this.#calls.get(id);
-    const isResult = status < 300;
-    // Payloads and refusals outlive the buffer that they were read into.
-    const needsCopy = open?.leases || !isResult || this.#parts.length > 0;
-    const body = needsCopy ? Buffer.concat([...this.#parts.splice(0), lastPart]) : lastPart;
-    if (open?.attempt !== undefined && isResult) {
-      const result = parseResult(open.attempt.call, body);
+    if (open?.attempt !== undefined && status < 300) {
+      const result = parseResult(open.attempt.call, answer);
       this.#end(open)!.onResult(result, requestId);
     } else if (open !== undefined) {
-      this.#end(open)?.onFailure({ status, body, header: () => undefined });
+      this.#end(open)?.onFailure({ status, body: answer.body(), header: () => undefined });
     }
     this.#calls.delete(id);
   }
 }
 
-function parseResult({ kind }: MessageCall, body: Buffer): unknown {
+function parseResult({ kind }: MessageCall, answer: AnswerReader): unknown {
   if (kind === 'receive') {
-    return { messages: unpackDeliveries(body) };
+    return { messages: answer.deliveries() };
   }
+
+  const body = answer.body();
   const result = JSON.parse(body.toString());
   if (kind === 'receiveJson') {
     keepPayloadText(body, result);

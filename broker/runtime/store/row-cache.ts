@@ -22,6 +22,8 @@ export const cachedBytes = (entryBytes: number, entries: number): number =>
 export class RowCache {
   readonly large = new LargeRows();
   readonly #ring: Buffer;
+  /** Reads and writes the numbers in the ring. */
+  readonly #numbers: DataView;
   /** The positions of each partition's batches, oldest first. The first may be overwritten. */
   readonly #positions = new Map<number, number[]>();
   /** The position after the newest batch. */
@@ -29,6 +31,7 @@ export class RowCache {
 
   constructor(bytesMax: number) {
     this.#ring = Buffer.allocUnsafeSlow(bytesMax);
+    this.#numbers = new DataView(this.#ring.buffer);
   }
 
   add(partition: number, baseOffset: number, entries: readonly Uint8Array[]): void {
@@ -92,38 +95,39 @@ export class RowCache {
   }
 
   #write(start: number, baseOffset: number, entries: readonly Uint8Array[]): void {
-    const ring = this.#ring;
-    ring.writeDoubleLE(baseOffset, start + fields.baseOffset);
-    ring.writeUInt32LE(entries.length, start + fields.count);
+    this.#numbers.setFloat64(start + fields.baseOffset, baseOffset);
+    this.#numbers.setUint32(start + fields.count, entries.length);
 
     let endAt = start + fields.ends;
     let at = endAt + endBytes * entries.length;
     for (const entry of entries) {
-      ring.set(entry, at);
+      this.#ring.set(entry, at);
       at += entry.length;
-      endAt = ring.writeUInt32LE(at, endAt);
+      this.#numbers.setUint32(endAt, at);
+      endAt += endBytes;
     }
   }
 
   /** Finds an entry's bytes in the ring. The next `add` may overwrite them. */
-  #find(partition: number, offset: number): Buffer | undefined {
+  #find(partition: number, offset: number): Uint8Array | undefined {
     const positions = this.#positions.get(partition) ?? [];
     const position = positions[this.#countBefore(positions, offset)];
     if (position === undefined) {
       return undefined;
     }
 
-    const ring = this.#ring;
-    const start = position % ring.length;
-    const place = offset - ring.readDoubleLE(start + fields.baseOffset);
+    const numbers = this.#numbers;
+    const start = position % this.#ring.length;
+    const place = offset - numbers.getFloat64(start + fields.baseOffset);
     if (place < 0) {
       return undefined;
     }
 
     const endsAt = start + fields.ends;
-    const endOf = (index: number) => ring.readUInt32LE(endsAt + endBytes * index);
-    const firstAt = endsAt + endBytes * ring.readUInt32LE(start + fields.count);
-    return ring.subarray(place === 0 ? firstAt : endOf(place - 1), endOf(place));
+    const entriesAt = endsAt + endBytes * numbers.getUint32(start + fields.count);
+    const from = place === 0 ? entriesAt : numbers.getUint32(endsAt + endBytes * (place - 1));
+    const to = numbers.getUint32(endsAt + endBytes * place);
+    return new Uint8Array(numbers.buffer, from, to - from);
   }
 
   /** Counts the leading batches that are overwritten, or that have only entries before `offset`. */
@@ -142,15 +146,14 @@ export class RowCache {
   }
 
   #endsBefore(position: number, offset: number): boolean {
-    const ring = this.#ring;
-    const isOverwritten = position < this.#end - ring.length;
+    const isOverwritten = position < this.#end - this.#ring.length;
     if (isOverwritten) {
       return true;
     }
 
-    const start = position % ring.length;
-    const baseOffset = ring.readDoubleLE(start + fields.baseOffset);
-    return baseOffset + ring.readUInt32LE(start + fields.count) <= offset;
+    const start = position % this.#ring.length;
+    const baseOffset = this.#numbers.getFloat64(start + fields.baseOffset);
+    return baseOffset + this.#numbers.getUint32(start + fields.count) <= offset;
   }
 
   #forgetOverwritten(): void {

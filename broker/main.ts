@@ -39,9 +39,9 @@ import { stderrOutput } from './start/log-output.ts';
 import { keepAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
 import { prepareStore, type StoreSettings } from './start/prepare-store.ts';
+import { releaseStartMemory } from './start/release-start-memory.ts';
 import { readFiles, readPeerTls } from './start/setting-files.ts';
 import { isInUse } from './start/stand-by.ts';
-import { tuneCollector } from './start/tune-collector.ts';
 import { WaitingPages } from './start/waiting-pages.ts';
 import { AddressGuard } from './webhook-security/address-guard.ts';
 import { Webhooks } from './webhooks/webhooks.ts';
@@ -83,7 +83,7 @@ export interface NodeSettings
   readonly hashCost?: HashCost | undefined;
 }
 
-export { type RunningNode, stderrOutput, tuneCollector };
+export { type RunningNode, releaseStartMemory, stderrOutput };
 
 const closeDeadlineMs = 5_000;
 /** The interval between log lines while a starting node waits. */

@@ -9,6 +9,13 @@ hidePasswordArguments();
 
 const isService = process.argv[2] === 'serve';
 if (isNewEnough && (isService || !lacksIcuData)) {
+  const { mayRunNode, restartWithNodeSettings } = await import(
+    './commands/serve/process-settings.ts'
+  );
+  if (mayRunNode(process.argv.slice(2))) {
+    restartWithNodeSettings();
+  }
+
   process.env.NODE_ENV ??= 'production'; // React's development build costs twice the CPU.
   // A service may have no home folder, and it starts too rarely to gain anything.
   if (!isService) {

@@ -3,6 +3,11 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import {
+  mayRunNode,
+  type ProcessSettings,
+  withNodeSettings,
+} from './commands/serve/process-settings.ts';
 import { isNewEnough, secondNode } from './commands/shell/second-node.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
@@ -21,10 +26,12 @@ export function runWithNewerNode(): void {
     process.exitCode = 1;
     return;
   }
-  const child = spawn(node, process.argv.slice(1), {
+
+  const { execArgv, env } = settingsFor(node);
+  const child = spawn(node, [...execArgv, ...process.argv.slice(1)], {
     // The channel ends when this process does, even by kill -9: see `followFirstNode`.
     stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
-    env: { ...process.env, [secondNode]: process.versions.node },
+    env: { ...env, [secondNode]: process.versions.node },
   });
   for (const signal of signals) {
     process.on(signal, () => child.kill(signal));
@@ -43,6 +50,19 @@ export function runWithNewerNode(): void {
       process.kill(process.pid, signal);
     }
   });
+}
+
+/** The settings of the second process. It cannot start again by itself, because of its channel. */
+function settingsFor(node: string): ProcessSettings {
+  const own = { execArgv: [], env: process.env };
+  if (!mayRunNode(process.argv.slice(2))) {
+    return own;
+  }
+
+  // The user's options may print something, or wait for a debugger.
+  const env = { ...process.env, NODE_OPTIONS: '' };
+  const { stdout } = spawnSync(node, ['-p', 'process.versions.v8'], { env, encoding: 'utf8' });
+  return withNodeSettings(own, stdout ?? '');
 }
 
 /** This file's folder and all folders above it. */

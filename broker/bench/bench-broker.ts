@@ -6,6 +6,10 @@ import { extname, join } from 'node:path';
 import type { Cluster } from '../../proto/http/cluster.ts';
 import { limits } from '../../proto/limits.ts';
 import { type Chasqui, connect } from '../../tui/client/client.ts';
+import {
+  type ProcessSettings,
+  withNodeSettings,
+} from '../../tui/commands/serve/process-settings.ts';
 import type { NodeSettings } from '../main.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
@@ -18,8 +22,7 @@ const program = join(import.meta.dirname, `bench-node${extname(import.meta.filen
 /** The process of one node. */
 export class BenchProcess {
   #settings: NodeSettings;
-  readonly #execArgv: string[];
-  readonly #environment: NodeJS.ProcessEnv;
+  readonly #process: ProcessSettings;
   #child!: ChildProcess;
 
   constructor(
@@ -28,8 +31,10 @@ export class BenchProcess {
     environmentOf?: Scale['environmentOf'],
   ) {
     this.#settings = settings;
-    this.#environment = { ...process.env, ...environmentOf?.(settings.node) };
-    this.#execArgv = heapMegabytes === undefined ? [] : [`--max-old-space-size=${heapMegabytes}`];
+    this.#process = withNodeSettings({
+      execArgv: heapMegabytes === undefined ? [] : [`--max-old-space-size=${heapMegabytes}`],
+      env: { ...process.env, ...environmentOf?.(settings.node) },
+    });
   }
 
   get pid(): number {
@@ -47,8 +52,7 @@ export class BenchProcess {
   /** Resolves when the node serves. A second start uses the same address and data. */
   async start(): Promise<void> {
     this.#child = fork(program, [JSON.stringify(this.#settings)], {
-      execArgv: this.#execArgv,
-      env: this.#environment,
+      ...this.#process,
       stdio: ['ignore', 2, 2, 'ipc'],
     });
     const [url] = await Promise.race([once(this.#child, 'message'), once(this.#child, 'exit')]);
@@ -117,7 +121,7 @@ export const queue = 'orders';
  * removes their data.
  */
 export async function startBroker(
-  { profileFolder, heapMegabytes, environmentOf }: Scale,
+  { profileFolder, heapMegabytes, environmentOf }: Partial<Scale>,
   nodes: readonly Partial<NodeSettings>[] = [{}],
 ) {
   await using stack = new AsyncDisposableStack();

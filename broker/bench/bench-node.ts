@@ -1,12 +1,12 @@
 // The program of a node under measurement. It takes its settings as JSON and sends its address when
 // it serves.
 import { Session } from 'node:inspector/promises';
-import { type NodeSettings, startNode, tuneCollector } from '../main.ts';
+import { type NodeSettings, releaseStartMemory, startNode } from '../main.ts';
 import { startProfile, timeTurns } from './measure.ts';
 
 const first = JSON.parse(process.argv[2]!) as NodeSettings;
 const nodes = [await startNode(first)];
-tuneCollector(first);
+releaseStartMemory(first);
 let stopProfile: () => Promise<string>;
 let stopTimingTurns: () => number;
 

@@ -4,6 +4,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { withNodeSettings } from '../../tui/commands/serve/process-settings.ts';
 import { readKilobytes, readThreadTimes, sumTimes } from './measure.ts';
 import type { Finding, Question } from './question.ts';
 
@@ -23,7 +24,8 @@ export const idle: Question = {
       'http://127.0.0.1:0',
       '--stop-with-parent',
     ];
-    const node = fork(program, args, { execArgv: [], stdio: 'ignore' });
+    const settings = withNodeSettings({ execArgv: [], env: process.env });
+    const node = fork(program, args, { ...settings, stdio: 'ignore' });
     const ended = once(node, 'exit');
     await using _node = { [Symbol.asyncDispose]: async () => void (node.kill() && (await ended)) };
     await Promise.race([once(node, 'message'), ended]);

@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
@@ -56,6 +56,12 @@ test('an old Node hands over to the one in node_modules, with output, exit code 
   assert.is(failed.status, 2);
   assert.match(failed.stderr, /^chasqui: Missing required argument 'queue'/);
 });
+
+test('a node that an old Node hands over has the settings of a node', () =>
+  withServe(async ({ nodePid }) => {
+    assert.match(readFileSync(`/proc/${nodePid}/cmdline`, 'utf8'), '--v8-pool-size=2');
+    assert.match(readFileSync(`/proc/${nodePid}/environ`, 'utf8'), 'MALLOC_ARENA_MAX=2');
+  }));
 
 test('without a newer one it names the version and the command that helps', () => {
   const env = { ...process.env, CHASQUI_SECOND_NODE: '1' };

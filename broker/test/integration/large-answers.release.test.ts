@@ -23,7 +23,6 @@ import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 
 process.env.NODE_OPTIONS = '--max-old-space-size=512';
-process.env.TUNE_COLLECTOR = 'yes';
 
 const test = testUnless(
   lacksLinux('the memory of a process') ?? missingPackage(...zookeeperPackages),

@@ -30,12 +30,8 @@ async function openSlowStore() {
   return new SlowCommits(settings.store.slice('sqlite:'.length), delayMs);
 }
 
-const { startNode, tuneCollector } = await loadBroker();
+const { startNode } = await loadBroker();
 const node = await startNode(settings, delayMs > 0 ? await openSlowStore() : undefined);
-// `serve` always does this. It takes time, so only the tests of memory ask for it.
-if (process.env.TUNE_COLLECTOR) {
-  tuneCollector(settings);
-}
 flushCompileCache(); // Node does this at exit, which a killed process never reaches.
 
 const exitCode = await Promise.race([stop.promise.then(() => 0), node.failed.then(() => 1)]);

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { withNodeSettings } from '../../../tui/commands/serve/process-settings.ts';
 import type { NodeSettings } from '../../main.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 import { adminToken, registerUser } from './test-users.ts';
@@ -66,9 +67,13 @@ export class NodeProcess {
       JSON.stringify({ ...this.#settings, ...changes }),
       `${this.#commitDelayMs}`,
     ];
-    const child = spawn(process.execPath, args, {
-      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+    const { execArgv, env } = withNodeSettings({
+      execArgv: [],
       env: { ...process.env, ...this.environment },
+    });
+    const child = spawn(process.execPath, [...execArgv, ...args], {
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      env,
     });
     this.#child = child;
     for (const stream of [child.stdout!, child.stderr!]) {

@@ -286,7 +286,14 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/bench/'],
-    ours: ['broker/', 'storage-adapters/', 'migrations/', 'proto/', 'tui/client/'],
+    ours: [
+      'tui/commands/serve/process-settings.ts',
+      'broker/',
+      'storage-adapters/',
+      'migrations/',
+      'proto/',
+      'tui/client/',
+    ],
     packages: [
       '(computed)',
       'undici',

@@ -28,7 +28,7 @@ export async function* runNode(
   { signal, shell }: CommandContext,
   stop?: AbortSignal,
 ): AsyncGenerator<Serving, void, undefined> {
-  const { startNode, tuneCollector } = await import('../../../broker/main.ts');
+  const { releaseStartMemory, startNode } = await import('../../../broker/main.ts');
   const stopped = stop === undefined ? signal : AbortSignal.any([signal, stop]);
   let node: RunningNode | undefined;
   // Listen before the start: a reload may arrive while the node is not serving yet.
@@ -48,7 +48,7 @@ export async function* runNode(
     if (node === undefined) {
       return;
     }
-    tuneCollector(settings);
+    releaseStartMemory(settings);
     yield {
       addresses: node.addresses,
       data: settings.data,

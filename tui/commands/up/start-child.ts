@@ -4,6 +4,7 @@ import { extname, join } from 'node:path';
 import { CommandError } from '../command-error.ts';
 import { stayMessage } from '../serve/follow-parent.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
+import { withNodeSettings } from '../serve/process-settings.ts';
 import { NodeLog } from './node-log.ts';
 import { serveArguments, serveEnvironment } from './serve-command.ts';
 
@@ -47,11 +48,12 @@ export async function startChild(
 ): Promise<ChildNode> {
   const log = new NodeLog(settings.data);
   const program = join(import.meta.dirname, '..', '..', `main${extname(import.meta.filename)}`);
+  const { execArgv, env } = withNodeSettings({ execArgv: [], env: serveEnvironment(settings) });
   const child = spawn(
     process.execPath,
-    [program, ...serveArguments(settings), '--stop-with-parent'],
+    [...execArgv, program, ...serveArguments(settings), '--stop-with-parent'],
     {
-      env: serveEnvironment(settings),
+      env,
       stdio: ['ignore', log.descriptor, log.descriptor, 'ipc'],
       detached: true,
     },

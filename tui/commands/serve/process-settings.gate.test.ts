@@ -1,0 +1,101 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { lacksLinux, testUnless } from '../../../broker/test/rig/test-unless.ts';
+import { slowly, waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { spawnChasqui, spawnProgram } from '../test/spawn-chasqui.ts';
+import { withNodeSettings } from './process-settings.ts';
+
+const test = testUnless(
+  lacksLinux('the arguments of a process') ??
+    (process.versions.v8.startsWith('14.') ? undefined : 'the flags need V8 14'),
+);
+
+const program = join(import.meta.dirname, '../../main.js');
+const noSettings = { NODE_OPTIONS: '', MALLOC_ARENA_MAX: undefined };
+const ourFlags = withNodeSettings({ execArgv: [], env: {} }).execArgv;
+
+for (const command of ['serve', 'up']) {
+  test(`${command} runs its node with the settings, in the process that the user started`, () =>
+    withTemporaryFolder(async (folder) => {
+      const place = ['--data', folder, '--listen', 'http://127.0.0.1:0', '--config', 'none'];
+      const env = { ...noSettings, HOME: folder, XDG_CONFIG_HOME: folder };
+      const node = spawnChasqui([command, ...place, '--json'], { env });
+      try {
+        await waitUntil('it serves', () => node.out().endsWith('\n'), slowly);
+        const read = (name: string) =>
+          readFileSync(`/proc/${node.pid}/${name}`, 'utf8').split('\0');
+
+        assert.is(JSON.parse(node.out()).pid, node.pid);
+        assert.equal(read('cmdline').slice(1, 1 + ourFlags.length), ourFlags);
+        assert.ok(read('environ').includes('MALLOC_ARENA_MAX=2'));
+        assert.not.match(node.err(), /warning/i);
+      } finally {
+        node.child.kill('SIGTERM');
+      }
+      assert.is(await node.ended, 0);
+    }));
+}
+
+test('serve reads a file of settings that comes through a descriptor', () =>
+  withTemporaryFolder(async (folder) => {
+    const file = join(folder, 'node.env');
+    writeFileSync(file, 'CHASQUI_NODE_LOG_LEVEL=silent\n');
+    const line = 'exec "$0" "$1" serve --print-config --config /dev/fd/3 3<"$2"';
+
+    const run = spawnProgram('sh', ['-c', line, process.execPath, program, file], {
+      env: noSettings,
+    });
+
+    assert.is(await run.ended, 0, run.err());
+    assert.match(run.out(), 'silent');
+  }));
+
+/** Runs a program with these flags, and returns the number that it prints. */
+function numberFrom(flags: readonly string[], code: string): number {
+  const start = `import v8 from 'node:v8'; const print = (n) => process.stdout.write(String(n));`;
+  const args = [...flags, '--input-type=module', '-e', start + code];
+  return Number(execFileSync(process.execPath, args, { encoding: 'utf8' }));
+}
+
+test('with the flags, the young generation stays at 16 MiB under load', () => {
+  const code = `
+    const recent = [];
+    for (let made = 0; made < 4e6; made++) recent[made % 30_000] = { made, text: [made, made] };
+    print(v8.getHeapSpaceStatistics().find((one) => one.space_name === 'new_space').space_size);`;
+  assert.is(numberFrom(ourFlags, code) / 2 ** 20, 16);
+});
+
+test('with the flags, a flood of large payloads causes fewer full collections', () => {
+  const code = `
+    globalThis.kept = Array.from({ length: 200 }, () => new Array(128 * 1024).fill(1));
+    gc();
+    const profiler = new v8.GCProfiler();
+    profiler.start();
+    const inFlight = [];
+    for (let sent = 0; sent < 1_200; sent++) {
+      inFlight[sent % 16] = Buffer.allocUnsafeSlow(2 ** 20);
+      if (sent % 4 === 0) await gc({ type: 'minor', execution: 'async' });
+    }
+    print(profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact').length);`;
+  const ours = numberFrom(ourFlags, code);
+  const usual = numberFrom(['--expose-gc'], code);
+
+  assert.ok(ours < usual, `${ours} collections instead of ${usual}`);
+});
+
+test('with the flags, a single node returns the memory that its start has left', () => {
+  const module = import.meta.resolve('../../../broker/start/release-start-memory.js');
+  const code = `
+    const { releaseStartMemory } = await import(${JSON.stringify(module)});
+    globalThis.kept = Array.from({ length: 30 }, () => new Array(128 * 1024).fill(1));
+    globalThis.kept = undefined;
+    const before = v8.getHeapStatistics().total_physical_size;
+    releaseStartMemory({});
+    print(before - v8.getHeapStatistics().total_physical_size);`;
+  assert.ok(numberFrom(ourFlags, code) > 25 * 2 ** 20);
+});
+
+test.run();

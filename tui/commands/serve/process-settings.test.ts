@@ -1,0 +1,46 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { mayRunNode, withNodeSettings } from './process-settings.ts';
+
+const v8 = '14.6.202';
+const flagsWith = (execArgv: string[], NODE_OPTIONS = '') =>
+  withNodeSettings({ execArgv, env: { NODE_OPTIONS } }, v8).execArgv.join(' ');
+
+test("a user's flag wins, however it is spelled", () => {
+  assert.match(flagsWith([]), '--v8-pool-size=2');
+  for (const own of ['--v8-pool-size=6', '--v8_pool_size 6', '--trace-gc  "--v8-pool-size=6"']) {
+    assert.not.match(flagsWith([], own), 'pool', own);
+  }
+  assert.not.match(flagsWith(['--allocation-site-pretenuring']), '--no-allocation');
+});
+
+test("a user's size of the heap removes no flag", () => {
+  assert.is(flagsWith([], '--max-old-space-size=256'), flagsWith([]));
+});
+
+test("a user's setting of the allocator wins", () => {
+  const arenasWith = (env: NodeJS.ProcessEnv) =>
+    withNodeSettings({ execArgv: [], env }, v8).env.MALLOC_ARENA_MAX;
+  assert.equal([arenasWith({}), arenasWith({ MALLOC_ARENA_MAX: '8' })], ['2', '8']);
+});
+
+test('a process that has the settings gets no more, so it starts again only once', () => {
+  const once = withNodeSettings({ execArgv: ['--inspect'], env: {} }, v8);
+  assert.equal(withNodeSettings(once, v8), once);
+});
+
+test('another V8 gets no flags', () => {
+  for (const version of ['13.6.233', '15.0.1', '']) {
+    assert.equal(withNodeSettings({ execArgv: [], env: {} }, version).execArgv, []);
+  }
+});
+
+test('only serve and up may run a node', () => {
+  const lines = ['serve --data x', '--json serve', 'up', 'queue send serve', 'help up', ''];
+  assert.equal(
+    lines.map((line) => mayRunNode(line.split(' '))),
+    [true, true, true, false, false, false],
+  );
+});
+
+test.run();

@@ -1,0 +1,81 @@
+// The settings of V8 and of the allocator for a process that runs a node. A process can get them
+// only at its start: Node.js warns that a later change of V8's flags may crash it or lose data.
+// docs/measurements.md says how they were chosen. This file must work on Node 18.
+
+/** The flags for V8 14. Another V8 gets none, because Node.js exits at a flag that it lacks. */
+const v8Flags = [
+  // V8's default of four helper threads takes the cores from the main thread and the store.
+  '--v8-pool-size=2',
+  // The young generation would grow to 64 MiB, although little survives there.
+  '--max-semi-space-size=8',
+  // V8's own choice takes more memory at a steady rate, and more time with large payloads.
+  '--heap-growing-percent=50',
+  // V8 would collect the whole heap after every 64 MB of payloads.
+  '--external-memory-accounted-in-global-limit',
+  // After a burst, V8 would go on creating messages in the old generation, with their buffers.
+  '--no-allocation-site-pretenuring',
+  // For `releaseStartMemory`.
+  '--expose-gc',
+];
+
+/** The GNU C library would keep free memory for each thread. */
+const allocatorVariables = { MALLOC_ARENA_MAX: '2' };
+
+/** The flags and the environment that Node.js is started with. */
+export interface ProcessSettings {
+  readonly execArgv: string[];
+  readonly env: NodeJS.ProcessEnv;
+}
+
+/** Adds a node's settings to the user's `own`, which win. */
+export function withNodeSettings(
+  own: ProcessSettings,
+  v8Version = process.versions.v8,
+): ProcessSettings {
+  const ownFlags = [...own.execArgv, ...(own.env.NODE_OPTIONS ?? '').split(' ')];
+  const ownNames = new Set(ownFlags.map(nameOf));
+  const known = v8Version.startsWith('14.') ? v8Flags : [];
+  const missing = known.filter((flag) => !ownNames.has(nameOf(flag)));
+
+  return {
+    execArgv: [...missing, ...own.execArgv],
+    env: { ...allocatorVariables, ...own.env },
+  };
+}
+
+/** The name of a flag, without its dashes, its `no-` and its value. */
+function nameOf(flag: string): string {
+  const [name = ''] = flag.replaceAll('_', '-').split('=');
+  return name.replace(/^"?-+(no-?)?/, '');
+}
+
+/** Whether these arguments of `chasqui` name a command that may run a node in its own process. */
+export function mayRunNode(args: readonly string[]): boolean {
+  const command = args.find((word) => !word.startsWith('-'));
+  return command === 'serve' || command === 'up';
+}
+
+/**
+ * Starts this program again with a node's settings, in the same process. It returns if the process
+ * has the flags already, or cannot start again. The node then runs with the settings that it has.
+ */
+export function restartWithNodeSettings(): void {
+  const { execArgv, env } = withNodeSettings(process);
+  const hasFlags = execArgv.length === process.execArgv.length;
+  if (hasFlags || needsDescriptors()) {
+    return;
+  }
+
+  try {
+    process.execve?.(process.execPath, [process.argv0, ...execArgv, ...process.argv.slice(1)], env);
+  } catch {
+    // Node's permission model forbids it.
+  }
+}
+
+/** Whether the process needs more descriptors than the three that a new start would keep open. */
+function needsDescriptors(): boolean {
+  const texts = [...process.argv, ...Object.values(process.env)];
+  const namesDescriptor = texts.some((text) => /\/(dev|proc\/self)\/fd\//.test(text ?? ''));
+  return namesDescriptor || process.channel !== undefined;
+}

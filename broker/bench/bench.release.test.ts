@@ -47,7 +47,7 @@ for (const question of [send, receive]) {
 test('the benchmark steady fills every row for Chasqui', async () => {
   const ours = { name: 'Chasqui', start: chasqui(tinyScale, startBroker) };
   const { table } = await compareSteady([ours], tinyScale, { hasBacklog: true });
-  assert.is(table!.length, 22);
+  assert.is(table!.length, 27);
   for (const [title, cell] of table!.slice(1)) {
     assert.match(cell!, /^(?:-?\d|falls behind)/, `${title}: ${cell}`);
   }

@@ -1,9 +1,12 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { withMariadb } from '../test/rig/with-mysql.ts';
 import { withPostgres } from '../test/rig/with-postgres.ts';
-import { queue, startBroker } from './bench-broker.ts';
+import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
-import { measure } from './measure.ts';
+import { Latency, measure } from './measure.ts';
 import type { Finding, Question, Row } from './question.ts';
+import { queueCalls } from './rivals/chasqui.ts';
+import { sendAtRate, withWorker } from './steady/load.ts';
 import {
   compareTraffic,
   drain,
@@ -77,7 +80,7 @@ export const stores: Question = {
     const measureStore = async (title: string, settings: { store?: string }) => {
       await using node = await startBroker(scale, [settings]);
       const measured = await compareTraffic([{ ...node, title }], queue, { ...scale, rounds: 1 });
-      rows.push(...measured.rows);
+      rows.push(...measured.rows, await measureFixedRate(node, title, 5 * scale.seconds));
       findings.push({
         what: `send, ${title}`,
         value: measured.send[0]!.perSecond,
@@ -100,3 +103,19 @@ export const stores: Question = {
     return { rows, findings, durability };
   },
 };
+
+/** Measures the time of a send of 1 KiB at a fixed rate, beside a worker, as `steady` does. */
+function measureFixedRate(node: BenchBroker, store: string, seconds: number): Promise<Row> {
+  const perSecond = 2_000;
+  const sendFor = (ms: number, latency: Latency) =>
+    withWorker(queueCalls(node.client, queue), (send) =>
+      sendAtRate(send, perSecond, pause(ms), latency),
+    );
+
+  return measure(node, `1 KiB at a fixed rate, ${store}`, async () => {
+    const latency = new Latency();
+    await sendFor(seconds * 1_000, new Latency());
+    await sendFor(seconds * 1_000, latency);
+    return { messages: 2 * perSecond * seconds, latency: latency.percentiles() };
+  });
+}

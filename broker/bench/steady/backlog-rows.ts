@@ -17,7 +17,7 @@ import { type Contender, connectTo } from './contenders.ts';
 import { type Figures, fallsBehind, latencyText } from './figures.ts';
 import { sendAtRate, withWorker } from './load.ts';
 import type { OtherWork } from './other-program.ts';
-import { memoryText } from './rate-rows.ts';
+import { megabytesOf } from './rate-rows.ts';
 
 const neighbourPerSecond = 500;
 const backlogQueue = 'backlog';
@@ -26,8 +26,8 @@ const otherProgram = new URL(`./other-program${extname(import.meta.filename)}`, 
 const secondsSince = (since: number) => (performance.now() - since) / 1_000;
 
 /**
- * One broker's way through a backlog: it is sent, backed up, looked at, restarted, drained and
- * purged.
+ * One broker's way through a backlog: it is sent, backed up, looked at, drained, restarted,
+ * drained again and purged.
  */
 export class BacklogRows {
   readonly #broker: Contender;
@@ -50,17 +50,16 @@ export class BacklogRows {
     await this.#beside('at rest', () => pause(3_000 * seconds));
     const emptyBytes = bytesIn(folder);
     await this.#besideOther('while it is sent', 'sending it', { kind: 'fill', messages: backlog });
-    this.#set('memory, MB', memoryText(this.#broker));
+    this.#set('memory, MB', whole(megabytesOf(this.#broker)));
     this.#set('disk space, MB', whole((bytesIn(folder) - emptyBytes) / 1e6));
     if (address.client === 'chasqui') {
       await this.#besideBackup();
       await pause(1_000 * seconds); // The file system is busy with deleting the backup.
       await this.#besideScreen(address.nodes[0]!, address.token);
     }
+    await this.#drainAndRefill('');
     await this.#restart();
-    const drain = { kind: 'drain', messages: this.#waiting, seconds: 3 * seconds } as const;
-    await this.#besideOther('while it is drained', 'draining it', drain);
-    await (await this.#prepareOther({ kind: 'fill', messages: backlog - this.#waiting }))();
+    await this.#drainAndRefill(' after the restart');
     await this.#purge(emptyBytes);
   }
 
@@ -112,6 +111,15 @@ export class BacklogRows {
       const messages = await runOther();
       this.#set(`${doing}, messages/s`, whole(messages / secondsSince(since)));
     });
+  }
+
+  async #drainAndRefill(when: string): Promise<void> {
+    const { seconds, backlog } = this.#scale;
+    const drain = { kind: 'drain', messages: this.#waiting, seconds: 3 * seconds } as const;
+    await this.#besideOther(`while it is drained${when}`, `draining it${when}`, drain);
+
+    const refill = await this.#prepareOther({ kind: 'fill', messages: backlog - this.#waiting });
+    await refill();
   }
 
   async #besideBackup(): Promise<void> {

@@ -12,6 +12,7 @@ import { bullMqCalls } from '../rivals/bull-mq.ts';
 import { loadSdk, queueCalls } from '../rivals/chasqui.ts';
 import { type Calls, RivalServers } from '../rivals/rival.ts';
 import { rabbitMqCalls, startRabbitMq, startRedis } from '../rivals/rivals.ts';
+import { GarbageCounter } from './garbage-counter.ts';
 
 export type Address =
   | {
@@ -27,6 +28,8 @@ export interface Contender extends Measured {
   readonly name: string;
   readonly address: Address;
   readonly disk: SlowDisk;
+  /** Only Chasqui has one. */
+  readonly garbage?: GarbageCounter;
   /** The folder with all its data. */
   readonly folder: string;
   /** The durability settings that a node of Chasqui reports. */
@@ -52,8 +55,8 @@ export async function connectTo(address: Address, queue: string): Promise<Calls 
   return Object.assign(stack, queueCalls(client, queue));
 }
 
-function createDisk(stack: AsyncDisposableStack): SlowDisk {
-  return new SlowDisk(stack.use(mkdtempDisposableSync(join(tmpdir(), 'chasqui-disk-'))).path);
+function createFolder(stack: AsyncDisposableStack): string {
+  return stack.use(mkdtempDisposableSync(join(tmpdir(), 'chasqui-rig-'))).path;
 }
 
 /** Chasqui as `start` runs it. With `checkout`, the clients use the SDK in that folder. */
@@ -63,8 +66,10 @@ export function chasqui(
   checkout?: string,
 ): StartContender {
   return async (stack) => {
-    const disk = createDisk(stack);
-    const broker = stack.use(await start({ ...scale, environmentOf: () => disk.environment }));
+    const disk = new SlowDisk(createFolder(stack));
+    const garbage = new GarbageCounter(createFolder(stack));
+    const environmentOf = () => ({ ...disk.environment, ...garbage.environment });
+    const broker = stack.use(await start({ ...scale, environmentOf }));
     const { client, processes, profileFolder, folder, durability } = broker;
     // The token of a session would end before the run does.
     const { token } = await client.tokens.create({
@@ -82,7 +87,16 @@ export function chasqui(
       await Promise.all(processes.map((node) => node.end('SIGKILL')));
       await Promise.all(processes.map((node) => node.start()));
     };
-    return { address, disk, folder, processes, profileFolder, durability, crashAndRestart };
+    return {
+      address,
+      disk,
+      garbage,
+      folder,
+      processes,
+      profileFolder,
+      durability,
+      crashAndRestart,
+    };
   };
 }
 
@@ -91,7 +105,7 @@ function rival(
   start: (servers: RivalServers) => Promise<number>,
 ): StartContender {
   return async (stack) => {
-    const disk = createDisk(stack);
+    const disk = new SlowDisk(createFolder(stack));
     const servers = stack.use(new RivalServers(disk.environment));
     const address = { client, port: await start(servers) };
     const { folder, processes, profileFolder } = servers;

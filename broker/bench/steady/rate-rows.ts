@@ -1,7 +1,7 @@
 // The rows of `steady` in which the queues stay empty. The brokers take turns.
 import { setTimeout as pause } from 'node:timers/promises';
 import { queue } from '../bench-broker.ts';
-import { Latency, measure, readKilobytes } from '../measure.ts';
+import { type Done, Latency, measure, median, readKilobytes } from '../measure.ts';
 import type { Row, Scale } from '../question.ts';
 import { short, whole } from '../report.ts';
 import type { Calls } from '../rivals/rival.ts';
@@ -24,9 +24,9 @@ interface Run {
   readonly figures: Figures;
 }
 
-/** The memory of a broker's processes, in MB. */
-export function memoryText({ processes }: Contender): string {
-  return whole(processes.reduce((sum, { pid }) => sum + readKilobytes(pid), 0) / 1_000);
+/** The memory of a broker's processes. */
+export function megabytesOf({ processes }: Contender): number {
+  return processes.reduce((sum, { pid }) => sum + readKilobytes(pid), 0) / 1_000;
 }
 
 export async function measureRates(
@@ -42,11 +42,9 @@ export async function measureRates(
   const run = { sides, scale, figures };
   for (const side of sides) {
     await warmUp(side, scale);
+    await measureMemory(run, side);
   }
   await measureLatency(run, usualRate, 0);
-  for (const side of sides) {
-    figures.set(`memory at ${whole(usualRate)}/s, MB`, side, memoryText(side));
-  }
   await measureLatency(run, usualRate, 2);
   await measureLatency(run, usualRate, 10);
   await measureLatency(run, 10_000, 0);
@@ -54,6 +52,7 @@ export async function measureRates(
   await measureSingleJobs(run);
   await measureLargeJobs(run, 64);
   await measureLargeJobs(run, 1_024);
+  await measureLargeWorker(run);
 }
 
 /**
@@ -67,6 +66,31 @@ async function warmUp({ name, address, calls }: Side, scale: Scale): Promise<voi
   await withWorker(calls, (send) =>
     sendAtRate(send, usualRate, pause(seconds * 1_000), new Latency()),
   );
+}
+
+/** Measures memory and garbage in one long turn, because a node tidies up in a pause. */
+async function measureMemory({ scale, figures }: Run, side: Side): Promise<void> {
+  const rate = `${whole(usualRate)}/s`;
+  const title = `${rate}: memory, MB`;
+  if (!figures.wants(title, side)) {
+    return;
+  }
+
+  const seconds = 20 * scale.seconds;
+  const samples: number[] = [];
+  using _sampler = setInterval(() => samples.push(megabytesOf(side)), 100);
+  const work = () =>
+    withWorker(side.calls, (send) =>
+      sendAtRate(send, usualRate, pause(seconds * 1_000), new Latency()),
+    );
+  const garbage = await (side.garbage?.during(side.processes[0]!.pid, work) ?? work());
+  figures.set(title, side, whole(median(samples)));
+
+  if (typeof garbage === 'object') {
+    const oldBytes = garbage.oldBytes / (usualRate * seconds);
+    figures.set(`${rate}: full collections in ${seconds} s`, side, `${garbage.fullCollections}`);
+    figures.set(`${rate}: bytes into the old generation, per job`, side, whole(oldBytes));
+  }
 }
 
 /** Runs `turn` for each side that `--only` asks for, round after round. */
@@ -137,26 +161,26 @@ async function measureTrickle({ sides, scale, figures }: Run): Promise<void> {
   await Promise.all(sides.filter((side) => figures.wants(title, side)).map(measureOne));
 }
 
+/** Lets a worker without a prefetch do `messages` waiting jobs. */
+async function workOff(calls: Calls, messages: number, concurrency: number): Promise<Done> {
+  const done = Promise.withResolvers<void>();
+  let left = messages;
+  const handle = () => --left === 0 && done.resolve();
+  const stop = await calls.work!({ concurrency, prefetch: 0, handle });
+  await done.promise;
+  await stop();
+  return { messages };
+}
+
 function measureSingleJobs(run: Run): Promise<void> {
   const title = 'one job at a time, syncs 10 ms slower: jobs/s';
   return inTurns(run, title, 1, async (side) => {
     const { calls, disk } = side;
-    const { messages } = await keepSending(() => calls.send(payload), {
-      inFlight,
-      messages: 100 * run.scale.seconds,
-    });
-    const done = Promise.withResolvers<void>();
-    let left = messages;
+    const messages = Math.ceil(100 * run.scale.seconds);
+    await keepSending(() => calls.send(payload), { inFlight, messages });
+
     disk.delay(10);
-    const { perSecond } = await measure(side, title, async () => {
-      const stop = await calls.work!({
-        concurrency: 1,
-        prefetch: 0,
-        handle: () => --left === 0 && done.resolve(),
-      });
-      await done.promise.then(stop);
-      return { messages };
-    });
+    const { perSecond } = await measure(side, title, () => workOff(calls, messages, 1));
     disk.heal();
     run.figures.set(title, side, whole(perSecond));
   });
@@ -172,5 +196,20 @@ function measureLargeJobs(run: Run, kibibytes: number): Promise<void> {
     const sendAndWork = () =>
       withWorker(side.calls, (send) => keepSending(() => send(large), plan), worker);
     run.figures.set(title, side, whole((await measure(side, title, sendAndWork)).perSecond));
+  });
+}
+
+/** Measures the CPU time of a worker whose large jobs were sent before. */
+function measureLargeWorker(run: Run): Promise<void> {
+  const title = "messages of 1,024 KiB: ms of the worker's CPU per job";
+  const large = payloadOf(1_024);
+  const messages = Math.ceil(40 * run.scale.seconds);
+  const times = new Map(run.sides.map((side) => [side, [] as number[]]));
+  return inTurns(run, title, run.scale.peerRounds, async (side) => {
+    await keepSending(() => side.calls.send(large), { inFlight: 20, messages });
+
+    const { clientMicros } = await measure(side, title, () => workOff(side.calls, messages, 20));
+    times.get(side)!.push(clientMicros / 1_000);
+    run.figures.set(title, side, short(median(times.get(side)!)));
   });
 }

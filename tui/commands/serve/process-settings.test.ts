@@ -29,9 +29,11 @@ test('a process that has the settings gets no more, so it starts again only once
   assert.equal(withNodeSettings(once, v8), once);
 });
 
-test('another V8 gets no flags', () => {
+test('another V8 gets only the flags that Node.js documents', () => {
   for (const version of ['13.6.233', '15.0.1', '']) {
-    assert.equal(withNodeSettings({ execArgv: [], env: {} }, version).execArgv, []);
+    const { execArgv } = withNodeSettings({ execArgv: [], env: {} }, version);
+    assert.ok(execArgv.length > 0);
+    assert.ok(execArgv.every((flag) => process.allowedNodeEnvironmentFlags.has(flag)));
   }
 });
 

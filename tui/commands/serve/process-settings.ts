@@ -2,20 +2,24 @@
 // only at its start: Node.js warns that a later change of V8's flags may crash it or lose data.
 // docs/measurements.md says how they were chosen. This file must work on Node 18.
 
-/** The flags for V8 14. Another V8 gets none, because Node.js exits at a flag that it lacks. */
-const v8Flags = [
-  // V8's default of four helper threads takes the cores from the main thread and the store.
+/** The flags that Node.js documents. */
+const nodeFlags = [
+  // The default of four helper threads takes the cores from the main thread and the store.
   '--v8-pool-size=2',
   // The young generation would grow to 64 MiB, although little survives there.
   '--max-semi-space-size=8',
+  // `releaseStartMemory` needs it.
+  '--expose-gc',
+];
+
+/** The flags for V8 14. Another V8 does not get them, because Node.js exits at an unknown flag. */
+const v8Flags = [
   // V8's own choice takes more memory at a steady rate, and more time with large payloads.
   '--heap-growing-percent=50',
   // V8 would collect the whole heap after every 64 MB of payloads.
   '--external-memory-accounted-in-global-limit',
   // After a burst, V8 would go on creating messages in the old generation, with their buffers.
   '--no-allocation-site-pretenuring',
-  // For `releaseStartMemory`.
-  '--expose-gc',
 ];
 
 /** The GNU C library would keep free memory for each thread. */
@@ -34,8 +38,8 @@ export function withNodeSettings(
 ): ProcessSettings {
   const ownFlags = [...own.execArgv, ...(own.env.NODE_OPTIONS ?? '').split(' ')];
   const ownNames = new Set(ownFlags.map(nameOf));
-  const known = v8Version.startsWith('14.') ? v8Flags : [];
-  const missing = known.filter((flag) => !ownNames.has(nameOf(flag)));
+  const ours = v8Version.startsWith('14.') ? [...nodeFlags, ...v8Flags] : nodeFlags;
+  const missing = ours.filter((flag) => !ownNames.has(nameOf(flag)));
 
   return {
     execArgv: [...missing, ...own.execArgv],

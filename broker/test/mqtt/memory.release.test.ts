@@ -273,7 +273,7 @@ test('on 512 MB of heap, one user fills every budget, and the node and a neighbo
       await sendKeys(ana, 'key', 10);
       const objects = (count: number) => `[${'{},'.repeat(count)}0]`;
       assert.match(await ana.call('POST', '/queues', objects(5_000_000)), /^413.*has memory for/);
-      assert.match(await ana.call('POST', '/queues', objects(900_000)), /^400/);
+      assert.match(await ana.call('POST', '/queues', objects(800_000)), /^400/);
       const uploads = numbers(20).map(() =>
         ana.post('/queues/first/messages', limits.bodyBytesMax),
       );

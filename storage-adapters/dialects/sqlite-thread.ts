@@ -14,7 +14,8 @@ export class SqliteThread<Api extends Calls> {
 
   constructor(role: 'writer' | 'reader') {
     const program = new URL(`./sqlite-worker${extname(import.meta.filename)}`, import.meta.url);
-    const resourceLimits = { maxYoungGenerationSizeMb: 3 }; // No object lives longer than a call.
+    // No object lives longer than a call. The flag `--max-semi-space-size` overrides this limit.
+    const resourceLimits = { maxYoungGenerationSizeMb: 3 };
     // Tools such as `top` show the thread under this name.
     this.worker = new Worker(program, { workerData: role, name: `sqlite-${role}`, resourceLimits });
     this.worker.on('message', (answer: Answer) => this.#pending.shift()?.(answer));

@@ -436,7 +436,7 @@ export class LeaderState implements DispatchHost {
     this.#awake.add(dispatcher);
   }
 
-  /** Lets the groups deliver that `wake` was called for. */
+  /** Lets each group deliver that `wake` has named. */
   pumpAwake(): void {
     if (this.#awake.size === 0) {
       return;

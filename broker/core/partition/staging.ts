@@ -108,6 +108,8 @@ export class Staging extends PartitionPart {
         this.#stage(watched);
       }
     }
+
+    // Clearing even an empty set makes garbage, and this runs after each commit.
     if (lackingStaged.size > 0) {
       lackingStaged.clear();
     }

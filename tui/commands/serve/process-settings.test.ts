@@ -14,7 +14,18 @@ test("a user's flag wins, however it is spelled", () => {
   assert.not.match(flagsWith(['--allocation-site-pretenuring']), '--no-allocation');
 });
 
-test("a user's size of the heap removes no flag", () => {
+test("each of a user's ways to size the young generation wins", () => {
+  assert.match(flagsWith([]), 'semi-space');
+  for (const own of [
+    '--max-semi-space-size=64',
+    '--min-semi-space-size=32',
+    '--max-heap-size=900',
+  ]) {
+    assert.not.match(flagsWith([own]), '--max-semi-space-size=8', own);
+  }
+});
+
+test("a user's size of the old generation removes no flag", () => {
   assert.is(flagsWith([], '--max-old-space-size=256'), flagsWith([]));
 });
 

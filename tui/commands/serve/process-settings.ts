@@ -37,9 +37,9 @@ export function withNodeSettings(
   v8Version = process.versions.v8,
 ): ProcessSettings {
   const ownFlags = [...own.execArgv, ...(own.env.NODE_OPTIONS ?? '').split(' ')];
-  const ownNames = new Set(ownFlags.map(nameOf));
+  const ownSubjects = new Set(ownFlags.map(subjectOf));
   const ours = v8Version.startsWith('14.') ? [...nodeFlags, ...v8Flags] : nodeFlags;
-  const missing = ours.filter((flag) => !ownNames.has(nameOf(flag)));
+  const missing = ours.filter((flag) => !ownSubjects.has(subjectOf(flag)));
 
   return {
     execArgv: [...missing, ...own.execArgv],
@@ -47,10 +47,11 @@ export function withNodeSettings(
   };
 }
 
-/** The name of a flag, without its dashes, its `no-` and its value. */
-function nameOf(flag: string): string {
-  const [name = ''] = flag.replaceAll('_', '-').split('=');
-  return name.replace(/^"?-+(no-?)?/, '');
+/** The thing that a flag sets, however it is spelled. Several flags size the young generation. */
+function subjectOf(flag: string): string {
+  const [spelled = ''] = flag.replaceAll('_', '-').split('=');
+  const name = spelled.replace(/^"?-+(no-?)?/, '');
+  return /semi-space-size|max-heap-size/.test(name) ? 'young generation' : name;
 }
 
 /** Whether these arguments of `chasqui` name a command that may run a node in its own process. */

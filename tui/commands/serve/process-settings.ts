@@ -20,6 +20,9 @@ const v8Flags = [
   '--external-memory-accounted-in-global-limit',
   // After a burst, V8 would go on creating messages in the old generation, with their buffers.
   '--no-allocation-site-pretenuring',
+  // A request runs hundreds of functions once each, so they would stay slow for a long time.
+  '--minimum-invocations-after-ic-update=100',
+  '--invocation-count-for-turbofan=1000',
 ];
 
 /** The GNU C library would keep free memory for each thread. */

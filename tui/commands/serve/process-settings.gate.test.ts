@@ -53,6 +53,22 @@ test('serve reads a file of settings that comes through a descriptor', () =>
     assert.match(run.out(), 'silent');
   }));
 
+test('serve keeps an open file that only its file of settings names', () =>
+  withTemporaryFolder(async (folder) => {
+    writeFileSync(join(folder, 'password'), 'correct horse battery\n');
+    writeFileSync(join(folder, 'node.env'), 'CHASQUI_NODE_ADMIN_PASSWORD_FILE=/dev/fd/3\n');
+    const options = '--data "$2/data" --listen http://127.0.0.1:0 --config "$2/node.env"';
+    const line = `exec "$0" "$1" serve ${options} 3<"$2/password"`;
+
+    const node = spawnProgram('sh', ['-c', line, process.execPath, program, folder], {
+      env: noSettings,
+    });
+    await waitUntil('it serves or ends', () => node.out() !== '' || !!node.child.exitCode, slowly);
+    node.child.kill('SIGTERM');
+
+    assert.is(await node.ended, 0, node.err());
+  }));
+
 /** Runs a program with these flags, and returns the number that it prints. */
 function numberFrom(flags: readonly string[], code: string): number {
   const start = `import v8 from 'node:v8'; const print = (n) => process.stdout.write(String(n));`;

@@ -1,6 +1,7 @@
 // The settings of V8 and of the allocator for a process that runs a node. A process can get them
 // only at its start: Node.js warns that a later change of V8's flags may crash it or lose data.
 // docs/measurements.md says how they were chosen. This file must work on Node 18.
+import { fstatSync } from 'node:fs';
 
 /** The flags that Node.js documents. */
 const nodeFlags = [
@@ -85,5 +86,17 @@ export function restartWithNodeSettings(): void {
 function needsDescriptors(): boolean {
   const texts = [...process.argv, ...Object.values(process.env)];
   const namesDescriptor = texts.some((text) => /\/(dev|proc\/self)\/fd\//.test(text ?? ''));
-  return namesDescriptor || process.channel !== undefined;
+  return namesDescriptor || process.channel !== undefined || laterDescriptors.some(isOpenFile);
+}
+
+/** The descriptors that Node.js marks at its start, so that a new start closes them: 3 to 15. */
+const laterDescriptors = Array.from({ length: 13 }, (_, index) => 3 + index);
+
+/** Whether a descriptor is a file. Node.js holds none of its own, so the parent has opened it. */
+function isOpenFile(descriptor: number): boolean {
+  try {
+    return fstatSync(descriptor).isFile();
+  } catch {
+    return false;
+  }
 }

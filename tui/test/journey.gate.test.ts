@@ -9,6 +9,7 @@ import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type MysqlRig, mariadbPackages, withMariadb } from '../../broker/test/rig/with-mysql.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { deleteAll, registerAndLogInAgain, useQueues, useTopics } from './journey-steps.ts';
 import { UserAtTerminal } from './user-at-terminal.ts';
 import { narrow, processesOf } from './with-up.ts';
 
@@ -20,7 +21,6 @@ const startCommand = /chasqui up --store mysql:\S+/.exec(readme)![0];
 
 /** The settings of a MariaDB that has just been installed, where the rig has others. */
 const stockSettings = ['--max-allowed-packet=16M', '--skip-name-resolve=0'];
-const password = 'correct horse';
 
 /** Runs a command in the terminal of a user with a home folder of their own. */
 function withTerminal(
@@ -56,131 +56,6 @@ async function withTwoUsers(
     });
     await waitUntil('the node has stopped', () => processesOf(folder).length === 0);
   });
-}
-
-async function registerAndLogInAgain(user: UserAtTerminal, name: string): Promise<void> {
-  const welcome = await user.sees(/Welcome to Chasqui.*▸ Log in Register/);
-  assert.not.match(welcome, /✖|token|Queues/);
-  await user.answers('Register');
-  await user.fillsIn(name, password, password);
-  await user.sees(new RegExp(`chasqui ${name}@.*● live.*\\[0 home\\]`));
-
-  await user.looksUp('log out');
-  await user.answers('Log out');
-  await user.sees(/not logged in.*Welcome to Chasqui/);
-  await user.answers('Log in');
-  await user.fillsIn(name, password);
-  await user.sees(new RegExp(`chasqui ${name}@.*● live.*\\[0 home\\]`));
-}
-
-async function create(user: UserAtTerminal, kind: 'queue' | 'topic', name: string): Promise<void> {
-  await user.presses('create');
-  await user.sees(new RegExp(`Create a ${kind}`));
-  await user.fillsIn(name);
-  await user.sees(new RegExp(`▸ ${name} .*${name} created`));
-}
-
-async function send(user: UserAtTerminal, verb: 'send' | 'publish', text: string): Promise<void> {
-  await user.presses(verb);
-  await user.sees(/(Send|Publish) to .*Payload/);
-  await user.fillsIn(text);
-  await user.sees(/✔ (Sent|Published).*\? all keys/);
-}
-
-/** Receives one message on home, and acks it. Receiving ends the cause "No consumers". */
-async function receiveAndAck(user: UserAtTerminal, name: string, text: string): Promise<void> {
-  await user.sees(new RegExp(`! No consumers ${name}`));
-  await user.presses('home');
-  await user.sees(new RegExp(`▸ ! No consumers ${name}`));
-  await user.presses('receive');
-  await user.sees(new RegExp(`Nothing needs attention.*▸ (└ )?${name} .*Received .*${text}`));
-  await user.presses('ack');
-  await user.sees(/✔ Acked/);
-}
-
-/** Starts to consume, acks a message that `other` causes meanwhile, and cancels. */
-async function ackPushed(user: UserAtTerminal, text: string, other: () => Promise<void>) {
-  await user.answers('Ack each by key');
-  await user.sees(/Waiting for a message/);
-  await other();
-  await user.sees(new RegExp(`1 held.*${text}`));
-  await user.presses('ack');
-  await user.sees(/0 held/);
-  await user.presses('stop consuming');
-  await user.sees(/Stopped consuming/);
-}
-
-async function useQueues(ana: UserAtTerminal, leo: UserAtTerminal): Promise<void> {
-  await create(ana, 'queue', 'orders');
-  await leo.sees(/▸ orders/);
-  await create(leo, 'queue', 'bills');
-  await ana.sees(/bills .*▸ orders/);
-
-  await send(ana, 'send', 'first order');
-  await receiveAndAck(leo, 'orders', 'first order');
-
-  await leo.presses('subscribe');
-  await ackPushed(leo, 'second order', () => send(ana, 'send', 'second order'));
-}
-
-async function useTopics(ana: UserAtTerminal, leo: UserAtTerminal): Promise<void> {
-  await ana.presses('next pane');
-  await create(ana, 'topic', 'news');
-  await leo.presses('next pane');
-  await leo.sees(/▸ news/);
-  await create(leo, 'topic', 'sport');
-
-  await leo.marks('news');
-  await leo.presses('subscribe');
-  await leo.sees(/Subscribe to .*news\/#.*Private ○ no ● yes/);
-  await leo.fillsIn('reader');
-  await leo.sees(/└ reader/);
-
-  // The subscription collects a message while nobody listens, and later pushes one.
-  await send(ana, 'publish', 'collected');
-  await receiveAndAck(leo, 'reader', 'collected');
-  await leo.looksUp('consume');
-  await ackPushed(leo, 'pushed', () => send(ana, 'publish', 'pushed'));
-
-  await leo.sees(/▸ └ reader/);
-  await leo.looksUp('delete');
-  await leo.answers('Delete');
-  await leo.sees(/✔ Subscription reader deleted/);
-}
-
-async function failToDelete(user: UserAtTerminal, view: string, name: string, owner: string) {
-  await user.presses(view);
-  await user.marks(name);
-  await user.looksUp('delete');
-  await user.sees(new RegExp(`✖ .*${owner}`));
-}
-
-async function remove(user: UserAtTerminal, view: string, name: string): Promise<void> {
-  await user.presses(view);
-  await user.marks(name);
-  await user.looksUp('delete');
-  await user.answers('Delete');
-  await user.sees(new RegExp(`✔ \\w+ ${name} deleted`));
-}
-
-async function deleteAll(ana: UserAtTerminal, leo: UserAtTerminal): Promise<void> {
-  await failToDelete(ana, 'queues', 'bills', 'leo');
-  await failToDelete(ana, 'topics', 'sport', 'leo');
-  await failToDelete(leo, 'queues', 'orders', 'ana');
-  await failToDelete(leo, 'topics', 'news', 'ana');
-
-  // Another user's subscription does not keep the owner from deleting the topic.
-  await leo.presses('subscribe');
-  await leo.sees(/Subscribe to .*news\/#/);
-  await leo.fillsIn('late-reader');
-  await leo.sees(/✔ Subscription late-reader gets/);
-
-  await Promise.all([remove(ana, 'topics', 'news'), remove(leo, 'queues', 'bills')]);
-  await Promise.all([remove(ana, 'queues', 'orders'), remove(leo, 'topics', 'sport')]);
-  await leo.presses('subs');
-  await leo.sees(/No subscriptions yet/);
-  await leo.presses('home');
-  await leo.sees(/No queues yet.*No topics yet/);
 }
 
 test('two users get through an ordinary day on MariaDB with only the keys that the screen shows', () =>

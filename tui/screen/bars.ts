@@ -55,7 +55,7 @@ function whoAndWhere({ client, connection }: Screen): string {
     ? connection.polls.read('me', (call) => client.users.me(call), { everyMs: 5_000 })
     : undefined;
   const user = me?.value?.username;
-  if (user === undefined || contextName.split('@')[0] === user) {
+  if (user === undefined || `${contextName}@`.toLowerCase().startsWith(`${user.toLowerCase()}@`)) {
     return truncateName(contextName, 32);
   }
   return `${truncateName(user, 16)}@${truncateName(contextName, 24)}`;

@@ -65,7 +65,7 @@ export function freeName(
  * `local` belongs to somebody else. It gets the addresses of the given context, and its colour and
  * protection unless it has its own.
  */
-export function contextForUser(
+function contextForUser(
   username: string,
   { name, context }: NamedContext,
   all: Contexts,
@@ -92,15 +92,37 @@ export function leadsTo({ nodes, learned = [] }: Context, address: string): bool
 const originOf = (address: string): string =>
   URL.canParse(address) ? new URL(address).origin : address;
 
-/** Logs in and stores the session's tokens in a saved connection (context). */
+/**
+ * Logs in and stores the session's tokens in a saved connection (context). Without `makeCurrent`,
+ * the login of another user stays, and this user gets a context of their own. Returns the name of
+ * the context, and the user's name as the broker spells it.
+ */
 export async function saveSession(
   client: Chasqui,
-  { name, context: { nodes, learned = [], ca, ...rest } }: NamedContext,
+  wanted: NamedContext,
   credentials: Credentials,
   { makeCurrent, ...call }: CallOptions & { readonly makeCurrent: boolean },
-): Promise<void> {
+): Promise<{ readonly name: string; readonly username: string }> {
   const tokens = await client.sessions.logIn(credentials, call);
+  const username = userOfToken(tokens.accessToken) ?? credentials.username;
+
+  const store = new ContextStore();
+  const { name, context } = makeCurrent
+    ? wanted
+    : contextForUser(username, wanted, await store.read());
+  const { nodes, learned = [], ca, ...rest } = context;
   const place = { ...markOf(rest), nodes, learned, ...(ca === undefined ? {} : { ca }) };
-  const { username } = credentials;
-  await new ContextStore().save(name, { ...place, username, ...tokens }, { makeCurrent });
+  await store.save(name, { ...place, username, ...tokens }, { makeCurrent });
+  return { name, username };
+}
+
+/** The user that an access token names. A login ignores case, so the typed name may differ. */
+function userOfToken(token: string): string | undefined {
+  try {
+    const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url');
+    const { sub } = JSON.parse(claims.toString());
+    return typeof sub === 'string' ? sub : undefined;
+  } catch {
+    return undefined;
+  }
 }

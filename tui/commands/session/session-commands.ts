@@ -5,7 +5,7 @@ import { hasCode } from '../../operations/has-code.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { contextForUser, contextOf, saveSession } from '../connection/context-of.ts';
+import { contextOf, saveSession } from '../connection/context-of.ts';
 import { openAnonymousClient } from '../connection/open-client.ts';
 import { flag, one, optional, text } from '../option.ts';
 import { details, text as textView } from '../print/view.ts';
@@ -135,23 +135,19 @@ export const login = defineCommand({
  * their own.
  */
 async function logInAs(
-  username: string,
+  typedName: string,
   password: string,
   context: CommandContext,
 ): Promise<LoggedIn> {
   const { shell, common, call, note } = context;
-  const store = new ContextStore();
-  const wanted = await contextOf(common, shell.env, store);
+  const wanted = await contextOf(common, shell.env, new ContextStore());
   // A login on the screen must not change the broker or the user of shells.
   const makeCurrent = context.screen === undefined;
-  const { name, context: saved } = makeCurrent
-    ? wanted
-    : contextForUser(username, wanted, await store.read());
-  await using client = await openAnonymousClient(saved, common, note);
-  await saveSession(
+  await using client = await openAnonymousClient(wanted.context, common, note);
+  const { name, username } = await saveSession(
     client,
-    { name, context: saved },
-    { username, password },
+    wanted,
+    { username: typedName, password },
     { ...call, makeCurrent },
   );
   return { username, context: name, nodes: await learnNodes(name, context) };

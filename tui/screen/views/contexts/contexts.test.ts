@@ -55,11 +55,11 @@ test('a login as another user gets a context of its own, with the same protectio
       'The two passwords differ.',
     );
     assert.match(await ui.press(`${password}<enter>`), 'connected to eve@a.b@ana as eve@a.b.');
-    assert.match(await logIn('bob'), 'connected to bob@ana as bob.');
+    assert.match(await logIn('BOB'), /^ chasqui bob@ana .*connected to bob@ana as bob\./s);
     assert.is((await run('whoami')).rows[0].username, 'ana');
     await run('logout');
-    assert.match(await logIn('eve@a.b'), 'connected to eve@a.b@ana as');
-    assert.match(await logIn('ana'), 'connected to ana as ana.');
+    assert.match(await logIn('eve@a.b'), /^ chasqui eve@a.b@ana /);
+    assert.match(await logIn('Ana'), 'connected to ana as ana.');
     assert.equal(Object.keys((await new ContextStore().read()).contexts), [
       'bob',
       'ana',

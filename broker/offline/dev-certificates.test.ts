@@ -89,6 +89,19 @@ test('a certificate lists its hosts, and adding a host replaces it', () =>
     }
   }));
 
+test('a certificate keeps its hosts when it gets another one, and when it is renewed', () =>
+  withTemporaryFolder(async (folder) => {
+    const namesAfter = (hosts: string[], at = now) => {
+      const { nodes } = makeDevCertificates({ folder, nodes: ['a'], hosts, now: at });
+      return new X509Certificate(read(nodes.get('a')!.cert)).subjectAltName;
+    };
+    const first = namesAfter(['10.0.0.1', 'fd00::1']);
+
+    // The host `a` is also the common name, which does not count.
+    assert.is(namesAfter(['a', 'FD00:0::1']), `${first}, DNS:a`);
+    assert.is(namesAfter([], now + 340 * 24 * 3600_000), `${first}, DNS:a`);
+  }));
+
 test('a name that would be another file is refused', () =>
   withTemporaryFolder(async (folder) => {
     for (const node of ['../a', 'a/b', '', '..']) {

@@ -6,7 +6,7 @@ import {
   X509Certificate,
 } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { isIP } from 'node:net';
+import { isIP, SocketAddress } from 'node:net';
 import { join } from 'node:path';
 import { limits } from '../../proto/limits.ts';
 import { nodeUri } from '../../proto/text/node-uri.ts';
@@ -36,7 +36,7 @@ export interface DevCertificateOptions {
   readonly nodes: readonly string[];
   /** The users that get a certificate with which a device logs in. */
   readonly devices?: readonly string[];
-  /** Host names and IP addresses to add to each node's certificate. */
+  /** Host names and IP addresses to add to each node's certificate. It keeps its earlier ones. */
   readonly hosts?: readonly string[];
   /** The current time in ms since 1970. */
   readonly now: number;
@@ -114,7 +114,8 @@ function makeKind(
    */
   const issue = (files: CertificateFiles, subject: string, issuerKey?: KeyObject): KeyObject => {
     const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    const names = { subject, issuer: authority, uri: issuerKey && uriOf(subject), hosts };
+    const allHosts = [...new Set([...readHosts(files.cert), ...hosts.map(normalHost)])];
+    const names = { subject, issuer: authority, uri: issuerKey && uriOf(subject), hosts: allHosts };
     const period = validity(now, issuerKey === undefined ? caDays : leafDays);
     // The key is written first, so that no certificate exists without its key.
     writeWhole(files.key, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
@@ -168,9 +169,30 @@ function checkHost(host: string): void {
 
 function namesAll(certificate: X509Certificate, uri: string, hosts: readonly string[]): boolean {
   const names = certificate.subjectAltName?.split(', ') ?? [];
-  const isNamed = (host: string) =>
-    isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host);
-  return names.includes(`URI:${uri}`) && hosts.every((host) => isNamed(host) !== undefined);
+  const covered = hostsOf(certificate);
+  return names.includes(`URI:${uri}`) && hosts.every((host) => covered.includes(normalHost(host)));
+}
+
+/** The hosts among a certificate's alternative names. Most clients ignore its common name. */
+function hostsOf({ subjectAltName = '' }: X509Certificate): string[] {
+  const names = subjectAltName.matchAll(/(?:^|, )(?:DNS|IP Address):([\w.:-]+)/g);
+  return [...names].map(([, host]) => normalHost(host!));
+}
+
+/** Reads the hosts of a certificate file. A missing or damaged file has none. */
+function readHosts(file: string): string[] {
+  try {
+    return hostsOf(new X509Certificate(textOf(readFileSync(file))));
+  } catch {
+    return [];
+  }
+}
+
+/** Writes a host so that equal hosts have equal text. */
+function normalHost(host: string): string {
+  return isIP(host) === 6
+    ? new SocketAddress({ address: host, family: 'ipv6' }).address
+    : host.toLowerCase();
 }
 
 /**

@@ -225,7 +225,12 @@ async function assembleNode(
     cpuMs: processCpuMs,
     events,
     name: settings.node,
-    about: () => ({ address: addresses[0] ?? '', version, startedAt }),
+    about: () => ({
+      address: addresses[0] ?? '',
+      advertised: settings.advertise,
+      version,
+      startedAt,
+    }),
     ...(await openCoordination(settings, {
       log,
       clock,
@@ -486,7 +491,8 @@ async function serve(node: NodeParts): Promise<RunningNode> {
     earliest: () => clock.earliest(),
     steady: () => clock.steady(),
   };
-  const context = { router, auth, log, ...time, version, metrics, ...edge };
+  const brokerIdentity = () => runtime.brokerIdentity;
+  const context = { router, auth, log, brokerIdentity, ...time, version, metrics, ...edge };
   const { mqttAnonymousUser: anonymousUser, mqttAnonymousOrigins: anonymousOrigins = [] } =
     settings;
   const admission = {

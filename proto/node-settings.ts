@@ -173,6 +173,12 @@ export const settingTable = {
     placeholder: 'url',
     help: `Address to listen on, repeatable: http, https, for MQTT mqtt, mqtts, ws, wss, and for SQS sqs, sqss; default ${defaultUrl}`,
   },
+  advertise: {
+    type: 'text',
+    placeholder: 'url',
+    heading: 'Cluster',
+    help: 'A further URL by which clients reach this node, such as its public address behind NAT',
+  },
   node: {
     type: 'text',
     placeholder: 'name',

@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import type { BrokerIdentity } from '../../proto/http/broker-identity.ts';
 import type { Auth } from '../auth/auth.ts';
 import type { NodeMetrics } from '../metrics/node-metrics.ts';
 import type { Router } from '../router/router.ts';
@@ -29,6 +30,8 @@ export interface ListenerContext {
   readonly earliest?: () => number;
   /** A monotonic clock for durations, in ms. */
   readonly steady?: () => number;
+  /** The identity by which clients tell this broker from another. */
+  readonly brokerIdentity?: () => BrokerIdentity;
   /** The version of Chasqui. */
   readonly version: string;
   /** Whether the operator allows listening without TLS on an address other than loopback. */

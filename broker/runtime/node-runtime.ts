@@ -1,3 +1,4 @@
+import { type BrokerIdentity, standaloneTimeline } from '../../proto/http/broker-identity.ts';
 import { limits } from '../../proto/limits.ts';
 import {
   type StorageAdapter,
@@ -276,6 +277,11 @@ export class NodeRuntime {
     // Cached, because a snapshot in progress can leave the catalog empty.
     this.#cluster ??= this.catalog.log.fold.cluster;
     return this.#cluster!;
+  }
+
+  get brokerIdentity(): BrokerIdentity {
+    const timeline = this.membership.admission?.timeline.id ?? standaloneTimeline;
+    return { cluster: this.cluster.id, timeline, level: this.featureLevel.current };
   }
 
   /**

@@ -71,6 +71,9 @@ export const Cluster = component('Cluster', {
       address: Type.String({
         description: 'The last known URL for clients; empty if none is known',
       }),
+      advertised: optionalString({
+        description: 'Its `--advertise`: a further URL for clients, as from outside its network',
+      }),
       version: Type.String(),
       zone: optionalString({
         description: 'Its `--zone`, or its last one while it is down; absent if it has none',
@@ -118,7 +121,7 @@ export const Cluster = component('Cluster', {
     }),
     {
       description:
-        'All nodes of the cluster. Any node serves every request. The SDK uses them all beside the address it was given, and refreshes the list periodically and when a node fails. It never sends its token to a less protected address: not from https to http, and not from loopback to the network',
+        'All nodes of the cluster. Any node serves every request. The SDK uses them all beside the address it was given, and refreshes the list periodically and when a node fails. It never sends its token to a less protected address: not from https to http, and not from loopback to the network. Before you send credentials to one of these addresses, check that its /healthz shows the same cluster and timeline in the header `Chasqui-Broker` as this response',
     },
   ),
   partitions: Type.Array(

@@ -75,7 +75,9 @@ export function compareViews(
       const isCutOff = !node.live || reports.some(({ cutOff }) => cutOff);
       return isCutOff ? { ...node, stopped: false, cutOff: true } : node;
     }
-    const reason = waiting.find(({ url }) => url === node.address)?.reason;
+    const reason = waiting.find(
+      ({ url }) => url === node.address || url === node.advertised,
+    )?.reason;
     if (reason !== undefined) {
       return { ...node, stopped: false, waiting: reason };
     }

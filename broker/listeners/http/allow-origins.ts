@@ -1,4 +1,5 @@
 import type { FastifyInstance } from 'fastify';
+import { identityHeader } from '../../../proto/http/broker-identity.ts';
 
 const preflightHeaders = {
   'access-control-allow-methods': 'GET, POST, PUT, PATCH, DELETE',
@@ -30,7 +31,10 @@ export function allowOrigins(app: FastifyInstance, origins: readonly string[] = 
       reply.code(204).headers(preflightHeaders).send();
       return;
     }
-    reply.header('access-control-expose-headers', 'date, retry-after, x-request-id');
+    reply.header(
+      'access-control-expose-headers',
+      `date, retry-after, x-request-id, ${identityHeader}`,
+    );
     done();
   });
 }

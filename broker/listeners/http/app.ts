@@ -6,6 +6,7 @@ import Fastify, {
   type FastifyRequest,
   type HTTPMethods,
 } from 'fastify';
+import { identityHeader, identityText } from '../../../proto/http/broker-identity.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { ListenerContext } from '../listener.ts';
 import { datedResponses } from '../server-setup.ts';
@@ -60,6 +61,7 @@ type AppContext =
   | 'auth'
   | 'log'
   | 'version'
+  | 'brokerIdentity'
   | 'metrics'
   | 'trustedProxies'
   | 'now'
@@ -196,6 +198,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
     programs: new RecentPrograms(),
   };
   allowOrigins(app, options.allowedOrigins);
+  showIdentity(app, options);
   handleErrors(app, log, metrics);
   measureRequests(app, metrics);
   recordChanges(app, log);
@@ -271,4 +274,15 @@ function refuseOtherMethods(app: FastifyInstance): (app: FastifyInstance) => voi
       });
     }
   };
+}
+
+/** Names the broker in every response, so that a client notices when an address leads elsewhere. */
+function showIdentity(app: FastifyInstance, { brokerIdentity }: AppOptions): void {
+  if (brokerIdentity === undefined) {
+    return;
+  }
+  app.addHook('onRequest', (_request, reply, done) => {
+    reply.header(identityHeader, identityText(brokerIdentity()));
+    done();
+  });
 }

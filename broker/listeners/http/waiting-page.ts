@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
+import { identityHeader, identityText } from '../../../proto/http/broker-identity.ts';
 import type { ListenerContext } from '../listener.ts';
 import {
   datedResponses,
@@ -27,6 +28,8 @@ export async function openWaitingPage(
   const at = toListenAddress(url, context);
   const answer: RequestListener = ({ url: target = '' }, response) => {
     const [path] = target.split('?');
+    // Without this header, clients would take the node for one of an older release.
+    response.setHeader(identityHeader, identityText({ cluster: '' }));
     const send = (status: number, type: string, body: object) =>
       response
         .writeHead(status, { 'content-type': type, connection: 'close' })

@@ -41,6 +41,8 @@ export interface ClusterView {
     readonly name: string;
     /** The node's last known URL for clients. Empty if it never told one. */
     readonly address: string;
+    /** The node's last known `--advertise`. */
+    readonly advertised?: string;
     readonly version: string;
     /** The node's zone, or its last one while it is down. */
     readonly zone?: string;
@@ -210,15 +212,13 @@ function nodesOf(
     a.name < b.name ? -1 : 1,
   );
   return all.map(({ name, isDraining, zone, description }) => {
-    const {
-      address = described.peerNotes.addresses.get(name) ?? '',
-      version = '',
-      startedAt,
-      freeBytes,
-    } = description ?? {};
+    const { address = '', advertised } =
+      description ?? described.peerNotes.addresses.get(name) ?? {};
+    const { version = '', startedAt, freeBytes } = description ?? {};
     return {
       name,
       address,
+      ...(advertised !== undefined && { advertised }),
       version,
       ...(zone !== undefined && { zone }),
       startedAt,

@@ -4,10 +4,16 @@ import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { EventPage } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
-/** Facts about a node for operators and clients. */
-export interface NodeAbout {
-  /** The URL for clients; empty until the node listens. */
+/** The URLs by which clients reach a node. */
+export interface ClientAddresses {
+  /** The URL on which the node listens; empty until it does. */
   readonly address: string;
+  /** The node's `--advertise`. */
+  readonly advertised?: string | undefined;
+}
+
+/** Facts about a node for operators and clients. */
+export interface NodeAbout extends ClientAddresses {
   readonly version: string;
   /** When the node started, in ms since 1970. */
   readonly startedAt: number;
@@ -67,9 +73,9 @@ export interface ClusterDescription {
   readonly coordinator: string;
   readonly isReachable: boolean;
   readonly coordinatorServers?: Coordinator['servers'];
-  /** The last known URL of each peer, and the peers that announced their stop. */
+  /** The last known URLs of each peer, and the peers that announced their stop. */
   readonly peerNotes: {
-    readonly addresses: ReadonlyMap<string, string>;
+    readonly addresses: ReadonlyMap<string, ClientAddresses>;
     readonly stopped: ReadonlySet<string>;
   };
   /** Name of the controller node. */

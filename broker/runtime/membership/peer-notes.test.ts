@@ -4,7 +4,8 @@ import { PeerNotes } from './peer-notes.ts';
 
 test('a new peer is asked until it has an address, and the address outlasts the connection', async () => {
   const addresses = ['', 'http://n2:7470', 'never asked for'];
-  const about = { version: '1', startedAt: 0, freeBytes: undefined, led: [] };
+  const advertised = 'http://n2.example.com';
+  const about = { advertised, version: '1', startedAt: 0, freeBytes: undefined, led: [] };
   const notes = new PeerNotes({
     describe: async () => ({ address: addresses.shift()!, ...about }),
   });
@@ -14,7 +15,7 @@ test('a new peer is asked until it has an address, and the address outlasts the 
     await new Promise(setImmediate);
   }
   notes.disconnected('n2');
-  assert.equal([...notes.addresses], [['n2', 'http://n2:7470']]);
+  assert.equal([...notes.addresses], [['n2', { address: 'http://n2:7470', advertised }]]);
 });
 
 test('a peer that connects again no longer counts as stopped', () => {

@@ -1,3 +1,4 @@
+import type { ClientAddresses } from './node-description.ts';
 import type { PeerCalls } from './peer-calls.ts';
 
 /** The pause before a peer that has not told its address is asked again. */
@@ -5,8 +6,8 @@ const askAgainMs = 1_000;
 
 /** A node's notes on its peers, so that its status can describe them while they do not answer. */
 export class PeerNotes {
-  /** Each peer's last known URL for clients. */
-  readonly addresses = new Map<string, string>();
+  /** Each peer's last known URLs for clients. */
+  readonly addresses = new Map<string, ClientAddresses>();
   /** The peers that announced their stop, and have not connected since. */
   readonly stopped = new Set<string>();
   readonly #calls: Pick<PeerCalls, 'describe'>;
@@ -41,7 +42,8 @@ export class PeerNotes {
   async describe(node: string): ReturnType<PeerCalls['describe']> {
     const description = await this.#calls.describe(node);
     if (description?.address) {
-      this.addresses.set(node, description.address);
+      const { address, advertised } = description;
+      this.addresses.set(node, { address, advertised });
       this.#askAt.delete(node);
     }
     return description;

@@ -32,9 +32,7 @@ export function mayLearn(
   reporter: NodeAddress,
   given: readonly NodeAddress[],
 ): boolean {
-  const { hostname } = new URL(learned.origin);
-  // A wildcard address does not say how to reach the node.
-  if (hostname === '0.0.0.0' || hostname === '[::]') {
+  if (isWildcard(learned)) {
     return false;
   }
   if (isLoopback(learned) && !isLoopback(reporter)) {
@@ -64,4 +62,10 @@ function requiredProtection(given: readonly NodeAddress[]): number {
 export function isLoopback({ origin }: Pick<NodeAddress, 'origin'>): boolean {
   const { hostname } = new URL(origin);
   return hostname === 'localhost' || hostname === '[::1]' || /^127\.\d+\.\d+\.\d+$/.test(hostname);
+}
+
+/** Whether the address stands for any host or any port, and so does not say how to reach a node. */
+export function isWildcard({ origin }: NodeAddress): boolean {
+  const { hostname, port } = new URL(origin);
+  return hostname === '0.0.0.0' || hostname === '[::]' || port === '0';
 }

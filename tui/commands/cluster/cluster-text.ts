@@ -101,7 +101,8 @@ function nodeText(node: ReportedNode, cluster: Cluster): string {
     return `${prefix}${trouble}, ${load}${draining ? ', drains' : ''}`;
   }
   const room = freeBytes === undefined ? '' : `, ${bytesText(freeBytes)} free`;
-  return `${prefix}${address}, version ${version}, since ${startedAt}, ${load}${room}${draining ? ', drains' : ''}`;
+  const urls = node.advertised === undefined ? address : `${address} and ${node.advertised}`;
+  return `${prefix}${urls}, version ${version}, since ${startedAt}, ${load}${room}${draining ? ', drains' : ''}`;
 }
 
 /**

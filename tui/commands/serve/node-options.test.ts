@@ -119,4 +119,24 @@ test('every option of a node has a variable of its own', () => {
   assert.ok(names.includes('CHASQUI_NODE_LOG_LEVEL') && names.includes('CHASQUI_NODE_NAME'));
 });
 
+test('a node that advertises a public URL closes registration, although it listens on loopback', () => {
+  const env = { ...home, CHASQUI_NODE_ADVERTISE: 'https://N1.example.com:443/' };
+  const { advertise, registration } = nodeSettings(none, env, false);
+  assert.equal([advertise, registration], ['https://n1.example.com', 'closed']);
+});
+
+test('a URL to which no client can connect is not advertised', () => {
+  const urls = [
+    '',
+    'n1:7470',
+    'mqtt://n1',
+    'https://0.0.0.0:7470',
+    'http://n1:0',
+    'http://a,http://b',
+  ];
+  for (const advertise of urls) {
+    assert.throws(() => nodeSettings({ ...none, advertise }, home, false), /Write one URL/);
+  }
+});
+
 test.run();

@@ -9,6 +9,7 @@ import {
 } from '../../../proto/node-settings.ts';
 import { isPemText } from '../../../proto/text/pem-text.ts';
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
+import { isWildcard, parseNodeAddress } from '../../client/internal.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
@@ -84,7 +85,9 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
 export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean): NodeSettings {
   const given = withFilesFromHome({ ...typed, ...fromVariables(nodeOptions, typed, env) }, env);
   const listen = given.listen.length === 0 ? [defaultUrl] : given.listen;
-  const loopback = listen.every((address) => isLoopback(listenUrl(address).hostname));
+  const advertise = given.advertise === undefined ? undefined : advertisedUrl(given.advertise);
+  const addresses = advertise === undefined ? listen : [...listen, advertise];
+  const loopback = addresses.every((address) => isLoopback(listenUrl(address).hostname));
   checkMqtt(given);
   return {
     ...toFields(given),
@@ -92,6 +95,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     ...tlsOf(given),
     node: nodeName(given.node),
     listen,
+    ...(advertise !== undefined && { advertise }),
     partitions: given.partitions,
     localAdmin,
     ...(env[adminPasswordVariable] && { adminPassword: env[adminPasswordVariable] }),
@@ -306,6 +310,16 @@ function listenUrl(address: string): URL {
   }
   throw usageError(
     `"${withoutSecrets(address)}" is not an address to listen on; write ${defaultUrl}.`,
+  );
+}
+
+function advertisedUrl(text: string): string {
+  const address = parseNodeAddress(text);
+  if (address !== undefined && !isWildcard(address) && !text.includes(',')) {
+    return address.url;
+  }
+  throw usageError(
+    `--advertise: clients cannot connect to "${withoutSecrets(text)}". Write one URL with this node's public name or address, such as https://n1.example.com:7470.`,
   );
 }
 

@@ -1,0 +1,34 @@
+/** The response header by which a node names its broker, also to callers without credentials. */
+export const identityHeader = 'chasqui-broker';
+
+/**
+ * The facts that tell one broker from another. A restored backup has the cluster id of its
+ * original, so the timeline counts too. Of a node before 0.7.0, only the cluster id can be known.
+ */
+export interface BrokerIdentity {
+  /** The cluster id. Empty while a starting node waits for its store or its cluster. */
+  readonly cluster: string;
+  readonly timeline?: string;
+  /** The cluster's feature level, which says whether the cluster may have older nodes. */
+  readonly level?: number;
+}
+
+/** The timeline that a single node shows. No cluster has it. */
+export const standaloneTimeline = 'standalone';
+
+/** The feature level from which every node of a cluster sends `identityHeader`. */
+export const identityFeatureLevel = 10;
+
+/** Formats an identity for the header, and for a saved context. */
+export function identityText({ cluster, timeline, level }: BrokerIdentity): string {
+  const text = `cluster=${cluster}`;
+  return timeline === undefined ? text : `${text}&timeline=${timeline}&level=${level}`;
+}
+
+export function parseIdentity(text: string): BrokerIdentity {
+  const fields = new URLSearchParams(text);
+  const cluster = fields.get('cluster') ?? '';
+  const timeline = fields.get('timeline');
+  const level = Number(fields.get('level'));
+  return timeline === null ? { cluster } : { cluster, timeline, level };
+}

@@ -15,6 +15,7 @@ import { optionName } from '../text/option-text.ts';
 import type { BackgroundJob } from './activity.ts';
 import { errorText } from './broker-connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
+import type { PathField } from './dialogs/path-field.ts';
 import { ask, askIfProtected, declining, protectedText } from './dialogs/question.ts';
 import { showSecret } from './dialogs/secret.ts';
 import type { Action } from './page.ts';
@@ -22,25 +23,32 @@ import type { PollCall, Reading } from './polls.ts';
 import type { Screen } from './screen.ts';
 import { truncateText } from './terminal/text-width.ts';
 
+/** The form in which a verb asks for its values. */
+export interface VerbForm {
+  readonly title?: string;
+  readonly text?: string;
+  /** Suggested values, which the user can change. */
+  readonly values?: Values;
+  /** Limits the form to these fields. */
+  readonly fields?: readonly string[];
+  readonly focus?: string | undefined;
+  /** Replaces the field of an address or filter, to keep it within one topic. */
+  readonly path?: PathField;
+}
+
 /** A use of one of the command line's verbs. */
 export interface VerbUse {
   readonly verb: VerbName;
   readonly key?: Action['key'];
   /** The verb's label in the footer and among the answers of its question. */
   readonly label: string;
-  /** The values that the selection supplies. A form does not show their fields. */
-  readonly values?: Values;
   /**
-   * Asks for the other values first. `values` are suggestions, and `fields` limits the form to
-   * these fields.
+   * The values that the selection supplies. A form does not show their fields. Everything that a
+   * form's title names belongs here, or in its `path`.
    */
-  readonly form?: {
-    readonly title?: string;
-    readonly text?: string;
-    readonly values?: Values;
-    readonly fields?: readonly string[];
-    readonly focus?: string | undefined;
-  };
+  readonly values?: Values;
+  /** Asks for the other values first. */
+  readonly form?: VerbForm;
   /** Further answers to the verb's question, such as purging instead of deleting. */
   readonly alternatives?: readonly VerbUse[];
   /** Skips the verb's question. */
@@ -80,16 +88,17 @@ export function optionActions(
 }
 
 const fieldsOf = ({ verb, form, values = {} }: VerbUse): Field[] =>
-  verbs[verb].fields.filter(
-    ({ name }) => !(name in values) && (form?.fields?.includes(name) ?? true),
-  );
+  verbs[verb].fields
+    .filter(({ name }) => !(name in values) && (form?.fields?.includes(name) ?? true))
+    .map((field) => (field.name === form?.path?.name ? form.path : field));
 
 /** Takes a verb through its steps: permission, form, question, time for undo, call and answer. */
 export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal): Promise<void> {
   const verb = verbs[use.verb];
   const { form, values: given = {} } = use;
   const { target } = screen.connection;
-  const known = { ...form?.values, ...given };
+  const path = form?.path;
+  const known = { ...form?.values, ...given, ...(path && { [path.name]: path.topic }) };
   refuseConflict(screen, use.verb, known);
   const refusal = await verb.refusal(screen.client, known);
   if (refusal !== undefined) {
@@ -107,6 +116,9 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
   const fields = fieldsOf(use);
   const prepare = ({ repeated: _, ...typed }: Values): Prepared => {
     const values = { ...current, ...known, ...typed };
+    if (path) {
+      values[path.name] = path.complete(typed[path.name]!);
+    }
     const needsSecret = values.webhook?.trim() && !current.webhook && !values.webhookSecret?.trim();
     const secret = needsSecret ? `whsec_${randomBytes(32).toString('base64')}` : undefined;
     return {
@@ -124,7 +136,7 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
     fields: fields.flatMap((field) =>
       field.name === 'password' ? [field, repeatedPassword] : [field],
     ),
-    values: { ...current, ...known },
+    values: { ...current, ...known, ...(path && { [path.name]: path.initial }) },
     keepsDraft,
     command: (typed) => prepare(typed).call.shellText,
     preview: 'cron' in current ? (typed) => nextRuns(screen, typed, current) : undefined,

@@ -2,6 +2,7 @@ import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { messageOptions } from '../../../proto/options.ts';
 import { addressOfName, firstLevel, reservedTopic } from '../../../proto/text/mqtt-names.ts';
+import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { type Argument, flag, optional, text } from '../option.ts';
 import { flagsOf } from '../option-flags.ts';
@@ -42,6 +43,15 @@ export const topicName = new RegExp(limits.topicPattern);
  */
 export const storedForm = (typed: string): string =>
   typed.startsWith('/') ? addressOfName(typed) : typed;
+
+/** Tells the user that a message went to the built-in topic, if their address does not name it. */
+export function noteReservedTopic({ note }: CommandContext, typed: string): void {
+  if (storedForm(typed) !== typed) {
+    note(
+      `The message went to the shared topic ${reservedTopic}, because its address begins with a slash. For another topic, write TOPIC/PATH.`,
+    );
+  }
+}
 
 /**
  * Splits a publish address: `orders/eu/created` is the topic `orders` and the path `eu/created`.

@@ -19,6 +19,7 @@ import { confirmFlag } from '../confirm.ts';
 import { tailCommand } from '../feed/tail-command.ts';
 import { noteRemains } from '../groups/remains.ts';
 import {
+  noteReservedTopic,
   parseAddress,
   payloadArgument,
   sendOptions,
@@ -137,7 +138,7 @@ export const publish = defineCommand({
   name: 'topic publish',
   summary: 'Publish a message to a topic, or many',
   details:
-    'The address consists of the name of the topic and an optional path, separated by slashes. Filters are matched against it. The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is valid JSON, and so is the hash 6063e25, which reads as a number. So use --raw for ids and hashes. A retry after a lost answer creates no duplicate.',
+    'The address consists of the name of the topic and an optional path, separated by slashes. Filters are matched against it. An address that begins with a slash belongs to the shared topic @mqtt. The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is valid JSON, and so is the hash 6063e25, which reads as a number. So use --raw for ids and hashes. A retry after a lost answer creates no duplicate.',
   arguments: {
     address: one('Topic and path, like orders/eu/created', 'topic'),
     payload: payloadArgument,
@@ -159,14 +160,18 @@ export const publish = defineCommand({
   }),
   view: () => receiptView('Published'),
   sentence: ([receipt], { args, options }) =>
-    receiptText('Published', receipt!, args.address, options.delay),
-  run: ({ args: { address, payload }, options, context }) =>
-    sendPayloads(
-      context,
-      { ...parseAddress(address), ...(options.retain && { retain: true }) },
-      payload,
-      options,
-    ),
+    receiptText('Published', receipt!, storedForm(args.address), options.delay),
+  async *run({ args: { address, payload }, options, context }) {
+    const target = { ...parseAddress(address), ...(options.retain && { retain: true as const }) };
+    let isFirst = true;
+    for await (const result of sendPayloads(context, target, payload, options)) {
+      if (isFirst && !('error' in result)) {
+        isFirst = false;
+        noteReservedTopic(context, address);
+      }
+      yield result;
+    }
+  },
 });
 
 export const clear = defineCommand({
@@ -190,10 +195,11 @@ export const clear = defineCommand({
     const { topic, path = '' } = parseAddress(address);
     const client = await context.client();
     await context.confirm();
-    return {
-      address,
-      ...(await client.topic(topic).publish(path, { payload: new Uint8Array(), retain: true })),
-    };
+    const receipt = await client
+      .topic(topic)
+      .publish(path, { payload: new Uint8Array(), retain: true });
+    noteReservedTopic(context, address);
+    return { address, ...receipt };
   },
 });
 

@@ -19,13 +19,18 @@ import {
   type TextEdit,
   type TextField,
 } from '../terminal/text-field.ts';
-import { fitText, wrapText } from '../terminal/text-width.ts';
+import { fitText, truncateName, wrapText } from '../terminal/text-width.ts';
+
+export interface FormField extends Field {
+  /** Returns a fixed text that is shown before the typed text, and cannot be edited. */
+  prefix?(typed: string): string;
+}
 
 export interface FormSpec {
   readonly title: string;
   /** A paragraph above the fields. */
   readonly text?: string | undefined;
-  readonly fields: readonly Field[];
+  readonly fields: readonly FormField[];
   /** Start values that replace the fields' defaults. */
   readonly values?: Values;
   /** The field in which the cursor starts. */
@@ -78,7 +83,7 @@ class Form implements Pane {
   readonly #screen: Screen;
   readonly #spec: FormSpec;
   /** The common fields, then the rare ones. */
-  readonly #fields: readonly Field[];
+  readonly #fields: readonly FormField[];
   readonly #texts = new Map<string, TextField>();
   /** The number of visible fields. Moving past them shows the rest. */
   #shown: number;
@@ -348,7 +353,7 @@ function payloadHint(text: string): string {
 }
 
 function valueLines(
-  { kind, name, choices = [] }: Field,
+  { kind, name, choices = [], prefix }: FormField,
   text: TextField,
   width: number,
   isCurrent: boolean,
@@ -361,7 +366,11 @@ function valueLines(
   }
   if (kind !== 'multiline') {
     const shown = kind === 'secret' ? { ...text, value: '•'.repeat(text.value.length) } : text;
-    return [isCurrent ? fieldLine(shown, width) : [span(shown.value)]];
+    const fixed = prefix
+      ? [span(truncateName(prefix(text.value), Math.floor(width / 2)), 'muted')]
+      : [];
+    const typed = isCurrent ? fieldLine(shown, width - lineWidth(fixed)) : [span(shown.value)];
+    return [[...fixed, ...typed]];
   }
   const start = wrapText(text.value.slice(0, 8 * width), width - 1).map((row) => [span(row.text)]);
   const height = name === 'payload' ? clamp(start.length, 4, 7) : Math.min(start.length, 3);

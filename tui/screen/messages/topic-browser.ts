@@ -1,7 +1,8 @@
 import type { Topic } from '../../client/client.ts';
 import { formField, openForm } from '../dialogs/form.ts';
+import { pathField } from '../dialogs/path-field.ts';
 import type { Action } from '../page.ts';
-import { verbAction } from '../run-verb.ts';
+import { type VerbForm, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { feedAction, pathColumn } from './feed-page.ts';
 import { messageMatcher, toMessage } from './message.ts';
@@ -13,8 +14,17 @@ type TopicTab = 'newest' | 'oldest' | 'retained' | `from ${string}`;
 
 const noMessages = { value: [] };
 
-export function publishAction(screen: Screen, topic: string): Action {
-  const form = { title: `Publish to ${topic}`, values: { address: topic }, focus: 'payload' };
+/** The action that publishes to the topic of an address. Without one, its form asks for the topic too. */
+export function publishAction(
+  screen: Screen,
+  address: string,
+  start: Pick<VerbForm, 'values' | 'focus'> = {},
+): Action {
+  const path = pathField('address', address);
+  const form =
+    address === ''
+      ? { title: 'Publish' }
+      : { title: `Publish to ${path.topic}`, path, focus: 'payload', ...start };
   return verbAction(screen, {
     verb: 'topic publish',
     key: 'send',

@@ -14,7 +14,7 @@ import { TextPane } from '../lists/text-pane.ts';
 import type { MessageList } from '../messages/message-list.ts';
 import type { Action, Page, Placed } from '../page.ts';
 import type { PollCall } from '../polls.ts';
-import { verbAction } from '../run-verb.ts';
+import { type VerbForm, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, clamp, splitColumns, splitRows } from '../terminal/box.ts';
 import { minuteSparkline } from '../terminal/charts.ts';
@@ -78,11 +78,11 @@ export const resourceColumns = {
   },
 } satisfies Record<string, Column<ListedResource>>;
 
-export const createAction = (screen: Screen, noun: Noun, values = {}): Action =>
+export const createAction = (screen: Screen, noun: Noun, form: VerbForm = {}): Action =>
   verbAction(screen, {
     verb: `${noun} create`,
     label: 'create',
-    form: { values },
+    form,
     onDone: (_, typed) => {
       const name = (typed[noun] ?? typed.name)?.trim();
       if (screen.view?.name === 'home') {

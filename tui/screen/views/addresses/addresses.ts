@@ -10,6 +10,7 @@ import { TextPane } from '../../lists/text-pane.ts';
 import { feedAction } from '../../messages/feed-page.ts';
 import { lifeLines } from '../../messages/message-events.ts';
 import { summaryLine, summaryOf } from '../../messages/payload.ts';
+import { publishAction } from '../../messages/topic-browser.ts';
 import type { Action, Page, Placed } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
@@ -194,21 +195,12 @@ export class AddressesPage implements Page {
   actions(): Action[] {
     const screen = this.#screen;
     const { address = '', retained = false, open } = this.list.selected ?? {};
-    const values = { address, ...(retained && { retain: 'yes' }) };
-    const form = {
-      title: 'Publish',
-      values,
-      focus: address === '' || open !== undefined ? 'address' : 'payload',
-    };
     const refusal = !retained && 'The selected address has no retained message.';
     const clear = { verb: 'topic clear', label: 'clear retained', values: { address } } as const;
     return [
-      verbAction(screen, {
-        verb: 'topic publish',
-        key: 'send',
-        label: 'publish',
-        inFooter: true,
-        form,
+      publishAction(screen, address, {
+        values: retained ? { retain: 'yes' } : {},
+        focus: open === undefined ? 'payload' : 'address',
       }),
       {
         ...feedAction(screen, { filter: `${address}/#` }),

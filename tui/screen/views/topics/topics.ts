@@ -4,6 +4,7 @@ import type { MqttClient, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { bytesText, counted, durationText, thousandsText } from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
+import { pathField } from '../../dialogs/path-field.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import {
   type Column,
@@ -108,7 +109,10 @@ export function topicActions(
   const purge: VerbUse = { verb: 'topic purge', label: 'only purge its messages', values };
   return [
     {
-      ...createAction(screen, 'sub', { filter: `${name}/#` }),
+      ...createAction(screen, 'sub', {
+        title: `Subscribe to ${name}`,
+        path: pathField('filter', `${name}/#`),
+      }),
       key: 'subscribe',
       label: 'subscribe',
       inFooter: true,

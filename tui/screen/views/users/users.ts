@@ -173,7 +173,9 @@ function userActions(screen: Screen, { username, admin, disabled }: User, me: Us
     change('user disable', 'disable', !!disabled && `${username} is already disabled.`),
     change('user enable', 'enable', !disabled && `${username} is not disabled.`),
     change('user quota', 'set quotas', false, { form: { title: `Quotas of ${username}` } }),
-    change('user handover', 'hand over', false, { form: {} }),
+    change('user handover', 'hand over', false, {
+      form: { title: `Hand over what ${username} owns` },
+    }),
     change('user rm', 'delete', username === me.username && 'Another admin must do this.', {
       key: 'delete',
     }),

@@ -1,0 +1,59 @@
+// The field of a form that is bound to one topic. It asks for the part of an address or filter that
+// follows the topic, so no typed text can lead to another topic.
+import { firstLevel, reservedTopic, topicOfName } from '../../../proto/text/mqtt-names.ts';
+import { FieldError } from '../../commands/verb.ts';
+import { type FormField, formField } from './form.ts';
+
+const hints = {
+  address: 'Optional path within the topic, like eu/created',
+  filter: 'The paths to match, like eu/#; * is one level, # any number',
+};
+const mqttHint = 'An MQTT name that does not begin with a topic, like /devices/1';
+
+/** A form field that stands in for a verb's argument of the same name. */
+export interface PathField extends FormField {
+  readonly topic: string;
+  /** Builds the whole address or filter from the typed path. @throws FieldError */
+  complete(typed: string): string;
+}
+
+/** Creates the field for an argument. The first level of `suggested` is the fixed topic. */
+export function pathField(name: keyof typeof hints, suggested: string): PathField {
+  const topic = firstLevel(suggested);
+  const isMqtt = topic === reservedTopic;
+  // The user may type the slash after the topic. In an MQTT name, a leading slash is part of the name.
+  const hasSeparator = (path: string) => !isMqtt && path.trimStart().startsWith('/');
+  const prefix = (path: string) => (hasSeparator(path) ? topic : `${topic}/`);
+
+  const complete = (typed: string): string => {
+    const path = typed.trim();
+    if (isMqtt) {
+      mustBeReservedName(name, path);
+    }
+    return path === '' ? topic : prefix(path) + path;
+  };
+
+  // A path that begins with an empty level keeps its separator.
+  const initial = suggested.slice(topic.length).replace(isMqtt ? /^\// : /^\/(?=[^/])/, '');
+  const hint = isMqtt ? mqttHint : hints[name];
+  return {
+    ...formField(name, 'Path', hint, { initial, required: false }),
+    topic,
+    prefix,
+    complete,
+  };
+}
+
+/** Throws unless an MQTT name belongs to the reserved topic. */
+function mustBeReservedName(field: string, name: string): void {
+  if (name === '') {
+    throw new FieldError(field, `Path is missing. ${mqttHint}.`);
+  }
+  const topic = topicOfName(name);
+  if (topic !== reservedTopic) {
+    throw new FieldError(
+      field,
+      `${name} belongs to the topic ${topic}. Select that topic, or write /${name} to stay in ${reservedTopic}.`,
+    );
+  }
+}

@@ -332,7 +332,8 @@ export class Chasqui implements AsyncDisposable {
       repeatable: false,
       isAnswer,
     } as const;
-    const answers = await this.#calls.askEach<api.Health>(call);
+    // A waiting node cannot show its broker yet, so it gets no token.
+    const answers = (await this.#transport.askEach(call, undefined)) as Map<string, api.Health>;
     return [...answers].flatMap(([url, health]) =>
       isAnswer(health) ? [{ url, reason: String(health.reason) }] : [],
     );

@@ -1,3 +1,4 @@
+import { identityText } from '../../proto/http/broker-identity.ts';
 import type { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import {
@@ -15,6 +16,8 @@ import {
   toList,
 } from './create-client.ts';
 import { knownOptions, type Usage } from './known-options.ts';
+import type { OnLearned } from './transport/node-discovery.ts';
+import type { LearnedNodes } from './transport/node-list.ts';
 import {
   fixedToken,
   type HeldTokens,
@@ -69,6 +72,16 @@ export async function connect(options: ConnectOptions = {}): Promise<Chasqui> {
   return createClient(origin, undiciPools(origin.ca, transport), options);
 }
 
+/** Creates a client for a context's addresses, without its tokens. The context need not be saved. */
+export function connectWithoutLogin(
+  context: Context,
+  options: ClientOptions,
+  onLearned: OnLearned,
+): Chasqui {
+  const endpoint = { ...addressesOf(context), onLearned, tokens: () => fixedToken(undefined) };
+  return createClient(endpoint, undiciPools(context.ca), options);
+}
+
 async function originOf(options: ConnectOptions): Promise<Origin> {
   const { CHASQUI_URL, CHASQUI_TOKEN, CHASQUI_CONTEXT, CHASQUI_CA } = process.env;
   if (options.context !== undefined) {
@@ -94,8 +107,8 @@ async function originOf(options: ConnectOptions): Promise<Origin> {
   if (!CHASQUI_TOKEN) {
     return origin;
   }
-  const { nodes, learned, ca } = origin;
-  return { nodes, learned, ca, tokens: () => fixedToken(CHASQUI_TOKEN) };
+  const { nodes, learned, identity, ca } = origin;
+  return { nodes, learned, identity, ca, tokens: () => fixedToken(CHASQUI_TOKEN) };
 }
 
 async function fromContext(
@@ -108,16 +121,32 @@ async function fromContext(
     context.refreshToken === undefined
       ? fixedToken(context.accessToken)
       : new RefreshedToken(context, (refused) => exchange(store, name, refused, refresh));
-  const { nodes, learned } = context;
   const ca = joinAuthorities(context.ca, givenCa);
   return {
-    nodes,
-    learned,
+    ...addressesOf(context),
     ca,
     name,
     tokens,
-    onLearned: (urls) => keepLearned(store, name, context, urls),
+    onLearned: (found) => keepLearned(store, name, context, found),
   };
+}
+
+function addressesOf({ nodes, learned, identity, accessToken }: Context) {
+  return { nodes, learned, identity: identity ?? identityInToken(accessToken) };
+}
+
+/**
+ * Reads the cluster id from the audience of an access token. A context from before 0.7.0 has no
+ * identity, and would lose its failover without this.
+ */
+function identityInToken(token = ''): string | undefined {
+  const [, claims = ''] = token.split('.');
+  try {
+    const { aud } = JSON.parse(Buffer.from(claims, 'base64url').toString());
+    return typeof aud === 'string' ? identityText({ cluster: aud }) : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /**
@@ -128,14 +157,14 @@ async function keepLearned(
   store: ContextStore,
   name: string,
   { nodes }: Context,
-  learned: readonly string[],
+  { learned, identity }: LearnedNodes,
 ): Promise<void> {
   await store.change((all) => {
     const context = all.contexts[name];
     if (context === undefined || context.nodes.join() !== nodes.join()) {
       return all;
     }
-    return { ...all, contexts: { ...all.contexts, [name]: { ...context, learned } } };
+    return { ...all, contexts: { ...all.contexts, [name]: { ...context, learned, identity } } };
   });
 }
 

@@ -7,6 +7,7 @@ import type { Usage } from './known-options.ts';
 import { AuthorizedCalls } from './transport/authorized-calls.ts';
 import type { Backoff } from './transport/backoff.ts';
 import { NodeDiscovery, type OnLearned } from './transport/node-discovery.ts';
+import type { LearnedNodes } from './transport/node-list.ts';
 import type { Outage } from './transport/outage-report.ts';
 import type { OpenPool } from './transport/pool.ts';
 import {
@@ -110,11 +111,9 @@ const backoffDefault: Backoff = { baseMs: 50, maxMs: 5_000 };
 const refreshTimeoutMs = 15_000;
 
 /** The nodes that a client connects to, and the source of its tokens. */
-export interface Endpoint {
+export interface Endpoint extends LearnedNodes {
   readonly nodes: readonly string[];
   readonly name?: string;
-  /** Node addresses that an earlier client learned from the cluster. */
-  readonly learned?: readonly string[] | undefined;
   readonly onLearned?: OnLearned;
   /** Longer waits are split into several long-polls of this length. Default: no limit. */
   readonly longestPollMs?: number | undefined;
@@ -131,6 +130,7 @@ export function createClient(
   const known = {
     nodes: endpoint.nodes,
     learned: learnNodes ? endpoint.learned : [],
+    identity: endpoint.identity,
     openPool,
     onOutage,
   };

@@ -36,5 +36,9 @@ export type { Groups } from './resources/groups.ts';
 export { endText } from './resources/results.ts';
 export { backoffMs } from './transport/backoff.ts';
 export { isWildcard, parseNodeAddress } from './transport/node-address.ts';
+export type { LearnedNodes } from './transport/node-list.ts';
 export { repeatIfLost } from './transport/repeat-if-lost.ts';
 export { after, sleep, unlessAborted } from './transport/timers.ts';
+
+/** Loads the functions that create clients, and with them undici. */
+export const loadConnect = () => import('./connect.ts');

@@ -10,6 +10,7 @@ import {
   withoutPemText,
 } from '../../../proto/text/pem-text.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import type { LearnedNodes } from '../transport/node-list.ts';
 import { type ContextMark, isContextMark, markOf } from './context-mark.ts';
 import { contentOf, withFileLock } from './file-lock.ts';
 
@@ -17,11 +18,9 @@ import { contentOf, withFileLock } from './file-lock.ts';
  * A saved client connection. Without a refresh token the access token is used as it is (a service
  * token).
  */
-export interface Context extends ContextMark {
+export interface Context extends ContextMark, LearnedNodes {
   /** Node addresses that the user gave. Discovery never removes them. */
   readonly nodes: readonly string[];
-  /** Further node addresses, last learned from the cluster. */
-  readonly learned?: readonly string[];
   /** The CA certificate of the nodes, as PEM, if the CA is private. */
   readonly ca?: string;
   /** Id of the nodes' cluster. A single node has one too. */

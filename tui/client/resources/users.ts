@@ -34,6 +34,7 @@ export class Users extends RestCalls {
       method: 'POST',
       path: userPaths.users,
       body,
+      hasPassword: true,
       repeatable: false,
     });
   }
@@ -49,6 +50,7 @@ export class Users extends RestCalls {
       method: 'POST',
       path: userPaths.import,
       body,
+      hasPassword: true,
       repeatable: false,
     });
   }
@@ -97,6 +99,7 @@ export class Users extends RestCalls {
       method: 'PUT',
       path: userPaths.password,
       body,
+      hasPassword: true,
       repeatable: false,
     });
   }
@@ -142,6 +145,7 @@ export class Users extends RestCalls {
       method: 'PATCH',
       path: userPaths.user(username),
       body,
+      hasPassword: patch?.password !== undefined,
       repeatable: true,
     });
   }
@@ -193,6 +197,7 @@ export class Sessions extends RestCalls {
       method: 'POST',
       path: userPaths.sessions,
       body,
+      hasPassword: true,
       repeatable: true,
     } as const;
     return tokensOf(await this.calls.call(call));

@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
+import { identityHeader } from '../../../proto/http/broker-identity.ts';
 import { clusterPaths, pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 import { ScriptedSockets } from './scripted-sockets.ts';
 
@@ -33,9 +34,11 @@ export type Script = (asked: Asked) => Scripted | Promise<Scripted>;
 
 /** The response to `GET /v1/cluster`, without the partition count. */
 export interface ToldCluster {
+  readonly id?: string;
   readonly nodes: readonly {
     readonly name?: string;
     readonly address: string;
+    readonly advertised?: string | undefined;
     readonly live: boolean;
     readonly draining?: boolean;
   }[];
@@ -51,7 +54,13 @@ export class ScriptedNode {
   readonly asked: Asked[] = [];
   /** The discovery requests. */
   readonly askedWho: Asked[] = [];
+  /** The number of requests for a socket. */
+  upgrades = 0;
   script: Script;
+  /** The identity in each response. Without one, the node acts as one of an older release. */
+  identity: string | undefined;
+  /** The headers of each request for `/healthz`. */
+  readonly probes: Asked['headers'][] = [];
   /** The node's sockets, once `offerSocket` was called. */
   #sockets: ScriptedSockets | undefined;
   readonly #told: () => ToldCluster | Scripted;
@@ -101,7 +110,10 @@ export class ScriptedNode {
   async start(onPort?: number): Promise<void> {
     const port = onPort ?? (await freePorts(1))[0]!;
     const server = createServer((request, response) => void this.#answer(request, response));
-    server.on('upgrade', (request, socket) => this.#sockets?.accept(request, socket));
+    server.on('upgrade', (request, socket) => {
+      this.upgrades++;
+      this.#sockets?.accept(request, socket);
+    });
     await once(server.listen(port, '127.0.0.1'), 'listening');
     this.#server = server;
     this.#url = `http://127.0.0.1:${port}`;
@@ -127,8 +139,12 @@ export class ScriptedNode {
     }
     const text = Buffer.concat(chunks).toString();
     const { method = '', url: path = '', headers } = request;
+    if (this.identity !== undefined) {
+      response.setHeader(identityHeader, this.identity);
+    }
     // The client probes its connections beside a long-poll, at times that no script can foresee.
     if (path === clusterPaths.healthz) {
+      this.probes.push(headers);
       return reply(request, response, { status: 204 });
     }
     const one: Asked = { method, path, headers, body: text === '' ? undefined : JSON.parse(text) };

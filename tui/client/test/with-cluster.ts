@@ -5,6 +5,8 @@ import { type Asked, type Scripted, ScriptedNode } from './scripted-node.ts';
 /** A node of a cluster of scripted ones. */
 export class MemberNode extends ScriptedNode {
   draining = false;
+  /** The address that the nodes report for this one. Its real URL is then the advertised one. */
+  privateAddress: string | undefined;
   /** The liveness that other nodes report for this one. Default: whether it is up. */
   live: boolean | undefined;
   /**
@@ -27,6 +29,8 @@ export interface ClusterRig {
 /** Answers for the node of this index. */
 export type MemberScript = (asked: Asked, index: number) => Scripted | Promise<Scripted>;
 
+export const clusterIdentity = 'cluster=ours&timeline=&level=10';
+
 const unreached = { address: '', live: false };
 
 /** Runs scripted nodes that report each other's current address and state. */
@@ -40,12 +44,14 @@ export async function withCluster(
     const members = nodes.filter(({ isRemoved }) => !isRemoved);
     const reached = members.filter(({ isCutOff }) => isCutOff === reporter.isCutOff);
     return {
+      id: 'ours',
       nodes: members.map((node) => {
-        const { url, isUp, live = isUp, draining } = node;
+        const { url, isUp, live = isUp, draining, privateAddress } = node;
+        const addresses = { address: privateAddress ?? url, advertised: privateAddress && url };
         return {
           name: url,
           draining,
-          ...(reached.includes(node) ? { address: url, live } : unreached),
+          ...(reached.includes(node) ? { ...addresses, live } : unreached),
         };
       }),
       partitions: reached.flatMap(({ url, leads }) =>
@@ -62,6 +68,7 @@ export async function withCluster(
           () => toldBy(nodes[index]!),
         ),
       );
+      nodes[index]!.identity = clusterIdentity;
       await nodes[index]!.start();
     }
     await action({
@@ -77,4 +84,10 @@ export async function withCluster(
     await Promise.all(clients.map((client) => client.close()));
     await Promise.all(nodes.map((node) => node.stop()));
   }
+}
+
+/** Resolves when the client has learned the nodes, and each of them has answered or failed. */
+export async function meetAllNodes(client: Chasqui): Promise<void> {
+  await client.cluster();
+  await client.clusterViews();
 }

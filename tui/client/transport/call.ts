@@ -32,6 +32,8 @@ export interface RestCall extends OwnCallOptions {
    * retry at another node.
    */
   readonly repeatable: boolean | 'once';
+  /** Whether the body holds a password or its hash, which not every learned address may get. */
+  readonly hasPassword?: boolean | undefined;
   /** Duration of a long-poll, in ms. */
   readonly waitMs?: number | undefined;
   /**
@@ -68,6 +70,7 @@ export const callFields: Record<keyof RestCall, true> = {
   body: true,
   headers: true,
   repeatable: true,
+  hasPassword: true,
   waitMs: true,
   isSlowRead: true,
   leases: true,

@@ -7,7 +7,7 @@ import { connect } from '../connect.ts';
 import { ContextStore } from '../contexts/context-store.ts';
 import { gate } from '../test/gate.ts';
 import { ScriptedNode, withScriptedNode } from '../test/scripted-node.ts';
-import { type ClusterRig, withCluster } from '../test/with-cluster.ts';
+import { type ClusterRig, meetAllNodes, withCluster } from '../test/with-cluster.ts';
 import { withEnvironment } from '../test/with-environment.ts';
 
 const serve = () => ({ body: {} });
@@ -25,6 +25,7 @@ test('after the first answer of one node a client knows and uses all', () =>
     const client = await rig.connect();
     assert.equal(client.nodes, [rig.nodes[0]!.url]);
     await learned(client, urlsOf(rig));
+    await meetAllNodes(client);
     for (const node of rig.nodes) {
       node.asked.length = 0;
     }
@@ -142,7 +143,7 @@ test('an address that was given is never forgotten, whatever the nodes say', () 
     }),
   ));
 
-test('an unreachable or invalid learned address costs at most one try', async () => {
+test('an unreachable or invalid learned address costs no try', async () => {
   let told: { address: string; live: boolean }[] = [];
   const node = new ScriptedNode(serve, () => ({ nodes: told }));
   await node.start();
@@ -167,7 +168,7 @@ test('an unreachable or invalid learned address costs at most one try', async ()
   for (let n = 0; n < 10; n++) {
     await client.users.me();
   }
-  assert.equal(failedAt, [stopped.url]);
+  assert.equal(failedAt, []);
   await client.close();
   await node.stop();
 });

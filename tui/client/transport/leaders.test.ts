@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { Asked } from '../test/scripted-node.ts';
-import { type ClusterRig, withCluster } from '../test/with-cluster.ts';
+import { type ClusterRig, meetAllNodes, withCluster } from '../test/with-cluster.ts';
 
 const partition = partitionOfQueue('jobs', 32);
 const other = partitionOfQueue('mail', 32);
@@ -20,7 +20,7 @@ const countsOf = ({ nodes }: ClusterRig, path: string) =>
 /** A client that has learned the partition leaders. */
 async function connected(rig: ClusterRig) {
   const client = await rig.connect();
-  await client.cluster();
+  await meetAllNodes(client);
   return client;
 }
 

@@ -1,15 +1,8 @@
+import type { Cluster } from '../../../proto/http/cluster.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
-import { parseNodeAddress } from './node-address.ts';
 
 /** The partition that a call concerns, given directly or by a queue's name. */
 export type Place = { readonly queue: string } | { readonly partition: number };
-
-/** Partition leaders as reported by a node. */
-export interface ReportedLeaders {
-  readonly partitionCount: number;
-  /** Partition → the address of the node that leads it. */
-  readonly addresses: ReadonlyMap<number, string>;
-}
 
 /**
  * The last known leader of each partition. Calling the leader saves a hop. A wrong guess is
@@ -17,21 +10,18 @@ export interface ReportedLeaders {
  */
 export class Leaders {
   #partitionCount = 0;
-  #urls: ReadonlyMap<number, string> = new Map();
+  #names: ReadonlyMap<number, string> = new Map();
 
-  learn({ partitionCount, addresses }: ReportedLeaders): void {
-    const known = [...addresses].map(
-      ([partition, address]) => [partition, parseNodeAddress(address)?.url] as const,
-    );
+  learn({ partitionCount, partitions = [] }: Cluster): void {
     this.#partitionCount = partitionCount;
-    this.#urls = new Map(known.filter((one): one is [number, string] => one[1] !== undefined));
+    this.#names = new Map(partitions.map(({ partition, leader }) => [partition, leader]));
   }
 
-  urlOf(place: Place | undefined): string | undefined {
-    if (place === undefined || this.#urls.size === 0) {
+  nameOf(place: Place | undefined): string | undefined {
+    if (place === undefined || this.#names.size === 0) {
       return undefined;
     }
-    return this.#urls.get(
+    return this.#names.get(
       'queue' in place ? partitionOfQueue(place.queue, this.#partitionCount) : place.partition,
     );
   }

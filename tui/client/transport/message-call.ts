@@ -33,6 +33,8 @@ export type MessageAnswer = Pick<Answer, 'body' | 'repeated' | 'requestId'> & {
 export interface SocketTry extends Pick<HttpRequest, 'onSilence'> {
   readonly call: MessageCall;
   readonly token: string;
+  /** Whether the pool may send the token on a new connection, to open a socket. */
+  readonly mayConnect?: boolean;
   /** When the try began, in `performance.now()` ms. */
   readonly begun: number;
   readonly timeoutMs: number;

@@ -11,7 +11,12 @@ import { ContextStore } from '../contexts/context-store.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
 import { problem } from '../test/scripted-node.ts';
 import { withClock } from '../test/with-clock.ts';
-import { type ClusterRig, type MemberNode, withCluster } from '../test/with-cluster.ts';
+import {
+  type ClusterRig,
+  type MemberNode,
+  meetAllNodes,
+  withCluster,
+} from '../test/with-cluster.ts';
 import { withEnvironment } from '../test/with-environment.ts';
 
 const partition = partitionOfQueue('jobs', 32);
@@ -36,7 +41,7 @@ async function connectAndCut(rig: ClusterRig): Promise<Chasqui> {
   const [first, , last] = rig.nodes;
   first!.leads = [partition];
   const client = await rig.connect();
-  await client.cluster();
+  await meetAllNodes(client);
   first!.isCutOff = true;
   last!.leads = [partition];
   return client;

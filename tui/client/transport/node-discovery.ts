@@ -2,16 +2,15 @@ import type { Cluster } from '../../../proto/http/cluster.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
+import type { LearnedNodes } from './node-list.ts';
 import type { CallOptions, NodeWatcher, Transport } from './transport.ts';
 
-/** Called when the set of node addresses discovered from the cluster changes. */
-export type OnLearned = (learned: readonly string[]) => void | Promise<void>;
+/** Called when the learned addresses or their identity change. */
+export type OnLearned = (learned: LearnedNodes) => void | Promise<void>;
 
-export interface DiscoveryOptions {
+export interface DiscoveryOptions extends LearnedNodes {
   /** Whether to use addresses learned from the cluster. */
   readonly learnNodes: boolean;
-  /** Node addresses that an earlier client discovered from the cluster. */
-  readonly learned?: readonly string[] | undefined;
   readonly onLearned?: OnLearned;
 }
 
@@ -53,11 +52,10 @@ export class NodeDiscovery implements NodeWatcher {
   constructor(calls: AuthorizedCalls, transport: Transport, options: DiscoveryOptions) {
     this.#calls = calls;
     this.#transport = transport;
-    this.#known = textOf(options.learned ?? []);
+    this.#known = textOf(options);
     this.#onLearned = options.onLearned;
     this.#mayLearn = options.learnNodes;
-    // Nodes describe the cluster only to authenticated clients.
-    if (this.#mayLearn && calls.hasToken) {
+    if (this.#mayLearn) {
       transport.watch(this);
     }
   }
@@ -85,6 +83,10 @@ export class NodeDiscovery implements NodeWatcher {
   }
 
   answered(): void {
+    // Nodes describe the cluster only to authenticated clients.
+    if (!this.#calls.hasToken) {
+      return;
+    }
     if (performance.now() < this.#dueAt || this.#closing.signal.aborted) {
       return;
     }
@@ -100,6 +102,7 @@ export class NodeDiscovery implements NodeWatcher {
 
   lost(): void {
     this.#dueAt = Math.min(this.#dueAt, performance.now() + againAfterMs);
+    this.#saveLearned();
   }
 
   /** Stops discovering cluster nodes. Resolves when the learned addresses are saved. */
@@ -107,6 +110,7 @@ export class NodeDiscovery implements NodeWatcher {
     if (this.#asking !== undefined && this.#onLearned !== undefined) {
       await this.#linger(this.#asking);
     }
+    this.#saveLearned();
     this.#closing.abort();
     await this.#saving;
   }
@@ -115,16 +119,14 @@ export class NodeDiscovery implements NodeWatcher {
    * Takes in a node's report. Returns whether the cluster is settled: it has all its nodes and
    * leaders.
    */
-  #learn({ nodes = [], partitions = [], partitionCount }: Cluster, reporter: string): boolean {
+  #learn(report: Cluster, reporter: string): boolean {
+    const { nodes = [], partitions = [] } = report;
     // An empty node list means that the responding node does not know the cluster.
     if (!this.#mayLearn || this.#closing.signal.aborted || nodes.length === 0) {
       return true;
     }
-    const addressOf = new Map(nodes.map(({ name, address }) => [name, address]));
-    const addresses = new Map(
-      partitions.map(({ partition, leader }) => [partition, addressOf.get(leader) ?? '']),
-    );
-    const isBelieved = this.#transport.learn(nodes, { partitionCount, addresses }, reporter);
+
+    const isBelieved = this.#transport.learn(report, reporter);
     return (
       isBelieved &&
       nodes.every(({ live }) => live) &&
@@ -154,4 +156,5 @@ export class NodeDiscovery implements NodeWatcher {
 
 const nothing = (): void => {};
 
-const textOf = (urls: readonly string[]): string => [...urls].sort().join(' ');
+const textOf = ({ learned = [], identity }: LearnedNodes): string =>
+  learned.length === 0 ? '' : [identity, ...[...learned].sort()].join(' ');

@@ -46,6 +46,11 @@ export class NodeHealth {
     return this.#failures > 0;
   }
 
+  /** Whether the node was up until its last failure. */
+  get hasJustFailed(): boolean {
+    return this.#failures === 1;
+  }
+
   /** Whether the node has just refused a call that another node may serve. */
   get isRefusing(): boolean {
     return this.#refusedAt !== undefined && performance.now() - this.#refusedAt < doubtMs;

@@ -23,7 +23,7 @@ test('the leaders that a refusing node reports are not believed, even if it reac
   const members = urls.map((address) => ({ name: address, address, live: true }));
   list.at(urls[0]!)!.health.refused();
   assert.equal(
-    urls.map((reporter) => list.learn(members, reporter)),
+    urls.map((reporter) => list.learn({ nodes: members }, reporter)),
     [false, true],
   );
   await list.close();

@@ -1,25 +1,43 @@
+import { identityText } from '../../../proto/http/broker-identity.ts';
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { Node } from './node.ts';
+import { bestNode, usableNodes } from './choose-node.ts';
+import { KnownBroker } from './known-broker.ts';
+import { Node, type NodeTools, noPasswordReason } from './node.ts';
 import { mayLearn, type NodeAddress, parseNodeAddress } from './node-address.ts';
 import { type Outage, OutageReport } from './outage-report.ts';
 import type { OpenPool } from './pool.ts';
 
 /** A cluster member as reported by a node. */
-export interface ReportedNode {
+interface ReportedNode {
   readonly name: string;
   /** Empty if the reporting node cannot reach the member, and does not remember its address. */
   readonly address: string;
+  /** A further address, as from outside the cluster's network. */
+  readonly advertised?: string | undefined;
   /** Whether the reporting node reaches the member. */
   readonly live: boolean;
   readonly draining?: boolean | undefined;
 }
 
-export interface KnownNodes {
+/** A cluster as reported by a node. */
+interface Report {
+  readonly id?: string;
+  readonly coordinator?: string;
+  readonly nodes: readonly ReportedNode[];
+}
+
+/** The facts that a client has learned from its cluster, and that a context saves for the next. */
+export interface LearnedNodes {
+  /** Further node addresses, last learned from the cluster. */
+  readonly learned?: readonly string[] | undefined;
+  /** The identity that those addresses must show. A configured address gave it. */
+  readonly identity?: string | undefined;
+}
+
+export interface KnownNodes extends LearnedNodes {
   /** Node addresses that the user configured, as opposed to discovered ones. */
   readonly nodes: readonly string[];
-  /** Node addresses that an earlier client learned from the cluster. */
-  readonly learned?: readonly string[] | undefined;
   readonly openPool: OpenPool;
   readonly onOutage?: ((outage: Outage) => void) | undefined;
 }
@@ -35,7 +53,8 @@ const nodesMax = 64;
  * last.
  */
 export class NodeList {
-  readonly #openPool: OpenPool;
+  readonly #tools: NodeTools;
+  readonly #onOutdated: () => void;
   readonly #given: readonly Node[];
   #nodes: readonly Node[];
   /**
@@ -47,12 +66,22 @@ export class NodeList {
 
   /**
    * Builds the client's node list from the configured addresses and those discovered earlier.
+   * `onOutdated` is called when a node fails, or the configured addresses lead to another broker.
    * @throws ChasquiError `invalid_request` when an address is not an http(s) URL, or there is none,
    * or there are too many.
    */
-  constructor({ nodes, learned = [], openPool, onOutage }: KnownNodes) {
+  constructor(
+    { nodes, learned = [], identity, openPool, onOutage }: KnownNodes,
+    onOutdated = () => {},
+  ) {
     this.#outage = new OutageReport(onOutage);
-    this.#openPool = openPool;
+    this.#onOutdated = onOutdated;
+    const broker = new KnownBroker(identity, () => {
+      this.#replaceLearned([]);
+      onOutdated();
+    });
+    this.#tools = { openPool, broker, onChange: this.#onChange };
+
     const addresses = new Map(nodes.map(toAddress).map((address) => [address.url, address]));
     if (addresses.size === 0) {
       throw new ChasquiError('invalid_request', { detail: 'The list of nodes is empty.' });
@@ -62,14 +91,19 @@ export class NodeList {
         detail: `The list of nodes has more than ${nodesMax} addresses.`,
       });
     }
+
     this.#given = [...addresses.values()].map(
-      (address) => new Node(address, openPool, this.#onChange),
+      (address) => new Node(address, 'configured', this.#tools),
     );
     this.#nodes = this.#given;
+
     const given = new Set(addresses.keys());
     const known = learned.map(parseNodeAddress).filter((one) => one !== undefined);
     const others = known.filter(({ url }) => !given.has(url)).slice(0, nodesMax - given.size);
     this.#replaceLearned(others);
+    for (const node of this.#given) {
+      node.awaitsProbe = others.length > 0;
+    }
     this.#turn = Math.floor(Math.random() * this.#nodes.length);
   }
 
@@ -92,52 +126,61 @@ export class NodeList {
 
   /** The address of a node that is believed to be up. If all are down, the first address. */
   get answering(): string {
-    return (this.#nodes.find(({ isDown }) => !isDown) ?? this.#nodes[0]!).url;
+    return (this.#nodes.find(({ isReachable }) => isReachable) ?? this.#nodes[0]!).url;
   }
 
-  /** Node addresses that the client learned from the cluster, without the configured ones. */
-  get learned(): readonly string[] {
+  get learned(): LearnedNodes {
+    const learned = this.#learnedUrls;
+    return learned.length === 0 ? { learned } : { learned, identity: this.#tools.broker.text };
+  }
+
+  get #learnedUrls(): readonly string[] {
     return this.urls.slice(this.#given.length);
   }
 
+  /** The addresses to try for each node: one that works, or else all. */
+  get byMember(): readonly (readonly Node[])[] {
+    const primaries = this.#nodes.filter(({ primary }) => primary === undefined);
+    return primaries.map((first) => {
+      const addresses = this.#nodes.filter((node) => node === first || node.primary === first);
+      const working = addresses.find(({ isReachable }) => isReachable);
+      return working === undefined ? addresses : [working];
+    });
+  }
+
   /**
-   * Picks the node for a call's next try: the one at URL `best` if it is healthy and untried,
-   * otherwise round robin. If all nodes have failed, picks the one whose cooldown ends first.
+   * Picks the node for a call's next try: the one named `leader` if it is healthy and untried,
+   * otherwise round robin. Probes the new and the failed addresses in the background.
    */
-  next(tried: ReadonlySet<Node>, best?: string): Node {
+  next(tried: ReadonlySet<Node>, leader?: string, hasPassword?: boolean): Node {
     if (this.#nodes.length === 1) {
       return this.#nodes[0]!;
     }
-    const wanted = this.#nodes.find(
-      (node) => node.url === best && node.isFirstChoice && !tried.has(node),
-    );
-    const chosen = wanted ?? this.#choose(tried);
-    if (wanted === undefined) {
-      this.#turn = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
-    }
+
+    const isWanted = (node: Node) => node.name === leader && node.isFirstChoice && !tried.has(node);
+    const wanted = leader === undefined ? undefined : this.#nodes.find(isWanted);
+    const chosen = wanted ?? this.#nextInTurn(tried, hasPassword);
+
     for (const node of this.#nodes) {
-      if (node !== chosen) {
+      if (node.awaitsProbe && !node.isDown) {
+        void node.check();
+      } else if (node !== chosen) {
         node.health.recheck();
       }
     }
     return chosen;
   }
 
-  /**
-   * Whether a call has an untried node to fail over to. Failed nodes count only if no node is
-   * healthy.
-   */
-  hasOther(tried: ReadonlySet<Node>): boolean {
-    return this.#usable().some((node) => !tried.has(node));
+  #nextInTurn(tried: ReadonlySet<Node>, hasPassword: boolean | undefined): Node {
+    const inTurn = [...this.#nodes.slice(this.#turn), ...this.#nodes.slice(0, this.#turn)];
+    const chosen = bestNode(usableNodes(inTurn, hasPassword), tried);
+    this.#turn = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
+    return chosen;
   }
 
-  /**
-   * The healthy nodes, or all if none is healthy. A failed node may be frozen, and trying it would
-   * cost seconds.
-   */
-  #usable(): readonly Node[] {
-    const healthy = this.#nodes.filter((node) => !node.isDown);
-    return healthy.length > 0 ? healthy : this.#nodes;
+  /** Whether a call has an untried node to fail over to. */
+  hasOther(tried: ReadonlySet<Node>, hasPassword?: boolean): boolean {
+    return usableNodes(this.#nodes, hasPassword).some((node) => !tried.has(node));
   }
 
   /** The node at this address, if the client still uses it. */
@@ -150,33 +193,47 @@ export class NodeList {
    * is cut off: its report only adds addresses. Returns whether the report's leaders can be
    * believed.
    */
-  learn(members: readonly ReportedNode[], reporterUrl: string): boolean {
-    const hasMajority = members.filter(({ live }) => live).length > members.length / 2;
+  learn({ id, coordinator, nodes: members }: Report, reporterUrl: string): boolean {
     const reporter = this.at(reporterUrl);
-    const listed = new Map<string, ReportedNode>();
-    for (const member of members) {
-      listed.set(parseNodeAddress(member.address)?.url ?? '', member);
+    if (reporter === undefined) {
+      return false;
     }
+    if (!reporter.isLearned && !reporter.showsIdentity && id !== undefined) {
+      this.#tools.broker.adopt(identityText({ cluster: id }));
+    }
+    if (coordinator === 'standalone') {
+      this.#replaceLearned([]);
+      return true;
+    }
+
+    const listed = membersByUrl(members);
+    const hasMajority = members.filter(({ live }) => live).length > members.length / 2;
     // A member without an address may be any of the known nodes.
     const mayForget = hasMajority && members.every(({ address }) => address !== '');
-    this.#learnAddresses(
-      [...listed.keys(), ...(mayForget ? [] : this.learned)],
-      toAddress(reporterUrl),
-    );
+    const kept = mayForget ? [] : this.#learnedUrls;
+    this.#learnAddresses([...listed.keys(), ...kept], reporter.address);
+    this.#nameNodes(listed);
+
+    if (!hasMajority) {
+      reporter.isPreferred = false;
+      return false;
+    }
     for (const node of this.#nodes) {
-      node.name = listed.get(node.url)?.name ?? node.name;
-      if (!hasMajority) {
-        continue;
-      }
       const member = listed.get(node.url) ?? members.find(({ name }) => name === node.name);
       // A configured address may be that of a proxy.
-      node.isPreferred =
-        member === undefined ? this.#given.includes(node) : member.live && !member.draining;
+      node.isPreferred = member === undefined ? !node.isLearned : member.live && !member.draining;
     }
-    if (!hasMajority && reporter !== undefined) {
-      reporter.isPreferred = false;
+    return !reporter.health.isRefusing;
+  }
+
+  /** Gives each listed address the name of its node, and links the two addresses of a node. */
+  #nameNodes(listed: ReadonlyMap<string, ReportedNode>): void {
+    for (const node of this.#nodes) {
+      const member = listed.get(node.url);
+      const first = member && this.#nodes.find(({ url }) => listed.get(url) === member);
+      node.name = member?.name ?? node.name;
+      node.primary = node.isLearned && first !== node ? first : undefined;
     }
-    return hasMajority && reporter?.health.isRefusing !== true;
   }
 
   /** Replaces the learned addresses. Skips new ones that are unsafe to send a token to. */
@@ -193,10 +250,10 @@ export class NodeList {
   }
 
   /** Lists each node with its last failure, for an error message. */
-  troubles(): string {
-    return this.#nodes
-      .map(({ route, health }) => `${route}: ${health.trouble ?? 'not tried'}`)
-      .join('; ');
+  troubles(hasPassword = false): string {
+    const troubleOf = ({ health, takesNoPassword }: Node) =>
+      health.trouble ?? (hasPassword && takesNoPassword ? noPasswordReason : 'not tried');
+    return this.#nodes.map((node) => `${node.route}: ${troubleOf(node)}`).join('; ');
   }
 
   /** Ends idle connections at once and running calls with an error. */
@@ -205,34 +262,33 @@ export class NodeList {
     await Promise.all([...this.#nodes, ...this.#leaving].map(({ pool }) => pool.destroy()));
   }
 
-  readonly #onChange = ({ isDown }: Node): void => {
-    if (!isDown) {
+  readonly #onChange = (node: Node): void => {
+    if (!node.isDown) {
       this.#outage?.answered();
-    } else if (this.#nodes.every((node) => node.isDown)) {
+      return;
+    }
+
+    if (node.health.hasJustFailed) {
+      this.#doubtSpareOf(node);
+      this.#onOutdated();
+    }
+    if (this.areAllDown) {
       this.#outage?.failed(this.troubles());
     }
   };
 
-  #choose(tried: ReadonlySet<Node>): Node {
-    const usable = this.#usable();
-    const fresh = usable.filter((node) => !tried.has(node));
-    const candidates = fresh.length > 0 ? fresh : usable;
-    const inTurn = [...this.#nodes.slice(this.#turn), ...this.#nodes.slice(0, this.#turn)];
-    const choice = inTurn.filter((node) => candidates.includes(node));
-    const healthy = choice.filter((node) => !node.isDown);
-    const best =
-      healthy.find((node) => node.isFirstChoice) ??
-      healthy.find((node) => node.isPreferred) ??
-      healthy[0];
-    const isSooner = (node: Node, other: Node) =>
-      node.health.cooldownUntil < other.health.cooldownUntil;
-    return best ?? choice.reduce((first, node) => (isSooner(node, first) ? node : first));
+  /** Keeps calls from a failed node's other address until it answers: the node may be frozen. */
+  #doubtSpareOf(failed: Node): void {
+    const spare = this.#nodes.find(({ primary }) => primary === failed);
+    if (spare !== undefined && !failed.awaitsProbe) {
+      spare.awaitsProbe = true;
+    }
   }
 
   #replaceLearned(learned: readonly NodeAddress[]): void {
     const before = new Map(this.#nodes.slice(this.#given.length).map((node) => [node.url, node]));
     const nodes = learned.map((address) => {
-      const node = before.get(address.url) ?? new Node(address, this.#openPool, this.#onChange);
+      const node = before.get(address.url) ?? new Node(address, 'learned', this.#tools);
       before.delete(address.url);
       return node;
     });
@@ -249,6 +305,20 @@ export class NodeList {
     const forget = () => this.#leaving.delete(node);
     node.pool.close().then(forget, forget);
   }
+}
+
+/** Maps each valid address to its member. A member's own address comes before its advertised one. */
+function membersByUrl(members: readonly ReportedNode[]): Map<string, ReportedNode> {
+  const listed = new Map<string, ReportedNode>();
+  for (const member of members) {
+    for (const text of [member.address, member.advertised ?? '']) {
+      const address = parseNodeAddress(text);
+      if (address !== undefined) {
+        listed.set(address.url, member);
+      }
+    }
+  }
+  return listed;
 }
 
 function toAddress(text: string): NodeAddress {

@@ -24,6 +24,8 @@ export interface NodePath {
   onHeard(): void;
   /** Called when the node answers neither its open calls nor a probe. */
   onSilent(): void;
+  /** Called when a connection has closed, if the pool can tell. */
+  onDisconnect?(): void;
 }
 
 export type OpenPool = (path: NodePath) => Pool;

@@ -17,6 +17,8 @@ export const hasFakeTimers = (): boolean => 'clock' in (globalThis.setImmediate 
 /** The REST connections to one node. When one of them turns out to be dead, all are replaced. */
 export class RestPool implements Pool {
   proxy: string | undefined;
+  /** Called by `destroy`. */
+  onDestroy: (() => void) | undefined;
   readonly watch: PathWatch;
   readonly #path: NodePath;
   readonly #open: OpenConnections;
@@ -89,7 +91,9 @@ export class RestPool implements Pool {
   }
 
   destroy(): Promise<void> {
-    return this.#end('destroy');
+    const ended = this.#end('destroy');
+    this.onDestroy?.();
+    return ended;
   }
 
   async #end(how: 'close' | 'destroy'): Promise<void> {

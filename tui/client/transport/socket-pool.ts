@@ -56,7 +56,7 @@ export class SocketPool implements NodePool {
       this.#isAnnounced = false;
     }
     this.#current = undefined;
-    if (this.#isAnnounced && attempt.begun >= this.#upgradeAt) {
+    if (this.#isAnnounced && attempt.mayConnect && attempt.begun >= this.#upgradeAt) {
       this.#open(attempt.token).catch(() => {});
     }
     return false;

@@ -71,6 +71,28 @@ export function unlessAborted<T>(promise: Promise<T>, signal: Signal): Promise<T
   });
 }
 
+/** Settles as `promise` does, or resolves with `undefined` after `ms` or when the signal fires. */
+export async function within<T>(
+  ms: number,
+  promise: Promise<T>,
+  signal: Signal | undefined,
+): Promise<T | undefined> {
+  if (signal?.aborted) {
+    return undefined;
+  }
+
+  const over = new Aborter();
+  const end = () => over.abort(undefined);
+  const stopListening = signal && onAbort(signal, end);
+  const waited = sleep(ms, over.signal).catch(() => {});
+  try {
+    return await Promise.race([promise, waited.then(() => undefined)]);
+  } finally {
+    stopListening?.();
+    end();
+  }
+}
+
 const actionsOf = new WeakMap<Signal, Set<() => void>>();
 
 function runActions(this: Signal): void {

@@ -1,4 +1,5 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
+import type { Cluster } from '../../../proto/http/cluster.ts';
 import { takesProcessHeader } from '../../../proto/http/paths.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { printRejection, printThrow } from '../callbacks.ts';
@@ -6,6 +7,7 @@ import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui
 import { warnOnce } from '../known-options.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
 import { type Answer, callFields, type RestCall } from './call.ts';
+import { awaitProbes, needsProbes } from './choose-node.ts';
 import { exchangePoll } from './exchange-poll.ts';
 import { foreignFailure } from './foreign-answer.ts';
 import {
@@ -15,10 +17,10 @@ import {
   type HttpRequest,
   userAgent,
 } from './http-exchange.ts';
-import { Leaders, type ReportedLeaders } from './leaders.ts';
+import { Leaders } from './leaders.ts';
 import type { MessageAnswer, MessageCall, SocketTry } from './message-call.ts';
 import type { Node } from './node.ts';
-import { type KnownNodes, NodeList, type ReportedNode } from './node-list.ts';
+import { type KnownNodes, type LearnedNodes, NodeList } from './node-list.ts';
 import { type Failure, isExpiryInDoubt, lostRule, retryRules } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
@@ -45,7 +47,7 @@ export interface TransportOptions {
 /** Observes successes and failures of nodes. */
 export interface NodeWatcher {
   answered(): void;
-  /** Called when a node fails or refuses. The cluster's members or leaders may have changed. */
+  /** Called when the cluster's members or leaders may have changed, as when a node fails. */
   lost(): void;
 }
 
@@ -102,7 +104,7 @@ export class Transport {
   #hasMetNode = false;
 
   constructor(known: KnownNodes, options: TransportOptions) {
-    this.#nodes = new NodeList(known);
+    this.#nodes = new NodeList(known, () => this.#watcher?.lost());
     this.#options = options;
   }
 
@@ -120,8 +122,7 @@ export class Transport {
     return this.#nodes.urls;
   }
 
-  /** Node URLs that the client learned from the cluster, without the configured ones. */
-  get learned(): readonly string[] {
+  get learned(): LearnedNodes {
     return this.#nodes.learned;
   }
 
@@ -133,10 +134,10 @@ export class Transport {
    * Takes in the nodes and leaders that the node at `reporter` reported. Returns whether it
    * believes the leaders.
    */
-  learn(members: readonly ReportedNode[], leaders: ReportedLeaders, reporter: string): boolean {
-    const isBelieved = !this.#closed && this.#nodes.learn(members, reporter);
+  learn(report: Cluster, reporter: string): boolean {
+    const isBelieved = !this.#closed && this.#nodes.learn(report, reporter);
     if (isBelieved) {
-      this.#leaders.learn(leaders);
+      this.#leaders.learn(report);
     }
     return isBelieved;
   }
@@ -159,12 +160,12 @@ export class Transport {
     token: string,
     overRest: (call: MessageCall, first?: FirstTry) => Promise<MessageAnswer>,
   ): Promise<MessageAnswer> {
-    if (this.#closed || call.signal?.aborted) {
+    if (this.#closed || call.signal?.aborted || needsProbes(this.#nodes.all, noNodes)) {
       return overRest(call);
     }
 
     return new Promise((resolve) => {
-      const node = this.#nodes.next(noNodes, this.#leaders.urlOf(call.place));
+      const node = this.#nodes.next(noNodes, this.#leaders.nameOf(call.place));
       const begun = performance.now();
       const goOn = (outcome?: FirstTry['outcome']) =>
         resolve(overRest(call, { node, token, begun, outcome }));
@@ -172,6 +173,7 @@ export class Transport {
       const attempt: SocketTry = {
         call,
         token,
+        mayConnect: node.takesToken,
         begun,
         timeoutMs: tryTimeoutMs(call, this.#timeoutMs(call)),
         onSilence: this.#onSilence(node, call),
@@ -209,12 +211,12 @@ export class Transport {
     let before: ChasquiError | undefined;
 
     for (let failures = 1; ; failures++) {
-      const given = failures === 1 ? first : undefined;
-      if (given?.outcome === undefined) {
-        this.#throwIfEnded(call);
+      if (needsProbes(this.#nodes.all, retry.tried)) {
+        await awaitProbes(this.#nodes.all, retry.deadline - performance.now(), call.signal);
       }
 
-      const node = given?.node ?? this.#nodes.next(retry.tried, this.#leaders.urlOf(call.place));
+      const given = failures === 1 ? first : undefined;
+      const node = this.#nodeFor(call, retry, given);
       const outcome = await this.#try(node, call, headers, retry.deadline, given);
       if (!('error' in outcome)) {
         const { status, body, bytes, sentAt, requestId } = outcome;
@@ -240,24 +242,26 @@ export class Transport {
 
   /**
    * Sends one GET to every known node, without retries, and returns the results by node URL. A node
-   * that fails is left out. This does not change which nodes the client prefers.
+   * that fails is left out.
    */
   async askEach(call: RestCall, token: string | undefined): Promise<Map<string, unknown>> {
-    const request = {
-      method: 'GET',
-      headers: headersOf(call, token),
-      body: null,
-      timeoutMs: this.#timeoutMs(call),
-    };
-    const asked = this.#nodes.all.map(async ({ url, pool, address }) => {
-      const answer = await exchange(pool, {
-        ...request,
-        path: address.prefix + call.path,
+    const deadline = performance.now() + this.#timeoutMs(call);
+    const ask = async (node: Node) => {
+      if (token !== undefined) {
+        await node.admit(call, deadline - performance.now());
+      }
+      const answer = await exchange(node.pool, {
+        method: 'GET',
+        path: node.address.prefix + call.path,
+        headers: headersOf(call, token),
+        body: null,
+        timeoutMs: deadline - performance.now(),
         signal: call.signal,
       });
       const body = parse(decodeUtf8(answer.body));
-      return isSuccess(answer.status, body, call) ? [[url, body] as const] : [];
-    });
+      return isSuccess(answer.status, body, call) ? [[node.url, body] as const] : [];
+    };
+    const asked = this.#nodes.byMember.map((addresses) => Promise.any(addresses.map(ask)));
 
     const outcomes = await Promise.allSettled(asked);
     this.#throwIfEnded(call);
@@ -288,6 +292,15 @@ export class Transport {
         throw thrown;
       }
     }
+  }
+
+  /** Picks the node of a try. Throws if the try has not begun, and the call has ended. */
+  #nodeFor(call: RestCall, { tried }: RetryState, given: FirstTry | undefined): Node {
+    if (given?.outcome === undefined) {
+      this.#throwIfEnded(call);
+    }
+    const leader = this.#leaders.nameOf(call.place);
+    return given?.node ?? this.#nodes.next(tried, leader, call.hasPassword);
   }
 
   #throwIfEnded({ signal }: RestCall): void {
@@ -323,7 +336,7 @@ export class Transport {
     }
 
     const oneByOne = rule.again === 'elsewhere' || rule.again === 'others';
-    if (oneByOne && this.#nodes.hasOther(retry.tried)) {
+    if (oneByOne && this.#nodes.hasOther(retry.tried, call.hasPassword)) {
       return 0;
     }
     const needsRetryAfter = rule.again === 'others' || rule.again === 'retryAfter';
@@ -376,13 +389,17 @@ export class Transport {
         return this.#classify(node, call, given.outcome, 0);
       }
 
+      if (!node.takesToken || call.hasPassword) {
+        await node.admit(call, timeoutMs);
+      }
+
       const request = {
         method: call.method,
         path: node.address.prefix + call.path + queryText(call.query),
         headers,
         body: call.body ?? null,
         isPoll: (call.waitMs ?? 0) > 0,
-        timeoutMs,
+        timeoutMs: tryTimeoutMs(call, deadline - performance.now()),
         signal: call.signal,
         onSent: call.onSent,
         onSilence: this.#onSilence(node, call),
@@ -391,6 +408,7 @@ export class Transport {
         ? exchangePoll(node, request)
         : exchange(node.pool, request));
 
+      node.noteAnswer(answer);
       node.pool.noteAnswer?.(answer);
       this.takesProcess ||= answer.header(takesProcessHeader.name) === takesProcessHeader.value;
       return this.#classify(node, call, answer, performance.now() - begun);
@@ -504,7 +522,10 @@ export class Transport {
 
     const isLost = error.code === 'unreachable' && error.cause instanceof ExchangeError;
     return isLost
-      ? new ChasquiError('unreachable', { ...options, detail: this.#nodes.troubles() })
+      ? new ChasquiError('unreachable', {
+          ...options,
+          detail: this.#nodes.troubles(call.hasPassword),
+        })
       : error;
   }
 }

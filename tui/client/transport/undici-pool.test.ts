@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { join } from 'node:path';
 import { inspect, promisify } from 'node:util';
 import { test } from 'uvu';
@@ -143,6 +143,21 @@ test('the error about a malformed proxy does not repeat its password', () => {
     () => proxyFor('http://mq.example.org', env),
     (error: Error) => /not a valid URL/.test(error.message) && !inspect(error).includes('hunter'),
   );
+});
+
+test('a closed client ends a connection that is still being opened', async () => {
+  const silent = createTcpServer((socket) => socket.resume());
+  await once(silent.listen(0, '127.0.0.1'), 'listening');
+  const program = `const client = await connect();
+    const call = client.ready().catch(() => {});
+    while (sockets.length === 0) await new Promise(setImmediate);
+    await client.close();
+    process.stdout.write(String(sockets[0].destroyed));`;
+  const spy = `const sockets = [], tls = process.getBuiltinModule('tls'), open = tls.connect;
+    tls.connect = (options) => sockets[sockets.push(open(options)) - 1]`;
+  const url = `https://127.0.0.1:${(silent.address() as AddressInfo).port}`;
+  const output = await outputOf(spy, program, { CHASQUI_URL: url }).finally(() => silent.close());
+  assert.is(output, 'true');
 });
 
 test.run();

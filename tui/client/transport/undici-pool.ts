@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import * as tls from 'node:tls';
 // Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
-import { Pool, ProxyAgent } from 'undici/index.js';
+import { buildConnector, Pool, ProxyAgent } from 'undici/index.js';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { certificatesOf } from '../../../proto/text/pem-text.ts';
 import { proxyFor } from './env-proxy.ts';
-import type { OpenPool } from './pool.ts';
+import type { NodePath, OpenPool } from './pool.ts';
 import { type OpenConnections, RestPool } from './rest-pool.ts';
 import { SocketPool } from './socket-pool.ts';
 import { upgrade } from './upgrade.ts';
@@ -32,17 +33,47 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
   };
   return (path) => {
     const uri = proxyFor(path.origin);
+    const sockets = new Set<Socket>();
     const open: OpenConnections = (own) =>
       uri
         ? new ProxyAgent({ ...proxied, ...own, uri })
-        : new Pool(path.origin, { ...options, ...own });
+        : new Pool(path.origin, {
+            ...options,
+            ...own,
+            connect: connectorOf(path, connect, sockets),
+          });
     const rest = new RestPool(path, open, () => pool.renew());
     rest.proxy = uri && new URL(uri).host;
+    // undici goes on connecting after `destroy`. An address that drops packets would then keep the
+    // process alive for seconds.
+    rest.onDestroy = () => {
+      for (const socket of sockets) {
+        socket.destroy(new Error('the client was closed'));
+      }
+    };
     const openSocket = (token: string) =>
       upgrade(new URL(path.origin + path.prefix + callSocket.path), connect, token);
     const pool: RestPool | SocketPool =
       transport === 'rest' || uri ? rest : new SocketPool(rest, openSocket);
     return pool;
+  };
+}
+
+/** Builds a connector that keeps its open sockets in `sockets`, and reports when one closes. */
+function connectorOf(
+  path: NodePath,
+  options: buildConnector.BuildOptions,
+  sockets: Set<Socket>,
+): buildConnector.connector {
+  const connect = buildConnector(options);
+  return (target, callback) => {
+    // undici's types leave out that the connector returns its socket.
+    const socket = connect(target, callback) as unknown as Socket;
+    sockets.add(socket);
+    socket.once('close', () => {
+      sockets.delete(socket);
+      path.onDisconnect?.();
+    });
   };
 }
 

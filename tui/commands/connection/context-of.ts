@@ -1,10 +1,10 @@
 import { defaultUrl } from '../../../proto/node-settings.ts';
-import type { CallOptions, Chasqui, Credentials } from '../../client/client.ts';
+import type { CallOptions, Credentials } from '../../client/client.ts';
 import { type Context, ContextStore, type Contexts, markOf } from '../../client/internal.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommonValues } from '../common-options.ts';
 import type { Env } from '../shell/shell.ts';
-import { authorityOf, nodesOf } from './open-client.ts';
+import { type AnonymousClient, authorityOf, nodesOf } from './open-client.ts';
 
 /**
  * Chooses the saved connection (context) to log in to: --context, CHASQUI_CONTEXT or the current
@@ -36,7 +36,7 @@ async function savedOrNew(
     return { name: name ?? nameFor(defaultUrl), context: saved ?? { nodes: [defaultUrl] } };
   }
   const nodes = nodesOf(wantedUrl);
-  const { learned, cluster, ...known } = saved ?? { nodes };
+  const { learned, identity, cluster, ...known } = saved ?? { nodes };
   return { name: name ?? nameFor(nodes[0]!), context: { ...known, nodes } };
 }
 
@@ -84,9 +84,9 @@ function contextForUser(
   return { name: own, context: { ...context, ...markOf(all.contexts[own]) } };
 }
 
-/** Whether a saved connection includes this node address, configured or discovered. */
-export function leadsTo({ nodes, learned = [] }: Context, address: string): boolean {
-  return [...nodes, ...learned].some((node) => originOf(node) === originOf(address));
+/** Whether a saved connection is configured with this address. A learned one may lead elsewhere. */
+export function leadsTo({ nodes }: Context, address: string): boolean {
+  return nodes.some((node) => originOf(node) === originOf(address));
 }
 
 const originOf = (address: string): string =>
@@ -98,7 +98,7 @@ const originOf = (address: string): string =>
  * the context, and the user's name as the broker spells it.
  */
 export async function saveSession(
-  client: Chasqui,
+  client: AnonymousClient,
   wanted: NamedContext,
   credentials: Credentials,
   { makeCurrent, ...call }: CallOptions & { readonly makeCurrent: boolean },
@@ -110,8 +110,13 @@ export async function saveSession(
   const { name, context } = makeCurrent
     ? wanted
     : contextForUser(username, wanted, await store.read());
-  const { nodes, learned = [], ca, ...rest } = context;
-  const place = { ...markOf(rest), nodes, learned, ...(ca === undefined ? {} : { ca }) };
+  const { nodes, ca, ...rest } = context;
+  const place = {
+    ...markOf(rest),
+    nodes,
+    ...client.learnedNodes(),
+    ...(ca === undefined ? {} : { ca }),
+  };
   await store.save(name, { ...place, username, ...tokens }, { makeCurrent });
   return { name, username };
 }

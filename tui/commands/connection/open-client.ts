@@ -4,6 +4,8 @@ import {
   ContextStore,
   type Contexts,
   joinAuthorities,
+  type LearnedNodes,
+  loadConnect,
   readAuthority,
 } from '../../client/internal.ts';
 import { durationText } from '../../text/numbers.ts';
@@ -43,13 +45,22 @@ export async function openClient(
 }
 
 /** A client without a token, to register and log in with. */
+export interface AnonymousClient extends Chasqui {
+  /** The context's learned addresses. They are dropped if it now leads to another broker. */
+  learnedNodes(): LearnedNodes;
+}
+
 export async function openAnonymousClient(
-  { nodes, learned = [], ca }: Context,
+  context: Context,
   common: CommonValues,
   note: Note,
-): Promise<Chasqui> {
-  const { connect } = await import('../../client/client.ts');
-  return connect({ nodes: [...nodes, ...learned], ca, ...retryOptions(common, note) });
+): Promise<AnonymousClient> {
+  const { connectWithoutLogin } = await loadConnect();
+  let current: LearnedNodes = { learned: context.learned ?? [], identity: context.identity };
+  const client = connectWithoutLogin(context, retryOptions(common, note), (changed) => {
+    current = changed;
+  });
+  return Object.assign(client, { learnedNodes: () => current });
 }
 
 /**

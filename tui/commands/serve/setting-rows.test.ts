@@ -14,6 +14,7 @@ const none = Object.fromEntries(
 /** Values for the settings that do not take just any text. */
 const texts: Readonly<Record<string, string>> = {
   listen: 'mqtts://127.0.0.1:1',
+  advertise: 'https://n1.example.com',
   coordinator: 'zookeeper://127.0.0.1:1/chasqui',
 };
 

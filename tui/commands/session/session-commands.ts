@@ -41,7 +41,7 @@ export const register = defineCommand({
     const where = await contextOf(common, shell.env, new ContextStore());
     const password = await passwordReader(context, options.passwordStdin).readNew('Password');
     await using client = await openAnonymousClient(where.context, common, note);
-    const registerWith = ({ users }: typeof client) => {
+    const registerWith = ({ users }: Pick<typeof client, 'users'>) => {
       const create = () => users.register({ username, password }, call);
       if (!options.ifNotExists) {
         return create();

@@ -34,7 +34,7 @@ export async function saveLocalContext(
   const saved = contexts[name];
   if (saved?.refreshToken !== undefined) {
     // The learned addresses belong to the node that this context pointed to before.
-    const { learned, ca: _ca, cluster: _cluster, ...session } = saved;
+    const { learned, identity, ca: _ca, cluster: _cluster, ...session } = saved;
     await store.save(name, { ...session, ...place });
     if (await worksAsAdmin(name, context)) {
       return;

@@ -1,0 +1,99 @@
+// An address is no identity. A node reports the addresses of its own network, and on the client's
+// side of a tunnel or a NAT gateway, the same addresses may lead to another broker. So the client
+// trusts only the addresses that its user configured, and remembers the identity that they last
+// showed. A learned address gets calls only after it has shown that identity to a probe without
+// credentials. It must show it again after a connection has closed, because another process may
+// have taken the port. This guards against mistakes. Only TLS guards against a server that lies.
+import {
+  type BrokerIdentity,
+  identityFeatureLevel,
+  parseIdentity,
+  standaloneTimeline,
+} from '../../../proto/http/broker-identity.ts';
+
+/** The reasons why a learned address gets no calls, for error messages. */
+export const distrustReasons = {
+  otherBroker: 'it belongs to another broker',
+  otherTimeline: 'it is on another timeline, as after a restore or a recovery',
+  starting: 'it has not joined its cluster',
+  nothingKnown: 'its broker cannot be checked before a configured address has answered',
+} as const;
+
+/**
+ * The result of checking a learned address. With `unproven`, nothing speaks against the address,
+ * but a release before 0.7.0 took part in the check.
+ */
+export type Verdict = 'proven' | 'unproven' | keyof typeof distrustReasons;
+
+/** The broker that a client's configured addresses last led to. */
+export class KnownBroker {
+  readonly #onReplaced: () => void;
+  #text: string | undefined;
+  #identity: BrokerIdentity | undefined;
+
+  /** `onReplaced` is called when a configured address leads to another broker than before. */
+  constructor(saved: string | undefined, onReplaced: () => void) {
+    this.#onReplaced = onReplaced;
+    if (saved !== undefined) {
+      this.adopt(saved);
+    }
+  }
+
+  /** The identity as text. Undefined until a configured address has answered. */
+  get text(): string | undefined {
+    return this.#text;
+  }
+
+  /** Takes the identity that a configured address has shown. */
+  adopt(text: string): void {
+    if (text === this.#text) {
+      return;
+    }
+    const identity = parseIdentity(text);
+    if (identity.cluster === '') {
+      return;
+    }
+
+    const before = this.#identity;
+    this.#text = text;
+    this.#identity = identity;
+    if (before !== undefined && !isTrusted(compare(before, identity))) {
+      this.#onReplaced();
+    }
+  }
+
+  /** Judges the identity that a learned address has shown, if it has shown one. */
+  judge(text: string | undefined): Verdict {
+    const known = this.#identity;
+    // A single node has no peers.
+    if (known?.timeline === standaloneTimeline) {
+      return 'otherBroker';
+    }
+    if (text === undefined) {
+      const mayHaveOlderNodes = (known?.level ?? 0) < identityFeatureLevel;
+      return mayHaveOlderNodes ? 'unproven' : 'otherBroker';
+    }
+
+    const shown = text === this.#text ? known! : parseIdentity(text);
+    if (shown.cluster === '') {
+      return 'starting';
+    }
+    if (shown.timeline === standaloneTimeline) {
+      return 'otherBroker';
+    }
+    return known === undefined ? 'nothingKnown' : compare(known, shown);
+  }
+}
+
+export const isTrusted = (verdict: Verdict): verdict is 'proven' | 'unproven' =>
+  verdict === 'proven' || verdict === 'unproven';
+
+function compare(one: BrokerIdentity, other: BrokerIdentity): Verdict {
+  if (one.cluster !== other.cluster) {
+    return 'otherBroker';
+  }
+  if (one.timeline === undefined || other.timeline === undefined) {
+    return 'unproven';
+  }
+  return one.timeline === other.timeline ? 'proven' : 'otherTimeline';
+}

@@ -493,20 +493,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   };
   const brokerIdentity = () => runtime.brokerIdentity;
   const context = { router, auth, log, brokerIdentity, ...time, version, metrics, ...edge };
-  const { mqttAnonymousUser: anonymousUser, mqttAnonymousOrigins: anonymousOrigins = [] } =
-    settings;
-  const admission = {
-    admitsUnknownUsers: settings.mqttUnknownUsers === 'anonymous',
-    clientCa: settings.mqttClientCa,
-  };
-  const mqttContext = {
-    ...context,
-    ...admission,
-    counts: metrics.mqtt,
-    anonymousUser,
-    anonymousOrigins,
-    settings,
-  };
+  const mqttContext = { ...context, ...mqttAdmission(settings), counts: metrics.mqtt, settings };
   router.sessions.log.expiryMsMax = settings.mqttSessionExpiryMax ?? Number.POSITIVE_INFINITY;
   router.mqttTopics.createsTopics = settings.mqttAutoTopics !== 'off';
   // The file must exist before a listener can report that the node is ready.
@@ -568,6 +555,16 @@ async function serve(node: NodeParts): Promise<RunningNode> {
       closing ??= close();
       return closing;
     },
+  };
+}
+
+/** The settings that decide which MQTT clients may connect. */
+function mqttAdmission(settings: NodeSettings) {
+  return {
+    admitsUnknownUsers: settings.mqttUnknownUsers === 'anonymous',
+    clientCa: settings.mqttClientCa,
+    anonymousUser: settings.mqttAnonymousUser,
+    anonymousOrigins: settings.mqttAnonymousOrigins ?? [],
   };
 }
 

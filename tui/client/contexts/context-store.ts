@@ -2,13 +2,14 @@ import { randomBytes, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import {
   brokenPemText,
+  certificatesOf,
   isPemText,
-  readPemSetting,
   withoutPemText,
 } from '../../../proto/text/pem-text.ts';
+import { textOf } from '../../../proto/text/text-file.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { LearnedNodes } from '../transport/node-list.ts';
 import { type ContextMark, isContextMark, markOf } from './context-mark.ts';
@@ -223,23 +224,40 @@ function damaged(file: string, why: string): ChasquiError {
 }
 
 /**
- * Reads CA certificates from PEM text, or from the PEM file of this name.
+ * Reads CA certificates from PEM text, or from the PEM or DER file of this name, and returns PEM.
  * @throws ChasquiError `invalid_request` when there is none
  */
 export function readAuthority(setting: string): string {
   try {
-    const text = readPemSetting(setting, readFileSync);
-    new X509Certificate(text);
-    return text;
+    const text = isPemText(setting) ? certificatesOf(setting) : readCertificateFile(setting);
+    new X509Certificate(text ?? '');
+    return text!;
   } catch (cause) {
-    const { syscall, message } = cause as NodeJS.ErrnoException;
-    const invalid = isPemText(setting)
-      ? brokenPemText
-      : 'it must be PEM text (-----BEGIN CERTIFICATE-----)';
-    const why = syscall === undefined ? invalid : message;
-    const detail = `${withoutPemText(setting)} is not a CA certificate: ${why}.`;
+    const detail = `${withoutPemText(setting)} is not a CA certificate: ${faultOf(setting, cause)}.`;
     throw new ChasquiError('invalid_request', { detail, cause });
   }
+}
+
+function readCertificateFile(name: string): string {
+  // No shell expands the `~` of `--ca=~/ca.pem`, or of a form.
+  const bytes = readFileSync(name.startsWith('~/') ? join(homedir(), name.slice(1)) : name);
+  const text = textOf(bytes);
+  return isPemText(text) ? (certificatesOf(text) ?? text) : new X509Certificate(bytes).toString();
+}
+
+function faultOf(setting: string, cause: unknown): string {
+  const { code, path = setting, syscall, message } = cause as NodeJS.ErrnoException;
+  if (syscall === undefined) {
+    return isPemText(setting)
+      ? brokenPemText
+      : 'it holds no whole certificate (-----BEGIN CERTIFICATE-----)';
+  }
+  const reasons: Readonly<Record<string, string>> = {
+    ENOENT: `there is no file ${resolve(path)}`,
+    EISDIR: 'it is a directory',
+    EACCES: 'you may not read it',
+  };
+  return reasons[code ?? ''] ?? message;
 }
 
 /** Joins CA certificates (PEM), so that each of them is trusted. */

@@ -218,7 +218,7 @@ export const errorCatalogue = {
   outcome_unknown: kind(
     503,
     9,
-    'The outcome is not known: the request may still take effect. Retry it with the same idempotency key, or the same producer id and sequence.',
+    'The outcome is not known: the request may still take effect.',
     true,
   ),
   not_enough_replicas: kind(

@@ -1,6 +1,7 @@
 import { limits } from '../../proto/limits.ts';
 import { type QuotaSettings, quotaSettings } from '../../proto/quotas.ts';
 import { wrappedHashPrefix } from '../../proto/text/mosquitto-hash.ts';
+import { nameFault } from '../../proto/text/pattern-rules.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
@@ -32,7 +33,6 @@ const ignoredPassword =
  * creates `admin`.
  */
 const reservedNames: ReadonlySet<string> = new Set(['me', localAdmin]);
-const namePattern = new RegExp(limits.usernamePattern);
 
 interface AccountDependencies {
   readonly env: AuthEnvironment;
@@ -324,10 +324,9 @@ export const deletedError = (name: string) =>
   new BrokerError('user_not_found', { detail: reservedText(name) });
 
 function assertName(name: string): void {
-  if (!namePattern.test(name)) {
-    throw new BrokerError('invalid_name', {
-      detail: 'A user name is 1 to 64 characters of A-Z a-z 0-9 . _ @ : -',
-    });
+  const detail = nameFault(limits.usernamePattern, name);
+  if (detail !== undefined) {
+    throw new BrokerError('invalid_name', { detail });
   }
   if (reservedNames.has(name.toLowerCase())) {
     throw new BrokerError('user_exists', { detail: `The user name "${name}" is reserved.` });

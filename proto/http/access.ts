@@ -1,6 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { explainedActions, rights } from '../access-table.ts';
 import { limits } from '../limits.ts';
+import { granteePattern } from '../text/pattern-rules.ts';
 import {
   component,
   exact,
@@ -22,7 +23,7 @@ export const Pattern = Type.String({
   examples: ['orders.*'],
 });
 const Grantee = Type.String({
-  pattern: `^\\*$|${limits.usernamePattern}`,
+  pattern: granteePattern,
   description: 'A user, or `*` for every user',
   examples: ['ann'],
 });

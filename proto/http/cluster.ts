@@ -1,6 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { copiesMax } from '../copies.ts';
 import { limits } from '../limits.ts';
+import { nodeNamePattern } from '../text/pattern-rules.ts';
 import { Counter, component, exact, Instant, optionalInteger, optionalString } from './shared.ts';
 
 const optionalCount = (description: string) => optionalInteger({ minimum: 0, description });
@@ -222,7 +223,7 @@ export const ClusterSettingsPatch = component(
 export type ClusterSettingsPatch = Static<typeof ClusterSettingsPatch>;
 
 export const NodeName = Type.String({
-  pattern: '^[A-Za-z0-9._-]{1,64}$',
+  pattern: nodeNamePattern,
   description: 'Name of a node',
   examples: ['n2'],
 });

@@ -1,5 +1,6 @@
 import { type ErrorCode, errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
 import type { ItemError, Problem } from '../../proto/http/shared.ts';
+import { issuesText } from '../../proto/text/pattern-rules.ts';
 
 export interface ChasquiErrorOptions {
   /** A full sentence about this particular failure. */
@@ -93,8 +94,7 @@ export function shareAcrossCopies(type: { readonly prototype: object }, name: st
  * The message of an error without a detail: the code's sentence, followed by the invalid fields.
  */
 function sentenceOf(code: ErrorCode, { issues = [] }: ChasquiErrorOptions): string {
-  const fields = issues.map(({ path, message }) => ` ${path.replace(/^\/body\//, '')} ${message}.`);
-  return errorCatalogue[code].sentence + fields.join('');
+  return errorCatalogue[code].sentence + issuesText(issues);
 }
 
 export function closedError(): ChasquiError {

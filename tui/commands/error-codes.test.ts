@@ -27,7 +27,8 @@ function agrees(code: ErrorCode, { exitCode, err }: Ran): void {
   assert.is(report.error.exitCode, exit);
   assert.is(exitCode, exit);
   // A refusal names its reason in place of the general sentence.
-  const hasReason = code === 'forbidden' && report.error.message.startsWith('q belongs to ana');
+  const reason = { forbidden: 'q belongs to ana', invalid_name: 'Try "a-b"' }[code as string];
+  const hasReason = reason !== undefined && report.error.message.includes(reason);
   assert.ok(
     hasReason || report.error.message.startsWith(sentence),
     `${report.error.message} does not begin with: ${sentence}`,

@@ -1,9 +1,12 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adminToken } from '../../broker/test/rig/test-users.ts';
 import { withLostAnswers } from '../client/test/with-lost-answers.ts';
-import { password, withCommands } from './test/with-commands.ts';
+import { password, runUntilError, withCommands } from './test/with-commands.ts';
 
 const commands = [
   'register eve --password-stdin --if-not-exists',
@@ -31,5 +34,24 @@ test('--if-not-exists and --if-exists succeed when the first answer is lost', ()
       }
     }),
   ));
+
+test('after a lost answer, only a command that takes an idempotency key advises one', () =>
+  withCommands(async () => {
+    await using server = createServer((request) => request.socket.destroy());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+
+    for (const [command, said] of Object.entries({
+      'login ana --password-stdin': /^chasqui: The login got no answer(?!.*idempotency)/m,
+      'queue create q': /^chasqui: The answer was lost(?!.*idempotency)/m,
+      'queue send q 1': /Sending again may create a duplicate/,
+      'queue send q 1 --idempotency-key k': /again with the same --idempotency-key/,
+    })) {
+      const { err } = await runUntilError(/outcome_unknown/, `${command} --url ${url}`, {
+        stdin: password,
+      });
+      assert.match(err, said, err);
+    }
+  }));
 
 test.run();

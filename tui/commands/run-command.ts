@@ -53,17 +53,7 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
       return await printRows(run, context);
     } catch (error) {
       isRunning = false;
-      const { code, detail } = error as { code?: CommandError['code']; detail?: string };
-      const other = code === 'unreachable' && opened && detail && (await advise());
-      if (other) {
-        throw Object.assign(error as Error, { detail: `${detail.replace(/\.$/, '')}. ${other}` });
-      }
-      const named =
-        code &&
-        !detail &&
-        !(error instanceof CommandError) &&
-        (await missingName(code, run, context));
-      throw named ? new CommandError(code, describeRefusal(code, named).message) : error;
+      throw await withAdvice(error, run, context, opened && advise);
     } finally {
       isRunning = false;
       await (await opened?.catch(() => undefined))?.close();
@@ -88,6 +78,36 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
   } finally {
     interrupts.dispose();
   }
+}
+
+/** Adds the next step, or the name of the missing resource, to a command's error. */
+async function withAdvice(
+  error: unknown,
+  run: ParsedCommand,
+  context: CommandContext,
+  adviseContext: (() => Promise<string | undefined>) | undefined,
+): Promise<unknown> {
+  const { code, detail } = error as { code?: CommandError['code']; detail?: string };
+  const other = code === 'unreachable' && detail && (await adviseContext?.());
+  const step = code === 'outcome_unknown' ? resendAdvice(run) : other;
+  if (step) {
+    const said = detail ? `${detail.replace(/\.$/, '')}. ` : '';
+    return Object.assign(error as Error, { detail: said + step });
+  }
+
+  const named =
+    code && !detail && !(error instanceof CommandError) && (await missingName(code, run, context));
+  return named ? new CommandError(code, describeRefusal(code, named).message) : error;
+}
+
+/** The advice after a lost response, for a command that has the option --idempotency-key. */
+function resendAdvice({ command, options }: ParsedCommand): string | undefined {
+  if (!('idempotencyKey' in command.options)) {
+    return undefined;
+  }
+  return options.idempotencyKey === undefined
+    ? 'Sending again may create a duplicate. Only a send with --idempotency-key is safe to repeat.'
+    : 'Send it again with the same --idempotency-key.';
 }
 
 /** The broker of a command: its connection, or else the files of the node that it works on. */

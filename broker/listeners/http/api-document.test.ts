@@ -15,6 +15,7 @@ import {
   topicPaths,
   userPaths,
 } from '../../../proto/http/paths.ts';
+import { withoutPattern } from '../../../proto/text/pattern-rules.ts';
 import { bodyChecker, pointer } from '../../test/rig/openapi-checker.ts';
 import { withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
@@ -279,6 +280,14 @@ test('the node serves the whole reference page itself', () =>
     assert.match(String(script.headers['content-type']), /javascript/);
     assert.ok(script.body.length > 1_000_000);
     assert.match(script.body.slice(0, 200), /MIT License\s+Copyright .* Scalar/);
+  }));
+
+test('each pattern has a rule in words, for the error about a value that does not match', () =>
+  withDocument((document) => {
+    const quoted = JSON.stringify(document).match(/(?<="pattern":)"\^[^"]*"/g)!;
+    for (const pattern of new Set(quoted)) {
+      assert.not.match(withoutPattern(`must match pattern "${JSON.parse(pattern)}"`), '^', pattern);
+    }
   }));
 
 test.run();

@@ -5,6 +5,7 @@ import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from
 import type { FastifySchemaValidationError } from 'fastify/types/schema.js';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
+import { nameFault, withoutPattern } from '../../../proto/text/pattern-rules.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { InvalidFields, type Issue, issuesMax } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
@@ -94,7 +95,7 @@ export function checkPart(part: string, validate: Validate, value: unknown): voi
   }
   const thorough = thoroughValidator(validate);
   thorough(value);
-  throw new RefusedCall(toValidationFailure(part, thorough.errors!));
+  throw new RefusedCall(toValidationFailure(part, thorough.errors!, value));
 }
 
 /** Converts the error of Fastify's validation to the failure to answer with. */
@@ -105,10 +106,10 @@ function validationFailure(
   if (part === 'body' && Number(request.headers['content-length']) <= thoroughBodyBytesMax) {
     const thorough = thoroughValidator(request.getValidationFunction('body') as never);
     if (thorough(request.body) === false) {
-      return toValidationFailure(part, thorough.errors!);
+      return toValidationFailure(part, thorough.errors!, request.body);
     }
   }
-  return toValidationFailure(part, validation);
+  return toValidationFailure(part, validation, request[part === 'querystring' ? 'query' : part]);
 }
 
 /** Rewrites the path of an invalid field to its place in the HTTP request, such as `/body/name`. */
@@ -200,7 +201,7 @@ function toIssue(place: string, error: FastifySchemaValidationError): Issue {
         message: 'is required',
       };
     default:
-      return { path: at, message: error.message ?? keyword };
+      return { path: at, message: withoutPattern(error.message ?? keyword) };
   }
 }
 
@@ -252,6 +253,7 @@ function ownCode(context: string, error: FastifySchemaValidationError): ErrorCod
 function toValidationFailure(
   context: string,
   errors: readonly FastifySchemaValidationError[],
+  value: unknown,
 ): CallFailure {
   const joined = joinChoices(errors).slice(0, issuesMax);
   const codes = new Set(joined.map((error) => ownCode(context, error)));
@@ -260,7 +262,20 @@ function toValidationFailure(
     const { path, message } = toIssue(places[context] ?? '', error);
     return { path: path.slice(0, pathLengthMax), message };
   });
-  return { code: codes.size === 1 && only !== undefined ? only : 'invalid_request', issues };
+  const code = codes.size === 1 && only !== undefined ? only : 'invalid_request';
+  // Clients show a detail in place of the issues, so it must be about the only one.
+  const detail = joined.length === 1 ? nameFaultOf(joined[0]!, value) : undefined;
+  return { code, detail, issues };
+}
+
+/** Explains a validator error about a name. `part` is the value that was validated. */
+function nameFaultOf(
+  { instancePath, params }: FastifySchemaValidationError,
+  part: unknown,
+): string | undefined {
+  const steps = instancePath.split('/').slice(1);
+  const name = steps.reduce((value, step) => Object(value)[step], part);
+  return typeof name === 'string' ? nameFault(String(params.pattern), name) : undefined;
 }
 
 const socketFailures: Readonly<Record<string, CallFailure>> = {

@@ -1,6 +1,7 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
+import { nameFault } from '../../../proto/text/pattern-rules.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
 import { after, onAbort } from '../transport/timers.ts';
@@ -120,7 +121,7 @@ export class Sender {
     const isReserved = isTopic && name === reservedTopic;
     if (!isReserved && !namePattern.test(name)) {
       throw new ChasquiError('invalid_name', {
-        detail: `${JSON.stringify(name)} cannot be the name of a ${noun}.`,
+        detail: `${JSON.stringify(name)} cannot be the name of a ${noun}. ${nameFault(limits.namePattern, String(name))}`,
       });
     }
 

@@ -327,7 +327,7 @@ function toAddress(text: string): NodeAddress {
     return address;
   }
   throw new ChasquiError('invalid_request', {
-    detail: `${JSON.stringify(withoutSecrets(text))} is not the address of a node: write ${withScheme(text) ?? 'http://HOST:PORT'}.`,
+    detail: `${JSON.stringify(withoutSecrets(text))} is not the address of a node: write ${withScheme(text) ?? 'http://HOST:PORT'}. If the node uses TLS, write https://.`,
   });
 }
 

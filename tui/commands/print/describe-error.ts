@@ -5,8 +5,10 @@ import {
   loginDetails,
 } from '../../../proto/error-catalogue.ts';
 import { defaultUrl } from '../../../proto/node-settings.ts';
+import { issuesText } from '../../../proto/text/pattern-rules.ts';
 import type { ChasquiErrorOptions } from '../../client/internal.ts';
 import { CommandError, exitCodeOf } from '../command-error.ts';
+import { connectionFaultOf } from './connection-faults.ts';
 
 /** An error as a command reports it. */
 export interface ErrorReport {
@@ -49,7 +51,9 @@ function describeNodeError(
 ): ErrorReport {
   // Other codes concern one field, and their sentence already names it.
   const wrong =
-    code === 'invalid_request' ? issues.filter(({ message }) => !detail?.includes(message)) : [];
+    code === 'invalid_request' && !isAboutName(detail)
+      ? issues.filter(({ message }) => !detail?.includes(message))
+      : [];
   // The catalogue's sentence would blame the broker or a request body here, so only the detail is
   // shown. `about` is absent if the client refused the request before sending it.
   const isSaidByDetail =
@@ -57,9 +61,7 @@ function describeNodeError(
     (code === 'internal' || (code === 'invalid_request' && about === undefined));
   return {
     ...describeRefusal(code, detail),
-    message:
-      (isSaidByDetail ? detail : refusalSentence(code, detail, reader)) +
-      wrong.map(({ path, message }) => ` ${path.replace(/^\/body\//, '')} ${message}.`).join(''),
+    message: (isSaidByDetail ? detail : refusalSentence(code, detail, reader)) + issuesText(wrong),
     ...(requestId === undefined ? {} : { requestId }),
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
   };
@@ -86,11 +88,19 @@ function refusalSentence(code: string, detail: string | undefined, reader: Reade
   const { sentence } = errorCatalogue[code];
   const isEnough =
     hasManyReasons.has(code) ||
+    isAboutName(detail) ||
+    isAboutLostAnswer(detail) ||
     detail?.startsWith(/^There is no \w+/.exec(sentence)?.[0] ?? sentence.replace(/\.$/, ''));
   const said = detail && isEnough ? detail : `${sentence} ${detail ?? ''}`.trimEnd();
   const next = reader === 'shell' || needShell.has(code) ? nextStep(code, detail) : undefined;
   return next === undefined ? said : `${said}${/[.?]$/.test(said) ? '' : '.'} ${next}`;
 }
+
+// These details say all that the standard sentence would.
+const isAboutName = (detail = ''): boolean =>
+  /\bA (?:\w+ )?name (?:has 1 to|cannot be ")/.test(detail);
+const isAboutLostAnswer = (detail = ''): boolean =>
+  /^(?:\w+ answer was lost|The login got no)/.test(detail);
 
 /** The codes whose standard sentence fits only some of their reasons. A detail replaces it. */
 const hasManyReasons: ReadonlySet<ErrorCode> = new Set([
@@ -127,11 +137,13 @@ function nextStep(code: ErrorCode, detail: string | undefined): string | undefin
   if (detail === loginDetails.disabled || detail === loginDetails.deleted) {
     return 'Ask an admin.';
   }
+  const isLost = code === 'unreachable' || code === 'outcome_unknown';
+  const advice = isLost ? connectionFaultOf(detail ?? '')?.advice : undefined;
+  if (advice !== undefined) {
+    return advice;
+  }
   if (code !== 'unreachable') {
     return detail?.includes('`chasqui ') ? undefined : nextSteps[code];
-  }
-  if (detail?.includes('authority')) {
-    return 'Name its authority with --ca FILE.';
   }
   if (!detail?.includes('refused') || detail.includes('`chasqui ')) {
     return undefined;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import type { ChasquiError, User } from '../../client/client.ts';
-import { ContextStore, repeatIfLost } from '../../client/internal.ts';
+import type { User } from '../../client/client.ts';
+import { ChasquiError, ContextStore, repeatIfLost } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
@@ -65,7 +65,10 @@ export const register = defineCommand({
         throw error;
       }
       // A saved login that has ended is not the reason why the user cannot register.
-      return await registerWith(await context.client()).catch((second: ChasquiError) => {
+      const loggedIn = await context.client().catch((second: unknown) => {
+        throw context.screen ? error : second;
+      });
+      return await registerWith(loggedIn).catch((second: ChasquiError) => {
         throw second.status === 401 ? error : second;
       });
     }
@@ -149,8 +152,19 @@ async function logInAs(
     wanted,
     { username: typedName, password },
     { ...call, makeCurrent },
-  );
+  ).catch(throwLoginError);
   return { username, context: name, nodes: await learnNodes(name, context) };
+}
+
+/** Throws the error of a login again. A login whose response is lost can simply be repeated. */
+function throwLoginError(error: unknown): never {
+  if (!(error instanceof ChasquiError) || error.code !== 'outcome_unknown') {
+    throw error;
+  }
+  const { code, cause, requestId } = error;
+  const why = cause instanceof Error ? ` (${cause.message})` : '';
+  const detail = `The login got no answer${why}. Try again.`;
+  throw new ChasquiError(code, { detail, cause, requestId });
 }
 
 /**

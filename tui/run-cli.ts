@@ -14,8 +14,8 @@ import { safeLines } from './text/safe-text.ts';
  * rejects.
  */
 export async function runCli(argv: readonly string[], shell: Shell): Promise<number> {
-  // `chasqui` alone is the screen for a person and help for a script.
-  const wanted = argv.length === 0 && hasScreen(shell) ? ['ui'] : argv;
+  // `chasqui` without a command is the screen for a person and help for a script.
+  const wanted = namesOnlyBroker(argv) && hasScreen(shell) ? ['ui', ...argv] : argv;
   try {
     const parsed = await parse(wanted, shell.terminal.columns);
     if (parsed.kind === 'run') {
@@ -34,6 +34,15 @@ export async function runCli(argv: readonly string[], shell: Shell): Promise<num
     }
     return reportError(error, shell, argv.includes('--json'));
   }
+}
+
+/** Whether a command line has nothing but the options that choose a broker, such as --url. */
+function namesOnlyBroker([first, ...rest]: readonly string[]): boolean {
+  if (first === undefined) {
+    return true;
+  }
+  const isConnectionOption = /^--(?:url|ca|context|token|timeout)(?:=|$)/.test(first);
+  return isConnectionOption && namesOnlyBroker(first.includes('=') ? rest : rest.slice(1));
 }
 
 /**

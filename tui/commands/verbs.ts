@@ -3,6 +3,7 @@ import { lead } from './cluster/lead.ts';
 import { settings } from './cluster/settings.ts';
 import type { AnyCommand } from './command.ts';
 import * as context from './contexts/context-commands.ts';
+import { type FoundBroker, findBroker } from './contexts/find-broker.ts';
 import * as cause from './diagnosis/cause-commands.ts';
 import { explain } from './explain/explain.ts';
 import * as grant from './grant/grant-commands.ts';
@@ -30,6 +31,8 @@ import { Verb } from './verb.ts';
 
 // These read and write the values of single verbs, for the screen's forms.
 export {
+  type FoundBroker,
+  findBroker,
   type LoggedIn,
   listedByName,
   messageValues,

@@ -18,7 +18,8 @@ import { spanAction } from './views/queues/chart-pane.ts';
 export function actionsHere(screen: Screen, page: Page = screen.page): Action[] {
   if (page.hidesViews) {
     const pane = screen.focused(page)?.actions?.() ?? [];
-    return [...pane, ...basicActions(screen, page), ...terminalActions(screen)];
+    const basic = basicActions(screen, page).map((action) => ({ ...action, isInstant: true }));
+    return [...pane, ...basic, ...terminalActions(screen)];
   }
 
   const job = page.isDialog ? undefined : screen.activity.running;

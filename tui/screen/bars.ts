@@ -20,6 +20,12 @@ import { clusterProblems } from './views/cluster/problems.ts';
  */
 export function topLine(screen: Screen): Line {
   const { client, connection, options } = screen;
+  // The welcome names its own broker, which may be another one.
+  if (screen.hidesViews || connection.isLoggedOut) {
+    const state = connection.isLoggedOut ? ' ○ not logged in' : '';
+    return [span(' chasqui ', 'accent'), span(state, 'muted')];
+  }
+
   const { width } = screen.size;
   const { color, protected: isProtected } = connection.mark;
   const name = whoAndWhere(screen);
@@ -47,14 +53,9 @@ export function topLine(screen: Screen): Line {
  * The user and the context, such as `bob@local`. A context that is named after its user stands
  * alone.
  */
-function whoAndWhere({ client, connection }: Screen): string {
+function whoAndWhere({ connection }: Screen): string {
   const { contextName } = connection.broker;
-  const { value, error } = connection.totals();
-  const hasUser = value !== undefined && !(error !== undefined && isLoggedOut(error));
-  const me = hasUser
-    ? connection.polls.read('me', (call) => client.users.me(call), { everyMs: 5_000 })
-    : undefined;
-  const user = me?.value?.username;
+  const user = connection.username();
   if (user === undefined || `${contextName}@`.toLowerCase().startsWith(`${user.toLowerCase()}@`)) {
     return truncateName(contextName, 32);
   }
@@ -75,9 +76,6 @@ function healthLine(connection: BrokerConnection): Line {
       value === undefined ? span('  ○ connecting …', 'warn') : span('  ● live', 'ok'),
       trouble,
     ];
-  }
-  if (isLoggedOut(error)) {
-    return [span('  ○ not logged in', 'muted')];
   }
   const state = describeError(error).code === 'unreachable' ? 'disconnected' : 'unavailable';
   const age =
@@ -109,8 +107,8 @@ function tab(
  * one.
  */
 export function tabsLine(screen: Screen): Line {
-  const { views, size, pages } = screen;
-  if (pages.some(({ hidesViews }) => hidesViews)) {
+  const { views, size } = screen;
+  if (screen.hidesViews) {
     return [];
   }
 
@@ -177,6 +175,7 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
   const { activity, connection } = screen;
   const { width } = screen.size;
   const { error } = connection.totals();
+  const isOutageShown = error !== undefined && !isLoggedOut(error) && !screen.hidesViews;
   const job = activity.undoable ?? activity.running;
   const typed = waiting ? ` ${counted(waiting, 'key')} typed ahead.` : '';
   const reports: (StatusMessage | undefined | false)[] = [
@@ -186,7 +185,7 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
       : undefined,
     job && { tone: job.dueAt ? 'note' : 'busy', text: truncateText(jobText(job), width - 4) },
     unlessHealed(activity.notice, connection),
-    error !== undefined && !isLoggedOut(error) && { tone: 'error', text: errorText(error) },
+    isOutageShown && { tone: 'error', text: errorText(error) },
   ];
   const report = reports.find((each) => !!each);
   const isFree = reports.every(

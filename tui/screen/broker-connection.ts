@@ -1,12 +1,12 @@
 import { errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
 import { trafficSecondsMax } from '../../proto/text/list-search.ts';
 import type { Chasqui } from '../client/client.ts';
-import type { ContextMark } from '../client/internal.ts';
+import { ChasquiError, type ContextMark } from '../client/internal.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import { type ClusterReport, clusterReport } from '../operations/cluster-report.ts';
 import { totals } from '../operations/lists-and-totals.ts';
 import { aimCommands, type Target } from '../text/command-line.ts';
-import { Polls } from './polls.ts';
+import { Polls, type Reading } from './polls.ts';
 
 /** A broker that the screen can show. */
 export interface Broker {
@@ -14,6 +14,8 @@ export interface Broker {
   readonly contextName: string;
   /** The options with which the screen was opened, such as --url and --ca. */
   readonly target?: Target | undefined;
+  /** Whether the client has no login. It is then never called, and the welcome checks `target`. */
+  readonly hasNoLogin?: boolean | undefined;
   readonly mark?: ContextMark | undefined;
   /** Logs in as the admin of a node on this machine, without a password. */
   readonly logInAsOwner?: (() => Promise<void>) | undefined;
@@ -28,9 +30,9 @@ export interface Broker {
 /** The longest wait for a broker to take back leases and demo queues. */
 const leaveMs = 5_000;
 
-/**
- * The screen's link to one broker. Switching to another context replaces it, and with it all data.
- */
+const noLogin: Reading<never> = { value: undefined, error: new ChasquiError('unauthenticated') };
+
+/** The screen's link to one broker, for one login. */
 export class BrokerConnection {
   readonly broker: Broker;
   readonly polls: Polls;
@@ -53,6 +55,30 @@ export class BrokerConnection {
     return client.context === undefined ? target : { context: client.context, ca: target.ca };
   }
 
+  /** The target of a login. A token without a URL is used at the addresses of a context. */
+  get loginTarget(): Target {
+    const { contextName, hasNoLogin } = this.broker;
+    return hasNoLogin || this.target.url ? this.target : { ...this.target, context: contextName };
+  }
+
+  /** The broker with its current mark, for the screen of the next login. */
+  get markedBroker(): Broker {
+    return { ...this.broker, mark: this.mark };
+  }
+
+  get isLoggedOut(): boolean {
+    return isLoggedOut(this.totals().error);
+  }
+
+  /** The name of the user who is logged in, once it is known. */
+  username(): string | undefined {
+    if (this.totals().value === undefined || this.isLoggedOut) {
+      return undefined;
+    }
+    const { users } = this.broker.client;
+    return this.polls.read('me', (call) => users.me(call), { everyMs: 5_000 }).value?.username;
+  }
+
   /**
    * The time on the node's clock. Ages must be computed from it, because this machine's clock may
    * differ.
@@ -65,7 +91,10 @@ export class BrokerConnection {
    * The counts and rates of the whole broker. An error here means that the screen is disconnected.
    */
   totals() {
-    const { client, logInAsOwner } = this.broker;
+    const { client, logInAsOwner, hasNoLogin } = this.broker;
+    if (hasNoLogin) {
+      return noLogin;
+    }
     return this.polls.read('totals', async ({ signal }) => {
       const { at, ...node } = await asOwner(
         () => totals(client, trafficSecondsMax, { signal, timeoutMs: 4_000 }),

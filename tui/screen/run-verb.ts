@@ -358,9 +358,7 @@ async function execute(
     command,
     requestId: isLocal ? undefined : requestId,
   });
-  if (screen.connection === connection) {
-    await use.onDone?.(outcome, values);
-  }
+  await use.onDone?.(outcome, values);
   if (secret !== undefined) {
     showSecret(screen, 'secret', (values.queue ?? values.name)!.trim(), secret);
   }

@@ -2,12 +2,20 @@ import { actionsHere } from './actions.ts';
 import { errorText } from './broker-connection.ts';
 import { drawFrame, type Frame } from './frame.ts';
 import { keysOf, noEffectText } from './keys.ts';
+import { loginWatchOf } from './login-watch.ts';
 import type { Action, Page } from './page.ts';
-import { Screen, type ScreenOptions, type ScreenView, type Terminal } from './screen.ts';
+import {
+  Screen,
+  type ScreenHost,
+  type ScreenOptions,
+  type ScreenView,
+  type Terminal,
+} from './screen.ts';
 import { contains, isTooSmall } from './terminal/box.ts';
 import { type Input, type KeyEvent, type MouseEvent, undoEscape } from './terminal/input.ts';
 import { sliceLine } from './terminal/line.ts';
 import { fieldKeys, type TextEdit } from './terminal/text-field.ts';
+import { welcomeIfLoggedOut } from './views/contexts/welcome.ts';
 import { openFlow } from './views/flow/flow.ts';
 
 /** A wait shorter than this is not shown, and Esc does not end it. */
@@ -32,7 +40,10 @@ const usesCursor = ({ key, ignoresCursor }: Action): boolean =>
 
 /** Runs a screen: takes input in order, runs actions and draws frames. It needs no terminal. */
 export class ScreenSession {
-  readonly screen: Screen;
+  /** The screen of the current login. */
+  screen: Screen;
+  /** Resolves when the screens of earlier logins have given everything back. */
+  #earlierLeft: Promise<unknown> = Promise.resolve();
   readonly #onFrame: (frame: Frame) => void;
   readonly #clock = setInterval(
     () => this.screen.connection.polls.isResting || this.#redraw(),
@@ -63,9 +74,19 @@ export class ScreenSession {
       this.#isOver = true;
       terminal.quit(reason);
     };
-    this.screen = new Screen(views, options, { ...terminal, quit }, (isUrgent) =>
-      this.#redraw(isUrgent),
-    );
+    const host: ScreenHost = {
+      views,
+      options,
+      terminal: { ...terminal, quit },
+      redraw: (isUrgent) => this.#redraw(isUrgent),
+      show: (next) => {
+        this.#earlierLeft = Promise.all([this.#earlierLeft, this.screen.disconnect()]);
+        this.screen = next;
+      },
+    };
+    const view = views.find(({ name }) => name === options.view);
+    this.screen = new Screen(host, options, view);
+    this.screen.startNote = options.nodeNote;
     this.#onFrame = onFrame;
     if (options.view === 'flow') {
       openFlow(this.screen);
@@ -107,24 +128,18 @@ export class ScreenSession {
     this.#drawnAt = performance.now();
     // Restarts the timer that draws a frame after a second without one.
     this.#clock.refresh();
-    const { screen } = this;
-    const isStarting = screen.view === undefined;
-    if (isStarting && !screen.connection.totals().isLoading) {
-      screen.view = screen.views[0];
-    }
-    if (isStarting && screen.connection.totals().error !== undefined) {
-      this.#fail('');
-    }
+    this.#followLogin();
+    this.#chooseFirstView();
     this.#handleInput();
     if (this.#isOver) {
       return;
     }
+
+    const { screen } = this;
     const waiting = this.#isKeptWaiting ? this.#typedAhead.length : undefined;
     const press = (name: string) => void this.#typedAhead.unshift({ name, text: '' });
     this.#frame = screen.connection.polls.track(() => {
-      for (const view of screen.views) {
-        view.watch?.(screen);
-      }
+      watch(screen);
       return drawFrame(screen, { waiting, press, inputCount: this.#inputCount });
     });
     this.#drawnPage = screen.page;
@@ -138,7 +153,7 @@ export class ScreenSession {
     clearTimeout(this.#timer);
     this.#running?.abort();
     const unfinished = this.screen.activity.stopAll();
-    await this.screen.disconnect();
+    await Promise.all([this.#earlierLeft, this.screen.disconnect()]);
     return unfinished;
   }
 
@@ -153,6 +168,35 @@ export class ScreenSession {
     clearTimeout(this.#timer);
     const waitMs = Math.max(100, this.#drawnAt + frameMs - performance.now());
     this.#timer = setTimeout(() => this.update(), isUrgent ? 0 : waitMs);
+  }
+
+  /** Replaces the screen if its login has changed from outside. */
+  #followLogin(): void {
+    const { screen } = this;
+    const replace = screen.keep(loginWatchOf).check();
+    // A running action may be the user's own login or logout.
+    if (replace === undefined || this.#running !== undefined || this.#isOver) {
+      return;
+    }
+
+    const hadJob = screen.activity.jobs.length > 0;
+    const run = async (): Promise<void> => {
+      await replace();
+      this.#fail(hadJob ? 'The login has changed, so its unfinished commands were stopped.' : '');
+    };
+    void this.#await(run(), new AbortController());
+  }
+
+  #chooseFirstView(): void {
+    const { screen } = this;
+    const { isLoading, error } = screen.connection.totals();
+    if (screen.view !== undefined || isLoading) {
+      return;
+    }
+    screen.view = screen.views[0];
+    if (error !== undefined) {
+      this.#fail('');
+    }
   }
 
   #handleInput(): void {
@@ -323,6 +367,19 @@ export class ScreenSession {
       this.#isWarnedOfLoss = true;
       activity.tell('note', 'Your text is not sent. Press Ctrl-C again to quit.');
     }
+  }
+}
+
+/** Runs the checks that each frame needs, which also keeps their polls alive. */
+function watch(screen: Screen): void {
+  screen.keep(loginWatchOf).check();
+  welcomeIfLoggedOut(screen);
+  if (screen.connection.isLoggedOut) {
+    screen.terminal.setTitle('chasqui');
+    return;
+  }
+  for (const view of screen.views) {
+    view.watch?.(screen);
   }
 }
 

@@ -1,6 +1,5 @@
 import type { Chasqui, Stats } from '../client/client.ts';
 import { hasCode } from '../operations/has-code.ts';
-import type { NamedContext } from '../operations/saved-contexts.ts';
 import { Activity } from './activity.ts';
 import { type Broker, BrokerConnection, errorText } from './broker-connection.ts';
 import type { Action, Page, Pane, Placed } from './page.ts';
@@ -16,9 +15,9 @@ export interface ScreenView {
   readonly tab?: string;
   /** The number that the tab shows after its name. */
   count?(totals: Stats['node']): number | undefined;
-  /** Runs before each frame, whichever view is open. */
+  /** Runs before each frame, whichever view is open, except before a login. */
   watch?(screen: Screen): void;
-  /** Creates the view's page. It lives until the screen connects to another broker. */
+  /** Creates the view's page. It lives as long as the login. */
   open(screen: Screen): Page;
   /**
    * The entries that `:` offers in every view for the text typed so far. Their polls have keys that
@@ -45,8 +44,6 @@ export interface ScreenOptions extends Broker {
   readonly isReadOnly?: boolean | undefined;
   /** Whether a new red cause rings the bell. */
   readonly hasBell?: boolean | undefined;
-  /** The connection that the screen opens with. If it is not saved yet, a login saves it. */
-  readonly unsaved?: NamedContext | undefined;
   /** The text of the status line until its first message. */
   readonly nodeNote?: string | undefined;
   /** The kind of broker that was started with the screen, and stops with it. */
@@ -57,12 +54,23 @@ export interface ScreenOptions extends Broker {
   readonly steadyNow?: () => number;
 }
 
+/** The parts that the screens of all logins share. They must hold no data of a user. */
+export interface ScreenHost {
+  readonly views: readonly ScreenView[];
+  readonly options: ScreenOptions;
+  readonly terminal: Terminal;
+  readonly redraw: Screen['redraw'];
+  /** Gives the terminal to the screen of the next login. */
+  show(next: Screen): void;
+}
+
 /** The largest text that terminals reliably accept for the clipboard. */
 const copyBytesMax = 512 * 1024;
 
 /**
  * The state that all views share: the connection, the open pages, the focus and the user's
- * activity.
+ * activity. A screen belongs to one login. The next login gets a new one, so neither state nor a
+ * late response can reach another user.
  */
 export class Screen {
   readonly views: readonly ScreenView[];
@@ -83,7 +91,7 @@ export class Screen {
   hasMotion = false;
   /** Whether a new red cause rings the bell. */
   hasBell: boolean;
-  connection: BrokerConnection;
+  readonly connection: BrokerConnection;
   /** The open tab. Without `options.view`, it is undefined until the node's first answer. */
   view: ScreenView | undefined;
   /** The page whose focused pane fills the screen. */
@@ -93,22 +101,24 @@ export class Screen {
   #opened: Page[] = [];
   readonly #kept = new Map<unknown, unknown>();
   readonly #focus = new WeakMap<Page, Pane>();
-  #leaving: Promise<unknown> = Promise.resolve();
+  readonly #host: ScreenHost;
+  /** Resolves when this screen has given everything back. Undefined while its login lasts. */
+  #leaving: Promise<void> | undefined;
 
-  constructor(
-    views: readonly ScreenView[],
-    options: ScreenOptions,
-    terminal: Terminal,
-    redraw: Screen['redraw'],
-  ) {
-    this.views = views;
-    this.options = options;
-    this.terminal = terminal;
-    this.redraw = redraw;
-    this.hasBell = options.hasBell ?? false;
-    this.startNote = options.nodeNote;
-    this.connection = new BrokerConnection(options, redraw);
-    this.view = views.find(({ name }) => name === options.view);
+  constructor(host: ScreenHost, broker: Broker, view: ScreenView | undefined) {
+    const { terminal } = host;
+    this.#host = host;
+    this.views = host.views;
+    this.options = host.options;
+    this.terminal = {
+      ...terminal,
+      copy: async (bytes) => (this.#leaving ? 'asked' : terminal.copy(bytes)),
+      lend: async (work) => (this.#leaving ? undefined : terminal.lend(work)),
+    };
+    this.redraw = host.redraw;
+    this.hasBell = host.options.hasBell ?? false;
+    this.connection = new BrokerConnection(broker, host.redraw);
+    this.view = view;
   }
 
   /** The time in ms by which the screen judges whether the user has seen or read something. */
@@ -128,7 +138,7 @@ export class Screen {
   }
 
   /**
-   * Returns state that lasts as long as the connection. `create` runs once, and also identifies the
+   * Returns state that lasts as long as the login. `create` runs once, and also identifies the
    * state.
    */
   keep<T>(create: (screen: Screen) => T): T {
@@ -148,6 +158,11 @@ export class Screen {
     return this.pages.at(-1)!;
   }
 
+  /** Whether a page, such as the welcome, has taken the place of the views. */
+  get hidesViews(): boolean {
+    return this.#opened.some((page) => page.hidesViews);
+  }
+
   /** Switches to a view, and optionally selects a row in it. */
   show(viewName: string, rowName?: string): void {
     this.#closeAll();
@@ -162,6 +177,10 @@ export class Screen {
   /** Opens a page over the current one. Esc closes it. */
   open(page: Page): void {
     this.#opened.push(page);
+    // A late response may open a page that has a timer or a feed.
+    if (this.#leaving !== undefined) {
+      this.close(page);
+    }
   }
 
   close(page: Page = this.page): void {
@@ -229,6 +248,9 @@ export class Screen {
     if (changes && this.options.isReadOnly) {
       return 'This screen is read-only: it was started with --read-only.';
     }
+    if (changes && this.connection.isLoggedOut) {
+      return 'Log in first.';
+    }
     const { error } = this.connection.totals();
     if (changes && hasCode(error, 'unreachable')) {
       return errorText(error);
@@ -260,21 +282,29 @@ export class Screen {
   }
 
   /**
-   * Switches to another broker. Only the log is kept, so no key can act on data of the previous
-   * one. Resolves when the previous one has got its messages back.
+   * Ends this screen, and returns the screen of the next login. Only the settings of the terminal
+   * are kept. Without `view`, the next screen starts on home.
    */
-  connect(broker: Broker): Promise<void> {
-    const left = this.disconnect(broker.client === this.client);
-    this.#kept.clear();
-    this.startNote = undefined;
-    this.connection = new BrokerConnection(broker, this.redraw);
-    return left;
+  connect(broker: Broker, view?: ScreenView): Screen {
+    if (this.#leaving !== undefined) {
+      throw new Error('This screen has ended.');
+    }
+    void this.disconnect(broker.client === this.client);
+
+    const next = new Screen(this.#host, broker, view);
+    next.size = this.size;
+    next.hasMotion = this.hasMotion;
+    next.hasBell = this.hasBell;
+    this.#host.show(next);
+    return next;
   }
 
-  async disconnect(keepsClient = false): Promise<void> {
+  /** Ends this screen, once. Resolves when the broker has got its messages back. */
+  disconnect(keepsClient = false): Promise<void> {
+    this.activity.stopAll();
     this.#closeAll();
-    this.#leaving = Promise.all([this.#leaving, this.connection.leave(keepsClient)]);
-    await this.#leaving;
+    this.#leaving ??= this.connection.leave(keepsClient);
+    return this.#leaving;
   }
 
   #closeAll(): void {

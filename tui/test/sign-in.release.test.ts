@@ -5,6 +5,7 @@ import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { ContextStore } from '../client/contexts/context-store.ts';
 import { password, runCommandLine, withCommands } from '../commands/test/with-commands.ts';
+import { withTlsCommands } from '../commands/test/with-tls-commands.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 import { main, narrow, quit, withUp } from './with-up.ts';
 
@@ -41,11 +42,9 @@ test('a user whose local node is down can connect to another broker', () =>
         async (terminal) => {
           await terminal.until(/Start one here\?/);
           await terminal.type('n\r');
-          await terminal.until(/✖ disconnected[\s\S]*▸ local/);
-          await terminal.type(`ctest\t${url}\r`);
-          await terminal.until(/✔ Context test added/);
-          await terminal.press('Enter');
-          await terminal.until(/You are not logged in to test/);
+          assert.not.match(await terminal.until(/Welcome to Chasqui[\s\S]*Address/), '✖');
+          await terminal.type(`${url}\t\ttest\r`);
+          await terminal.until(/▸ Log in/);
           await terminal.press('Enter');
           await terminal.type(`ana\t${password}\r`);
           await terminal.until(/^ chasqui \w+@test .*● live[\s\S]*No queues yet/);
@@ -55,6 +54,20 @@ test('a user whose local node is down can connect to another broker', () =>
       );
     }),
   ));
+
+test('chasqui with only the options of a broker opens the welcome', () =>
+  withTlsCommands(async ({ url, folder }) => {
+    const env = { HOME: folder, CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+    const options = `--url ${new URL(url).host} --ca=~/ca.pem --context work`;
+    const command = `${chasqui} ${options}; echo left $?; cat`;
+    await withTmuxTerminal({ size: narrow, command, env }, async (terminal) => {
+      await terminal.until(/▸ Log in/);
+      await terminal.type(`\rana\t${password}\r`);
+      await terminal.until(/^ chasqui ana@work .*● live/);
+      await quit(terminal);
+      await terminal.until(/left 0/);
+    });
+  }));
 
 test('the owner of a local node is logged in again without a password', () =>
   withUp(narrow, async ({ terminal, folder }) => {

@@ -20,7 +20,7 @@ export async function adviseOtherContext(
   if (url || context || token || env.CHASQUI_URL || env.CHASQUI_CONTEXT || env.CHASQUI_TOKEN) {
     return undefined;
   }
-  const { probeNodes } = await import('../contexts/contexts.ts');
+  const { probeNode } = await import('../contexts/probe-node.ts');
   const { leadsTo } = await import('./context-of.ts');
   const { current, contexts } = await new ContextStore().read();
   const silent = current === undefined ? undefined : contexts[current];
@@ -32,8 +32,8 @@ export async function adviseOtherContext(
     .filter(({ nodes }) => nodes.length > 0 && !nodes.some((node) => leadsTo(silent, node)))
     .slice(0, probesMax)
     .map(({ name, nodes, ca }) =>
-      probeNodes(ca === undefined ? { nodes } : { nodes, ca }).then(
-        () => name,
+      Promise.all(nodes.map((node) => probeNode(node, ca))).then(
+        (failures) => (failures.includes(undefined) ? name : undefined),
         () => undefined,
       ),
     );

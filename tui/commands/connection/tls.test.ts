@@ -6,7 +6,6 @@ import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.t
 import { connect } from '../../client/client.ts';
 import { ContextStore } from '../../client/contexts/context-store.ts';
 import { runCommandLine, runUntilError, withCommands } from '../test/with-commands.ts';
-import { verbs } from '../verbs.ts';
 
 test('a context remembers its CA, also for --url, --ca adds to it, and an unknown CA is refused', () =>
   withTemporaryFolder(async (folder) => {
@@ -41,16 +40,6 @@ test('a context remembers its CA, also for --url, --ca adds to it, and an unknow
         );
         assert.is((await run(`queue ls --url ${url} --ca ${join(home, 'missing')}`)).exitCode, 2);
 
-        const add = (values: Record<string, string>) =>
-          verbs['context add'].prepare({ context: 'screen', ...values }).run(undefined);
-        for (const [nodes, reason] of [
-          [[url], /certificate is signed by an unknown authority\. Give the CA file/],
-          [[url.replace('https', 'http')], /If it uses TLS, write https/],
-        ] as const) {
-          await assertRejects(add({ url: nodes[0] }), reason);
-        }
-        assert.is((await add({ url, ca: made.ca })).sentence, 'Context screen added.');
-
         await new ContextStore().save(
           'bare',
           { nodes: [url], accessToken: token },
@@ -72,13 +61,5 @@ test('a context remembers its CA, also for --url, --ca adds to it, and an unknow
       { listen: ['https://127.0.0.1:0'], tls },
     );
   }));
-
-async function assertRejects(call: Promise<unknown>, reason: RegExp): Promise<void> {
-  const refused = await call.then(
-    () => undefined,
-    (error: Error) => error.message,
-  );
-  assert.match(refused ?? 'not refused', reason);
-}
 
 test.run();

@@ -6,7 +6,7 @@ import { type CommandErrorCode, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { choice, flag, many, one, text } from '../option.ts';
 import { table, text as textView } from '../print/view.ts';
-import { findContext, markContext, newContext, probeNodes } from './contexts.ts';
+import { findContext, markContext, newContext } from './contexts.ts';
 
 export const ls = defineCommand({
   name: 'context ls',
@@ -62,43 +62,25 @@ export const add = defineCommand({
   summary: 'Save a connection',
   arguments: {
     context: one('Name of the context'),
-    url: {
-      ...many('Addresses of nodes'),
-      label: 'nodes',
-      hint: 'Such as http://10.0.0.7:7470; one is enough',
-    },
+    url: many('Addresses of nodes'),
   },
   options: {
     use: flag('Make it the current one', { shellOnly: true }),
-    ca: text('file', 'CA certificate of the nodes, for a private CA', {
-      label: 'CA file',
-      rare: true,
-    }),
+    ca: text('file', 'CA certificate of the nodes, for a private CA'),
     ifNotExists: flag('Succeed if it already exists', { shellOnly: true }),
   },
   examples: ['chasqui context add test http://10.0.0.7:7470', 'chasqui login ana --context test'],
   client: false,
-  sentence: ([added]: readonly Added[]) => `Context ${added!.name} added.`,
   view: () =>
     textView(({ name, added }: Added) =>
       added
         ? `Context ${name} added. Log in with: chasqui login --context ${name}`
         : `Context ${name} exists already.`,
     ),
-  async run({
-    args: { context: name, url: nodes },
-    options,
-    context: { screen, note },
-  }): Promise<Added> {
+  async run({ args: { context: name, url: nodes }, options }): Promise<Added> {
     const store = new ContextStore();
     try {
       const context = await newContext(store, name, { nodes, ca: options.ca });
-      // A script may add a context before its nodes run.
-      if (screen) {
-        for (const failure of await probeNodes(context)) {
-          note(failure);
-        }
-      }
       await store.save(name, context, { makeCurrent: options.use });
       return { name, nodes, added: true };
     } catch (error) {

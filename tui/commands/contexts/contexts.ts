@@ -1,3 +1,4 @@
+import { contextNamePattern, nameFault } from '../../../proto/text/pattern-rules.ts';
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import {
   type Context,
@@ -27,8 +28,9 @@ export async function findContext(store: ContextStore, name: string): Promise<Co
  * `usage`
  */
 export function checkContextName(name: string): void {
-  if (!/^[A-Za-z0-9._:@-]{1,128}$/.test(name)) {
-    throw usageError(`"${name}" is not a name: A-Z a-z 0-9 . _ : @ - only.`);
+  const fault = nameFault(contextNamePattern, name);
+  if (fault !== undefined) {
+    throw usageError(fault);
   }
 }
 
@@ -38,7 +40,7 @@ export function checkNodeAddress(node: string): void {
     return;
   }
   throw usageError(
-    `"${withoutSecrets(node)}" is not the address of a node: write http://HOST:PORT.`,
+    `"${withoutSecrets(node)}" is not the address of a node: write https://HOST:PORT, or http://HOST:PORT without TLS.`,
   );
 }
 
@@ -100,43 +102,4 @@ export async function markContext(
     return { ...all, contexts: { ...all.contexts, [name]: context } };
   });
   return markOf(contexts[name]);
-}
-
-const probeMs = 5_000;
-
-/**
- * Tries each node once, and describes each failure. @throws CommandError `unreachable` if no node
- * answers
- */
-export async function probeNodes({ nodes, ca }: Context): Promise<string[]> {
-  const { connect } = await import('../../client/client.ts');
-  const probe = async (node: string): Promise<string[]> => {
-    const failed = new AbortController();
-    await using client = await connect({
-      nodes: node,
-      ca,
-      learnNodes: false,
-      onRetry: ({ error }) => failed.abort(error),
-    });
-    const asked = client.ready({ signal: failed.signal, timeoutMs: probeMs });
-    return await asked.then(
-      () => [],
-      (error: Error) => [failureText(node, error)],
-    );
-  };
-  const failures = (await Promise.all(nodes.map(probe))).flat();
-  if (failures.length === nodes.length) {
-    throw new CommandError('unreachable', failures.join(' '));
-  }
-  return failures;
-}
-
-function failureText(node: string, { message }: Error): string {
-  const text = (message.startsWith(node) ? message : `${node}: ${message}`).replace(/\.$/, '');
-  if (/certificate/i.test(text)) {
-    return `${text}. Give the CA file that signed it.`;
-  }
-  // A TLS server closes a plain connection without an answer.
-  const mayBeTls = node.startsWith('http://') && text.endsWith('other side closed');
-  return mayBeTls ? `${text}. If it uses TLS, write https://.` : `${text}.`;
 }

@@ -1,3 +1,4 @@
+import { defaultUrl } from '../../../proto/node-settings.ts';
 import { ContextStore } from '../../client/internal.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
@@ -25,7 +26,7 @@ export const ui = defineCommand({
   name: 'ui',
   summary: 'Open the screen on the current context',
   details:
-    'This is the default command. Without a context, it looks for a node on the default port, or offers to start one. You can log in or register on the screen.',
+    'This is the default command. Without a context, it looks for a node on the default port, or offers to start one. With --url, which may be just a host, a welcome asks for the CA if one is needed, and for your login.',
   arguments: { view: optionalChoice(viewNames, 'The view to open, as with --view') },
   options: {
     view: choice('name', viewNames, 'The view to open; flow and map are the same'),
@@ -38,6 +39,7 @@ export const ui = defineCommand({
   },
   examples: [
     'chasqui ui',
+    'chasqui ui --url broker.example.com',
     'chasqui ui map --context test',
     'chasqui ui --snapshot --size 80x24 > screen.txt',
   ],
@@ -80,69 +82,65 @@ export const ui = defineCommand({
  * the default port, and then offers to start one.
  */
 async function openOnBroker(context: CommandContext, shown: ScreenFlags): Promise<void> {
+  if (shown.target?.url !== undefined && !hasToken(context)) {
+    return await openOnWelcome(context, shown);
+  }
   if (!(await needsNode(context))) {
     return await openOnContext(context, shown);
   }
 
-  const found = await findNode(context);
-  if (found !== undefined) {
-    await openOnFound(found, context, shown);
+  const url = await findNode(context);
+  if (url !== undefined) {
+    await openOnFound(url, context, shown);
   } else if (await wantsNode(context)) {
     await upOnScreen(localPlan(context), context, shown);
   } else {
-    await openOnContexts(context, shown);
+    await openOnWelcome(context, shown);
   }
 }
+
+const hasToken = ({ common, shell }: CommandContext): boolean =>
+  common.token !== undefined || (common.context === undefined && !!shell.env.CHASQUI_TOKEN);
 
 /** Opens the screen on a node that the user has not named, with a saved login if there is one. */
 async function openOnFound(
-  found: FoundContext,
-  { common, note, shell }: CommandContext,
+  url: string,
+  context: CommandContext,
   shown: ScreenFlags,
 ): Promise<void> {
-  await using client = found.isSaved
-    ? await openClient({ ...common, context: found.name }, shell.env, note)
-    : await openAnonymousClient(found.context, common, note);
-  await openScreen({ client, contextName: found.name, unsaved: found, note, ...shown });
+  const { common, note, shell } = context;
+  const { contexts } = await new ContextStore().read();
+  const [contextName] = Object.entries(contexts).find(([, each]) => leadsTo(each, url)) ?? [];
+  if (contextName === undefined) {
+    return await openOnWelcome(context, { ...shown, target: { ...shown.target, url } });
+  }
+
+  await using client = await openClient({ ...common, context: contextName }, shell.env, note);
+  await openScreen({ client, contextName, note, ...shown });
 }
 
-interface FoundContext extends NamedContext {
-  readonly isSaved: boolean;
-}
-
-/**
- * Looks for a node at the address where `chasqui up` would start one, and returns its context.
- * Undefined if none runs there.
- */
-async function findNode(context: CommandContext): Promise<FoundContext | undefined> {
-  const { common, shell } = context;
+/** The address where `chasqui up` would start a node, if one runs there. */
+async function findNode(context: CommandContext): Promise<string | undefined> {
   const isFixedRest = (address: string) => /^https?:.*:[1-9]\d*$/.test(address);
   const url = localPlan(context).settings.listen.find(isFixedRest);
-  if (url === undefined || !(await isRunning({ nodes: [url] }))) {
-    return undefined;
-  }
-
-  const store = new ContextStore();
-  const { contexts } = await store.read();
-  const saved = Object.entries(contexts).find(([, each]) => leadsTo(each, url));
-  if (saved !== undefined) {
-    return { name: saved[0], context: saved[1], isSaved: true };
-  }
-  return { ...(await contextOf({ ...common, url }, shell.env, store)), isSaved: false };
+  return url !== undefined && (await isRunning({ nodes: [url] })) ? url : undefined;
 }
 
 /** Opens the terminal UI on the selected connection. The UI asks for a login if needed. */
 async function openOnContext(context: CommandContext, shown: ScreenFlags): Promise<void> {
   const { common, note, shell } = context;
-  const unsaved = await contextOf(common, shell.env, new ContextStore());
-  const logInAsOwner = await ownerHere(unsaved, context);
+  const selected = await contextOf(common, shell.env, new ContextStore());
+  const { refreshToken, accessToken } = selected.context;
+  const logInAsOwner = await ownerHere(selected, context);
   // Log in first: a client that is created without a session never picks one up later.
-  if (unsaved.context.refreshToken === undefined) {
+  if (refreshToken === undefined) {
     await logInAsOwner?.().catch(() => {});
   }
+
   const client = await context.client();
-  const contextName = client.context ?? unsaved.name;
-  await openScreen({ client, contextName, logInAsOwner, unsaved, note, ...shown });
+  const contextName = client.context ?? selected.name;
+  const hasNoLogin = !(refreshToken || accessToken || logInAsOwner || hasToken(context));
+  await openScreen({ client, contextName, logInAsOwner, hasNoLogin, note, ...shown });
 }
 
 /**
@@ -161,24 +159,12 @@ async function ownerHere(
   return await ownerOf(saved, localPlan(context).settings.data, context);
 }
 
-/**
- * Opens the terminal UI on the list of saved connections, where the user can choose or add a
- * broker.
- */
-async function openOnContexts(
-  { common, note, shell }: CommandContext,
-  shown: ScreenFlags,
-): Promise<void> {
-  const unsaved = await contextOf(common, shell.env, new ContextStore());
-  await using client = await openAnonymousClient(unsaved.context, common, note);
-  await openScreen({
-    client,
-    contextName: unsaved.name,
-    unsaved,
-    note,
-    ...shown,
-    view: 'contexts',
-  });
+/** Opens the terminal UI on the welcome, which checks the given address or asks for one. */
+async function openOnWelcome({ common, note }: CommandContext, shown: ScreenFlags): Promise<void> {
+  // A screen needs a client. This one is closed, so it reaches no broker that the user did not name.
+  const client = await openAnonymousClient({ nodes: [defaultUrl] }, common, note);
+  await client.close();
+  await openScreen({ client, contextName: '', hasNoLogin: true, note, ...shown });
 }
 
 /**

@@ -35,6 +35,8 @@ export interface FormSpec {
   readonly values?: Values;
   /** The field in which the cursor starts. */
   readonly focus?: string | undefined;
+  /** An error about the start values. */
+  readonly error?: string | undefined;
   /** Whether text that is left with Esc comes back when the same form is opened again. */
   readonly keepsDraft?: boolean;
   /** Returns the shell command for these values. It may throw while they are incomplete. */
@@ -94,6 +96,7 @@ class Form implements Pane {
   constructor(screen: Screen, spec: FormSpec) {
     this.#screen = screen;
     this.#spec = spec;
+    this.#error = spec.error;
     const draft = screen.keep(drafts).get(this.#draftKey);
     for (const field of spec.fields) {
       const value = draft?.[field.name] ?? this.#initial(field);

@@ -1,6 +1,6 @@
 import type { ListWindow } from '../../operations/lists-and-totals.ts';
 import { thousandsText } from '../../text/numbers.ts';
-import { errorText, isLoggedOut } from '../broker-connection.ts';
+import { errorText } from '../broker-connection.ts';
 import { ask } from '../dialogs/question.ts';
 import { type Action, moveActions, type Pane, reactionMs } from '../page.ts';
 import type { PollCall, Reading } from '../polls.ts';
@@ -121,8 +121,6 @@ export class List<Row> implements Pane {
    */
   #jumpedAt = -Infinity;
   readonly #marks = new Set<string>();
-  /** The user who set the marks. */
-  #marker: string | undefined;
 
   constructor(screen: Screen, spec: ListSpec<Row>) {
     this.#screen = screen;
@@ -331,7 +329,6 @@ export class List<Row> implements Pane {
       this.#take(noRows);
       this.#reload('first');
     }
-    this.#checkMarker();
     const reading = this.#read();
     const { value, error, isLoading } = reading;
     // A target is looked up only in a fresh answer: the row may just have been created.
@@ -350,27 +347,6 @@ export class List<Row> implements Pane {
       this.#index = end === 'first' ? 0 : Math.max(0, this.#window.items.length - 1);
     }
     return reading;
-  }
-
-  /**
-   * Drops the marks if the user has changed. A login from a shell can do that without a new
-   * connection.
-   */
-  #checkMarker(): void {
-    if (this.#marks.size === 0) {
-      this.#marker = undefined;
-      return;
-    }
-    const { value, error } = this.#screen.read('marker', (call) =>
-      this.#screen.client.users.me(call),
-    );
-    this.#marker ??= value?.username;
-    if (value !== undefined && value.username !== this.#marker) {
-      this.unmarkAll();
-    }
-    if (error !== undefined && isLoggedOut(error)) {
-      this.unmarkAll();
-    }
   }
 
   /**

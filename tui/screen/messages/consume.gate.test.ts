@@ -42,7 +42,9 @@ test('quitting or another context gives back the held messages, and one that arr
   withOrders(2, async (ui, client) => {
     await ui.press('C<enter>');
     await ui.until(/2 held/);
-    await ui.screen.connect({ client, contextName: 'other' });
+    const { screen } = ui;
+    screen.connect({ client, contextName: 'other' }, screen.view);
+    await screen.disconnect();
     await assertUntouched(client, 2);
     await ui.press('C<enter>');
     await ui.until(/2 held/);

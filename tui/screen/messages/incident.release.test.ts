@@ -57,7 +57,7 @@ test('marks end with a change of queue, tab, context or user', () =>
     await mark();
     assert.not.match(await ui.press('lh'), 'marked');
     await mark();
-    ui.screen.connect({ client, contextName: 'another' });
+    ui.screen.connect({ client, contextName: 'another' }, ui.screen.view);
     assert.not.match(await ui.press(''), 'marked');
     await mark();
     const me = await client.users.me();

@@ -58,7 +58,6 @@ export const leasesOf = (screen: Screen): Leases => new Leases(screen);
  */
 export class Leases {
   readonly #screen: Screen;
-  /** The connection that holds the leases. The screen may have gone on to another. */
   readonly #connection: BrokerConnection;
   /** The received messages by lease token, oldest first. */
   readonly #held = new Map<string, HeldMessage>();

@@ -175,7 +175,7 @@ function listen(
  * Shows this process's stderr in the status line and the log, because it would tear the screen.
  * Returns the undo.
  */
-function holdStderr({ screen: { activity } }: ScreenSession): () => void {
+function holdStderr(session: ScreenSession): () => void {
   if (!stderr.isTTY) {
     return () => {};
   }
@@ -184,6 +184,7 @@ function holdStderr({ screen: { activity } }: ScreenSession): () => void {
     const text = Buffer.from(chunk).toString().trim();
     const done = rest.at(-1);
     if (text !== '') {
+      const { activity } = session.screen;
       activity.notify(text);
       activity.record({ tone: 'note', text });
     }

@@ -47,7 +47,6 @@ export function detailsOf({ frame }: TestScreen): string {
  */
 export class TestScreen implements AsyncDisposable {
   readonly session: ScreenSession;
-  readonly screen: Screen;
   readonly copied: string[] = [];
   copyResult: CopyResult = 'copied';
   quitReason: string | undefined;
@@ -88,12 +87,15 @@ export class TestScreen implements AsyncDisposable {
     this.session = new ScreenSession(setup.views ?? views, options, terminal, (frame) => {
       this.frame = frame;
     });
-    this.screen = this.session.screen;
     if (setup.isSteady) {
       makeSteady(this.screen);
     }
     this.screen.size = { width: 120, height: 40 };
     this.session.update();
+  }
+
+  get screen(): Screen {
+    return this.session.screen;
   }
 
   /** The text that Ink draws for the latest frame. */

@@ -4,6 +4,7 @@ import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { withNodeAndClient } from '../../../client/test/with-node.ts';
 import { password, withCommands } from '../../../commands/test/with-commands.ts';
+import { withTlsCommands } from '../../../commands/test/with-tls-commands.ts';
 import { isLoggedOut } from '../../broker-connection.ts';
 import { type Setup, TestScreen, withScreen } from '../../test/with-screen.ts';
 
@@ -26,16 +27,13 @@ test('Enter connects only this screen, and U makes a context the default of shel
       assert.match(await ui.press('d'), 'This screen uses ana.');
       assert.match(await ui.press('jd<down><enter>'), 'Type bob to confirm.');
       assert.match(
-        await ui.press(`<escape>1cours<enter>6cother<tab>${url}<enter><enter>`),
-        /You are not logged in to other.*▸ Log in.*Register/s,
+        await ui.press(`<escape>1cours<enter>6c<escape>c${url}<tab><tab>other<enter>`),
+        /Welcome to Chasqui.*not encrypted.*▸ Log in.*Register/s,
       );
       assert.match(await ui.press(`<down><enter>carla<tab>${password}<enter>`), /│ ✖ /);
       assert.match(await ui.press(`${password}<enter>1y`), /^ chasqui carla@other .*▸ +theirs/s);
       assert.equal([ui.copied, await shellContext()], [['theirs'], 'ana']);
-      assert.match(
-        await ui.press('@'),
-        /login carla --context other.*register carla.*queue create ours/s,
-      );
+      assert.match(await ui.press('@'), /login carla --context other.*register carla(?!.*ours)/s);
       assert.match(await ui.press('6GUOc<tab>y<enter>'), /^ chasqui {2}carla@other {2}protected/);
       assert.is(await shellContext(), 'other');
       assert.match(await ui.press(':context go ana<enter>1'), /^ chasqui ana .*▸ +ours/s);
@@ -72,9 +70,8 @@ test('a login as another user gets a context of its own, with the same protectio
 const withWelcome = (body: (ui: TestScreen) => Promise<void>, setup: Setup = {}) =>
   withCommands(async ({ url }) => {
     await using client = await connect({ nodes: url });
-    const unsaved = { name: new URL(url).host, context: { nodes: [url] } };
-    await using ui = new TestScreen(client, { contextName: unsaved.name, unsaved, ...setup });
-    await ui.until(/Welcome to Chasqui/);
+    await using ui = new TestScreen(client, { hasNoLogin: true, target: { url }, ...setup });
+    await ui.until(/▸ Log in/);
     await body(ui);
   });
 
@@ -87,7 +84,7 @@ test('before a login, the screen shows only a welcome, whichever view was asked 
         assert.not.match(text, /✖|token|Queues|0 home/);
       }
       assert.is(ui.text.match(/127\.0\.0\.1/g)?.length, 1, 'the address stands once');
-      assert.match(await ui.resize(60, 16), /Your messages.*Use another broker/s);
+      assert.match(await ui.resize(60, 16), /▸ Log in.*Use another broker.*Saved contexts/s);
     },
     { view: 'queues' },
   ));
@@ -103,9 +100,32 @@ test('the welcome logs in, and saves the connection without making it the defaul
 test('the welcome registers a user, and leads to the other brokers and back', () =>
   withWelcome(async (ui) => {
     assert.match(await ui.press('G<enter>'), /\[6 contexts\].*ana/s);
-    assert.match(await ui.press('0'), '▸ Log in');
-    const text = await ui.press(`<down><enter>carla<tab>${password}<tab>${password}<enter>`);
+    assert.not.match(ui.text, '✖');
+    await ui.press('0');
+    assert.match(await ui.press('<down><enter>Ana María<tab><enter>'), /┃ Ana María.*"Ana-Maria"/s);
+    const text = await ui.press(`<ctrl-u>carla<tab>${password}<tab>${password}<enter>`);
     assert.match(text, /carla@.*● live.*\[0 home\]/s);
+  }));
+
+test('the welcome asks for the address, then for the CA, and saves both only with the login', () =>
+  withTlsCommands(async ({ url, run }) => {
+    const { host } = new URL(url);
+    const client = await connect({ nodes: url });
+    await client.close();
+    await using given = new TestScreen(client, { hasNoLogin: true, target: { url: host } });
+    assert.is((await given.until(/CA file ┃.*An unknown CA signed/s)).match(/✖/g)?.length, 1);
+
+    await using ui = new TestScreen(client, { hasNoLogin: true });
+    assert.not.match(await ui.until(/Welcome to Chasqui.*Address ┃/s), /✖|127\.0/);
+    assert.match(await ui.press(`${host}/docs<enter>`), /CA file ┃.*An unknown CA signed/s);
+    assert.match(await ui.press('~/ca.pem<enter>'), `${url} (TLS)`);
+    assert.equal((await run('context ls')).rows, []);
+
+    assert.match(
+      await ui.press(`<enter>Ana<tab>${password}<enter>`),
+      `chasqui ana@${host}  ● live`,
+    );
+    assert.is((await run('whoami')).rows[0].username, 'ana');
   }));
 
 test('L ends the session at the node after giving messages back, and the screen offers to log in', () =>
@@ -128,7 +148,7 @@ test('the first admin can set a password before logging out, and is not logged i
   withScreen({}, async (_, client, { url }) => {
     let ownerLogins = 0;
     const logInAsOwner = async () => void ownerLogins++;
-    await using ui = new TestScreen(client, { logInAsOwner, startedHere: 'node' });
+    await using ui = new TestScreen(client, { logInAsOwner, startedHere: 'node', target: { url } });
     assert.match(
       await ui.press(':logout<enter>'),
       /first admin has no\W+password.*▸ Stay logged in/s,

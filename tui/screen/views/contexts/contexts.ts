@@ -5,34 +5,34 @@ import {
   markOfContext,
 } from '../../../operations/saved-contexts.ts';
 import { isLoggedOut } from '../../broker-connection.ts';
-import { ask } from '../../dialogs/question.ts';
 import { nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { type Action, withSpare } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { overviewPane } from '../home/overview-pane.ts';
-import { connectTo, loginChoices, openLogin } from './log-in.ts';
-import { welcomeWatcher } from './welcome.ts';
+import { connectTo, openLogin } from './log-in.ts';
+import { openWelcome } from './welcome.ts';
 
 export const contextsView: ScreenView = {
   name: 'contexts',
   open: (screen) => {
     const list = contextList(screen);
     return {
-      layout: (area) =>
-        withSpare([[list, area]], Math.max(8, list.rows.length + 3), overviewPane(screen)),
+      layout: (area) => {
+        const overview = screen.connection.isLoggedOut ? undefined : overviewPane(screen);
+        return withSpare([[list, area]], Math.max(8, list.rows.length + 3), overview);
+      },
       select: (name) => list.select(name),
     };
   },
-  watch: (screen) => screen.keep(welcomeWatcher)(),
   commands: (screen, typed) => [
     addAction(screen),
-    { name: 'login', label: 'log in', run: () => openLogin(screen, shownName(screen)) },
+    { name: 'login', label: 'log in', run: () => logInHere(screen, false) },
     {
       name: 'register',
       label: 'create an account',
-      run: () => openLogin(screen, shownName(screen), true),
+      run: () => logInHere(screen, true),
     },
     ...(typed === '' ? [] : (screen.read('palette contexts', saved).value ?? [])).flatMap(
       (context) =>
@@ -46,6 +46,14 @@ export const contextsView: ScreenView = {
 const saved = async () =>
   (await listContexts(new ContextStore())).toSorted((a, b) => a.name.localeCompare(b.name));
 const shownName = ({ connection }: Screen): string => connection.broker.contextName;
+
+/** Opens the login at this screen's broker. The welcome checks one that is not saved yet. */
+function logInHere(screen: Screen, isNew: boolean): unknown {
+  const target = screen.connection.loginTarget;
+  const { context, url, ca } = target;
+  const isSaved = context !== undefined && url === undefined;
+  return isSaved ? openLogin(screen, { context, ca }, { isNew }) : openWelcome(screen, target);
+}
 
 function contextList(screen: Screen): List<ListedContext> {
   const joined = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(', ');
@@ -97,29 +105,23 @@ function contextList(screen: Screen): List<ListedContext> {
 /** Contexts are files on this machine, so they can be changed while no broker answers. */
 const local = ({ options }: Screen) => ({ changes: options.isReadOnly === true, inFooter: true });
 
-const addAction = (screen: Screen): Action =>
-  verbAction(screen, {
-    ...local(screen),
-    verb: 'context add',
-    label: 'add',
-    form: {},
-    onDone: (_, { context }) => screen.show('contexts', context?.trim()),
-  });
+const addAction = (screen: Screen): Action => ({
+  ...local(screen),
+  name: 'context add',
+  label: 'add',
+  run: () => openWelcome(screen),
+});
 
 function contextActions(
   screen: Screen,
-  { name, current, protected: isProtected = false }: ListedContext,
+  { name, current, loggedIn, protected: isProtected = false }: ListedContext,
 ): Action[] {
   const common = { ...local(screen), values: { context: name } };
-  const askToLogIn = () =>
-    ask(screen, {
-      title: 'Connect',
-      text: `You are not logged in to ${name}.`,
-      answers: loginChoices(screen, name),
-    });
   const go: Action['run'] = (signal) =>
     connectTo(screen, name, signal).catch((error: unknown) =>
-      isLoggedOut(error) ? askToLogIn() : Promise.reject(error),
+      !signal.aborted && (isLoggedOut(error) || !loggedIn)
+        ? openWelcome(screen, { context: name })
+        : Promise.reject(error),
     );
   const showMark = async (): Promise<void> => {
     screen.connection.mark = await markOfContext(shownName(screen));
@@ -150,6 +152,6 @@ function contextActions(
       refusal:
         name === shownName(screen) && `This screen uses ${name}. Connect to another context first.`,
     }),
-    { name: 'login', label: 'log in', run: () => openLogin(screen, name) },
+    { name: 'login', label: 'log in', run: () => openLogin(screen, { context: name }) },
   ];
 }

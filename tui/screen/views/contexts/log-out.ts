@@ -1,4 +1,6 @@
+import type { VerbOutcome } from '../../../commands/verb.ts';
 import { writeCommand } from '../../../text/command-line.ts';
+import { errorText } from '../../broker-connection.ts';
 import { ask, declining } from '../../dialogs/question.ts';
 import type { Action } from '../../page.ts';
 import { runVerb } from '../../run-verb.ts';
@@ -58,18 +60,17 @@ async function askToLogOut(screen: Screen, signal: AbortSignal): Promise<void> {
 
 async function logOut(screen: Screen, signal: AbortSignal): Promise<void> {
   // Without `logInAsOwner`, the screen does not log in again by itself.
-  const broker = {
-    ...screen.connection.broker,
-    mark: screen.connection.mark,
-    logInAsOwner: undefined,
-  };
+  const broker = { ...screen.connection.markedBroker, logInAsOwner: undefined };
   // Received messages and the demo's queues can be given back only while the session lasts.
-  await screen.connect(broker);
+  const leaving = screen.connect(broker, screen.view);
+  await screen.disconnect();
 
-  // The second connection has none of the user's data, and the next user starts on home.
-  const onDone = () => {
-    screen.view = undefined;
-    return screen.connect(broker);
+  const onDone = ({ sentence }: VerbOutcome) => {
+    const target = leaving.connection.loginTarget;
+    const next = leaving.connect({ ...broker, target, hasNoLogin: true });
+    next.activity.tell('ok', sentence);
   };
-  await runVerb(screen, { verb: 'logout', label: 'log out', onDone }, signal);
+  await runVerb(leaving, { verb: 'logout', label: 'log out', onDone }, signal).catch(
+    (error: unknown) => leaving.activity.tell('error', errorText(error)),
+  );
 }

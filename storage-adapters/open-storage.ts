@@ -3,7 +3,7 @@ import type { StorageOptions } from './dialects/dialect.ts';
 import { MysqlServer } from './dialects/mysql-server.ts';
 import { PostgresServer } from './dialects/postgres-server.ts';
 import { ReadOnlySqlite } from './dialects/read-only-sqlite.ts';
-import { parseServerAddress, type ServerAddress } from './dialects/server-address.ts';
+import { parseServerAddress } from './dialects/server-address.ts';
 import { ServerDialect } from './dialects/server-dialect.ts';
 import { SqliteDialect } from './dialects/sqlite.ts';
 import { requireDatabase } from './dialects/sqlite-connection.ts';
@@ -14,13 +14,19 @@ import type { StorageAdapter } from './storage-adapter.ts';
 
 type Create = (rest: string, options: StorageOptions) => StorageAdapter;
 
+const postgres = { port: 5432, Server: PostgresServer };
+const mysql = { port: 3306, Server: MysqlServer };
+const servers = {
+  'postgres:': postgres,
+  'postgresql:': postgres,
+  'mysql:': mysql,
+  'mariadb:': mysql,
+};
+
 const schemes: Record<string, Create> = {
   'memory:': openMemory,
   'sqlite:': openSqlite,
-  'postgres:': inServer('postgres:', 5432, PostgresServer),
-  'postgresql:': inServer('postgresql:', 5432, PostgresServer),
-  'mysql:': inServer('mysql:', 3306, MysqlServer),
-  'mariadb:': inServer('mariadb:', 3306, MysqlServer),
+  ...Object.fromEntries(Object.keys(servers).map((scheme) => [scheme, inServer(scheme)])),
 };
 
 /**
@@ -69,13 +75,19 @@ function openSqlite(path: string, { mustExist, readOnly }: StorageOptions): Stor
   return new KnexStorageAdapter(readOnly ? new ReadOnlySqlite(path) : new SqliteDialect(path));
 }
 
-function inServer(
-  scheme: string,
-  port: number,
-  Server: new (address: ServerAddress, options: StorageOptions) => DatabaseServer,
-): Create {
-  return (rest, options) => {
-    const server = new Server(parseServerAddress(scheme, rest, port), options);
-    return new KnexStorageAdapter(new ServerDialect(server, options));
-  };
+function inServer(scheme: string): Create {
+  return (rest, options) =>
+    new KnexStorageAdapter(new ServerDialect(serverOf(scheme + rest, options), options));
+}
+
+/** The server of a database URL, not yet connected. `database` replaces the URL's database. */
+export function serverOf(
+  url: string,
+  options: StorageOptions = {},
+  database?: string,
+): DatabaseServer {
+  const scheme = url.slice(0, url.indexOf(':') + 1) as keyof typeof servers;
+  const { port, Server } = servers[scheme];
+  const address = parseServerAddress(scheme, url.slice(scheme.length), port);
+  return new Server({ ...address, database: database ?? address.database }, options);
 }

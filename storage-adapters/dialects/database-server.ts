@@ -28,6 +28,8 @@ export const sessionTimeoutSeconds = 25;
 export const lockTimeoutSeconds = 5;
 /** The time that a server gets to answer the end of a session. */
 const closeMs = 1_000;
+/** The longest name of a new database. PostgreSQL silently cuts a longer one. */
+export const nameBytesMax = 63;
 
 export interface Outcome {
   readonly rows: SqlRow[];
@@ -243,6 +245,24 @@ export abstract class DatabaseServer {
   abstract readLockHolder(connection: ServerConnection): Promise<number | undefined>;
   /** Kills a database session of the same user. */
   abstract endSession(connection: ServerConnection, session: number): Promise<void>;
+
+  /** The databases that a server has from its installation, and that any user may connect to. */
+  abstract readonly systemDatabases: readonly string[];
+  /** SQL that creates the store's database. */
+  abstract readonly createDatabaseSql: string;
+  /** Reads which SQL an administrator must run after `createDatabaseSql`, such as a grant. */
+  readSetUpSql?(connection: ServerConnection): Promise<string[]>;
+
+  /** Throws `invalid` unless a new database can have the store's name. */
+  requireValidName(): void {
+    const { database } = this.address;
+    if (Buffer.byteLength(database) > nameBytesMax || /\p{C}/u.test(database)) {
+      throw new StorageError(
+        'invalid',
+        `A database cannot be called ${JSON.stringify(database)}: choose a name of at most ${nameBytesMax} bytes, without control characters.`,
+      );
+    }
+  }
 
   /** Reads the names of the database's tables. */
   async readTables(connection: ServerConnection): Promise<string[]> {

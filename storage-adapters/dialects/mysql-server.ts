@@ -8,6 +8,7 @@ import {
   DatabaseServer,
   type DriverSession,
   lockTimeoutSeconds,
+  nameBytesMax,
   type ServerConnection,
   type ServerSettings,
   sessionTimeoutSeconds,
@@ -20,6 +21,7 @@ import { serverError } from './server-errors.ts';
  * queue with millions of individually tracked messages.
  */
 const packetBytesMin = 64 * 1024 * 1024;
+const raisePacketSize = `SET GLOBAL max_allowed_packet = ${packetBytesMin}`;
 
 /**
  * Settings of every session, whatever defaults the server has.
@@ -69,6 +71,8 @@ interface ReportedDurability {
   readonly sync_binlog: number;
 }
 
+const quoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
+
 /** MySQL 8 or MariaDB. Both understand all the SQL that the store uses. */
 export class MysqlServer extends DatabaseServer {
   readonly beginWrite = 'start transaction read write';
@@ -82,6 +86,8 @@ export class MysqlServer extends DatabaseServer {
     'select sum(data_length + index_length) as "bytes" from information_schema.tables where table_schema = database()';
   protected readonly tablesQuery =
     'select table_name as "name" from information_schema.tables where table_schema = database()';
+  readonly systemDatabases = ['information_schema'];
+  readonly createDatabaseSql = `CREATE DATABASE IF NOT EXISTS ${quoted(this.address.database)}`;
 
   protected knexConfig(tls: TlsOptions | undefined): Knex.Config {
     return {
@@ -123,7 +129,7 @@ export class MysqlServer extends DatabaseServer {
     }
     if (packetBytes < packetBytesMin) {
       throw this.unfit(
-        `has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more. As the database's root user, run: SET GLOBAL max_allowed_packet = ${packetBytesMin}; To keep that after a restart, write max_allowed_packet=64M under [mysqld] in the server's settings, such as /etc/mysql/conf.d/chasqui.cnf`,
+        `has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more. As the database's root user, run: ${raisePacketSize}; To keep that after a restart, write max_allowed_packet=64M under [mysqld] in the server's settings, such as /etc/mysql/conf.d/chasqui.cnf`,
       );
     }
   }
@@ -136,6 +142,30 @@ export class MysqlServer extends DatabaseServer {
       [],
     );
     return durabilityOf(rows[0] as unknown as ReportedDurability);
+  }
+
+  override async readSetUpSql(connection: ServerConnection): Promise<string[]> {
+    const { rows } = await connection.run(
+      'select current_user() as "account", @@global.max_allowed_packet as "packetBytes"',
+      [],
+    );
+    const { account, packetBytes } = rows[0] as { account: string; packetBytes: number };
+    const userAndHost = account.split(/@(?=[^@]*$)/);
+
+    const database = await this.#readGrantName(connection);
+    const grant = `GRANT ALL ON ${quoted(database)}.* TO ${userAndHost.map(quoted).join('@')}`;
+    return packetBytes < packetBytesMin ? [grant, raisePacketSize] : [grant];
+  }
+
+  /**
+   * Reads how a grant names the database. `_` and `%` are wildcards there, unless MySQL has
+   * `partial_revokes`. Their escapes count towards the length of the name.
+   */
+  async #readGrantName(connection: ServerConnection): Promise<string> {
+    const { rows } = await connection.run("show global variables like 'partial_revokes'", []);
+    const { database } = this.address;
+    const escaped = database.replace(/[\\_%]/g, '\\$&');
+    return rows[0]?.Value === 'ON' || escaped.length > nameBytesMax ? database : escaped;
   }
 
   async takeLock(connection: ServerConnection): Promise<boolean> {

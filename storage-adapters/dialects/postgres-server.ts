@@ -198,6 +198,8 @@ interface Reported {
   readonly readOnly: string;
 }
 
+const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
 export class PostgresServer extends DatabaseServer {
   readonly beginWrite = 'begin isolation level read committed read write';
   readonly beginRead = 'begin isolation level repeatable read read only';
@@ -209,6 +211,9 @@ export class PostgresServer extends DatabaseServer {
   readonly sizeQuery = 'select pg_database_size(current_database()) as "bytes"';
   protected readonly tablesQuery =
     'select tablename::text as "name" from pg_tables where schemaname = current_schema()';
+  readonly systemDatabases = ['postgres', 'template1'];
+  readonly createDatabaseSql =
+    `CREATE DATABASE ${quoted(this.address.database)} OWNER ${quoted(this.address.user)}`;
 
   protected knexConfig(tls: ConnectionOptions | undefined): Knex.Config {
     const connection = async () => {

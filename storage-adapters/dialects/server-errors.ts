@@ -175,6 +175,12 @@ export function isRetryable(error: unknown): error is ServerError {
   return error instanceof ServerError && (error.kind === 'lost' || error.kind === 'temporary');
 }
 
+/** Whether the server refused a database or a statement because the user lacks a privilege. */
+export function isDenied(error: unknown): boolean {
+  const cause = error instanceof ServerError ? (error.cause as DriverError | undefined) : undefined;
+  return cause?.code === '42501' || cause?.errno === 1044;
+}
+
 /** Converts the error that ends a call. Only the kind `damaged` puts the stored data in doubt. */
 export function storageError(error: unknown): StorageError {
   if (error instanceof StorageError) {

@@ -35,7 +35,7 @@ export type { GroupMessages } from './resources/group-messages.ts';
 export type { Groups } from './resources/groups.ts';
 export { endText } from './resources/results.ts';
 export { backoffMs } from './transport/backoff.ts';
-export { isWildcard, parseNodeAddress } from './transport/node-address.ts';
+export { isLoopback, isWildcard, parseNodeAddress } from './transport/node-address.ts';
 export type { LearnedNodes } from './transport/node-list.ts';
 export { repeatIfLost } from './transport/repeat-if-lost.ts';
 export { after, sleep, unlessAborted } from './transport/timers.ts';

@@ -47,7 +47,10 @@ export class OptionPlaces {
     let entries = Object.entries(options);
 
     if (Object.keys(nodeOptions).every((key) => key in options)) {
-      blocks.push('This command takes all [settings of a node](#settings-of-a-node) as options.');
+      const exception = 'nodes' in options ? ', except those that `--nodes` refuses' : '';
+      blocks.push(
+        `This command takes all [settings of a node](#settings-of-a-node) as options${exception}.`,
+      );
       entries = entries.filter(([key]) => !(key in nodeOptions));
     }
 

@@ -65,7 +65,7 @@ export function isLoopback({ origin }: Pick<NodeAddress, 'origin'>): boolean {
 }
 
 /** Whether the address stands for any host or any port, and so does not say how to reach a node. */
-export function isWildcard({ origin }: NodeAddress): boolean {
+export function isWildcard({ origin }: Pick<NodeAddress, 'origin'>): boolean {
   const { hostname, port } = new URL(origin);
   return hostname === '0.0.0.0' || hostname === '[::]' || port === '0';
 }

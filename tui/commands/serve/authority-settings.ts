@@ -1,4 +1,5 @@
 // The settings of a node that name a CA. Each takes a file or PEM text.
+import { isDatabaseUrl } from '../../../proto/text/database-url.ts';
 import { brokenPemText, certificatesOf, isPemText } from '../../../proto/text/pem-text.ts';
 import { optionName } from '../../text/option-text.ts';
 import { usageError } from '../command-error.ts';
@@ -8,7 +9,6 @@ import { type Env, fromHome } from './node-variables.ts';
 export const storeCaVariable = 'CHASQUI_NODE_STORE_CA';
 
 const authorityOptions = ['tlsCa', 'peerCa', 'mqttClientCa'];
-const serverUrl = /^(?:postgres|postgresql|mysql|mariadb):/;
 
 /** Checks PEM text that was given in place of a file. @throws CommandError `usage` */
 export function parsePemOption(key: string, text: string): string {
@@ -33,7 +33,7 @@ function parseCertificates(setting: string, text: string): string {
  */
 export function withStoreCa(store: string, env: Env): string {
   const given = env[storeCaVariable];
-  if (!given || !serverUrl.test(store)) {
+  if (!given || !isDatabaseUrl(store)) {
     return store;
   }
   if (/[?&]ssl[-_]?(?:mode=disable|=false)/i.test(store)) {

@@ -1,6 +1,7 @@
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { text } from '../print/view.ts';
+import { advertiseWarning } from './certificate-hosts.ts';
 import { followParent } from './follow-parent.ts';
 import { defaultStoreWarning, nodeSettings, nodeVariables } from './node-options.ts';
 import { configLine, configRows } from './print-config.ts';
@@ -43,10 +44,8 @@ export const serve = defineCommand({
       nodeVariables(options, context.shell.env),
       options.localAdmin,
     );
-    const warning = defaultStoreWarning(options, context.shell.env);
-    if (warning !== undefined) {
-      context.note(warning);
-    }
+    const warnings = [defaultStoreWarning(options, context.shell.env), advertiseWarning(settings)];
+    warnings.filter((warning) => warning !== undefined).forEach(context.note);
 
     const parent = options.stopWithParent ? followParent() : undefined;
     // The parent is `chasqui up`.

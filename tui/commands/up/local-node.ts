@@ -34,6 +34,11 @@ export async function findLocalNode(
   return (await pollUntil(isDecided, { deadlineMs: startingMs, signal }))?.node;
 }
 
+/** Whether a node of a local cluster is ready. Its data directory has its CA certificate. */
+export async function isNodeReady(node: { address: string; data: string }): Promise<boolean> {
+  return isReady(node.address, (await readNote(node.data))?.ca);
+}
+
 /** Whether a node is ready at this address. `ca` is its CA certificate, as PEM. */
 export async function isReady(address: string, ca?: string): Promise<boolean> {
   const { get } = address.startsWith('https:')

@@ -1,7 +1,16 @@
 import { type CommandContext, defineCommand } from '../command.ts';
 import { flag, integer } from '../option.ts';
 import { text } from '../print/view.ts';
-import { defaultStoreWarning, nodeVariables, refuseOtherStore } from '../serve/node-options.ts';
+import { advertiseWarning } from '../serve/certificate-hosts.ts';
+import { usesSqlite } from '../serve/cluster-stores.ts';
+import {
+  defaultStoreWarning,
+  type NodeOptions,
+  nodeVariables,
+  refuseOtherStore,
+  storePlace,
+} from '../serve/node-options.ts';
+import { type Env, variableName } from '../serve/node-variables.ts';
 import { runNode, type Serving } from '../serve/run-node.ts';
 import { announceOwnNode, noteServing, servingText } from '../serve/serving-text.ts';
 import { withAllSettings } from '../serve/setting-rows.ts';
@@ -9,7 +18,7 @@ import { hasScreen } from '../shell/shell.ts';
 import { noMouse } from '../ui/open-screen.ts';
 import { findRunningCluster } from './cluster/attach-cluster.ts';
 import { type ClusterRow, clusterText } from './cluster/local-cluster-text.ts';
-import { nodesMax, planCluster } from './cluster/plan-cluster.ts';
+import { nodesMax, planCluster, refusedSettingsHelp } from './cluster/plan-cluster.ts';
 import { upAttached, upCluster } from './cluster/up-cluster.ts';
 import { contextForUp, saveLocalContext } from './local-context.ts';
 import { findLocalNode } from './local-node.ts';
@@ -24,6 +33,8 @@ export const up = defineCommand({
     'Without --listen, MQTT clients connect to mqtt://127.0.0.1:1883. If that port is taken, up shows the one it uses instead.',
     'The command saves the context local, in which you are logged in as admin. If another running broker has that context, the new one is named local-2, and so on. A cluster does not reuse the context of another broker, even of a stopped one.',
     '--nodes starts a local cluster with its own ZooKeeper, or with the one in --coordinator. With two nodes, both must store each message before it is confirmed, so sends stop while one is down. A cluster of three keeps working while one node is down.',
+    'With --nodes, --store mysql://…/chasqui gives the nodes the databases chasqui_n1, chasqui_n2 and so on, also in MariaDB or PostgreSQL. up creates them, or prints the SQL if it may not. --listen and --advertise name the ports of n1, and further nodes take the next ports.',
+    refusedSettingsHelp,
     'If ZooKeeper or Java is missing, up names the packages. It installs them only with CHASQUI_INSTALL=yes, as root on Debian.',
   ].join('\n'),
   arguments: {},
@@ -42,19 +53,22 @@ export const up = defineCommand({
     ),
     nodes: integer(`Start this many nodes, n1, n2 and so on, as one cluster; 1 to ${nodesMax}`),
   }),
-  examples: ['chasqui up', 'chasqui up --data ./try-it', 'chasqui up --nodes 3'],
+  examples: [
+    'chasqui up',
+    'chasqui up --data ./try-it',
+    'chasqui up --nodes 3',
+    'chasqui up --nodes 3 --store mysql://chasqui:secret@localhost/chasqui',
+  ],
   client: false,
   view: () =>
     text((row: Serving | ClusterRow) => ('nodes' in row ? clusterText(row) : servingText(row))),
   async *run({ options: { nodes, noMouse, mqttPort, sqs, ...options }, context }) {
+    const warn = (warning: string | undefined) => warning && context.note(warning);
+    warn(defaultStoreWarning(options, context.shell.env));
+
     if (nodes !== undefined) {
-      yield* upCluster(
-        planCluster(nodes, options, nodeVariables(options, context.shell.env), mqttPort, sqs),
-        context,
-        {
-          noMouse,
-        },
-      );
+      const variables = await clusterVariables(options, context);
+      yield* upCluster(planCluster(nodes, options, variables, mqttPort, sqs), context, { noMouse });
       return;
     }
     const { terminal, env } = context.shell;
@@ -74,14 +88,11 @@ export const up = defineCommand({
       await refuseOtherStore(plan.settings);
     }
 
-    const warning = defaultStoreWarning(options, env);
-    if (warning !== undefined) {
-      context.note(warning);
-    }
+    warn(advertiseWarning(plan.settings));
 
     const cluster = await findRunningCluster(data, context);
     if (cluster !== undefined) {
-      yield* upAttached(cluster, { data }, context, { noMouse });
+      yield* upAttached(cluster, { data, store: options.store }, context, { noMouse });
     } else if (hasScreen(context.shell)) {
       await upOnScreen(plan, context, { noMouse });
     } else {
@@ -89,6 +100,24 @@ export const up = defineCommand({
     }
   },
 });
+
+/**
+ * Reads the variables for a local cluster. A cluster on SQLite stays there although a variable names
+ * a store, because that variable may be meant for a single node.
+ */
+async function clusterVariables(options: NodeOptions, context: CommandContext): Promise<Env> {
+  const variables = nodeVariables(options, context.shell.env);
+  const name = variableName('store');
+  const { data } = storePlace(options, variables);
+  if (options.store !== undefined || !variables[name] || !(await usesSqlite(data))) {
+    return variables;
+  }
+
+  context.note(
+    `${name} is not used, because the cluster in ${data} keeps its messages in SQLite. For a new cluster, name another directory with --data.`,
+  );
+  return { ...variables, [name]: undefined };
+}
 
 async function* upInForeground(
   plan: NodePlan,

@@ -1,7 +1,7 @@
 import { isAlive } from '../../../client/internal.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
-import { isReady } from '../local-node.ts';
+import { isNodeReady } from '../local-node.ts';
 import { pollUntil } from '../poll-until.ts';
 import {
   type ClusterClaim,
@@ -66,9 +66,7 @@ async function whenServing(
     if (now === undefined) {
       return 'gone';
     }
-    const ready = await Promise.all(
-      (now.serving?.nodes ?? []).map(({ address }) => isReady(address)),
-    );
+    const ready = await Promise.all((now.serving?.nodes ?? []).map(isNodeReady));
     return ready.includes(true) ? { pid: now.pid, ...now.serving! } : undefined;
   };
   const decided = await pollUntil(isDecided, { deadlineMs: startingMs, signal });

@@ -37,7 +37,11 @@ function given(...names: readonly string[]) {
   const nodes = names.map(() => new FakeNode());
   const members = new ClusterMembers(
     names.map((name, index) => ({
-      settings: { node: name, store: 'sqlite:' } as ServeSettings,
+      settings: {
+        node: name,
+        store: `mysql://ana:hush@db/c_${name}`,
+        listen: nodes[index]!.addresses as readonly string[],
+      } as ServeSettings,
       node: nodes[index]!,
     })),
     {
@@ -60,6 +64,12 @@ test('the exit of a node is reported with its restart command, and the last exit
     `to start it again: ${members.commands.get('n1')}`,
     'n2 is down, and no node is left: no disk',
   ]);
+});
+
+test("the restart command names the node's database, but not its password", () => {
+  const command = given('n1', 'n2').members.commands.get('n2')!;
+  assert.match(command, 'CHASQUI_NODE_STORE=mysql://ana:PASSWORD@db/c_n2 chasqui serve ');
+  assert.not.match(command, 'hush');
 });
 
 test('a node that runs is not started a second time', async () => {

@@ -1,8 +1,11 @@
+import { isDatabaseUrl } from '../../../../proto/text/database-url.ts';
 import type { NodesHere } from '../../../screen/broker-connection.ts';
 import { shellWord } from '../../../text/shell-line.ts';
 import { CommandError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
+import { variableName } from '../../serve/node-variables.ts';
+import { withoutPassword } from '../../storage/without-password.ts';
 import { serveArguments } from '../serve-command.ts';
 import { type ChildNode, startChild } from '../start-child.ts';
 import type { ClusterSecret } from './plan-cluster.ts';
@@ -157,23 +160,39 @@ export class ClusterMembers implements NodesHere {
 }
 
 /**
- * The settings that restart a node at its old addresses. Only MQTT moves if its port has been taken
- * meanwhile.
+ * The settings that restart a node at its old addresses. Only the default MQTT listener moves if
+ * its port has been taken meanwhile.
  */
 function atOldAddresses({ settings, node: { addresses } }: Member): ServeSettings {
+  const mayMove = settings.listen.some((address) => address.endsWith('?fallback'));
   return {
     ...settings,
     listen: addresses.map((address) =>
-      address.startsWith('mqtt:') ? `${address}?fallback` : address,
+      mayMove && address.startsWith('mqtt:') ? `${address}?fallback` : address,
     ),
   };
 }
 
-/** The command line that starts a node with these settings. */
+/** The command line that starts a node with these settings. The user fills in its secrets. */
 function restartCommand(settings: ServeSettings, secret: ClusterSecret): string {
+  const variables: string[] = [];
   const words = ['chasqui', ...serveArguments(settings)];
-  if ('file' in secret) {
-    return [...words, `--cluster-secret-file=${secret.file}`].map(shellWord).join(' ');
+
+  if (isDatabaseUrl(settings.store)) {
+    variables.push(`${variableName('store')}=${shellWord(withPlaceholder(settings.store))}`);
   }
-  return [`${secretVariable}=…`, ...words.map(shellWord)].join(' ');
+  if ('file' in secret) {
+    words.push(`--cluster-secret-file=${secret.file}`);
+  } else {
+    variables.push(`${secretVariable}=…`);
+  }
+
+  return [...variables, ...words.map(shellWord)].join(' ');
+}
+
+/** A database URL with the word `PASSWORD` in place of its password. */
+function withPlaceholder(store: string): string {
+  const hasPassword = /\/\/[^/:]*:[^/]+@/.test(store);
+  const shown = withoutPassword(store);
+  return hasPassword ? shown.replace(/@(?=[^@]*$)/, ':PASSWORD@') : shown;
 }

@@ -17,6 +17,11 @@ export interface NodePlace {
   readonly address: string;
   /** The node's address for MQTT clients. Older versions have none. */
   readonly mqtt?: string | undefined;
+  /** All addresses that the node listens on. Older versions do not write them. */
+  readonly addresses?: readonly string[];
+  readonly advertised?: string | undefined;
+  /** The URL of the node's database, without its password. Undefined for SQLite. */
+  readonly store?: string | undefined;
   readonly pid: number;
   readonly data: string;
 }

@@ -1,5 +1,5 @@
 import { details } from '../../print/view.ts';
-import type { ServingCluster } from './cluster-note.ts';
+import type { NodePlace, ServingCluster } from './cluster-note.ts';
 
 /** The output of `up` for a running cluster. */
 export interface ClusterRow extends ServingCluster {
@@ -11,6 +11,9 @@ export interface ClusterRow extends ServingCluster {
   /** Whether another process had already started the cluster. */
   readonly attached?: boolean;
 }
+
+const addressesText = ({ address, addresses = [address], mqtt }: NodePlace): string =>
+  addresses.filter((one) => one !== mqtt).join(', ');
 
 /** Describes the cluster's addresses and how to connect. */
 export function clusterText({
@@ -25,8 +28,10 @@ export function clusterText({
   const urls = nodes.map(({ address }) => address).join(',');
   return details([
     ['zookeeper', zookeeper?.address ?? coordinator],
-    ...nodes.map(({ name, address }) => [`node ${name}`, address] as const),
+    ...nodes.map((node) => [`node ${node.name}`, addressesText(node)] as const),
     ['mqtt', nodes.flatMap(({ mqtt }) => mqtt ?? []).join(', ') || undefined],
+    ['advertised', nodes.flatMap(({ advertised }) => advertised ?? []).join(', ') || undefined],
+    ...nodes.map(({ name, store }) => [`store ${name}`, store] as const),
     ['data', data],
     [
       'context',

@@ -59,10 +59,20 @@ test('variables count as they do for one node, but for those that only one node 
   );
 });
 
+test("each node's database is named after it, from the option or the variable", () => {
+  const storeOfN2 = (store: string | undefined, variable?: string) => {
+    const env = { ...home, CHASQUI_NODE_STORE: variable };
+    return planCluster(3, { ...none, data: '/d', store }, env).drafts[1]!.store;
+  };
+  assert.is(storeOfN2('mysql://a:b@db/c?socket=/s'), 'mysql://a:b@db/c_n2?socket=/s');
+  assert.is(storeOfN2(undefined, 'postgres://a:b@db/c\n'), 'postgres://a:b@db/c_n2');
+  assert.is(storeOfN2(undefined, 'sqlite:/one.db'), 'sqlite:/d/n2/chasqui.db');
+});
+
 test('contradictory options are a usage error before anything starts', () => {
   const cases: readonly (readonly [number, Partial<NodeOptions>, RegExp])[] = [
     [8, {}, /--nodes: 1 to 7/],
-    [3, { listen: ['http://127.0.0.1:1'] }, /--listen is for one node/],
+    [3, { store: 'sqlite:a.db' }, /--store begins with mysql:/],
     [3, { node: 'a' }, /--node is for one node/],
     [3, { peerCert: 'a.pem' }, /--peer-cert is for one node/],
     [3, { coordinator: 'standalone:' }, /needs a ZooKeeper/],

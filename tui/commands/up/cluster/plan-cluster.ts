@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isDatabaseUrl, nodeDatabaseUrl } from '../../../../proto/text/database-url.ts';
 import { optionName } from '../../../text/option-text.ts';
 import { usageError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
@@ -7,10 +8,11 @@ import {
   nodeOptions,
   nodeSettings,
   type ServeSettings,
+  storePlace,
 } from '../../serve/node-options.ts';
 import { variableName } from '../../serve/node-variables.ts';
 import type { Env } from '../../shell/shell.ts';
-import { localMqttAddress, localSqsAddresses } from '../plan-node.ts';
+import { planAddresses } from './node-addresses.ts';
 
 type Key = keyof NodeOptions;
 
@@ -18,6 +20,10 @@ type Key = keyof NodeOptions;
 export interface ClusterPlan {
   readonly names: readonly string[];
   readonly data: string;
+  /** The URL from which the nodes' databases are named. Undefined for SQLite. */
+  readonly store: string | undefined;
+  /** The nodes' settings for checks before the start. Coordinator and secret may be stand-ins. */
+  readonly drafts: readonly ServeSettings[];
   /** URL of an external ZooKeeper. If undefined, `up` starts one. */
   readonly coordinator: string | undefined;
   /**
@@ -36,14 +42,22 @@ export type ClusterSecret = { readonly file: string } | { readonly value: string
 
 export const nodesMax = 7;
 
-/**
- * Single-node options that `chasqui up --nodes` refuses. Each node gets its own values and listens
- * on loopback only.
- */
+/** The settings that `up --nodes` refuses, because it connects the nodes itself, on loopback. */
 const ofOneNode: readonly Key[] = [
-  ...(['node', 'listen', 'store', 'insecure', 'expectNodes', 'zone'] as const),
+  ...(['node', 'expectNodes', 'zone', 'standby'] as const),
   ...(['peerListen', 'peerAdvertise', 'peerCa', 'peerCert', 'peerKey'] as const),
 ];
+
+/**
+ * The settings that `up --nodes` takes only as options. The variables of a single node must not
+ * open a cluster to the network.
+ */
+const optionsOnly: readonly Key[] = ['listen', 'advertise', 'insecure'];
+
+const flagsText = (keys: readonly Key[]) => keys.map((key) => `--${optionName(key)}`).join(', ');
+
+/** The help's sentences about the settings that `--nodes` does not take. */
+export const refusedSettingsHelp = `--nodes refuses these settings of a single node: ${flagsText(ofOneNode)}. It ignores their variables, and those of ${flagsText(optionsOnly)}.`;
 
 /**
  * Validates the options of `chasqui up --nodes` and derives the settings for a local cluster of
@@ -57,56 +71,78 @@ export function planCluster(
   mqttPort?: number,
   sqs = false,
 ): ClusterPlan {
-  if (count > nodesMax) {
-    throw usageError(`--nodes: 1 to ${nodesMax}.`);
-  }
-  const wrong = ofOneNode.find(
-    (key) => JSON.stringify(typed[key]) !== JSON.stringify(nodeOptions[key].absent),
-  );
-  if (wrong !== undefined) {
-    throw usageError(`--${optionName(wrong)} is for one node; with --nodes each has its own.`);
-  }
-  const dropped = ofOneNode.map(variableName);
+  checkOptions(count, typed);
+
+  const hasDatabase = isDatabaseUrl(env[variableName('store')] ?? '');
+  const ignored = [...ofOneNode, ...optionsOnly, ...(hasDatabase ? [] : ['store'])];
+  const dropped = ignored.map(variableName);
   const known = Object.fromEntries(Object.entries(env).filter(([name]) => !dropped.includes(name)));
   const own = (key: Key): string | undefined =>
     (typed[key] as string | undefined) ?? (known[variableName(key)] || undefined);
-  const plan: ClusterPlan = {
-    names: Array.from({ length: count }, (_, index) => `n${index + 1}`),
-    data: nodeSettings({ ...typed, coordinator: 'standalone:' }, known, true).data,
-    coordinator: own('coordinator'),
-    secretFile: own('clusterSecretFile'),
-    secret: known[secretVariable] || undefined,
-    unused: dropped.filter((name) => (env[name] ?? '') !== ''),
-    settings: (node, coordinator, secret) =>
-      nodeSettings(
-        {
-          ...typed,
-          node,
-          coordinator,
-          data: join(plan.data, node),
-          expectNodes: count,
-          listen: [
-            'http://127.0.0.1:0',
-            localMqttAddress(plan.names.indexOf(node), mqttPort),
-            ...localSqsAddresses(plan.names.indexOf(node), sqs),
-          ],
-          peerListen: '127.0.0.1:0',
-          clusterSecretFile: 'file' in secret ? secret.file : undefined,
-        },
-        'value' in secret ? { ...known, [secretVariable]: secret.value } : known,
-        true,
-      ),
-  };
-  if (plan.coordinator === 'standalone:') {
+
+  const names = Array.from({ length: count }, (_, index) => `n${index + 1}`);
+  const store = own('store');
+  const { data, tls } = nodeSettings({ ...typed, coordinator: 'standalone:' }, known, true);
+  const addresses = planAddresses(count, { ...typed, tls, mqttPort, sqs });
+  const settings: ClusterPlan['settings'] = (node, coordinator, secret) =>
+    nodeSettings(
+      {
+        ...typed,
+        ...addresses[names.indexOf(node)],
+        node,
+        coordinator,
+        data: join(data, node),
+        store: store && nodeDatabaseUrl(store, node),
+        expectNodes: count,
+        peerListen: '127.0.0.1:0',
+        clusterSecretFile: 'file' in secret ? secret.file : undefined,
+      },
+      'value' in secret ? { ...known, [secretVariable]: secret.value } : known,
+      true,
+    );
+
+  const coordinator = own('coordinator');
+  if (coordinator === 'standalone:') {
     throw usageError('--nodes needs a ZooKeeper: leave --coordinator out, or name one.');
   }
-  const anySecret = plan.secretFile === undefined ? { value: 'any' } : { file: plan.secretFile };
-  // Validate the settings before any process starts.
-  const { cluster } = plan.settings('n1', plan.coordinator ?? 'zookeeper://127.0.0.1', anySecret);
-  if (cluster!.copies > count) {
+
+  const secretFile = own('clusterSecretFile');
+  const anySecret = secretFile === undefined ? { value: 'any' } : { file: secretFile };
+  const anyCoordinator = coordinator ?? 'zookeeper://127.0.0.1';
+  const drafts = names.map((name) => settings(name, anyCoordinator, anySecret));
+  const { copies } = drafts[0]!.cluster!;
+  if (copies > count) {
+    throw usageError(`--copies ${copies} with --nodes ${count}: each copy needs its own node.`);
+  }
+
+  return {
+    names,
+    data,
+    store: store && storePlace(typed, known).store,
+    drafts,
+    coordinator,
+    secretFile,
+    secret: known[secretVariable] || undefined,
+    unused: dropped.filter((name) => (env[name] ?? '') !== ''),
+    settings,
+  };
+}
+
+function checkOptions(count: number, typed: NodeOptions): void {
+  if (count > nodesMax) {
+    throw usageError(`--nodes: 1 to ${nodesMax}.`);
+  }
+
+  const wrong = ofOneNode.find((key) => typed[key] !== nodeOptions[key].absent);
+  if (wrong !== undefined) {
     throw usageError(
-      `--copies ${cluster!.copies} with --nodes ${count}: each copy needs its own node.`,
+      `--${optionName(wrong)} is for one node. Leave it out, or start each node with chasqui serve.`,
     );
   }
-  return plan;
+
+  if (typed.store !== undefined && !isDatabaseUrl(typed.store)) {
+    throw usageError(
+      'With --nodes, --store begins with mysql://, mariadb:// or postgres://. Leave it out to give each node an SQLite file.',
+    );
+  }
 }

@@ -1,17 +1,22 @@
 import { randomBytes } from 'node:crypto';
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isDatabaseUrl } from '../../../../proto/text/database-url.ts';
 import { contentOf } from '../../../client/internal.ts';
 import type { NodesHere } from '../../../screen/broker-connection.ts';
 import { writeCommand } from '../../../text/command-line.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
+import { advertiseWarning } from '../../serve/certificate-hosts.ts';
+import { prepareStores } from '../../serve/cluster-stores.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
+import { withoutPassword } from '../../storage/without-password.ts';
 import { rememberAddress, usualAddress, withRestAddress } from '../plan-node.ts';
 import { startChild } from '../start-child.ts';
 import { ClusterMembers, type Member } from './cluster-members.ts';
 import type { ClusterClaim, NodePlace, ServingCluster } from './cluster-note.ts';
 import { provideZooKeeper } from './find-zookeeper.ts';
+import { anyLocalAddress, failoverWarning } from './node-addresses.ts';
 import type { ClusterPlan, ClusterSecret } from './plan-cluster.ts';
 import { keepZooKeeper, type LocalZooKeeper, startZooKeeper } from './start-zookeeper.ts';
 
@@ -45,6 +50,13 @@ interface StartClusterOptions {
  */
 export async function startCluster(options: StartClusterOptions): Promise<LocalCluster> {
   const { plan, context } = options;
+  await prepareStores(plan.store, plan.drafts, context);
+
+  const warning = failoverWarning(plan.drafts[0]!) ?? advertiseWarning(plan.drafts[0]!);
+  if (warning !== undefined) {
+    context.note(warning);
+  }
+
   const secret = await secretOf(plan);
   const zookeeper = plan.coordinator === undefined ? await startOwnZooKeeper(options) : undefined;
   try {
@@ -139,7 +151,8 @@ async function startNodes(
     const spawned = (pid: number) =>
       void claim.add(settings.node, pid).catch((error) => givingUp.abort(error));
     try {
-      const usual = await usualAddress(settings.data);
+      const anyPort = settings.listen[0] === anyLocalAddress;
+      const usual = anyPort ? await usualAddress(settings.data) : undefined;
       const node = await startChild(
         usual === undefined ? settings : withRestAddress(settings, usual),
         {
@@ -148,7 +161,9 @@ async function startNodes(
           waits,
         },
       );
-      await rememberAddress(settings.data, node.address);
+      if (anyPort) {
+        await rememberAddress(settings.data, node.address);
+      }
       context.note(`${settings.node} serves at ${node.addresses.join(', ')}`);
       return { settings, node };
     } catch (error) {
@@ -182,10 +197,16 @@ function describe(
   zookeeper?: LocalZooKeeper,
 ): ServingCluster {
   const nodes = members.map(
-    ({ settings: { node: name, data }, node: { address, addresses, pid } }): NodePlace => ({
+    ({
+      settings: { node: name, data, store, advertise },
+      node: { address, addresses, pid },
+    }): NodePlace => ({
       name,
       address,
-      mqtt: addresses[1],
+      mqtt: addresses.find((one) => one.startsWith('mqtt:')),
+      addresses,
+      advertised: advertise,
+      store: isDatabaseUrl(store) ? withoutPassword(store) : undefined,
       pid,
       data,
     }),

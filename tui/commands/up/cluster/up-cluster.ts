@@ -4,11 +4,12 @@ import type { NodesHere } from '../../../screen/broker-connection.ts';
 import { writeCommand } from '../../../text/command-line.ts';
 import { countText } from '../../../text/numbers.ts';
 import type { CommandContext } from '../../command.ts';
+import { refuseOtherClusterStore } from '../../serve/cluster-stores.ts';
 import { noteServing } from '../../serve/serving-text.ts';
 import { hasScreen } from '../../shell/shell.ts';
 import type { ScreenFlags } from '../../ui/open-screen.ts';
 import { localContextFor, saveLocalContext } from '../local-context.ts';
-import { isReady, readNote } from '../local-node.ts';
+import { isNodeReady, readNote } from '../local-node.ts';
 import { openLocalScreen } from '../up-on-screen.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
 import { ClusterClaim, type ServingCluster } from './cluster-note.ts';
@@ -41,10 +42,14 @@ export async function* upCluster(
 /** Attaches to a cluster that another process runs, and never stops it. */
 export async function* upAttached(
   held: HeldCluster,
-  { data, names }: { readonly data: string; readonly names?: readonly string[] },
+  { data, store, names }: Pick<ClusterPlan, 'data' | 'store'> & Partial<Pick<ClusterPlan, 'names'>>,
   context: CommandContext,
   shown: ScreenFlags,
 ): Rows {
+  if (store !== undefined) {
+    await refuseOtherClusterStore(store, data);
+  }
+
   context.note(`A cluster runs on this data folder already, started by process ${held.pid}.`);
   if (names !== undefined && names.length !== held.nodes.length) {
     context.note(
@@ -90,7 +95,7 @@ async function* upOwnCluster(
         row,
         {
           ...shown,
-          nodeNote: `${nodesText(row)} started, the first with ${row.nodes[0]!.mqtt}`,
+          nodeNote: `${nodesText(row)} started, the first with ${row.nodes[0]!.mqtt ?? row.nodes[0]!.address}`,
           nodesHere: cluster.members,
           startedHere: 'cluster',
         },
@@ -146,7 +151,7 @@ async function stopCluster(
  */
 async function saveContext(row: ClusterRow, context: CommandContext): Promise<ClusterRow> {
   const { nodes, data } = row;
-  const ready = await Promise.all(nodes.map(({ address }) => isReady(address)));
+  const ready = await Promise.all(nodes.map(isNodeReady));
   const one = nodes[Math.max(0, ready.indexOf(true))]!;
   const addresses = nodes.map(({ address }) => address);
   const folder = join(data, one.name);

@@ -44,14 +44,16 @@ export class UpRig {
 
   /** Waits until `up` is ready or exits, and returns what it has printed. */
   async rowOf(up: Spawned): Promise<ClusterRow> {
-    await Promise.race([
-      waitUntil('it prints where it serves', () => up.out().endsWith('\n'), slowly),
-      up.ended.then((how) => {
-        if (up.out() === '') {
-          throw new Error(`up ended with ${how}: ${up.err()}`);
-        }
-      }),
-    ]);
+    let how: number | string | undefined;
+    void up.ended.then((ended) => {
+      how = ended;
+    });
+    const isDecided = () => up.out().endsWith('\n') || how !== undefined;
+    await waitUntil('it prints where it serves', isDecided, slowly);
+    if (up.out() === '') {
+      throw new Error(`up ended with ${how}: ${up.err()}`);
+    }
+
     const row = JSON.parse(up.out()) as ClusterRow;
     for (const { pid } of [...row.nodes, ...(row.zookeeper ? [row.zookeeper] : [])]) {
       this.#pids.add(pid);

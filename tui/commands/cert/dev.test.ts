@@ -61,11 +61,28 @@ test('for a person it is one line a file and a node', () =>
       terminal: { stdout: true },
     });
     assert.equal(out.replaceAll(folder, '.').trimEnd().split('\n'), [
-      'authority  ./ca.pem',
-      'node n1    ./node-n1.pem, ./node-n1.key.pem',
-      'new        4 files',
-      'start n1   chasqui serve --node n1 --peer-ca ./ca.pem --peer-cert ./node-n1.pem --peer-key ./node-n1.key.pem …',
+      'authority   ./ca.pem',
+      'node n1     ./node-n1.pem, ./node-n1.key.pem',
+      'new         4 files',
+      'options n1  --node n1 --peer-ca ./ca.pem --peer-cert ./node-n1.pem --peer-key ./node-n1.key.pem',
+      'add a host  chasqui cert dev --nodes n1 --host 127.0.0.1 --out .',
     ]);
+  }));
+
+test('the command that adds a host leads to a command that admits the devices', () =>
+  withTemporaryFolder(async (folder) => {
+    const first = await runCommandLine(['cert', 'dev', '--devices', 'lamp', '--out', folder]);
+    const second = await runCommandLine(first.rows[0].commands.addHost.split(' ').slice(1));
+    assert.match(second.rows[0].commands.start, 'mqtts://127.0.0.1:8883 --mqtt-client-ca');
+  }));
+
+test('--host takes the URL of --advertise, and the printed command advertises that host', () =>
+  withTemporaryFolder(async (folder) => {
+    const options = ['--nodes', 'n1', '--host', 'https://[fd00::1]:7470', '--out', folder];
+    const [{ nodes, commands }] = (await runCommandLine(['cert', 'dev', ...options])).rows;
+    assert.ok(new X509Certificate(readFileSync(nodes[0].cert)).checkIP('fd00::1'));
+    assert.match(commands.start, "--advertise 'https://[fd00::1]:7443'");
+    assert.match(commands.start, "--listen 'https://[::]:7443'");
   }));
 
 test('without names, or with one that no node or host can have, it says so and makes nothing', () =>

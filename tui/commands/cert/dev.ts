@@ -4,6 +4,8 @@ import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { repeated, text } from '../option.ts';
 import { details, text as textView } from '../print/view.ts';
+import { hostOf } from '../serve/certificate-hosts.ts';
+import { type NextCommands, nextCommands } from './next-commands.ts';
 
 interface NodeFiles {
   readonly name: string;
@@ -23,16 +25,20 @@ interface Made {
    * The certificate and key files that were written because they were missing or no longer valid.
    */
   readonly made: readonly string[];
+  readonly commands: NextCommands;
 }
 
 const defaultFolder = 'certs';
 const split = (names: string) => (names === '' ? [] : names.split(',').map((name) => name.trim()));
+const parseHost = (text: string) =>
+  /^https?:\/\//.test(text) && URL.canParse(text) ? hostOf(text) : text;
 
 export const dev = defineCommand({
   name: 'cert dev',
   summary: 'Create a CA and certificates for the nodes of a cluster, or for MQTT devices',
   details: [
-    'Valid files are kept. To add a node, run the command again with its name.',
+    'Valid files are kept. To add a node or a host, run the command again with its name. To remove a host, first delete the certificate.',
+    'The command prints a command that tries the certificates on this machine, and the options with which each node of a real cluster uses TLS to its peers.',
     'A certificate lasts a year and is renewed in its last month. Each node needs ca.pem and its own two files. Keep the signing key ca.key.pem here.',
   ].join('\n'),
   arguments: {},
@@ -40,7 +46,10 @@ export const dev = defineCommand({
     nodes: text('names', 'Names of the nodes, separated by commas'),
     devices: text('users', 'Users that MQTT devices log in as by certificate, separated by commas'),
     out: text('folder', `Folder for the files; default ${defaultFolder}`),
-    host: repeated('name', 'A host name or address to put into each certificate; nodes need none'),
+    host: repeated(
+      'name',
+      'A host name or address that clients connect to, or the URL of --advertise; nodes need none',
+    ),
   },
   examples: [
     'chasqui cert dev --nodes n1,n2,n3',
@@ -48,12 +57,11 @@ export const dev = defineCommand({
   ],
   client: false,
   view: () => textView(madeText),
-  async run({
-    options: { nodes = '', devices = '', out = defaultFolder, host: hosts },
-  }): Promise<Made> {
+  async run({ options: { nodes = '', devices = '', out = defaultFolder, host } }): Promise<Made> {
     if (nodes + devices === '') {
       throw usageError('Name the nodes: --nodes n1,n2,n3. Or name users: --devices lamp1.');
     }
+    const hosts = host.map(parseHost);
     const now = Date.now();
     const { makeDevCertificates } = await import('../../../broker/offline/dev-certificates.ts');
     try {
@@ -81,6 +89,13 @@ export const dev = defineCommand({
         ...made,
         nodes: files,
         devices: [...made.devices].map(([name, pair]) => ({ name, ...pair })),
+        commands: nextCommands({
+          ...made,
+          folder: out,
+          nodes: files,
+          devices: split(devices),
+          hosts,
+        }),
       };
     } catch (error) {
       throw hasCode(error, 'invalid_name')
@@ -90,13 +105,16 @@ export const dev = defineCommand({
   },
 });
 
-function madeText({ ca, nodes, deviceCa, devices, made }: Made): string {
+function madeText({ ca, nodes, deviceCa, devices, made, commands }: Made): string {
   return details([
     ['authority', ca],
     ...nodes.map(({ name, cert, key }) => [`node ${name}`, `${cert}, ${key}`] as const),
     ...devices.map(({ name, cert, key }) => [`device ${name}`, `${cert}, ${key}`] as const),
-    ['admit devices', deviceCa && `chasqui serve --mqtt-client-ca ${shellWord(deviceCa)} …`],
+    ['device CA', deviceCa],
     ['new', made.length === 0 ? 'nothing: all files are valid' : `${made.length} files`],
-    ...nodes.map(({ name, options }) => [`start ${name}`, `chasqui serve ${options} …`] as const),
+    ...nodes.map(({ name, options }) => [`options ${name}`, options] as const),
+    ['add a host', commands.addHost],
+    ['start here', commands.start],
+    ['connect', commands.connect],
   ]);
 }

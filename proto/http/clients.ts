@@ -5,12 +5,12 @@ import {
   component,
   exact,
   Instant,
-  ListPlace,
   ListQuery,
   optionalBoolean,
   optionalInteger,
   optionalString,
   PageQuery,
+  PartialListPlace,
 } from './shared.ts';
 import { Username } from './users.ts';
 
@@ -101,9 +101,9 @@ export const MqttClientPage = component('MqttClientPage', {
   downNodes: Type.Array(Type.String(), {
     description: 'Nodes that did not answer. Their clients may be missing',
   }),
-  ...ListPlace,
+  ...PartialListPlace,
 });
-export type MqttClientPage = { clients: MqttClient[]; downNodes: string[] } & ListPlace;
+export type MqttClientPage = { clients: MqttClient[]; downNodes: string[] } & PartialListPlace;
 
 export const DisconnectResult = component('DisconnectResult', {
   disconnected: Type.Boolean({ description: 'false: the client was not connected' }),

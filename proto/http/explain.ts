@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { component, exact, oneOf, optionalInteger, optionalString } from './shared.ts';
+import { Counter, component, exact, oneOf, optionalInteger, optionalString } from './shared.ts';
 
 export const ExplainQuery = exact({
   address: Type.String({
@@ -47,6 +47,15 @@ export const RouteExplanation = component('RouteExplanation', {
   receivers: Type.Array(Receiver, {
     description: `Those that get the message come first. At most ${limits.explainedReceiversMax}`,
   }),
+  hidden: Type.Optional(
+    exact(
+      { subscriptions: Counter, clients: Counter },
+      {
+        description:
+          'The receivers that get the message, but that you may not see. Absent if unknown',
+      },
+    ),
+  ),
   notes: Type.Array(Type.String(), { description: 'Sentences that say what the list leaves out' }),
 });
 export type RouteExplanation = Static<typeof RouteExplanation>;

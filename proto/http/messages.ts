@@ -449,6 +449,10 @@ export const MessageStatus = component('MessageStatus', {
     description:
       'In a queue with `dedupUntil: end`, it is empty if the message has none. Absent before release 0.4.0',
   }),
+  hiddenSubscriptions: optionalInteger({
+    minimum: 0,
+    description: "The number of subscriptions that got a topic's message, but that you may not see",
+  }),
   groups: Type.Array(
     exact({
       kind: oneOf(['queue', 'subscription']),

@@ -9,7 +9,6 @@ import {
   component,
   exact,
   Instant,
-  ListPlace,
   ListQuery,
   oneOf,
   optionalBoolean,
@@ -18,6 +17,7 @@ import {
   optionInputs,
   optionOutputs,
   overviewQuery,
+  PartialListPlace,
   QueueName,
   Traffic,
 } from './shared.ts';
@@ -184,9 +184,9 @@ export const ListQueuesQuery = exact({
 export type ListQueuesQuery = Static<typeof ListQueuesQuery>;
 export const QueuePage = component('QueuePage', {
   queues: Type.Array(Type.Ref('Queue')),
-  ...ListPlace,
+  ...PartialListPlace,
 });
-export type QueuePage = { queues: Queue[] } & ListPlace;
+export type QueuePage = { queues: Queue[] } & PartialListPlace;
 
 export const DeleteQueueQuery = exact({ ifEmpty: optionalBoolean() });
 export const PurgeRequest = component('PurgeRequest', {

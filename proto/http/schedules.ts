@@ -6,11 +6,11 @@ import {
   component,
   exact,
   Instant,
-  ListPlace,
   optionalBoolean,
   optionalString,
   optionInputs,
   optionOutputs,
+  PartialListPlace,
   QueueName,
 } from './shared.ts';
 import { listNamesQuery } from './topics.ts';
@@ -109,9 +109,9 @@ export type Schedule = Static<typeof Schedule>;
 
 export const SchedulePage = component('SchedulePage', {
   schedules: Type.Array(Type.Ref('Schedule')),
-  ...ListPlace,
+  ...PartialListPlace,
 });
-export type SchedulePage = { schedules: Schedule[] } & ListPlace;
+export type SchedulePage = { schedules: Schedule[] } & PartialListPlace;
 
 export const ListSchedulesQuery = exact({
   ...listNamesQuery,

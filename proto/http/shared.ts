@@ -168,6 +168,19 @@ export interface ListPlace {
   total?: number;
 }
 
+/** The response fields of a list that leaves out the items which the caller may not see. */
+export const PartialListPlace = {
+  ...ListPlace,
+  hidden: optionalInteger({
+    minimum: 0,
+    description:
+      'The number of items that you may not see, whatever their names and owners; with `part` and `around`. Absent if unknown',
+  }),
+};
+export interface PartialListPlace extends ListPlace {
+  hidden?: number;
+}
+
 /** A message search. Queues, subscriptions, dead letters and topics share this syntax. */
 export const SearchQuery = Type.String({
   maxLength: limits.searchLengthMax,

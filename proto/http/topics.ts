@@ -19,6 +19,7 @@ import {
   optionOutputs,
   overviewQuery,
   PageQuery,
+  PartialListPlace,
   PayloadText,
   SearchQuery,
   TopicName,
@@ -54,6 +55,11 @@ export const Topic = component('Topic', {
     description:
       'true: an MQTT client created it. Its first user or an admin adopts it by creating or changing it',
   }),
+  hiddenSubscriptions: optionalInteger({
+    minimum: 0,
+    description:
+      'The number of its subscriptions that you may not see; in a list with `part` or `around`',
+  }),
   inPerSecond: Type.Number(),
   pending: Type.Boolean(),
   traffic: Type.Optional(Traffic),
@@ -61,9 +67,9 @@ export const Topic = component('Topic', {
 export type Topic = Static<typeof Topic>;
 export const TopicPage = component('TopicPage', {
   topics: Type.Array(Type.Ref('Topic')),
-  ...ListPlace,
+  ...PartialListPlace,
 });
-export type TopicPage = { topics: Topic[] } & ListPlace;
+export type TopicPage = { topics: Topic[] } & PartialListPlace;
 
 export const DeleteTopicQuery = exact({
   withSubscriptions: optionalBoolean({

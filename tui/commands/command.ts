@@ -44,6 +44,10 @@ export interface CommandContext {
   };
 }
 
+/** Whether a command's output is text for a person, and not JSON. */
+export const isForPerson = ({ shell, common }: CommandContext): boolean =>
+  (shell.terminal.stdout || common.table) && !common.json;
+
 /**
  * Arguments and options by key, as typed in a form. A flag is `yes` or `no`, and a list has one
  * item per line.

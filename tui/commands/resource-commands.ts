@@ -26,6 +26,7 @@ import {
 } from './option.ts';
 import { flagsOf, forUpdate, readFlags, typedValues } from './option-flags.ts';
 import { lossAnswer, lossQuestion, warnOfLoss } from './option-loss.ts';
+import { countingHidden } from './print/hidden-rows.ts';
 import { type TableView, text } from './print/view.ts';
 
 interface Resource {
@@ -59,7 +60,10 @@ export interface ResourceKind<View extends Resource = Resource> {
   readonly rm: Variant;
   readonly update: Variant & { readonly table: OptionTable };
   calls(client: Chasqui): {
-    list(query: object, call: CallOptions): Promise<{ readonly cursor?: string | undefined }>;
+    list(
+      query: object,
+      call: CallOptions,
+    ): Promise<{ readonly cursor?: string | undefined; readonly hidden?: number }>;
     info(name: string, call: CallOptions): Promise<View>;
     update(name: string, patch: object, call: CallOptions): Promise<View>;
     previewUpdate(name: string, patch: object, call: CallOptions): Promise<UpdatePreview>;
@@ -170,15 +174,13 @@ export const ls = (kind: ResourceKind) =>
     client: true,
     stopsWithReader: true,
     view: kind.table,
-    async *run({
-      options: { count = Number.POSITIVE_INFINITY, ...query },
-      context: { client, call },
-    }) {
-      const calls = kind.calls(await client());
-      yield* pageByPage(count, 'rows', async (page) => {
-        const answer = await calls.list({ ...defined(query), ...page }, call);
-        return { rows: (answer as NamedValues)[`${kind.word}s`] as never[], cursor: answer.cursor };
+    async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context }) {
+      const calls = kind.calls(await context.client());
+      const ask = countingHidden(context, kind.word, async (page) => {
+        const answer = await calls.list({ ...defined(query), ...page }, context.call);
+        return { ...answer, rows: (answer as NamedValues)[`${kind.word}s`] as never[] };
       });
+      yield* pageByPage(count, 'rows', ask);
     },
   });
 

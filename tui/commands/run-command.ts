@@ -1,7 +1,7 @@
 import type { Chasqui } from '../client/client.ts';
 import { aimCommands, type Target } from '../text/command-line.ts';
 import { safeText } from '../text/safe-text.ts';
-import { type CommandContext, rowsOf } from './command.ts';
+import { type CommandContext, isForPerson, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';
 import { openClient } from './connection/open-client.ts';
 import { adviseOtherContext } from './connection/other-context.ts';
@@ -9,6 +9,7 @@ import { targetOf } from './connection/target-of.ts';
 import { missingName } from './missing-name.ts';
 import type { ParsedCommand } from './parse-arguments.ts';
 import { describeRefusal } from './print/describe-error.ts';
+import { endOutput } from './print/hidden-rows.ts';
 import { isRefused, type Refused, reportError, reportRefused } from './print/report-error.ts';
 import { rowPrinter } from './print/row-printer.ts';
 import { aimedView } from './print/view.ts';
@@ -194,12 +195,9 @@ async function printRows(run: ParsedCommand, context: CommandContext): Promise<T
       await printer.write(row);
     }
   }
-  await printer.end();
+  await endOutput(printer, context);
   return { done, refused, firstRefusal };
 }
-
-const isForPerson = ({ shell, common }: CommandContext): boolean =>
-  (shell.terminal.stdout || common.table) && !common.json;
 
 function ignoreClosedPipe(error: unknown): void {
   if (!(error instanceof ClosedPipe)) {

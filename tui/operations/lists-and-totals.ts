@@ -3,6 +3,7 @@
 
 import { fullness, type Health, healthOf } from '../../proto/diagnosis/health.ts';
 import { type Reason, verdict } from '../../proto/diagnosis/verdict.ts';
+import type { PartialListPlace } from '../../proto/http/shared.ts';
 import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { type ListSort, parseListSearch } from '../../proto/text/list-search.ts';
@@ -15,6 +16,7 @@ import type {
   Topic,
   Traffic,
 } from '../client/client.ts';
+import type { HiddenCount } from '../text/hidden-text.ts';
 import { defined } from './defined.ts';
 import { type GroupView, waitingIn } from './group-view.ts';
 import { hasCode } from './has-code.ts';
@@ -43,6 +45,18 @@ export interface ListWindow<Item> {
   /** The index of this page's first item in the whole list of search results. */
   readonly start: number;
   readonly total: number;
+  /** The items that the user may not see, whatever the search. Undefined if the list hides nothing. */
+  readonly hidden?: HiddenCount | undefined;
+}
+
+/** Converts a node's page of a list to a window. */
+export function windowOf<Item>(items: readonly Item[], page: PartialListPlace): ListWindow<Item> {
+  return {
+    items,
+    start: page.start ?? 0,
+    total: page.total ?? 0,
+    hidden: page.hidden ?? 'unknown',
+  };
 }
 
 const plurals = { queue: 'queues', sub: 'subscriptions', topic: 'topics' } as const;
@@ -63,7 +77,7 @@ export async function listWindow<Noun extends keyof Listed>(
       { ...(typeof at === 'string' ? { part: at } : at), ...defined(fields) },
       call,
     );
-    return { items: page[plural as never], start: page.start ?? 0, total: page.total ?? 0 };
+    return windowOf(page[plural as never], page);
   };
   try {
     const page = await list({ ...query, search });
@@ -100,7 +114,7 @@ export async function listWindow<Noun extends keyof Listed>(
     const health = healthFromCounts(item as GroupView);
     return hasStates(health) ? [{ ...item, why: verdict(health, false) }] : [];
   });
-  return isSimple ? { ...page, items } : { items, start: 0, total: items.length };
+  return isSimple ? { ...page, items } : { ...page, items, start: 0, total: items.length };
 }
 
 /** Fetches the totals of the broker, its traffic in the last `seconds`, and the node's time. */

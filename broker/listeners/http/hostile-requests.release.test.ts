@@ -190,6 +190,7 @@ const easyRouter: EdgeScript['router'] = {
   quotas: { user: async () => user, withUse: async () => [], countBytes: async () => new Map() },
   clients: {
     list: async () => ({ items: [], cursor: undefined, downNodes: [] }),
+    countHidden: async () => 0,
     get: async (_actor, user, client) => ({
       name: `${user}/${client}`,
       user,

@@ -49,7 +49,12 @@ export function toListJson<T extends object>(
   page: ListPage<T>,
   toJson: (item: T) => object = withInstants,
 ) {
-  return { [field]: page.items.map(toJson), cursor: page.cursor, ...page.place };
+  return {
+    [field]: page.items.map(toJson),
+    cursor: page.cursor,
+    ...page.place,
+    hidden: page.hidden,
+  };
 }
 
 /** Caps the number of messages per page in responses that carry payloads. */

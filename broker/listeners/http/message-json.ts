@@ -349,7 +349,8 @@ export function messageStatusJson(status: MessageStatus, asText?: AsText): Buffe
     events: group.events?.map(withInstants),
   }));
   const out = new JsonChunks([status]);
-  const uuid = optionalFields({ uuid: status.uuid });
-  writeMessage(out, status, asText, `${uuid},"groups":${JSON.stringify(groups)}`);
+  const { uuid, hiddenSubscriptions } = status;
+  const fields = optionalFields({ uuid, hiddenSubscriptions });
+  writeMessage(out, status, asText, `${fields},"groups":${JSON.stringify(groups)}`);
   return out.join();
 }

@@ -28,7 +28,7 @@ type Refusal = RouteExplanation['refusal'];
 
 /**
  * Explains who would get a message, without publishing it. Lists only receivers that the actor may
- * see.
+ * see, and counts the others.
  */
 export async function explainRoute(
   directory: Directory,
@@ -49,7 +49,10 @@ export async function explainRoute(
       detail: `You have no right to the topic ${name}, so you cannot publish.`,
     });
   }
-  const subscriptions = matchSubscriptions(directory, actor, address, thing.options.private);
+  const isShown = isShownTo(directory.catalog, actor);
+  const matched = matchSubscriptions(directory, address, thing.options.private);
+  const subscriptions = matched.filter(({ record }) => isShown(record));
+  const unseen = matched.filter(({ record, explanation }) => explanation.gets && !isShown(record));
   const spreadBy = key || address.slice(name.length + 1);
   const partition = partitionOfTopicMessage(
     name,
@@ -62,10 +65,11 @@ export async function explainRoute(
   );
   const survey = new LeaderSurvey(directory);
   const port = directory.ports.of(partition)!;
-  const [parts, topicParts, clients] = await Promise.all([
+  const [parts, topicParts, clients, hiddenClients] = await Promise.all([
     survey.ask(port, { type: 'groups', ids, symptoms: true }),
     survey.ask(port, { type: 'topics', ids: topic ? [topic.id] : [], symptoms: true }),
     explainClients(directory, mqtt, actor, nameOfAddress(address)),
+    mqtt.clients.countHidden(actor, { receives: address }),
   ]);
   const partsById = new Map(parts?.map((part) => [part.id, part]));
   const receivers = subscriptions.map(({ record, explanation }): Receiver => {
@@ -84,27 +88,24 @@ export async function explainRoute(
       ? (quota ?? partitionRefusal(partition, topicParts))
       : forbidden);
   const listed = shortList([...receivers, ...clients.receivers]);
-  const hidden = may(actor, 'manageClients')
+  const leftOut = may(actor, 'manageClients')
     ? []
     : ['Subscriptions and MQTT clients that you may not see are left out.'];
-  const notes = [...listed.notes, ...clients.notes, ...hidden];
-  return { address, ...(refusal && { refusal }), receivers: listed.receivers, notes };
+  const notes = [...listed.notes, ...clients.notes, ...leftOut];
+  const counted = hiddenClients !== undefined && {
+    hidden: { subscriptions: unseen.length, clients: hiddenClients },
+  };
+  return { address, ...(refusal && { refusal }), receivers: listed.receivers, ...counted, notes };
 }
 
 /**
- * Matches the visible subscriptions of a topic against an address, as its partition does with a
+ * Matches the subscriptions of a topic against an address, as its partition does with a
  * published message.
  */
-function matchSubscriptions(
-  { catalog }: Directory,
-  actor: Actor,
-  address: string,
-  isPrivate: boolean,
-) {
-  const isShown = isShownTo(catalog, actor);
+function matchSubscriptions({ catalog }: Directory, address: string, isPrivate: boolean) {
   const topic = firstLevel(address);
-  const records = [...catalog.subscriptions.values()].filter(
-    (one) => isMeantFor(one.filter, topic) && isShown(one),
+  const records = [...catalog.subscriptions.values()].filter((one) =>
+    isMeantFor(one.filter, topic),
   );
   const trie = new FilterTrie<SubscriptionRecord>();
   for (const record of records) {

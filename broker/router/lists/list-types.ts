@@ -33,6 +33,8 @@ export interface ListPage<T> extends Page<T> {
    * centred page.
    */
   readonly place?: ListPlace | undefined;
+  /** The number of items that the caller may not see. It comes with `place`. */
+  readonly hidden?: number | undefined;
 }
 
 /** A page of messages. A short or empty page may still have a cursor. */

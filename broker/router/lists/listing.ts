@@ -22,6 +22,7 @@ import type { Directory, Kind, RecordOf } from '../directory.ts';
 import { seenBy } from '../groups/webhook-options.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
+import { hiddenRecords, withHiddenSubscriptions } from './hidden-records.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest } from './list-types.ts';
 import { nameFilter, pageOfNames } from './page-of-names.ts';
@@ -56,13 +57,16 @@ export async function listPage<K extends Kind>(
   );
   let views: Promise<object[]>;
   if (kind === 'topic') {
-    views = topicViews(ports, records as TopicRecord[], survey, survey?.span);
+    views = topicViews(ports, records as TopicRecord[], survey, survey?.span).then((topics) =>
+      query.part ? withHiddenSubscriptions(directory, actor, topics) : topics,
+    );
   } else if (survey) {
     views = diagnosedViews(survey, actor, records as GroupRecord[]);
   } else {
     views = groupViews(ports, records as GroupRecord[], query.oldest);
   }
-  return { ...page, items: (await views) as ViewsByKind[K][] };
+  const counted = query.part && { hidden: hiddenRecords(directory, actor, kind).length };
+  return { ...page, ...counted, items: (await views) as ViewsByKind[K][] };
 }
 
 function needsOverview(kind: Kind, { search, why, seconds, sort }: ListRequest): boolean {

@@ -1,13 +1,14 @@
 import { fullQuotaText } from '../../../proto/diagnosis/words.ts';
 import { fillerText } from '../../../proto/quotas.ts';
-import type { GroupRecord, QueueRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
+import { isShownTo } from '../../core/catalog/resource-access.ts';
 import { deletedId } from '../../runtime/charts/partition-charts.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { Directory } from '../directory.ts';
 import { seenBy } from '../groups/webhook-options.ts';
 import { formatCursor, parseNumberCursor } from './cursor.ts';
+import { hiddenRecords } from './hidden-records.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { StatsQuery, StatsView } from './list-types.ts';
 import { Listing } from './listing.ts';
@@ -130,19 +131,13 @@ export function hiddenFrom(
     ports.all.map((port) => [port, actor.admin && !actor.scope ? [] : [deletedId]]),
   );
   const countShown = (kind: 'queue' | 'topic' | 'subscription'): number => {
-    const records = directory.records(kind);
-    const candidates = actor.scope
-      ? records.sorted()
-      : actor.admin
-        ? []
-        : privateRecords(directory, kind);
-    const others = candidates.filter((one) => !isShown(one));
+    const others = hiddenRecords(directory, actor, kind, isShown);
     for (const record of others) {
       for (const port of ports.ofRecord(record)) {
         hidden.get(port)!.push(record.id);
       }
     }
-    return records.size - others.length;
+    return directory.records(kind).size - others.length;
   };
   return {
     hidden,
@@ -150,25 +145,4 @@ export function hiddenFrom(
     topics: countShown('topic'),
     subscriptions: countShown('subscription'),
   };
-}
-
-const privateCache = new WeakMap<
-  object,
-  { readonly version: number; readonly found: (GroupRecord | TopicRecord)[] }
->();
-
-/**
- * Lists the private queues, topics or subscriptions. Cached, because each open terminal UI asks
- * once a second.
- */
-function privateRecords(directory: Directory, kind: 'queue' | 'topic' | 'subscription') {
-  const records = directory.records(kind);
-  const { highWatermark: version, fold } = directory.runtime.catalog.log;
-  if (privateCache.get(records)?.version !== version) {
-    const found = records
-      .sorted()
-      .filter((record) => withTopicPrivacy(fold, record).options.private);
-    privateCache.set(records, { version, found });
-  }
-  return privateCache.get(records)!.found;
 }

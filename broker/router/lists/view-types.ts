@@ -91,6 +91,7 @@ export interface TopicView extends ResourceView {
   readonly kept: number;
   readonly retained?: number;
   readonly automatic?: true;
+  readonly hiddenSubscriptions?: number;
   readonly bytes: number;
   readonly inPerSecond: number;
   readonly pending: boolean;

@@ -228,5 +228,7 @@ export interface MessageStatus extends StoredMessage {
   readonly uuid?: string | undefined;
   /** The dedup id. In a queue of unique jobs, it is empty if the message has none. */
   readonly dedupId?: string | undefined;
+  /** The number of subscriptions that got a topic's message, but that the caller may not see. */
+  readonly hiddenSubscriptions?: number | undefined;
   readonly groups: readonly StatusInGroup[];
 }

@@ -429,6 +429,7 @@ export async function messageStatus(
     ...storedMessage(port.partition, offset, entry),
     ...(mark && { uuid }),
     ...unique,
+    ...(address && { hiddenSubscriptions: groups.length - shown.length }),
     groups: shown,
   };
 }

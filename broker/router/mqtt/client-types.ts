@@ -98,6 +98,8 @@ export interface ClientPage extends ListPage<ClientView> {
  */
 export interface ClientCalls {
   list(actor: Actor, query: ListClients): Promise<ClientPage>;
+  /** Counts the clients that the actor may not list. Undefined if the actor may not learn their number. */
+  countHidden(actor: Actor, query: HiddenClients): Promise<number | undefined>;
   /**
    * Describes one MQTT client, and why it may get no messages, such as a filter that matches no
    * recent message.
@@ -108,3 +110,6 @@ export interface ClientCalls {
   /** Closes the connection, and deletes the session with its filters and messages. */
   remove(actor: Actor, user: string, client: string): Promise<void>;
 }
+
+/** The conditions for a count of hidden clients. None of them names a client or a user. */
+export type HiddenClients = Pick<ListClients, 'connected' | 'receives'>;

@@ -9,6 +9,7 @@ import { type ClientRecord, clientName } from '../../core/mqtt/client-record.ts'
 import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { Directory } from '../directory.ts';
+import { mayCountReceivers } from '../lists/hidden-records.ts';
 import type { StatsView } from '../lists/list-types.ts';
 import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
 import type { ClientSessions } from './client-sessions.ts';
@@ -17,6 +18,7 @@ import type {
   ClientPage,
   ClientView,
   ConnectionFacts,
+  HiddenClients,
   ListClients,
   LocalConnections,
 } from './client-types.ts';
@@ -103,11 +105,10 @@ export class RoutedClients implements ClientCalls {
       ...paging
     } = this.#directory.resolveOwner(given);
     this.#mustManage(actor, owner);
-    const { answers, downNodes } = await this.#askNodes<string>({
-      what: 'names',
-      user: owner,
-      receives,
-    });
+    const [{ answers, downNodes }, hidden] = await Promise.all([
+      this.#askNodes<string>({ what: 'names', user: owner, receives }),
+      paging.part && this.countHidden(actor, { connected, receives }),
+    ]);
     const online = new Set([...answers.values()].flat());
     const stored = this.#directory.catalog.clients
       .sorted()
@@ -132,7 +133,33 @@ export class RoutedClients implements ClientCalls {
       ...page,
       items: views.filter((view) => this.#isWanted(view, owner, receives)),
       downNodes,
+      hidden,
     };
+  }
+
+  async countHidden(
+    actor: Actor,
+    { connected, receives }: HiddenClients,
+  ): Promise<number | undefined> {
+    if (may(actor, 'manageClients')) {
+      return 0;
+    }
+    if (receives !== undefined && !mayCountReceivers(this.#directory, actor, receives)) {
+      return undefined;
+    }
+
+    const { answers } = await this.#askNodes<string>({ what: 'names', user: undefined, receives });
+    const online = new Set([...answers.values()].flat());
+    const stored = this.#directory.catalog.clients.sorted().filter(({ user, client, filters }) => {
+      // Without a connection, only a filter with routes collects messages.
+      const collecting = filters.filter(({ routes }) => routes.length > 0);
+      return this.#isWanted({ user, client, filters: collecting }, user, receives);
+    });
+    const names = new Set([...online, ...stored.map(({ name }) => name)]);
+
+    const shownUser = may(actor, 'manageOwnClients') ? actor.user : undefined;
+    const hasState = (name: string) => connected === undefined || online.has(name) === connected;
+    return [...names].filter((name) => splitName(name)[0] !== shownUser && hasState(name)).length;
   }
 
   async get(actor: Actor, user: string, client: string): Promise<ClientView> {

@@ -92,12 +92,14 @@ export class RoutedSchedules implements api.ScheduleCalls {
     directory.mustServe();
     const { catalog } = directory;
     const matches = wordSearch(query.search);
+    const isHidden = (record: ScheduleRecord) => !mayUseSchedule(catalog, actor, 'browse', record);
     const isShown = (record: ScheduleRecord) =>
       (query.queue ?? record.queue) === record.queue &&
       matches(`${record.name} ${record.queue}`) &&
-      mayUseSchedule(catalog, actor, 'browse', record);
+      !isHidden(record);
     const page = pageOfNames(catalog.schedules, directory.resolveOwner(query), isShown);
-    return { ...page, items: await this.#views(actor, page.items) };
+    const counted = query.part && { hidden: catalog.schedules.sorted().filter(isHidden).length };
+    return { ...page, ...counted, items: await this.#views(actor, page.items) };
   }
 
   async update(actor: Actor, name: string, patch: api.SchedulePatch): Promise<api.ScheduleView> {

@@ -52,7 +52,7 @@ export const ls = defineCommand({
   client: true,
   stopsWithReader: true,
   view: () =>
-    table<Grant>('Nothing is granted.', [
+    table<Grant>('There are no grants that you may see.', [
       { title: 'USER', cell: ({ username }) => username },
       { title: 'NAMES', cell: ({ pattern }) => pattern },
       { title: 'RIGHTS', cell: ({ rights }) => rights.join(' ') },

@@ -1,6 +1,7 @@
 import type { MessageStatus } from '../../client/client.ts';
 import { resultOf } from '../../operations/result-of.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
+import { hiddenText } from '../../text/hidden-text.ts';
 import { type ResultFields, resultText } from '../../text/payload-text.ts';
 import { stateWord } from '../../text/postponement-text.ts';
 import { defineCommand } from '../command.ts';
@@ -60,6 +61,7 @@ export const status = defineCommand({
       details([
         ['message', message.id],
         ...message.groups.flatMap(placeDetails),
+        ['went to', hiddenText({ subscription: message.hiddenSubscriptions }) || undefined],
         ...messageDetails(message),
         ['result', 'resultBase64' in message ? resultText(message) : undefined],
       ]),

@@ -12,6 +12,7 @@ import { wordsOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { any, choice, integer, one, text as textOption } from '../option.ts';
 import { parseDuration } from '../parse/duration.ts';
+import { countingHidden } from '../print/hidden-rows.ts';
 import { details, table, text } from '../print/view.ts';
 
 const clientArguments = { client: one('The client id') };
@@ -78,17 +79,14 @@ export const ls = defineCommand({
   async *run({ options: { user, state, search, count = Number.POSITIVE_INFINITY }, context }) {
     const query = defined({ owner: user, search, connected: state && state === 'connected' });
     const { clients } = await context.client();
-    yield* pageByPage(count, 'rows', async (page) => {
-      const {
-        clients: rows,
-        cursor,
-        downNodes,
-      } = await clients.list({ ...query, ...page }, context.call);
-      if (downNodes.length > 0 && page.cursor === undefined) {
-        context.note(downText(downNodes));
+    const ask = countingHidden(context, 'MQTT client', async (page) => {
+      const answer = await clients.list({ ...query, ...page }, context.call);
+      if (answer.downNodes.length > 0 && page.cursor === undefined) {
+        context.note(downText(answer.downNodes));
       }
-      return { rows, cursor };
+      return answer;
     });
+    yield* pageByPage(count, 'clients', ask);
   },
 });
 

@@ -8,7 +8,8 @@ import type { PlainView, TableView, TextView, View } from './view.ts';
  */
 export interface RowPrinter<Row> {
   write(row: Row): Promise<void>;
-  end(): Promise<void>;
+  /** Prints the rest. `emptyText` replaces a table's own sentence for no rows. */
+  end(emptyText?: string): Promise<void>;
 }
 
 export interface PrintTarget {
@@ -88,11 +89,11 @@ function tablePrinter<Row>(view: TableView<Row>, target: PrintTarget): RowPrinte
         await flush();
       }
     },
-    async end() {
+    async end(emptyText = view.empty) {
       if (waiting.length > 0) {
         await flush();
       } else if (lines === undefined && !target.quiet) {
-        await target.writeOut(`${view.empty}\n`);
+        await target.writeOut(`${emptyText}\n`);
       }
     },
   };

@@ -22,6 +22,7 @@ import {
   type ValuesOf,
 } from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
+import { countingHidden } from '../print/hidden-rows.ts';
 import { details, table, text } from '../print/view.ts';
 import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';
 
@@ -140,14 +141,12 @@ export const ls = defineCommand({
       { title: 'NEXT', cell: (schedule) => nextText(schedule, relativeText) },
       { title: 'LAST RUN', cell: (schedule) => lastRunText(schedule, relativeText) },
     ]),
-  async *run({
-    options: { count = Number.POSITIVE_INFINITY, ...query },
-    context: { client, call },
-  }) {
-    const { schedules } = await client();
-    yield* pageByPage(count, 'schedules', (page) =>
-      schedules.list({ ...defined(query), ...page }, call),
+  async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context }) {
+    const { schedules } = await context.client();
+    const ask = countingHidden(context, 'schedule', (page) =>
+      schedules.list({ ...defined(query), ...page }, context.call),
     );
+    yield* pageByPage(count, 'schedules', ask);
   },
 });
 

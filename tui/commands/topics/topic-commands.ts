@@ -252,7 +252,7 @@ export const read = defineCommand({
   client: true,
   stopsWithReader: true,
   view: () =>
-    table<TopicMessageJson>('There is no such message.', [
+    table<TopicMessageJson>('There is no such message that you may read.', [
       { title: 'ID', cell: ({ id }) => id },
       { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
       { title: 'ADDRESS', cell: ({ address = '' }) => address },
@@ -292,7 +292,7 @@ export const latest = defineCommand({
   client: true,
   stopsWithReader: true,
   view: () =>
-    table<TopicMessageJson>('There is no retained message.', [
+    table<TopicMessageJson>('There is no retained message that you may read.', [
       { title: 'ADDRESS', cell: ({ address = '' }) => address },
       { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
       { title: 'PAYLOAD', cell: payloadSummary },

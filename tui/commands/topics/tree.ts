@@ -31,7 +31,7 @@ export const tree = defineCommand({
   client: true,
   stopsWithReader: true,
   view: () =>
-    table<AddressRow>('There are no addresses.', [
+    table<AddressRow>('There are no addresses that you may read.', [
       { title: 'ADDRESS', cell: ({ depth, name }) => '  '.repeat(depth) + name },
       { title: 'LAST', cell: ({ lastAt = '' }) => lastAt },
       { title: 'RATE', align: 'right', cell: ({ inPerSecond }) => paceText(inPerSecond) },

@@ -1,4 +1,5 @@
 import type { ListWindow } from '../../operations/lists-and-totals.ts';
+import type { HiddenCount } from '../../text/hidden-text.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { errorText } from '../broker-connection.ts';
 import { ask } from '../dialogs/question.ts';
@@ -9,6 +10,7 @@ import { type Box, clamp, type Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, type Span, span } from '../terminal/line.ts';
 import { truncateText } from '../terminal/text-width.ts';
 import { type Column, nothing, tableLines } from './columns.ts';
+import { emptyLines } from './empty-list.ts';
 import { matcher, openPrompt, underlined } from './search.ts';
 
 export interface RowsQuery {
@@ -55,7 +57,8 @@ export type ListSpec<Row> = ListSource<Row> & {
   /** The name of the order in which the source delivers rows, such as `name`. */
   readonly order?: string;
   /**
-   * The paragraphs of an empty list. One that starts with a key and two spaces teaches that key.
+   * The paragraphs of an empty list. The first says that it is empty, and is replaced if rows are
+   * hidden. One that starts with a key and two spaces teaches that key.
    */
   empty(): readonly string[];
   actions?(row: Row | undefined): readonly Action[];
@@ -278,7 +281,7 @@ export class List<Row> implements Pane {
     // Gaps take lines, and must not push the cursor out of sight.
     const hidden = Math.max(0, rows.slice(0, this.#index - first + 1).flat().length - this.#height);
     const marks = this.#marks.size === 0 ? '' : `${thousandsText(this.marked.length)} marked · `;
-    const position = `${marks}${thousandsText(cursor + 1)} of ${thousandsText(Math.max(total, this.#spec.total?.() ?? 0))}`;
+    const position = `${hiddenLabel(this.#window.hidden)}${marks}${thousandsText(cursor + 1)} of ${thousandsText(Math.max(total, this.#spec.total?.() ?? 0))}`;
     return {
       title,
       foot: [
@@ -556,26 +559,21 @@ export class List<Row> implements Pane {
     });
   }
 
-  #emptyLines({ value, error }: Reading<unknown>, { width, height }: Size): Line[] {
+  #emptyLines({ value, error }: Reading<unknown>, size: Size): Line[] {
+    const { width } = size;
     if (error !== undefined) {
       return paragraph(errorText(error), width, 'danger');
     }
     if (value === undefined) {
       return paragraph('Loading …', width, 'muted');
     }
-    const texts =
-      this.#search === ''
-        ? this.#spec.empty()
-        : [`No ${this.#spec.noun} matches the filter.`, 'Esc  clear the filter'];
-    const lines = texts.flatMap((text): Line[] => {
-      const [, key, rest] = /^(\S+)( {2}.*)/.exec(text) ?? [];
-      return key === undefined
-        ? paragraph(text, width)
-        : [[{ ...span(` ${key}`, 'key'), teaches: key }, span(rest!)]];
-    });
-    return lines.length < height ? [[], ...lines] : lines;
+    const { noun, empty } = this.#spec;
+    return emptyLines({ noun, empty, search: this.#search, hidden: this.#window.hidden }, size);
   }
 }
+
+const hiddenLabel = (hidden: HiddenCount = 0): string =>
+  hidden === 'unknown' || hidden === 0 ? '' : `${thousandsText(hidden)} hidden from you · `;
 
 const gapLines = (text: string | undefined, width: number): Line[] =>
   text === undefined ? [] : [[span(`  ── ${text} `.padEnd(width - 1, '─'), 'warn')]];

@@ -2,6 +2,7 @@ import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/tex
 import type { MessageStatus } from '../../client/client.ts';
 import { resultOf } from '../../operations/result-of.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
+import { hiddenText } from '../../text/hidden-text.ts';
 import {
   dayText,
   shortDurationText,
@@ -52,7 +53,7 @@ export function lifeLines(
   const zone = zoneSuffix(new Date(message.publishedAt));
   const time = isLatest ? '' : `published ${day} ${preciseTime(message.publishedAt)}${zone}, `;
   const lines = hanging([span(' ● ', 'accent')], time + senderText(message, now), width);
-  const { deliveries, result, error } = isLatest
+  const { deliveries, hidden, result, error } = isLatest
     ? readLatest(screen, message)
     : readEvents(screen, message.id);
   const end = span(' └ ', 'muted');
@@ -60,9 +61,10 @@ export function lifeLines(
     return [...lines, ...hanging([end], errorText(error), width)];
   }
   const clients = clientTexts(screen, message, isLatest ? 3 : 20);
-  const receivers = [deliveries ?? [], clients ?? []].flat();
+  const unseen = hiddenText({ subscription: hidden });
+  const receivers = [deliveries ?? [], unseen || [], clients ?? []].flat();
   if (receivers.length === 0) {
-    lines.push(...hanging([end], deliveries && clients ? nobody : '…', width));
+    lines.push(...hanging([end], deliveries && clients ? nobodyText(hidden) : '…', width));
   }
   const linesOf = (receiver: Delivery | string): Line[] => {
     const [branch, stem] =
@@ -113,9 +115,13 @@ export function mqttReceivers(screen: Screen, receives: string, limit: number) {
     delayMs: 100,
   });
   if (value === undefined) {
-    return error === undefined ? undefined : { clients: [], more: 0, error };
+    return error === undefined ? undefined : { clients: [], more: 0, hidden: undefined, error };
   }
-  return { clients: value.clients, more: Math.max(0, (value.total ?? 0) - limit) };
+  return {
+    clients: value.clients,
+    more: Math.max(0, (value.total ?? 0) - limit),
+    hidden: value.hidden,
+  };
 }
 
 /**
@@ -131,23 +137,25 @@ function clientTexts(
     return [];
   }
   const receivers = mqttReceivers(screen, address, limit);
-  if (receivers?.error) {
+  if (receivers === undefined) {
+    return undefined;
+  }
+  if (receivers.error) {
     return ['MQTT clients cannot be listed here'];
   }
-  const texts = receivers?.clients.map(
-    ({ name, filters, connected, connectedAt = '', waiting }) => {
-      const own = filters.find(({ filter }) =>
-        matchesMqttFilter(parseShare(filter)?.filter ?? filter, nameOfAddress(address)),
-      );
-      const state = connected
-        ? connectedAt > publishedAt && 'connected after this message'
-        : `away, ${waiting} waiting`;
-      return [`MQTT client ${name}: filter ${own?.filter}, QoS ${own?.qos}`, state]
-        .filter(Boolean)
-        .join(', ');
-    },
-  );
-  return receivers?.more ? [...texts!, `and ${receivers.more} more MQTT clients`] : texts;
+  const texts = receivers.clients.map(({ name, filters, connected, connectedAt = '', waiting }) => {
+    const own = filters.find(({ filter }) =>
+      matchesMqttFilter(parseShare(filter)?.filter ?? filter, nameOfAddress(address)),
+    );
+    const state = connected
+      ? connectedAt > publishedAt && 'connected after this message'
+      : `away, ${waiting} waiting`;
+    return [`MQTT client ${name}: filter ${own?.filter}, QoS ${own?.qos}`, state]
+      .filter(Boolean)
+      .join(', ');
+  });
+  const more = receivers.more > 0 ? `and ${receivers.more} more MQTT clients` : '';
+  return [...texts, more, hiddenText({ 'MQTT client': receivers.hidden })].filter(Boolean);
 }
 
 /**
@@ -155,12 +163,22 @@ function clientTexts(
  * not flicker.
  */
 function readLatest(screen: Screen, { id, address }: Message) {
-  const fetch = async (call: PollCall) => (await screen.client.messages.status(id, call)).groups;
+  const fetch = (call: PollCall) => screen.client.messages.status(id, call);
   const { value, error } = screen.read(`latest ${address}`, fetch, { delayMs: 100 });
-  return { deliveries: value, result: undefined, error };
+  return {
+    deliveries: value?.groups,
+    hidden: value?.hiddenSubscriptions,
+    result: undefined,
+    error,
+  };
 }
 
-const nobody = 'no subscription got it, and no MQTT client that you can see subscribes to it now';
+/** Says that a message has no receiver. An older node does not count the `hidden` subscriptions. */
+function nobodyText(hidden: number | undefined): string {
+  const subscription = hidden === undefined ? 'subscription that you can see' : 'subscription';
+  return `no ${subscription} got it, and no MQTT client that you can see subscribes to it now`;
+}
+
 const resultLengthMax = 1_000;
 
 const shortened = (text: string): string =>
@@ -174,10 +192,8 @@ const shortened = (text: string): string =>
  */
 function readEvents(screen: Screen, id: string) {
   const { messages } = screen.client;
-  const { value, error } = screen.read(
-    `state ${id}`,
-    async (call) => (await messages.status(id, call)).groups,
-  );
+  const { value: status, error } = screen.read(`state ${id}`, (call) => messages.status(id, call));
+  const value = status?.groups;
   const history =
     value &&
     screen.read(
@@ -199,7 +215,7 @@ function readEvents(screen: Screen, id: string) {
         history?.find(({ name }) => name === delivery.name) ?? {};
       return { ...delivery, events, eventsMissing };
     });
-  return { deliveries, result, error };
+  return { deliveries, hidden: status?.hiddenSubscriptions, result, error };
 }
 
 function stateText(delivery: Delivery, now: number): string {

@@ -4,6 +4,7 @@ import type { Values } from '../../commands/verb.ts';
 import { messageValues, publishTimeName, verbs } from '../../commands/verbs.ts';
 import { idleTermsText } from '../../operations/idle-terms.ts';
 import { counted } from '../../text/numbers.ts';
+import { hiddenReceiversText } from '../../text/route-text.ts';
 import type { Action } from '../page.ts';
 import { runVerb, type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
@@ -226,10 +227,9 @@ async function copyOf(
       ? undefined
       : await client.topics.explain({ address }, { signal }).catch(() => {});
   const names = route?.receivers.filter(({ gets }) => gets).map(({ name }) => name) ?? [];
-  const such =
-    names.length > 0
-      ? `: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' and others' : ''}`
-      : '';
+  const listed = names.slice(0, 5).join(', ') + (names.length > 5 ? ' and others' : '');
+  const known = [listed, hiddenReceiversText(route?.hidden)].filter(Boolean).join(', and ');
+  const such = known && `: ${known}`;
   const receivers =
     address === undefined ? `A consumer of ${queue}` : `Every subscriber of ${address}`;
   const form = {

@@ -1,4 +1,5 @@
 import type { Topic } from '../../client/client.ts';
+import { thousandsText } from '../../text/numbers.ts';
 import { formField, openForm } from '../dialogs/form.ts';
 import { pathField } from '../dialogs/path-field.ts';
 import type { Action } from '../page.ts';
@@ -62,7 +63,7 @@ export class TopicBrowser {
       empty: () =>
         parent.selected === undefined
           ? ['The messages of the selected row appear here.']
-          : ['No messages here.', 'p  publish one', 'S  subscribe'],
+          : [this.#emptyText, 'p  publish one', 'S  subscribe'],
       actions: (messages) => [editAction(screen, messages)],
     });
   }
@@ -94,6 +95,13 @@ export class TopicBrowser {
 
   get #total(): number {
     return this.#parent.selected?.[this.#tab === 'retained' ? 'retained' : 'kept'] ?? 0;
+  }
+
+  /** The sentence for an empty tab. A grant may cover only some addresses of the topic. */
+  get #emptyText(): string {
+    return this.#total === 0 || this.#tab.startsWith('from')
+      ? 'No messages here.'
+      : `No messages that you may read. The topic has ${thousandsText(this.#total)}.`;
   }
 
   #tabs() {

@@ -54,12 +54,16 @@ export const scheduleRoutes = [
     answers: { 200: { description: 'A page', schema: schemas.SchedulePage } },
     errors: ['invalid_cursor'],
     async handle({ router }, { identity, query }) {
-      const { items, cursor, place } = await router.schedules.list(
+      const { items, cursor, place, hidden } = await router.schedules.list(
         identity,
         toListQuery(query, identity),
       );
       return Buffer.from(
-        withRawField({ cursor, ...place }, 'schedules', `[${items.map(scheduleText).join()}]`),
+        withRawField(
+          { cursor, ...place, hidden },
+          'schedules',
+          `[${items.map(scheduleText).join()}]`,
+        ),
       );
     },
   }),

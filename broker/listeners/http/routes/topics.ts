@@ -132,7 +132,7 @@ export const topicRoutes = [
   route('GET /v1/route', 'explainRoute', {
     summary: 'Say who would get a message to an address, and who would not and why',
     description:
-      'Nothing is published. Subscriptions and MQTT clients that the caller may not see are left out.',
+      'Nothing is published. Subscriptions and MQTT clients that the caller may not see are only counted.',
     querystring: ExplainQuery,
     answers: { 200: { description: 'The explanation', schema: RouteExplanation } },
     errors: ['invalid_address'],

@@ -162,7 +162,9 @@ export class AddressesPage implements Page {
         this.#details.top = 0;
       },
       empty: () => [
-        this.answer?.incomplete ? 'No addresses found so far.' : 'No addresses yet.',
+        this.answer?.incomplete
+          ? 'No addresses found so far.'
+          : 'No addresses yet that you may read.',
         'An address is listed while its topic keeps a message for it, and you may read it.',
         '',
         'p  publish a message',

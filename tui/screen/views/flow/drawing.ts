@@ -253,10 +253,10 @@ export class Drawing {
         ),
       ],
     });
+    const label = topicEndLabel(lane, this.#scene.hasAllSubscriptions);
     if (noun === 'sub') {
       this.#put(row, [end, first[1]], [span('─'.repeat(first[1] - end), 'border')]);
-    } else if (listeners.count > 0 || this.#scene.hasAllSubscriptions) {
-      const label = listeners.count > 0 ? span(` ${clients}`) : span(' no subscriptions', 'muted');
+    } else if (label) {
       const left = Math.min(receivers[0], receivers[1] - label.text.length);
       this.#edge(row, [end, left], first[1], { rate: listeners.rate, token: 'chart-out' });
       this.#put(row, [left, receivers[1]], [label]);
@@ -397,4 +397,19 @@ export class Drawing {
         )
       : [];
   }
+}
+
+/** The receivers of a topic that has no lane of a subscription. Undefined if they are unknown. */
+function topicEndLabel(
+  { topic, listeners }: DrawnLane,
+  hasAllSubscriptions: boolean,
+): Span | undefined {
+  const hidden = topic?.hiddenSubscriptions;
+  if (listeners.count > 0) {
+    return span(` ${counted(listeners.count, 'MQTT client')}`);
+  }
+  if (hidden) {
+    return span(` ${counted(hidden, 'hidden sub')}`);
+  }
+  return hidden === 0 && hasAllSubscriptions ? span(' no subscriptions', 'muted') : undefined;
 }

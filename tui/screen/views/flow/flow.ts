@@ -107,7 +107,8 @@ class FlowMap implements Pane {
     this.#width = width;
     if (value === undefined || value.lanes.length === 0) {
       this.#lanes = [];
-      return { title, lines: emptyLines({ value, error }, width) };
+      const foot = value?.hidden ? [span(restText(value, []), 'muted')] : [];
+      return { title, foot, lines: emptyLines({ value, error }, width) };
     }
     const rows = height - headingRowsFor(value.lanes.length, height);
     const laneRows = laneRowsFor(value.lanes.length, { width, height: rows });
@@ -297,7 +298,7 @@ function verdictLines(screen: Screen, lane: DrawnLane, width: number): Line[] {
 }
 
 /** Counts the things that are not on the map. */
-function restText({ totals }: MapContent, lanes: readonly Lane[]): string {
+function restText({ totals, hidden }: MapContent, lanes: readonly Lane[]): string {
   const count = (kind: Noun) => lanes.filter(({ noun }) => noun === kind).length;
   const topics = new Set(lanes.flatMap(({ topic }) => topic?.name ?? [])).size;
   const rest = [
@@ -308,6 +309,9 @@ function restText({ totals }: MapContent, lanes: readonly Lane[]): string {
   const texts = rest
     .filter(([number]) => number > 0)
     .map(([number, noun]) => counted(number, noun));
+  if (hidden > 0) {
+    texts.push(`${thousandsText(hidden)} hidden from you`);
+  }
   return texts.length === 0 ? '' : `not shown: ${texts.join(', ')}`;
 }
 

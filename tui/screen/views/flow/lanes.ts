@@ -25,6 +25,8 @@ export interface Lane {
 export interface MapContent {
   readonly lanes: readonly Lane[];
   readonly totals: Readonly<Record<Noun, number>>;
+  /** The number of queues, topics and subscriptions that are known to be hidden from the user. */
+  readonly hidden: number;
   /** Whether a topic without a lane of a subscription has no subscription that the user may see. */
   readonly hasAllSubscriptions: boolean;
 }
@@ -66,6 +68,7 @@ export async function survey(
   return {
     lanes: [...groups, ...alone],
     totals: { queue: queues.total, topic: topics.total, sub: subs.total },
+    hidden: queues.hidden + topics.hidden + subs.hidden,
     hasAllSubscriptions:
       subs.items.size >= subs.total && groups.every(({ topicName }) => topicName !== everyTopic),
   };
@@ -81,7 +84,7 @@ async function fetchKind<N extends Noun>(
 ) {
   const list = (sort: ListSort) =>
     listWindow(client, noun, { sort, order: 'desc', limit: lanesMax, seconds: 5 }, call);
-  const { items: first, total } = await list(noun === 'topic' ? 'in' : 'trouble');
+  const { items: first, total, hidden } = await list(noun === 'topic' ? 'in' : 'trouble');
   const isCut = total > first.length;
   const busiest = isCut && noun !== 'topic' ? (await list('rate')).items : [];
   const items = new Map([...busiest, ...first].map((item) => [item.name, item]));
@@ -94,7 +97,7 @@ async function fetchKind<N extends Noun>(
       items.set(answer.value.name, answer.value as Listed[N]);
     }
   }
-  return { items, total };
+  return { items, total, hidden: typeof hidden === 'number' ? hidden : 0 };
 }
 
 const fetchOne = (

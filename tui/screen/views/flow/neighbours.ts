@@ -157,7 +157,8 @@ function readPublishers(screen: Screen, { name, kept, bytes, accepted }: Topic) 
 function readListeners(screen: Screen, { name }: Topic): Listeners {
   const query = { receives: `${name}/#`, connected: true, part: 'first', limit: 50 } as const;
   const fetch = async (call: PollCall) => {
-    const { clients, total = 0 } = await screen.client.clients.list(query, call);
+    const { clients, total: shown = 0, hidden = 0 } = await screen.client.clients.list(query, call);
+    const total = shown + hidden;
     const counters = new Map(
       clients.map((each) => [`${each.name} ${each.connectedAt}`, each.sent ?? 0]),
     );

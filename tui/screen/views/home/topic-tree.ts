@@ -1,6 +1,7 @@
 import type { Subscription, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import type { Listed } from '../../../operations/lists-and-totals.ts';
+import { counted } from '../../../text/numbers.ts';
 import { knownText, lookOf, troublesIn, waitingToken } from '../../diagnosis/verdict.ts';
 import { countText, nameColumn, rateColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
@@ -19,6 +20,9 @@ export const subscriptionsMax = 100;
 
 const idOf = ({ topic, sub }: TreeRow): string => (sub ? rowIdOf(sub) : topic.name);
 const troubleOf = ({ sub }: TreeRow) => sub && troublesIn(sub.why).map(lookOf)[0];
+
+const topicLabel = ({ name, hiddenSubscriptions }: Topic): string =>
+  hiddenSubscriptions ? `${name} (${counted(hiddenSubscriptions, 'hidden sub')})` : name;
 
 /** The id of a subscription's row. */
 export const rowIdOf = ({ filter, name }: Subscription): string =>
@@ -52,8 +56,8 @@ export function topicTree(screen: Screen, { actions, onMove, emptyHint }: TreeSp
         (byTopic.get(topic.name) ?? []).map((sub) => ({ topic, sub }));
       const items = topics.items.flatMap((topic) => [{ topic }, ...below(topic)]);
       return {
+        ...topics,
         items,
-        start: topics.start,
         total: topics.total + items.length - topics.items.length,
       };
     },
@@ -64,7 +68,7 @@ export function topicTree(screen: Screen, { actions, onMove, emptyHint }: TreeSp
         text: (row) => troubleOf(row)?.sign ?? '',
         token: (row) => troubleOf(row)?.token,
       },
-      nameColumn(({ topic, sub }) => (sub ? `└ ${sub.name}` : topic.name), { sort: 'name' }),
+      nameColumn(({ topic, sub }) => (sub ? `└ ${sub.name}` : topicLabel(topic)), { sort: 'name' }),
       {
         title: 'backlog',
         align: 'right',

@@ -1,4 +1,5 @@
 import type { MqttClient } from '../../../client/client.ts';
+import { windowOf } from '../../../operations/lists-and-totals.ts';
 import { clientFacts, downText, filtersText, stateOf } from '../../../text/client-text.ts';
 import { relativeText, thousandsText } from '../../../text/numbers.ts';
 import { isPartOfCommand } from '../../dialogs/command-names.ts';
@@ -136,14 +137,9 @@ function clientList(screen: Screen, title: () => Line): ListSpec<MqttClient> {
     columns,
     window: async ({ search, at, limit }, call) => {
       const query = { search, limit, ...(typeof at === 'string' ? { part: at } : at) };
-      const {
-        clients,
-        start = 0,
-        total = 0,
-        downNodes,
-      } = await screen.client.clients.list(query, call);
-      down = downNodes;
-      return { items: clients, start, total };
+      const page = await screen.client.clients.list(query, call);
+      down = page.downNodes;
+      return windowOf(page.clients, page);
     },
     empty: () => [
       'No MQTT clients.',

@@ -1,4 +1,5 @@
 import type { CallOptions, Schedule } from '../../../client/client.ts';
+import { windowOf } from '../../../operations/lists-and-totals.ts';
 import { relativeText, zoneSuffix } from '../../../text/numbers.ts';
 import { lastRunText, nextText, scheduleFacts, timingText } from '../../../text/schedule-text.ts';
 import { countText, nameColumn } from '../../lists/columns.ts';
@@ -69,8 +70,8 @@ const scheduleList = (
   ],
   window: async ({ search, at, limit }, call) => {
     const query = { search, limit, ...(typeof at === 'string' ? { part: at } : at) };
-    const { schedules, start = 0, total = 0 } = await screen.client.schedules.list(query, call);
-    return { items: schedules, start, total };
+    const page = await screen.client.schedules.list(query, call);
+    return windowOf(page.schedules, page);
   },
   empty: () => [
     'No schedules.',

@@ -2,7 +2,8 @@ import { topicOptions } from '../../../../proto/options.ts';
 import { parseShare, topicOfMqttFilter } from '../../../../proto/text/mqtt-names.ts';
 import type { MqttClient, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
-import { bytesText, counted, durationText, thousandsText } from '../../../text/numbers.ts';
+import { countsText, hiddenText } from '../../../text/hidden-text.ts';
+import { bytesText, durationText, thousandsText } from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
 import { pathField } from '../../dialogs/path-field.ts';
 import { allPages } from '../../lists/all-pages.ts';
@@ -60,7 +61,7 @@ function topicPage(screen: Screen): Page {
         title: 'subs',
         align: 'right',
         drop: 2,
-        text: ({ name }) => readerCount(readersOf(screen, name)),
+        text: (topic) => readerCount(topic, readersOf(screen, topic)),
       },
       rateColumn('in/s', ({ inPerSecond }) => inPerSecond, { sort: 'in', drop: 1 }),
       {
@@ -176,7 +177,7 @@ const readersEveryMs = ({ connection }: Screen): number =>
   3_000 * Math.ceil((connection.totals().value?.subscriptions || 1) / 1_000);
 
 /** The subscriptions of a topic, once they are loaded. The node cannot list them by topic. */
-function readersOf(screen: Screen, topic: string): Reader[] | undefined {
+function readersOf(screen: Screen, { name, options }: Topic): Reader[] | undefined {
   const fetchByTopic = async (call: PollCall) => {
     const all = await allPages('rows', async (page) => {
       const { subscriptions, cursor } = await screen.client.subscriptions.list(page, call);
@@ -192,11 +193,47 @@ function readersOf(screen: Screen, topic: string): Reader[] | undefined {
     return Map.groupBy(all, ({ filter }) => filter.split('/', 1)[0]!.replace(/^[+#]$/, '*'));
   };
   const { value } = screen.read('readers', fetchByTopic, { everyMs: readersEveryMs(screen) });
-  return value && (value.get(topic) ?? []).concat(value.get('*') ?? []);
+  // A filter that begins with a wildcard leaves out private topics.
+  const keys = options.private ? [name] : [name, '*'];
+  return value && keys.flatMap((key) => value.get(key) ?? []);
 }
 
-const readerCount = (readers: readonly Reader[] | undefined): string =>
-  readers ? countText(readers.length) : '';
+/** Counts all subscriptions of a topic. An older node does not say how many are hidden. */
+function readerCount(
+  { hiddenSubscriptions }: Topic,
+  readers: readonly Reader[] | undefined,
+): string {
+  if (readers === undefined) {
+    return '';
+  }
+  if (hiddenSubscriptions === undefined) {
+    return readers.length === 0 ? '?' : `${countText(readers.length)}+`;
+  }
+  return countText(readers.length + hiddenSubscriptions);
+}
+
+/** Says where the messages of a topic go. */
+function receiversText(
+  { hiddenSubscriptions }: Topic,
+  readers: readonly Reader[] | undefined,
+  mqtt: ReturnType<typeof mqttReceivers>,
+): string {
+  const shown = countsText({
+    subscription: readers?.length,
+    'MQTT client': mqtt && mqtt.clients.length + mqtt.more,
+  });
+  const hidden = hiddenText({ subscription: hiddenSubscriptions, 'MQTT client': mqtt?.hidden });
+  if (shown || hidden) {
+    return `Goes to ${[shown, hidden].filter(Boolean).join(', and to ')}.`;
+  }
+  if (readers === undefined || mqtt === undefined) {
+    return '…';
+  }
+
+  const kinds = mqtt.error ? 'subscriptions' : 'subscriptions or MQTT clients';
+  const isCounted = hiddenSubscriptions !== undefined && mqtt.hidden !== undefined;
+  return `No ${kinds}${isCounted ? '' : ' that you may see'}. S subscribes.`;
+}
 
 const readerColumns: readonly Column<Reader>[] = [
   nameColumn(({ name }) => name, { title: 'subscription' }),
@@ -226,19 +263,10 @@ function clientColumns(topic: string): Column<MqttClient>[] {
 
 function topicDetails(screen: Screen, topic: Topic, width: number): Details {
   const { name, kept, accepted, bytes, partitions, retained, options, owner } = topic;
-  const readers = readersOf(screen, name);
+  const readers = readersOf(screen, topic);
   const mqtt = mqttReceivers(screen, `${name}/#`, 50);
-  const counts = {
-    subscription: readers?.length,
-    'MQTT client': mqtt && mqtt.clients.length + mqtt.more,
-  };
-  const to = Object.entries(counts).flatMap(([noun, count]) => (count ? counted(count, noun) : []));
-  const nobody =
-    readers && mqtt
-      ? `No subscriptions${mqtt.error ? '' : ' or MQTT clients'}. S subscribes.`
-      : '…';
   return {
-    verdict: paragraph(to.length > 0 ? `Goes to ${to.join(' and ')}.` : nobody, width),
+    verdict: paragraph(receiversText(topic, readers, mqtt), width),
     counts: [
       ['kept', thousandsText(kept)],
       ['size', bytesText(bytes)],

@@ -1,0 +1,78 @@
+// Finds the things that a caller may not see, so that responses can count them. A count never
+// depends on a searched name or owner, because repeated searches would then reveal those.
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
+import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import { type Actor, may } from '../../core/catalog/may.ts';
+import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
+import { topicOfFilter } from '../../core/routing/filter.ts';
+import type { Directory, Kind, RecordOf } from '../directory.ts';
+import type { TopicView } from './view-types.ts';
+
+/** Lists the queues, topics or subscriptions that the actor may not see. */
+export function hiddenRecords<K extends Kind>(
+  directory: Directory,
+  actor: Actor,
+  kind: K,
+  isShown = isShownTo(directory.catalog, actor),
+): RecordOf<K>[] {
+  if (actor.admin && !actor.scope) {
+    return [];
+  }
+  const candidates = actor.scope
+    ? directory.records(kind).sorted()
+    : (privateRecords(directory, kind) as RecordOf<K>[]);
+  return candidates.filter((record) => !isShown(record));
+}
+
+/** Adds to each topic the number of its subscriptions that the actor may not see. */
+export function withHiddenSubscriptions(
+  directory: Directory,
+  actor: Actor,
+  topics: readonly TopicView[],
+): TopicView[] {
+  const hidden = hiddenRecords(directory, actor, 'subscription');
+  const byTopic = Map.groupBy(hidden, ({ filter }) => topicOfFilter(filter.split('/')));
+  const countOf = (topic: string | undefined) => byTopic.get(topic)?.length ?? 0;
+
+  return topics.map((topic) => {
+    // A filter that begins with a wildcard leaves out private topics.
+    const byWildcard = topic.options.private ? 0 : countOf(undefined);
+    return { ...topic, hiddenSubscriptions: countOf(topic.name) + byWildcard };
+  });
+}
+
+/**
+ * Whether the actor may learn the number of receivers of an address, or of `TOPIC/#`. The count for
+ * one address can reveal that a device is online, so it needs a permission for that address.
+ */
+export function mayCountReceivers({ catalog }: Directory, actor: Actor, address: string): boolean {
+  const topic = catalog.topics.get(firstLevel(address));
+  if (topic === undefined) {
+    return false;
+  }
+  if (address === `${topic.name}/#`) {
+    return may(actor, 'see', topic);
+  }
+  return may(actor, 'send', topic, address) || may(actor, 'browse', topic, address);
+}
+
+const privateCache = new WeakMap<
+  object,
+  { readonly version: number; readonly found: (GroupRecord | TopicRecord)[] }
+>();
+
+/**
+ * Lists the private queues, topics or subscriptions. Cached, because each open terminal UI asks
+ * once a second.
+ */
+function privateRecords(directory: Directory, kind: Kind) {
+  const records = directory.records(kind);
+  const { highWatermark: version, fold } = directory.runtime.catalog.log;
+  if (privateCache.get(records)?.version !== version) {
+    const found = records
+      .sorted()
+      .filter((record) => withTopicPrivacy(fold, record).options.private);
+    privateCache.set(records, { version, found });
+  }
+  return privateCache.get(records)!.found;
+}

@@ -133,6 +133,7 @@ export const feedPaths = {
 export const clusterPaths = {
   cluster: '/v1/cluster',
   events: '/v1/cluster/events',
+  contents: '/v1/cluster/contents',
   settings: '/v1/cluster/settings',
   drain: (node: string) => `/v1/cluster/nodes/${segment(node)}/drain`,
   leader: (partition: number) => `/v1/cluster/partitions/${partition}/leader`,

@@ -4,6 +4,10 @@ import type * as api from '../../proto/http/cluster.ts';
 import type { FeedTicket, LatestMessages, LatestQuery } from '../../proto/http/feeds.ts';
 import type { History, HistoryQuery } from '../../proto/http/history.ts';
 import type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
+import type {
+  PartitionContents,
+  PartitionContentsQuery,
+} from '../../proto/http/partition-contents.ts';
 import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
 import { Definitions } from './definitions/definitions.ts';
@@ -351,6 +355,20 @@ export class Chasqui implements AsyncDisposable {
       ...options,
       method: 'GET',
       path: clusterPaths.events,
+      query,
+      repeatable: true,
+    });
+  }
+
+  /** Lists the queues and topics of each partition. Those that you may not see are only counted. */
+  partitionContents(
+    query: PartitionContentsQuery = {},
+    options: CallOptions = {},
+  ): Promise<PartitionContents> {
+    return this.#calls.ask({
+      ...options,
+      method: 'GET',
+      path: clusterPaths.contents,
       query,
       repeatable: true,
     });

@@ -66,6 +66,10 @@ export type {
   TakeBackResult,
 } from '../../proto/http/messages.ts';
 export type {
+  PartitionContents,
+  PartitionContentsQuery,
+} from '../../proto/http/partition-contents.ts';
+export type {
   Consumer,
   CreateQueue,
   ListQueuesQuery,

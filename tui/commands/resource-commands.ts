@@ -27,6 +27,7 @@ import {
 import { flagsOf, forUpdate, readFlags, typedValues } from './option-flags.ts';
 import { lossAnswer, lossQuestion, warnOfLoss } from './option-loss.ts';
 import { countingHidden } from './print/hidden-rows.ts';
+import { withCluster } from './print/placement-rows.ts';
 import { type TableView, text } from './print/view.ts';
 
 interface Resource {
@@ -187,7 +188,7 @@ export const ls = (kind: ResourceKind) =>
 export const info = (kind: ResourceKind) =>
   defineCommand({
     name: `${kind.noun} info`,
-    summary: `Show a ${kind.word}: options, counts, rates`,
+    summary: `Show a ${kind.word}: options, counts, rates, nodes`,
     arguments: nameArgument(kind),
     options: {},
     examples: [
@@ -197,8 +198,9 @@ export const info = (kind: ResourceKind) =>
     client: true,
     view: () => text(kind.details),
     async run({ args, context }) {
-      const view = await kind.calls(await context.client()).info(nameIn(args), context.call);
-      return (await kind.completed?.(view, context)) ?? view;
+      const found = await kind.calls(await context.client()).info(nameIn(args), context.call);
+      const view = (await kind.completed?.(found, context)) ?? found;
+      return withCluster(view, context);
     },
   });
 

@@ -463,4 +463,16 @@ test('a command says once on stderr that its messages went to @mqtt', () =>
     }
   }));
 
+test('info names the leaders and replicas for a person, and adds nothing to JSON', () =>
+  withCommands(async (rig) => {
+    await fill(rig, 1);
+    await rig.run('queue create jobs');
+
+    for (const command of ['queue info jobs', 'topic info orders', 'sub info eu']) {
+      const { out } = await rig.run(command, { terminal });
+      assert.match(out, /^nodes +partition \d+: leader (\S+); replicas \1$/m);
+      assert.not.ok('cluster' in (await rig.run(command)).rows[0]);
+    }
+  }));
+
 test.run();

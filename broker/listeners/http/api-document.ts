@@ -13,6 +13,7 @@ import * as incidents from '../../../proto/http/incidents.ts';
 import * as jobs from '../../../proto/http/jobs.ts';
 import * as matches from '../../../proto/http/matches.ts';
 import * as messages from '../../../proto/http/messages.ts';
+import * as partitionContents from '../../../proto/http/partition-contents.ts';
 import * as queues from '../../../proto/http/queues.ts';
 import * as results from '../../../proto/http/results.ts';
 import * as schedules from '../../../proto/http/schedules.ts';
@@ -127,6 +128,7 @@ export function describeApi(app: FastifyInstance, version: string): void {
     topics,
     users,
     updatePreview,
+    partitionContents,
   ].flatMap(Object.values);
   for (const schema of exported) {
     if (schema.$id !== undefined) {

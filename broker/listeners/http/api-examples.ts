@@ -273,6 +273,15 @@ export const apiExamples = {
     deadLetters: { atLeast: 0, atMost: 0 },
     warning: 'This change deletes 50 messages of the queue orders.',
   },
+  PartitionContents: {
+    partitions: [
+      {
+        partition: 1,
+        queues: { names: ['orders'], total: 1, hidden: 2 },
+        topics: { names: [], total: 0, hidden: 0 },
+      },
+    ],
+  },
   TopicDeletion: {
     subscriptions: 2,
     hidden: 1,

@@ -133,6 +133,7 @@ const easyRouter: EdgeScript['router'] = {
   previewChange: async () => ({}),
   overview: {
     incidents: async () => [],
+    partitionContents: async () => ({ partitions: [] }),
     brokerIncidents: async () => ({ incidents: [], total: 0, missingPartitions: 0 }),
     why: async () => [],
     list: async () => ({ items: [], cursor: undefined }),

@@ -214,7 +214,7 @@ onNode('a client is explained as away, shared, mistyped or without the right', a
 });
 
 onNode(
-  'private subscriptions, private queues and the clients of other users leave no trace',
+  'private subscriptions and the clients of other users are only counted, and private queues leave no trace',
   async (node) => {
     const { router } = node;
     const token: Actor = { ...ana, scope: { pattern: 'news', rights: ['publish'] } };
@@ -224,13 +224,14 @@ onNode(
         ...[bob, token].map((actor) => router.explainRoute(actor, { address: 'news/1' })),
         router.explainRoute(bob, { address: 'jobs/1' }),
       ]);
-    const before = await asOthers();
+    const [ofBob, ofToken, ofQueue] = await asOthers();
     await router.subscriptions.put(ana, 'secret', { filter: 'news/#' }, { private: true });
     await router.createQueue(ana, 'jobs', { private: true });
     await (await node.connect({ clientId: 'reader', clean: false, protocolVersion: 4 })).subscribe(
       'news/#',
     );
-    assert.equal(await asOthers(), before);
+    const hidden = { subscriptions: 1, clients: 1 };
+    assert.equal(await asOthers(), [{ ...ofBob, hidden }, { ...ofToken, hidden }, ofQueue]);
     assert.is((await router.explainRoute(ana, { address: 'news/1' })).receivers.length, 2);
     assert.match(
       (await router.explainRoute(ana, { address: 'jobs/1' })).refusal!.sentence,

@@ -2,6 +2,10 @@ import type { BrokerIncidents, Incident } from '../../../proto/diagnosis/inciden
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
+import type {
+  PartitionContents,
+  PartitionContentsQuery,
+} from '../../../proto/http/partition-contents.ts';
 import type { Traffic } from '../../../proto/http/shared.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
@@ -153,5 +157,6 @@ export interface OverviewCalls {
     query: HistoryQuery,
     of?: { kind: keyof ViewsByKind; name: string },
   ): Promise<History>;
+  partitionContents(actor: Actor, query: PartitionContentsQuery): Promise<PartitionContents>;
   rights(actor: Actor, query: RightsQuery): Promise<Rights>;
 }

@@ -1,6 +1,7 @@
 import { type AccessRule, type Action, accessTable } from '../../../proto/access-table.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
+import type { PartitionContentsQuery } from '../../../proto/http/partition-contents.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -20,6 +21,7 @@ import { invalidField } from '../input-checks.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
 import { listPage } from './listing.ts';
+import { partitionContents } from './partition-contents.ts';
 import type { ViewsByKind } from './view-types.ts';
 import { askGroups, groupView, reasonsOf } from './views.ts';
 
@@ -81,6 +83,10 @@ export class Overview implements OverviewCalls {
     query: ListRequest,
   ): Promise<ListPage<ViewsByKind[K]>> {
     return listPage(this.#directory, actor, kind, query, true);
+  }
+
+  async partitionContents(actor: Actor, query: PartitionContentsQuery) {
+    return partitionContents(this.#directory, actor, query);
   }
 
   async rights(actor: Actor, { kind, name }: RightsQuery): Promise<Rights> {

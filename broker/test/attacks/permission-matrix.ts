@@ -185,6 +185,7 @@ const table: Readonly<Record<string, Row>> = {
   grant: { needs: 'to be an admin', json: () => ({ rights: ['admin'] }), answer: 'user_not_found' },
   revoke: { needs: 'to be an admin' },
   clusterEvents: { needs: 'to be an admin' },
+  partitionContents: { needs: 'an account' },
   clusterSettings: { needs: 'an account' },
   history: { needs: 'an account' },
   updateClusterSettings: { needs: 'to be an admin', json: () => ({ closed: false, copies: 1 }) },

@@ -11,6 +11,7 @@ import { ruleText } from '../../text/postponement-text.ts';
 import type { CommandContext } from '../command.ts';
 import { flag } from '../option.ts';
 import { optionColumns } from '../option-flags.ts';
+import { placementRows } from '../print/placement-rows.ts';
 import { details, type TableColumn, table } from '../print/view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 
@@ -131,6 +132,7 @@ export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]
     ['owner', view.owner],
     ['created', view.createdAt],
     ...own,
+    ...placementRows(view),
     ...optionDetails(groupOptions, view.options),
     [
       'warning',

@@ -30,6 +30,7 @@ import { receiptText, receiptView, sendPayloads } from '../messages/send-payload
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
 import { optionColumns } from '../option-flags.ts';
 import { instantOf, unixTime } from '../parse/instant.ts';
+import { placementRows } from '../print/placement-rows.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import { details, table, text } from '../print/view.ts';
 import { type Creatable, type ResourceKind, right } from '../resource-commands.ts';
@@ -55,6 +56,7 @@ function topicDetails(topic: Topic): string {
     ['owner', topic.owner || 'nobody: an MQTT client created it automatically'],
     ['created', topic.createdAt],
     ['partitions', topic.partitions.join(' ')],
+    ...placementRows(topic),
     ...optionDetails(topicOptions, topic.options),
     ['accepted', topic.accepted],
     ['kept', topic.kept],

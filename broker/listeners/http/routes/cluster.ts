@@ -9,6 +9,10 @@ import {
   LeaderWish,
   NodeName,
 } from '../../../../proto/http/cluster.ts';
+import {
+  PartitionContents,
+  PartitionContentsQuery,
+} from '../../../../proto/http/partition-contents.ts';
 import { Stats, StatsQuery } from '../../../../proto/http/queues.ts';
 import { exact } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
@@ -33,6 +37,16 @@ export const clusterRoutes = [
     summary: 'Nodes, partitions and storage',
     answers: { 200: { description: 'The cluster as this node sees it', schema: Cluster } },
     handle: async ({ router }, { identity }) => toClusterJson(await router.cluster(identity)),
+  }),
+
+  route('GET /v1/cluster/contents', 'partitionContents', {
+    summary: 'The queues and topics of each partition',
+    description: 'Queues and topics that you may not see are only counted.',
+    querystring: PartitionContentsQuery,
+    answers: {
+      200: { description: 'The partitions, without the catalog', schema: PartitionContents },
+    },
+    handle: ({ router }, { identity, query }) => router.overview.partitionContents(identity, query),
   }),
 
   route('GET /v1/cluster/settings', 'clusterSettings', {

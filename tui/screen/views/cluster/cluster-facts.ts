@@ -1,20 +1,14 @@
 // Describes nodes and partitions in words.
+
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { type CopyState, copyState } from '../../../operations/placement.ts';
 import { sicknessOf } from '../../../operations/sick-nodes.ts';
 import { bytesText, shortDurationText, thousandsText } from '../../../text/numbers.ts';
 import type { Facts } from '../../terminal/facts.ts';
-import {
-  type ClusterNode,
-  type CopyState,
-  copyState,
-  isLive,
-  isStandalone,
-  type Partition,
-  troubleOf,
-} from './health.ts';
+import { type ClusterNode, isLive, isStandalone, type Partition, troubleOf } from './health.ts';
 
 /** A partition's name. Partition 0 is the catalog. */
-export const longName = ({ partition }: Partition): string =>
+export const longName = ({ partition }: Pick<Partition, 'partition'>): string =>
   `Partition ${partition}${partition === 0 ? ' (catalog)' : ''}`;
 
 export function nodeState(cluster: Cluster, node: ClusterNode) {
@@ -63,6 +57,7 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
     State: nodeState(cluster, node).text,
     Problem: sicknessOf(cluster, name)?.text,
     Address: address,
+    Advertised: node.advertised,
     Zone: node.zone,
     'Cannot reach': node.unreachable?.join(', '),
     Version: version,
@@ -121,7 +116,6 @@ export function partitionFacts(cluster: Cluster, partition: Partition, change: s
   const { leader, leaderEpoch, target, minInSync, highWatermark, logEnd } = partition;
   const isShort = troubleOf(cluster, partition) === 'with too few copies';
   return {
-    Holds: partition.partition === 0 && 'users, rights, and the definitions of queues and topics',
     Leader: leader === '' ? `none. ${electionText(cluster, partition)}` : leader + change,
     Epoch: thousandsText(leaderEpoch),
     Followers: copyTexts(cluster, partition),

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Chasqui, Cluster } from '../../../client/client.ts';
+import type { Chasqui, Cluster, PartitionContents } from '../../../client/client.ts';
+import { placementText, placementTexts } from '../../../operations/placement.ts';
 import { toAscii } from '../../terminal/ascii.ts';
 import { type Setup, TestScreen, withScreen } from '../../test/with-screen.ts';
 import { LeaderChanges } from './health.ts';
@@ -75,6 +76,19 @@ function troubled(): Cluster {
   return { ...cluster, coordinatorReachable: false };
 }
 
+/** Puts a queue into every second partition, a topic into the first four, and many queues into the fifth. */
+function contentsOf({ partitions }: Cluster): PartitionContents {
+  const named = (...names: string[]) => ({ names, total: names.length, hidden: 0 });
+  const contents = partitions.slice(1).map(({ partition }) => ({
+    partition,
+    queues: partition % 2 === 0 ? named(`orders-${partition}`) : named(),
+    topics: partition <= 4 ? named('news') : named(),
+  }));
+  const names = Array.from({ length: 20 }, (_, index) => `tenant-${index}`);
+  contents[4]!.queues = { names, total: 312, hidden: 7 };
+  return { partitions: contents };
+}
+
 /** Shows a made-up status, because a real cluster does not stay in these states. */
 function withStatus(
   cluster: Cluster,
@@ -83,6 +97,7 @@ function withStatus(
 ) {
   const given = async (client: Chasqui) => {
     client.cluster = async () => structuredClone(cluster);
+    client.partitionContents = async () => contentsOf(cluster);
     client.clusterViews = async () => structuredClone(setup.others ?? []);
   };
   return withScreen({ view: 'cluster', isSteady: true, given, ...setup }, body);
@@ -153,6 +168,7 @@ test('a large map shows the part with the selected node and partition, and a cli
 
 test('each node has a row with a cell for each partition, and epochs are behind Enter', () =>
   withStatus(kill(clusterOf(3, 5), 'n2'), async (ui) => {
+    await ui.resize(80, 24);
     const text = await ui.press('l');
     assert.match(
       text,
@@ -331,6 +347,32 @@ test('logged in at a node that is cut off, the screen shows the view of the othe
     },
     { others: [alone, ...others] },
   );
+});
+
+test('the map and the details show the URL that a node advertises', () => {
+  const cluster = clusterOf(3, 32);
+  cluster.nodes[0]!.advertised = 'https://203.0.113.1:7470';
+  return withStatus(cluster, async (ui) => {
+    assert.match(await ui.press(''), /n1 +● live.*https:\/\/203.0.113.1:7470/);
+    assert.match(await ui.press('<enter>'), /Address +http:..10.0.0.1.*Advertised +https:..203/s);
+  });
+});
+
+test('the placement of partitions names dead nodes and missing leaders, or is unknown', () => {
+  const cluster = kill(clusterOf(3, 5), 'n2');
+  cluster.partitions[5]!.leader = '';
+  const replicas = 'replicas n1, n2 (down), n3';
+
+  assert.equal(placementTexts(cluster, [4, 5, 1, 2, 3]), [
+    `partitions 1-2, 4: leader n3; ${replicas}`,
+    `partition 3: leader n1; ${replicas}`,
+    `partition 5: no leader; ${replicas}`,
+  ]);
+  assert.is(
+    placementText(cluster, [3, 4, 5]),
+    `partitions 3-5: leaders n1, n3; 1 without a leader; ${replicas}`,
+  );
+  assert.is(placementText(undefined, [3]), 'partition 3: leader and replicas unknown');
 });
 
 test.run();

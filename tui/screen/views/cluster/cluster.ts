@@ -3,15 +3,16 @@ import { writeCommand } from '../../../text/command-line.ts';
 import { errorText } from '../../broker-connection.ts';
 import { ask } from '../../dialogs/question.ts';
 import { TextPane } from '../../lists/text-pane.ts';
-import { type Action, type Page, pageOf, place } from '../../page.ts';
+import { type Action, type Page, type Pane, pageOf, withSpare } from '../../page.ts';
 import { runVerb, verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import { splitRows } from '../../terminal/box.ts';
+import { type Box, type Size, splitRows } from '../../terminal/box.ts';
 import { type Facts, factLines } from '../../terminal/facts.ts';
 import { span } from '../../terminal/line.ts';
 import { longName, nodeFacts, partitionFacts } from './cluster-facts.ts';
 import { type ClusterNode, isStandalone, type Partition, possibleLeaders } from './health.ts';
 import { NodeMap } from './node-map.ts';
+import { contentFacts } from './partition-contents.ts';
 import { leaderChanges, PartitionPane } from './partition-pane.ts';
 
 export const clusterView: ScreenView = {
@@ -27,26 +28,43 @@ export const clusterView: ScreenView = {
 
 const onlyNode = 'This is the only node, so no other can take over its work.';
 const partitionRows = 4;
-/** The number of spare rows from which the panes take only the rows that they need. */
-const emptyRowsMin = 10;
+/** The fewest spare rows in which the details of the selection are shown. */
+const detailRowsMin = 8;
 
 function clusterPage(screen: Screen): Page {
   const partitions: PartitionPane = new PartitionPane(screen, (cluster, selected) => [
-    detailsAction(screen, longName(selected), (current) => {
-      const partition = current.partitions[partitions.index];
-      return partition && partitionFacts(current, partition, partitions.changeText(partition));
-    }),
+    detailsAction(screen, (size) => partitionDetails(screen, partitions, size)),
     moveLeaderAction(screen, cluster, selected),
   ]);
   const nodes = new NodeMap(screen, partitions, (node) => nodeActions(screen, node));
+  const details: Pane = {
+    draw: (size) => {
+      const box =
+        screen.focused(screen.pages[0]) === partitions
+          ? partitionDetails(screen, partitions, size)
+          : nodeDetails(screen, nodes.selected!.name, size);
+      const isCut = box.lines.length > size.height;
+      return { ...box, foot: isCut ? [span('Enter shows all', 'muted')] : [] };
+    },
+  };
   return {
     layout: (area) => {
       // On a small screen the map needs the rows, and the selected partition gets one without a
       // border.
-      const rowsBelow = area.height < 16 ? 1 : partitionRows;
-      const needed = nodes.rowsNeeded(area.width) + rowsBelow;
-      const [both] = splitRows(area, area.height < needed + emptyRowsMin ? area.height : needed);
-      return place([nodes, partitions], splitRows(both, both.height - rowsBelow));
+      const mapRows =
+        area.height < 16
+          ? area.height - 1
+          : Math.min(nodes.rowsNeeded(area.width), area.height - partitionRows);
+      const [upper, lower] = splitRows(area, mapRows);
+      return [
+        [nodes, upper],
+        ...withSpare(
+          [[partitions, lower]],
+          partitions.rowsNeeded,
+          nodes.selected && details,
+          detailRowsMin,
+        ),
+      ];
     },
     actions: () =>
       screen.focused() === nodes
@@ -76,11 +94,7 @@ function nodeActions(screen: Screen, { name, live, draining }: ClusterNode): Act
   const { nodesHere } = connection.broker;
   const drain = { verb: 'cluster drain', inFooter: true } as const;
   return [
-    detailsAction(screen, `Node ${name}`, (current) => {
-      const node = current.nodes.find((each) => each.name === name);
-      const command = !node?.live && nodesHere?.commands.get(name);
-      return node && { ...nodeFacts(current, node, connection.now()), 'To start it': command };
-    }),
+    detailsAction(screen, (size) => nodeDetails(screen, name, size)),
     (nodesHere?.runs(name) ?? (live && error === undefined))
       ? stopAction(screen, name)
       : startAction(screen, name),
@@ -176,17 +190,30 @@ function moveLeaderAction(screen: Screen, cluster: Cluster, partition: Partition
 }
 
 /** The action that opens all facts about a node or a partition. They stay current. */
-function detailsAction(
-  screen: Screen,
-  title: string,
-  facts: (cluster: Cluster) => Facts | undefined,
-): Action {
-  const pane = new TextPane(({ width }) => ({
-    title: [span(title, 'title')],
-    lines: factLines(
-      facts(screen.connection.cluster().value!) ?? { State: 'no longer part of the cluster' },
-      width,
-    ),
-  }));
-  return { key: 'open', label: 'details', inFooter: true, run: () => screen.open(pageOf(pane)) };
+function detailsAction(screen: Screen, draw: (size: Size) => Box): Action {
+  const run = () => screen.open(pageOf(new TextPane(draw)));
+  return { key: 'open', label: 'details', inFooter: true, run };
 }
+
+function nodeDetails({ connection }: Screen, name: string, size: Size): Box {
+  const cluster = connection.cluster().value!;
+  const node = cluster.nodes.find((each) => each.name === name);
+  const command = !node?.live && connection.broker.nodesHere?.commands.get(name);
+  const facts = node && { ...nodeFacts(cluster, node, connection.now()), 'To start it': command };
+  return factsBox(`Node ${name}`, facts, size);
+}
+
+function partitionDetails(screen: Screen, pane: PartitionPane, size: Size): Box {
+  const cluster = screen.connection.cluster().value!;
+  const partition = cluster.partitions[pane.index];
+  const facts = partition && {
+    ...partitionFacts(cluster, partition, pane.changeText(partition)),
+    ...contentFacts(screen, pane.index),
+  };
+  return factsBox(longName({ partition: pane.index }), facts, size);
+}
+
+const factsBox = (title: string, facts: Facts | undefined, { width }: Size): Box => ({
+  title: [span(title, 'title')],
+  lines: factLines(facts ?? { State: 'no longer part of the cluster' }, width),
+});

@@ -1,6 +1,7 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { ReportedNode } from '../../../operations/cluster-report.ts';
+import { copyState } from '../../../operations/placement.ts';
 
 export type ClusterNode = ReportedNode;
 export type Partition = Cluster['partitions'][number];
@@ -20,42 +21,6 @@ export function diskOf(
     freeBytes,
     full: isStandalone(cluster) ? cluster.storage.full : freeBytes < limits.freeBytesReserve,
   };
-}
-
-/**
- * The state of a node's copy of a partition. While a partition moves, copies are `arriving` and
- * `leaving`.
- */
-export type CopyState =
-  | 'leader'
-  | 'in sync'
-  | 'catching up'
-  | 'down'
-  | 'stopped'
-  | 'arriving'
-  | 'leaving'
-  | 'none';
-
-export function copyState({ leader, replicas, target }: Partition, node: ClusterNode): CopyState {
-  const { name, live, intermittent, stopped } = node;
-  const replica = replicas.find(({ node }) => node === name);
-  const isWanted = target?.includes(name);
-  if (replica === undefined) {
-    return isWanted ? 'arriving' : 'none';
-  }
-  if (!live && !intermittent) {
-    return stopped ? 'stopped' : 'down';
-  }
-  if (leader === name) {
-    return 'leader';
-  }
-  if (isWanted === false) {
-    return 'leaving';
-  }
-  if (replica.inSync) {
-    return 'in sync';
-  }
-  return isWanted ? 'arriving' : 'catching up';
 }
 
 /** The problems that a partition can have, worst first. With the first two it refuses messages. */

@@ -1,5 +1,6 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { ClusterReport } from '../../../operations/cluster-report.ts';
+import { copyState } from '../../../operations/placement.ts';
 import { bytesText } from '../../../text/numbers.ts';
 import { errorText } from '../../broker-connection.ts';
 import { type Column, countColumn, nameColumn, tableLines } from '../../lists/columns.ts';
@@ -18,7 +19,7 @@ import {
 } from '../../terminal/line.ts';
 import { fitText, truncateName } from '../../terminal/text-width.ts';
 import { nodeState, uptime } from './cluster-facts.ts';
-import { type ClusterNode, copyState, isStandalone, type Partition, troubleOf } from './health.ts';
+import { type ClusterNode, isStandalone, type Partition, troubleOf } from './health.ts';
 import type { PartitionPane } from './partition-pane.ts';
 import { type Safety, safetyOf } from './safety.ts';
 
@@ -39,6 +40,8 @@ export const signs = {
 };
 
 const stateWidth = '▲ catching up'.length;
+/** The width of the columns between the cells and the URLs. */
+const countsWidth = 32;
 /** The rows for the sentence about safety, and for the legend. A short text leaves one blank. */
 const textRows = 2;
 
@@ -57,7 +60,11 @@ function gridOf({ nodes, partitions }: Cluster, width: number) {
   const blocks = Math.ceil(partitions.length / room);
   const even = Math.ceil(partitions.length / blocks);
   const perRow = blocks === 1 ? even : Math.min(room, Math.ceil(even / 5) * 5);
-  const cellWidth = 2 * perRow <= room ? 2 : 1;
+  // Blanks between the cells give way to the advertised URLs.
+  const urlWidth = Math.max(
+    ...nodes.map(({ advertised }) => (advertised ? advertised.length + countsWidth : 0)),
+  );
+  const cellWidth = 2 * perRow + urlWidth <= room ? 2 : 1;
   return { nameWidth, blocks, perRow, cellWidth, factsWidth: room - perRow * cellWidth - 2 };
 }
 type Grid = ReturnType<typeof gridOf>;
@@ -82,7 +89,8 @@ export class NodeMap extends List<ClusterNode> {
       order: 'name',
       id: ({ name }) => name,
       rows: () => ({ ...connection.cluster(), value: connection.cluster().value?.nodes }),
-      searchText: (node) => `${node.name} ${node.address} ${node.zone ?? ''} ${state(node)}`,
+      searchText: (node) =>
+        `${node.name} ${node.address} ${node.advertised ?? ''} ${node.zone ?? ''} ${state(node)}`,
       columns: [
         nameColumn(({ name }) => name),
         { title: 'state', text: state },
@@ -271,7 +279,8 @@ function legendLines(drawn: ReadonlySet<Span>, width: number): Line[] {
 
 /** The columns to the right of the cells. */
 function factColumns({ connection }: Screen): Column<ClusterNode>[] {
-  const hasZones = connection.cluster().value?.nodes.some(({ zone }) => zone !== undefined);
+  const nodes = connection.cluster().value?.nodes ?? [];
+  const hasZones = nodes.some(({ zone }) => zone !== undefined);
   const zone: Column<ClusterNode> = {
     title: 'zone',
     cut: 'middle',
@@ -294,11 +303,14 @@ function factColumns({ connection }: Screen): Column<ClusterNode>[] {
       drop: 1,
       text: ({ freeBytes }) => (freeBytes === undefined ? '' : bytesText(freeBytes)),
     }),
-    {
-      title: 'address',
-      drop: 4,
-      text: ({ address }) => address.replace('http://', ''),
-      token: () => 'muted',
-    },
+    urlColumn('address', 5),
+    ...(nodes.some(({ advertised }) => advertised) ? [urlColumn('advertised', 4)] : []),
   ];
 }
+
+const urlColumn = (title: 'address' | 'advertised', drop: number): Column<ClusterNode> => ({
+  title,
+  drop,
+  text: (node) => node[title]?.replace('http://', '') ?? '',
+  token: () => 'muted',
+});

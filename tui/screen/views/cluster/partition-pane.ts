@@ -1,11 +1,29 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { shortDurationText } from '../../../text/numbers.ts';
+import { replicasText } from '../../../operations/placement.ts';
+import { counted, shortDurationText } from '../../../text/numbers.ts';
+import { type Column, nothing, tableLines } from '../../lists/columns.ts';
 import { type Action, moveActions, type Pane } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
-import { type Line, paragraph, span } from '../../terminal/line.ts';
+import {
+  clickable,
+  fitLine,
+  type Line,
+  lineText,
+  lineWidth,
+  paragraph,
+  span,
+} from '../../terminal/line.ts';
+import { truncateName } from '../../terminal/text-width.ts';
 import { partitionSummary } from './cluster-facts.ts';
-import { isStandalone, LeaderChanges, type Partition, partitionsByTrouble } from './health.ts';
+import {
+  isStandalone,
+  LeaderChanges,
+  type Partition,
+  partitionsByTrouble,
+  troubleOf,
+} from './health.ts';
+import { contentText } from './partition-contents.ts';
 
 const troubleTokens = {
   'without a leader': 'danger',
@@ -18,14 +36,21 @@ const singleNodeHint =
   'This node runs alone. chasqui up --nodes 3 starts a cluster on this machine.';
 const clusterHint = 'A partition is a part of the data. One node leads it, others keep copies.';
 
+/** The rows above the table: the selected partition in words, and a hint. */
+const summaryRows = 2;
+const tableRowsMin = 3;
+const leaderWidthMax = 20;
+
 export const leaderChanges = (): LeaderChanges => new LeaderChanges();
 
-/** The pane that selects a column of the map, and describes its partition in words. */
+/** The pane that selects a column of the map, and lists the partitions with their queues and topics. */
 export class PartitionPane implements Pane {
   /** The position of the selected partition, which is also its number. */
   index = 0;
   /** The number of partitions in one row of the map. The page keys move as far. */
   perRow = 1;
+  /** The first partition in the table. */
+  #top = 0;
   readonly #screen: Screen;
   readonly #actions: (cluster: Cluster, partition: Partition) => readonly Action[];
 
@@ -70,7 +95,7 @@ export class PartitionPane implements Pane {
     ];
   }
 
-  draw({ width, height }: Size): Box {
+  draw({ width, height }: Size, isFocused: boolean): Box {
     const { value: cluster, error } = this.#screen.connection.cluster();
     const selected = cluster?.partitions[this.index];
     const title = span('Partitions', 'title');
@@ -81,6 +106,11 @@ export class PartitionPane implements Pane {
     const summary = partitionSummary(cluster, selected, this.changeText(selected));
     const lines = height === 1 ? [[span(` ${summary}`)]] : paragraph(summary, width);
     const hint = paragraph(isStandalone(cluster) ? singleNodeHint : clusterHint, width, 'muted');
+    // A summary of two rows takes the place of the hint, so the table does not move.
+    const above = lines.length + hint.length <= summaryRows ? [...lines, ...hint] : lines;
+    const tableSize = { width, height: height - above.length };
+    const content = [span(` Holds: ${contentText(this.#screen, this.index, width - 9)}`)];
+    const hasTable = tableSize.height >= tableRowsMin;
     return {
       title: [
         title,
@@ -88,9 +118,45 @@ export class PartitionPane implements Pane {
           ? healthLine(cluster)
           : [span(`  ✖ as they were ${age} ago`, 'danger')]),
       ],
-      lines: lines.length + hint.length <= height ? [...lines, ...hint] : lines,
-      spoken: summary,
+      lines: hasTable
+        ? [...above, ...this.#table(cluster, tableSize, isFocused)]
+        : [...lines, content].slice(0, height),
+      foot: hasTable
+        ? [span(`${counted(cluster.partitions.length - 1, 'partition')} and the catalog`, 'muted')]
+        : [],
+      spoken: `${summary}.${lineText(content)}`,
     };
+  }
+
+  /** The height, with the border and the headings, at which all partitions are visible. */
+  get rowsNeeded(): number {
+    return 3 + summaryRows + (this.#screen.connection.cluster().value?.partitions.length ?? 0);
+  }
+
+  /** Draws the headings, and the partitions that fit around the selected one. */
+  #table(cluster: Cluster, { width, height }: Size, isFocused: boolean): Line[] {
+    const { partitions } = cluster;
+    const count = Math.min(height - 1, partitions.length);
+    this.#top = clamp(
+      clamp(this.#top, this.index - count + 1, this.index),
+      0,
+      partitions.length - count,
+    );
+    const visible = partitions.slice(this.#top, this.#top + count);
+
+    const [headings, ...rows] = tableLines(columnsOf(cluster), visible, Math.floor(0.65 * width));
+    const room = width - lineWidth(headings!) - 5;
+    const lines = visible.map(({ partition }, row) => {
+      const isSelected = isFocused && partition === this.index;
+      const text = contentText(this.#screen, partition, room);
+      const content = span(`  ${text}`, partition === 0 || text === nothing ? 'muted' : undefined);
+      const line = fitLine([span(isSelected ? '▸ ' : '  '), ...rows[row]!, content], width);
+      return clickable(
+        line.map((each) => ({ ...each, isSelected })),
+        () => this.select(partition),
+      );
+    });
+    return [[span('  '), ...headings!, span('  holds', 'muted')], ...lines];
   }
 
   /** Describes a recent change of a partition's leader. Empty if there was none. */
@@ -103,6 +169,28 @@ export class PartitionPane implements Pane {
       change.from && change.from !== partition.leader ? `took over from ${change.from}` : 'elected';
     return ` (${how} ${shortDurationText(Date.now() - change.at)} ago)`;
   }
+}
+
+function columnsOf(cluster: Cluster): Column<Partition>[] {
+  const token = (partition: Partition) => {
+    const trouble = troubleOf(cluster, partition);
+    return trouble && troubleTokens[trouble];
+  };
+  return [
+    { title: 'partition', align: 'right', text: ({ partition }) => String(partition) },
+    {
+      title: 'leader',
+      text: ({ leader }) => truncateName(leader || 'none', leaderWidthMax),
+      token: ({ leader }) => (leader ? undefined : 'danger'),
+    },
+    {
+      title: 'replicas',
+      cut: 'end',
+      minWidth: 8,
+      text: (partition) => replicasText(cluster, [partition]),
+      token,
+    },
+  ];
 }
 
 function healthLine(cluster: Cluster): Line {

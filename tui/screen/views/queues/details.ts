@@ -1,8 +1,11 @@
+import type { Cluster } from '../../../client/client.ts';
 import type { Listed } from '../../../operations/lists-and-totals.ts';
+import { partitionsOf, placementText, placementTexts } from '../../../operations/placement.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { sparkLine } from '../../terminal/charts.ts';
-import { joinFacts, type Line, span, wrapFacts } from '../../terminal/line.ts';
+import { hanging } from '../../terminal/facts.ts';
+import { joinFacts, type Line, paragraph, span, wrapFacts } from '../../terminal/line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
 import { errorLines, readChart, spanTabs, timedChartLines } from './chart-pane.ts';
 
@@ -28,9 +31,16 @@ export function detailsBox(
   const chart = readChart(screen, row.traffic, { kind, name: row.name });
   const title = [span(truncateName(row.name, width - 2), 'accent')];
   const factLines = facts.map((fact) => [span(fact, 'muted')]);
+  const status = screen.connection.cluster();
+  const cluster = status.error === undefined ? status.value : undefined;
   if (height < 7) {
+    const place = span(` ── ${placementText(cluster, partitionsOf(row))}`, 'muted');
     const rest = height > verdict.length ? [[span(' '), ...joinFacts(factLines, width - 2)]] : [];
-    return { title, lines: [...verdict, ...rest], foot: sparkLine(chart, width - 2) };
+    return {
+      title: [...title, place],
+      lines: [...verdict, ...rest],
+      foot: sparkLine(chart, width - 2),
+    };
   }
   const columns = width < 80 ? 2 : 4;
   const cellWidth = Math.floor(width / columns) - 2;
@@ -47,7 +57,8 @@ export function detailsBox(
     ...verdict,
     ...errorLines(screen, chart.errors.slice(0, height < 30 ? 3 : 5), width),
   ];
-  const lower = [...gap, ...numbers, ...wrapFacts(factLines, width), ...gap];
+  const places = placementLines(cluster, partitionsOf(row), { width, height });
+  const lower = [...gap, ...numbers, ...places, ...wrapFacts(factLines, width), ...gap];
   const others = table();
   const left =
     height -
@@ -56,4 +67,23 @@ export function detailsBox(
     clamp(others.length, 2, Math.max(6, Math.floor(0.35 * height)));
   const lines = timedChartLines(chart, { width, height: Math.max(left, chart.series.length + 1) });
   return { title, lines: [...upper, ...lines, ...lower, ...others], foot: spanTabs(screen) };
+}
+
+/** Names the leader and replicas of each partition. Sums them up if that takes too many rows. */
+function placementLines(
+  cluster: Cluster | undefined,
+  partitions: readonly number[],
+  { width, height }: Size,
+): Line[] {
+  // The replicas of a long text get a row of their own.
+  const wrap = (text: string): Line[] => {
+    const whole = paragraph(text, width);
+    const [leaders = '', replicas = ''] = text.split(/; (?=replicas)/);
+    return whole.length === 1 || replicas === ''
+      ? whole
+      : [...paragraph(leaders, width), ...hanging([span('   ')], replicas, width)];
+  };
+
+  const lines = placementTexts(cluster, partitions).flatMap(wrap);
+  return lines.length <= height / 4 ? lines : wrap(placementText(cluster, partitions));
 }

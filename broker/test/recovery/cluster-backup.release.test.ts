@@ -1,7 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
+import { connect } from '../../../tui/client/client.ts';
+import { rejection } from '../../../tui/client/test/rejection.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { waitUntil } from '../rig/wait-until.ts';
+import { withProxy } from '../rig/with-proxy.ts';
 import { withZooKeeper, zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { type Operator, withOperator } from './with-operator.ts';
 
@@ -69,6 +73,41 @@ test('four nodes that were backed up under load are restored elsewhere with ever
       }
       await operator.send(1);
       await operator.expectAll();
+    });
+  }));
+
+test('a running client takes a restored cluster for another broker, until its configured address leads there', () =>
+  withOperator(async (operator) => {
+    await operator.found(3, '--partitions', '2');
+    for (const node of operator.names) {
+      await operator.chasqui('storage', 'backup', '--data', operator.data(node), `${node}.db`);
+    }
+
+    await withProxy(operator.node('n1').address, async (tunnel) => {
+      await using client = await connect({
+        nodes: tunnel.address,
+        token: operator.token,
+        onOutage() {},
+      });
+      await client.cluster();
+      tunnel.refusing = true;
+      tunnel.cutAll();
+      await client.users.me();
+
+      await restoreAll(operator, /waits for a leader of the catalog/);
+      assert.match(
+        (await rejection(client.users.me({ timeoutMs: 5_000 }))).message,
+        'another timeline',
+      );
+
+      tunnel.refusing = false;
+      await waitUntil('the client has learned anew', async () => {
+        await client.users.me();
+        return client.nodes.length === 4;
+      });
+      tunnel.refusing = true;
+      tunnel.cutAll();
+      await client.users.me();
     });
   }));
 

@@ -56,13 +56,17 @@ export class Served {
 
   /** Waits until `/readyz` gives a matching reason, and returns it. Fails if the process ends. */
   async waits(reason: RegExp): Promise<string> {
-    const said = await waitUntil(`the node waits: ${reason}`, async () => {
-      if (!this.runs) {
-        return this.output;
-      }
-      const body = (await (await fetch(`${this.address}/readyz`)).json()) as { reason?: string };
-      return reason.test(body.reason ?? '') && body.reason;
-    });
+    const said = await waitUntil(
+      `the node waits: ${reason}`,
+      async () => {
+        if (!this.runs) {
+          return this.output;
+        }
+        const body = (await (await fetch(`${this.address}/readyz`)).json()) as { reason?: string };
+        return reason.test(body.reason ?? '') && body.reason;
+      },
+      slowly,
+    );
     assert.ok(this.runs, this.output);
     return said;
   }

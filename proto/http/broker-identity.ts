@@ -19,6 +19,14 @@ export const standaloneTimeline = 'standalone';
 /** The feature level from which every node of a cluster sends `identityHeader`. */
 export const identityFeatureLevel = 10;
 
+/** The reasons why a client does not use a learned address, for error messages. */
+export const distrustReasons = {
+  otherBroker: 'it belongs to another broker',
+  otherTimeline: 'it is on another timeline, as after a restore or a recovery',
+  starting: 'it has not joined its cluster',
+  nothingKnown: 'its broker cannot be checked before a configured address has answered',
+} as const;
+
 /** Formats an identity for the header, and for a saved context. */
 export function identityText({ cluster, timeline, level }: BrokerIdentity): string {
   const text = `cluster=${cluster}`;

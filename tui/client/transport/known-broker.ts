@@ -6,18 +6,11 @@
 // have taken the port. This guards against mistakes. Only TLS guards against a server that lies.
 import {
   type BrokerIdentity,
+  type distrustReasons,
   identityFeatureLevel,
   parseIdentity,
   standaloneTimeline,
 } from '../../../proto/http/broker-identity.ts';
-
-/** The reasons why a learned address gets no calls, for error messages. */
-export const distrustReasons = {
-  otherBroker: 'it belongs to another broker',
-  otherTimeline: 'it is on another timeline, as after a restore or a recovery',
-  starting: 'it has not joined its cluster',
-  nothingKnown: 'its broker cannot be checked before a configured address has answered',
-} as const;
 
 /**
  * The result of checking a learned address. With `unproven`, nothing speaks against the address,

@@ -1,8 +1,8 @@
-import { identityHeader } from '../../../proto/http/broker-identity.ts';
+import { distrustReasons, identityHeader } from '../../../proto/http/broker-identity.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import type { RestCall } from './call.ts';
 import { ExchangeError, exchange, type HttpAnswer, userAgent } from './http-exchange.ts';
-import { distrustReasons, isTrusted, type KnownBroker } from './known-broker.ts';
+import { isTrusted, type KnownBroker } from './known-broker.ts';
 import type { NodePool } from './message-call.ts';
 import { hasVerifiedTls, type NodeAddress } from './node-address.ts';
 import { NodeHealth } from './node-health.ts';

@@ -13,7 +13,7 @@ test('an error says what is special about this case, and which command helps', (
     /^There is .*name\. The filter begins with shop\. `chasqui topic ls`/,
   );
   assert.match(said('unauthenticated'), /`chasqui login` .* CHASQUI_URL/);
-  const refused = { detail: 'http://10.0.0.1:7470: connection refused' };
+  const refused = { detail: 'http://127.0.0.1:7470: connection refused' };
   assert.match(
     said('unreachable', refused),
     /connection refused\. `chasqui up` starts a node here/,
@@ -23,6 +23,18 @@ test('an error says what is special about this case, and which command helps', (
     /here\. .*--ca FILE\.$/,
   );
   assert.is(said('queue_exists'), 'A queue of this name exists already.');
+});
+
+test('a broker on other machines is not answered with the advice to start one here', () => {
+  const refused = 'https://203.0.113.1:7470: connection refused';
+  assert.match(said('unreachable', { detail: refused }), /refused\. Check that .* its port\.$/);
+  assert.match(
+    said('unreachable', { detail: `${refused}; https://10.0.0.2:7470: timed out` }),
+    /needs --advertise with its public URL\.$/,
+  );
+  const detail =
+    'http://127.0.0.1:17470: connection refused; http://127.0.0.1:7470: it belongs to another broker';
+  assert.match(said('unreachable', { detail }), /broker\. Check the first address, and any tunnel/);
 });
 
 test('a refusal gives one reason', () => {

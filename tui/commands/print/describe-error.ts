@@ -4,6 +4,7 @@ import {
   isErrorCode,
   loginDetails,
 } from '../../../proto/error-catalogue.ts';
+import { distrustReasons } from '../../../proto/http/broker-identity.ts';
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import { issuesText } from '../../../proto/text/pattern-rules.ts';
 import type { ChasquiErrorOptions } from '../../client/internal.ts';
@@ -142,14 +143,37 @@ function nextStep(code: ErrorCode, detail: string | undefined): string | undefin
   if (advice !== undefined) {
     return advice;
   }
-  if (code !== 'unreachable') {
-    return detail?.includes('`chasqui ') ? undefined : nextSteps[code];
-  }
-  if (!detail?.includes('refused') || detail.includes('`chasqui ')) {
+  if (detail?.includes('`chasqui ')) {
     return undefined;
   }
-  const [address = defaultUrl] =
-    /http:\/\/(127\.0\.0\.1|localhost|\[::1\])(:\d+)?(?=: connection refused)/.exec(detail) ?? [];
-  const start = address === defaultUrl ? 'chasqui up' : `chasqui up --listen ${address}`;
+  return code === 'unreachable' ? outageAdvice(detail ?? '') : nextSteps[code];
+}
+
+/** Suggests a step when no node answers. `troubles` begins with the configured addresses. */
+function outageAdvice(troubles: string): string | undefined {
+  const { otherBroker, otherTimeline, nothingKnown } = distrustReasons;
+  if ([otherBroker, otherTimeline, nothingKnown].some((reason) => troubles.includes(reason))) {
+    return 'Check the first address, and any tunnel to it. If the broker has moved, `chasqui login --url URL` connects to its new address.';
+  }
+
+  const [, local, trouble] =
+    /(https?:\/\/(?:127\.0\.0\.1|localhost|\[::1\])(?::\d+)?): ([^;]*)/.exec(troubles) ?? [];
+  if (local === undefined) {
+    return connectionFaultOf(troubles)?.isOutage ? remoteAdvice(troubles) : undefined;
+  }
+  if (!trouble!.includes('refused')) {
+    return undefined;
+  }
+
+  const isOtherPort = local !== defaultUrl && local.startsWith('http:');
+  const start = isOtherPort ? `chasqui up --listen ${local}` : 'chasqui up';
   return `\`${start}\` starts a node here, \`chasqui context ls\` lists your saved connections.`;
+}
+
+function remoteAdvice(troubles: string): string {
+  const check = 'Check that the broker runs, and that no firewall blocks its port.';
+  const hasSeveralAddresses = troubles.includes('; http');
+  return hasSeveralAddresses
+    ? `${check} Behind NAT, each node needs --advertise with its public URL.`
+    : check;
 }

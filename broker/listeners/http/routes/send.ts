@@ -28,7 +28,7 @@ export const SendHeaders = Type.Object({
       maxLength: limits.idempotencyKeyLengthMax,
       pattern: '^[\\x20-\\x7e]*$',
       description:
-        'A retry with the same key and body is answered with the receipts of the first. Not with producerId',
+        'A retry with the same key and body is answered with the receipts of the first, so it is safe after `outcome_unknown`. Not with producerId',
     }),
   ),
   traceparent: Type.Optional(

@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { connect } from '../client/client.ts';
+import { ContextStore } from '../client/internal.ts';
 import { type CommandRig, password, withCommands } from '../commands/test/with-commands.ts';
 import { showSecret } from './dialogs/secret.ts';
 import { clickableText, keyEvents, TestScreen } from './test/with-screen.ts';
@@ -82,6 +83,22 @@ test('the screen follows a shell that logs in another user, and gives the messag
 
     await earlier.disconnect();
     assert.is((await ana.queues.info(secret)).counts.ready, 1);
+  }));
+
+test('the screen stays while the same user is logged in again', () =>
+  withCommands(async ({ run }) => {
+    await using client = await connect();
+    await using ui = new TestScreen(client, { contextName: 'ana', view: 'contexts' });
+    await ui.resize(80, 24);
+    const { screen } = ui;
+    const store = new ContextStore();
+    const { username: _, ...withoutUser } = (await store.get()).context;
+
+    await store.save('ana', withoutUser);
+    await ui.press('<ctrl-r>');
+    await run('login ana --password-stdin', { stdin: password });
+    await ui.press('<ctrl-r>c');
+    assert.ok(ui.screen === screen);
   }));
 
 test.run();

@@ -56,8 +56,11 @@ class LoginWatch {
 
     const { value } = this.#screen.read('saved login', () => listContexts(new ContextStore()));
     const saved = value?.find(({ name }) => name === client.context);
-    // The owner of a local node is logged in again at once.
-    return saved?.loggedIn || connection.broker.logInAsOwner === undefined ? saved : undefined;
+    // The owner of a local node is logged in again at once. That login saves its user's name last.
+    const isRenewing = saved?.loggedIn
+      ? saved.username === undefined
+      : connection.broker.logInAsOwner !== undefined;
+    return isRenewing ? undefined : saved;
   }
 
   /** Opens a new client, because the old one keeps its user until its token expires. */

@@ -28,9 +28,21 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'SDK: it forgets the nodes that a cut-off node cannot reach',
-    find: '...(mayForget ? [] : this.learned)',
-    replace: '',
+    find: 'mayForget ? [] : this.#learnedUrls',
+    replace: '[]',
     killer: { test: 'transport/minority.test' },
+  },
+  {
+    name: 'SDK: it takes a trial restore for its own broker',
+    find: 'one.timeline === other.timeline',
+    replace: 'true',
+    killer: { test: 'transport/known-broker.test' },
+  },
+  {
+    name: 'SDK: it trusts a learned address after its connections have closed',
+    find: 'path.onDisconnect?.();',
+    replace: '',
+    killer: { test: 'transport/known-broker.test' },
   },
   {
     name: 'SDK: it believes a node that reaches no majority',

@@ -53,6 +53,6 @@ export async function packDebian(
  */
 function packageUnit(): string {
   const lines = readFileSync('deploy/chasqui.service', 'utf8').split('\n');
-  const kept = lines.filter((line) => !/^#|credential/i.test(line));
+  const kept = lines.filter((line) => !/^#|credential|=HOME=/i.test(line));
   return kept.join('\n').replace('DynamicUser=yes', 'User=chasqui').trimStart();
 }

@@ -34,12 +34,25 @@ async function send(user: UserAtTerminal, verb: 'send' | 'publish', text: string
 }
 
 /** Receives one message on home, and acks it. Receiving ends the cause "No consumers". */
-async function receiveAndAck(user: UserAtTerminal, name: string, text: string): Promise<void> {
+async function receiveFromCause(user: UserAtTerminal, name: string, text: string): Promise<void> {
   await user.sees(new RegExp(`! No consumers ${name}`));
   await user.presses('home');
   await user.sees(new RegExp(`▸ ! No consumers ${name}`));
   await user.presses('receive');
   await user.sees(new RegExp(`Nothing needs attention.*▸ (└ )?${name} .*Received .*${text}`));
+  await user.presses('ack');
+  await user.sees(/✔ Acked/);
+}
+
+/** Receives one message from its row on home, and acks it. Other causes may be on the screen. */
+export async function receiveFromRow(
+  user: UserAtTerminal,
+  name: string,
+  text: string,
+): Promise<void> {
+  await user.marks(name);
+  await user.looksUp('receive');
+  await user.sees(new RegExp(`Received .*${text}`));
   await user.presses('ack');
   await user.sees(/✔ Acked/);
 }
@@ -63,13 +76,17 @@ export async function useQueues(ana: UserAtTerminal, leo: UserAtTerminal): Promi
   await ana.sees(/bills .*▸ orders/);
 
   await send(ana, 'send', 'first order');
-  await receiveAndAck(leo, 'orders', 'first order');
+  await receiveFromCause(leo, 'orders', 'first order');
 
   await leo.presses('subscribe');
   await ackPushed(leo, 'second order', () => send(ana, 'send', 'second order'));
 }
 
-export async function useTopics(ana: UserAtTerminal, leo: UserAtTerminal): Promise<void> {
+export async function useTopics(
+  ana: UserAtTerminal,
+  leo: UserAtTerminal,
+  receive = receiveFromCause,
+): Promise<void> {
   await ana.presses('next pane');
   await create(ana, 'topic', 'news');
   await leo.presses('next pane');
@@ -84,7 +101,7 @@ export async function useTopics(ana: UserAtTerminal, leo: UserAtTerminal): Promi
 
   // The subscription collects a message while nobody listens, and later pushes one.
   await send(ana, 'publish', 'collected');
-  await receiveAndAck(leo, 'reader', 'collected');
+  await receive(leo, 'reader', 'collected');
   await leo.looksUp('consume');
   await ackPushed(leo, 'pushed', () => send(ana, 'publish', 'pushed'));
 

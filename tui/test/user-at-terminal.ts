@@ -49,11 +49,12 @@ export class UserAtTerminal {
     await this.sees(new RegExp(`▸.* ${name} | ${name} .*▸`));
     const down = await this.#keyInHelp('down');
     await this.looksUp('first row');
-    await this.sees(/ 1 of \d/);
+    await this.sees(/▸.* 1 of \d/);
 
-    for (let row = 2; !(await this.#markedRow()).includes(` ${name} `); row++) {
+    while (!(await this.#markedRow()).includes(` ${name} `)) {
+      const before = await this.#markedLine();
       await this.#press(down);
-      await this.sees(new RegExp(` ${row} of \\d`));
+      await waitUntil('the cursor has moved', async () => (await this.#markedLine()) > before);
     }
   }
 
@@ -85,6 +86,11 @@ export class UserAtTerminal {
   /** The marked row, up to the border of its pane. */
   async #markedRow(): Promise<string> {
     return /▸[^│\n]*/.exec(await this.#terminal.screen())?.[0] ?? '';
+  }
+
+  /** The number of the screen's line with the cursor. */
+  async #markedLine(): Promise<number> {
+    return (await this.#terminal.screen()).split('\n').findIndex((line) => line.includes('▸'));
   }
 
   async #keyInHelp(label: string): Promise<string> {

@@ -6,6 +6,9 @@
 #   docker compose -f deploy/compose.yaml up --detach --build --wait
 #   docker compose -f deploy/compose.yaml exec n1 chasqui login --data /var/lib/chasqui
 #   docker compose -f deploy/compose.yaml exec n1 chasqui cluster status
+#
+# Each node stores its messages in SQLite, on its volume. For MySQL or MariaDB, give each node its own database in its
+# environment, such as CHASQUI_NODE_STORE: mysql://USER:PASSWORD@HOST/chasqui_n1. See docs/databases.md.
 name: chasqui
 
 x-node: &node

@@ -27,6 +27,7 @@ interface SystemPackage {
 export const mysqlFolder = '/opt/chasqui-test/mysql';
 export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';
 export const prometheusFolder = '/opt/chasqui-test/prometheus';
+export const serverImages = '/opt/chasqui-test/servers';
 const celeryFolder = '/opt/chasqui-test/celery';
 const celeryLibraries = ['boto3', 'pycurl', 'certifi'];
 export const celeryPython = join(celeryFolder, 'bin/python');
@@ -266,6 +267,24 @@ export const systemPackages: readonly SystemPackage[] = [
     tier: 'release',
     why: 'it checks the unit file',
   },
+  ...Object.entries({
+    debootstrap: '/usr/sbin/debootstrap',
+    nftables: '/usr/sbin/nft',
+    'openssh-client': '/usr/bin/ssh',
+    'systemd-container': '/usr/bin/systemd-nspawn',
+  }).map<SystemPackage>(([name, file]) => ({
+    package: name,
+    brings: { file },
+    tier: 'release',
+    why: 'the servers of the deployment guide need it',
+  })),
+  {
+    package: 'bookworm',
+    installer: ['broker/test/deploy/build-server-image.sh', serverImages],
+    brings: { file: serverImages },
+    tier: 'release',
+    why: 'the servers of the deployment guide boot this Debian',
+  },
   {
     package: 'e2fsprogs',
     brings: { command: 'mkfs.ext4' },
@@ -323,7 +342,7 @@ const thisMachine: Machine = {
 function run([program, ...args]: readonly string[]): boolean {
   const { status, stdout, stderr, error } = spawnSync(program!, args, {
     encoding: 'utf8',
-    timeout: 300_000,
+    timeout: 600_000,
   });
   if (status !== 0) {
     console.log(error?.message ?? `${stdout}${stderr}`.trimEnd());

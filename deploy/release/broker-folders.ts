@@ -27,6 +27,7 @@ const copiedFiles = [
   'docs/**/*.md',
   'deploy/*.{md,service,env,sh,cfg,json,yaml}',
   'deploy/kubernetes/*',
+  'deploy/provision/**/*.*',
   'examples/README.md',
   'examples/!(test)/!(*.test).*',
   'migrations/migrations.ts',

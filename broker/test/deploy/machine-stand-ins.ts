@@ -27,11 +27,6 @@ ${findMachine}shift
 while [ $# -gt 1 ]; do cp -r "$1" "$machine\${target#*:}" || exit 1; shift; done
 `;
 
-/** A fake poweroff. It stops the machine's services and makes the machine unreachable. */
-const poweroff = `#!/bin/sh
-systemctl stop chasqui && kill "$(cat "$MACHINE/run/zookeeper.pid")" && rm "$MACHINE/run/zookeeper.pid" && mv "$MACHINE" "$MACHINE.off"
-`;
-
 /** Shell code that kills the services of all machines. Their data is not needed afterwards. */
 export const endMachines = 'kill -9 $(cat "$MACHINES"/*/run/*.pid)';
 
@@ -40,6 +35,5 @@ export function installStandIns(bin: string): void {
   const systemctl = join(import.meta.dirname, 'systemctl.js');
   installScript(bin, 'ssh', ssh);
   installScript(bin, 'scp', scp);
-  installScript(bin, 'poweroff', poweroff);
   installScript(bin, 'systemctl', `#!/bin/sh\nexec '${process.execPath}' '${systemctl}' "$@"\n`);
 }

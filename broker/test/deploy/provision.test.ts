@@ -74,6 +74,11 @@ test('the addresses of ZooKeeper and of a database stay as they are, also with p
   assert.equal((await provision(lines.join(''))).got, others);
 });
 
+test("{node} in the store's URL gives each node its own database", async () => {
+  const { got } = await provision('CHASQUI_NODE_STORE=mysql://chasqui@db/chasqui_{node}\n');
+  assert.equal(got, { CHASQUI_NODE_STORE: 'mysql://chasqui@db/chasqui_n2' });
+});
+
 test('every listener moves to the machine, except those on loopback or on all addresses', async () => {
   const settings = (host: string) => ({
     CHASQUI_NODE_LISTEN: `https://${host},mqtts://${host}:8883,http://127.0.0.1:80,mqtt://localhost:1883,sqs://[::1]:9324`,

@@ -4,30 +4,19 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { processIsAlive } from '../rig/process-is-alive.ts';
-import { waitUntil } from '../rig/wait-until.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
 import { readUnit } from './read-unit.ts';
 import { runOfService, type ServiceRun } from './service-run.ts';
 
 const { MACHINE: machine = '', PROGRAM: program = '', PATH } = process.env;
 const runtime = join(machine, 'run');
-const unitFile = join(runtime, 'unit');
 const pidFile = join(runtime, 'chasqui.pid');
 const credentials = join(runtime, 'credentials');
 
-function service(): ServiceRun {
-  const text = readFileSync(readFileSync(unitFile, 'utf8'), 'utf8')
+function service(unitFile: string): ServiceRun {
+  const text = readFileSync(unitFile, 'utf8')
     .replaceAll('/opt/chasqui', program)
     .replaceAll('/etc/chasqui', join(machine, 'etc/chasqui'));
   return runOfService(readUnit(text), { state: join(machine, 'var/lib'), credentials }, (path) =>
@@ -35,16 +24,7 @@ function service(): ServiceRun {
   );
 }
 
-function runningPid(): number | undefined {
-  const pid = existsSync(pidFile) ? Number(readFileSync(pidFile, 'utf8')) : undefined;
-  return pid !== undefined && processIsAlive(pid) ? pid : undefined;
-}
-
-async function start(): Promise<void> {
-  if (runningPid() !== undefined) {
-    return;
-  }
-  const run = service();
+async function start(run: ServiceRun): Promise<void> {
   for (const folder of [credentials, ...run.state]) {
     mkdirSync(folder, { recursive: true });
   }
@@ -60,35 +40,8 @@ async function start(): Promise<void> {
   child.unref();
 }
 
-async function stop(): Promise<void> {
-  const pid = runningPid();
-  if (pid === undefined) {
-    return;
-  }
-  process.kill(pid, 'SIGTERM');
-  await waitUntil('the service has ended at SIGTERM', () => !processIsAlive(pid), {
-    deadlineMs: service().stopMs,
-  });
-  rmSync(pidFile);
+const [verb, option, unitFile] = process.argv.slice(2);
+if (`${verb} ${option}` !== 'enable --now') {
+  throw new Error(`the stand-in for systemctl knows no: ${verb} ${option}`);
 }
-
-async function main(words: readonly string[]): Promise<void> {
-  const [unit] = words.slice(-1);
-  switch (words.slice(0, -1).join(' ')) {
-    case 'enable --now':
-      readUnit(readFileSync(unit!, 'utf8'));
-      writeFileSync(unitFile, unit!);
-      return start();
-    case 'start':
-      return start();
-    case 'stop':
-      return stop();
-    case 'restart':
-      await stop();
-      return start();
-    default:
-      throw new Error(`the stand-in for systemctl knows no: ${words.join(' ')}`);
-  }
-}
-
-await main(process.argv.slice(2));
+await start(service(unitFile!));

@@ -18,7 +18,7 @@ import { withSubnet } from './with-subnet.ts';
 
 /** In `deploy/` and the README machines are 10.0.0.1 and so on. */
 const shownSubnet = '10.0.0.';
-const machinesMax = 5;
+const machineCount = 3;
 const parts = ['root', 'etc', 'run', 'var/lib'] as const;
 
 /**
@@ -33,13 +33,10 @@ export interface Machines {
 }
 
 /**
- * Provides empty machines. Three run ZooKeeper with `deploy/zoo.cfg`, unless `zookeeper` is false.
+ * Provides three machines that run ZooKeeper with `deploy/zoo.cfg`.
  * They end with the shell or this process.
  */
-export function withMachines<T>(
-  body: (machines: Machines) => Promise<T>,
-  { zookeeper = true } = {},
-): Promise<T> {
+export function withMachines<T>(body: (machines: Machines) => Promise<T>): Promise<T> {
   return withSubnet((subnet) =>
     withTemporaryFolder((folder) => {
       const here = (text: string) =>
@@ -48,7 +45,7 @@ export function withMachines<T>(
       const places = makeMachines(folder, subnet);
       return withShell(desk(folder, program), (shell) => {
         // There is no need to wait for ZooKeeper here: the nodes do.
-        const servers = zookeeper ? startServers(places.slice(0, 3), subnet) : [];
+        const servers = startServers(places, subnet);
         return body({ shell, here }).catch((error: unknown) => {
           showLogs(folder, servers);
           throw error;
@@ -79,7 +76,7 @@ const escaped = (text: string) => text.replaceAll('.', '\\.');
 
 /** Creates the machines and returns their folders. */
 function makeMachines(folder: string, subnet: string): string[] {
-  const places = Array.from({ length: machinesMax }, (_, index) =>
+  const places = Array.from({ length: machineCount }, (_, index) =>
     join(folder, `${subnet}${index + 1}`),
   );
   for (const place of places) {

@@ -37,6 +37,8 @@ interface ShellOptions {
    * to a file.
    */
   readonly terminal?: boolean;
+  /** A prefix for the bash command. It must keep the process id. */
+  readonly prefix?: readonly string[];
 }
 
 /** Separates a command's output from its exit code. No program prints this character. */
@@ -51,10 +53,11 @@ export function withShell<T>(
   options: ShellOptions,
   body: (shell: Shell) => Promise<T>,
 ): Promise<T> {
-  const { folder, atEnd = ':' } = options;
+  const { folder, atEnd = ':', prefix = [] } = options;
   return withTemporaryFolder(async (logs) => {
     const env = { ...runnerVariables, ...options.env };
-    const bash = spawn('bash', ['--noprofile', '--norc'], { cwd: folder, env, stdio: 'pipe' });
+    const [program, ...args] = [...prefix, 'bash', '--noprofile', '--norc'];
+    const bash = spawn(program, args, { cwd: folder, env, stdio: 'pipe' });
     const exit = once(bash, 'exit');
     bash.stdin.write(
       `exec 2>&1\ntrap '{ ${atEnd}; kill $(jobs -p); wait; } >/dev/null 2>&1' EXIT\n`,

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { waitUntil } from './wait-until.ts';
@@ -12,6 +12,14 @@ const debianJars = ['/usr/share/java/zookeeper.jar', '/usr/share/java/slf4j-simp
 const jarFolder = process.env.CHASQUI_TEST_ZOOKEEPER_JARS;
 
 const classPath = jarFolder === undefined ? debianJars.join(':') : join(jarFolder, '*');
+
+/** The jars that a server needs on a machine without Debian's package. */
+export function zookeeperJars(): string[] {
+  const libraries = '{commons-io,metrics-core,slf4j-api,snappy-java,zookeeper-jute,netty-*[a-z]}';
+  return jarFolder === undefined
+    ? [...debianJars, ...globSync(`/usr/share/java/${libraries}.jar`)]
+    : globSync(join(jarFolder, '*.jar'));
+}
 
 const javaOptions = [
   '-Xms32m',

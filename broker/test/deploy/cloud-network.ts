@@ -1,0 +1,95 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+
+/** The servers' numbers. Server 1 has the addresses 10.0.0.1 and 203.0.113.1, as in the guide. */
+const numbers = [1, 2, 3, 4, 5];
+const publicToPrivate = numbers.map((number) => `203.0.113.${number} : 10.0.0.${number}`);
+
+/** The router's rules. They forward all ports, as the most careless security group would. */
+const routerRules = `
+table ip cloud {
+  chain private {
+    type filter hook prerouting priority raw
+    iifname laptop ip daddr 10.0.0.0/8 drop
+  }
+  chain public {
+    type nat hook prerouting priority dstnat
+    dnat to ip daddr map { ${publicToPrivate.join(', ')} }
+  }
+  chain home {
+    type nat hook postrouting priority srcnat
+    ct status dnat snat to 198.51.100.1
+  }
+}`;
+
+/**
+ * Network namespaces for a laptop behind NAT, a router, and servers whose public addresses exist
+ * only in the router. No link leads to this machine's own network, so no packet can leave them.
+ */
+export class CloudNetwork implements Disposable {
+  readonly #namespaces: string[] = [];
+
+  open(): void {
+    this.#add('router');
+    this.#ip('router', 'link add servers up type bridge', 'address add 10.0.0.254/24 dev servers');
+    this.#run('router', ['sysctl', '-q', 'net.ipv4.ip_forward=1']);
+    this.#run('router', ['nft', routerRules]);
+
+    this.#connect('laptop', '192.168.1', 2);
+    this.#ip('router', 'address add 192.168.1.254/24 dev laptop');
+
+    for (const number of numbers) {
+      this.#connect(`server${number}`, '10.0.0', number);
+      this.#ip('router', `link set server${number} master servers`);
+    }
+  }
+
+  /** The prefix that runs a command in the namespace of `laptop`, or of `server1` and so on. */
+  commandIn(place: string): string[] {
+    return ['nsenter', `--net=${this.fileOf(place)}`, '--'];
+  }
+
+  fileOf(place: string): string {
+    return `/run/netns/${namespaceOf(place)}`;
+  }
+
+  /** Disconnects a server, so that its kernel no longer refuses connections. */
+  unplug(place: string): void {
+    this.#ip('router', `link set ${place} nomaster`);
+  }
+
+  [Symbol.dispose](): void {
+    for (const namespace of this.#namespaces) {
+      spawnSync('ip', ['netns', 'delete', namespace]);
+    }
+  }
+
+  #add(place: string): void {
+    execFileSync('ip', ['netns', 'add', namespaceOf(place)]);
+    this.#namespaces.push(namespaceOf(place));
+    this.#ip(place, 'link set lo up');
+  }
+
+  #connect(place: string, subnet: string, number: number): void {
+    this.#add(place);
+    this.#ip('router', `link add ${place} up type veth peer name eth0 netns ${namespaceOf(place)}`);
+    this.#ip(
+      place,
+      `address add ${subnet}.${number}/24 dev eth0`,
+      'link set eth0 up',
+      `route add default via ${subnet}.254`,
+    );
+  }
+
+  #ip(place: string, ...commands: readonly string[]): void {
+    for (const command of commands) {
+      this.#run(place, ['ip', ...command.split(' ')]);
+    }
+  }
+
+  #run(place: string, command: readonly string[]): void {
+    const [program, ...args] = [...this.commandIn(place), ...command];
+    execFileSync(program!, args);
+  }
+}
+
+const namespaceOf = (place: string) => `cq${process.pid}-${place}`;

@@ -1,0 +1,116 @@
+import * as assert from 'uvu/assert';
+import { withTmuxTerminal } from '../../../tui/pictures/tmux-terminal.ts';
+import {
+  deleteAll,
+  receiveFromRow,
+  registerAndLogInAgain,
+  useQueues,
+  useTopics,
+} from '../../../tui/test/journey-steps.ts';
+import { UserAtTerminal } from '../../../tui/test/user-at-terminal.ts';
+import { narrow } from '../../../tui/test/with-up.ts';
+import type { Shell } from '../readme/with-shell.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { follow, installing, outputOf, provision } from './follow-guide.ts';
+import { type Laptop, missingServers, withServers } from './with-servers.ts';
+
+const test = testUnless(missingPackage('tmux') ?? missingServers());
+
+async function checkPorts(shell: Shell): Promise<void> {
+  const openPorts = (host: string) =>
+    outputOf(
+      shell,
+      `for port in 2181 2888 3306 3888 7470 7471; do
+         (timeout 5 bash -c "< /dev/tcp/${host}/$port" 2> /dev/null && echo $port) &
+       done | sort`,
+    );
+
+  assert.is(await openPorts('203.0.113.1'), '7470');
+  assert.is(await openPorts('10.0.0.1'), '');
+
+  await outputOf(shell, 'ssh admin@203.0.113.1 sudo systemctl start nftables');
+  assert.is(await openPorts('203.0.113.1'), '7470');
+}
+
+/** Checks that an ordinary user of a server finds no secret in files or process arguments. */
+async function checkSecrets(shell: Shell): Promise<void> {
+  const secrets = 'sudo cat /etc/chasqui/cluster.secret /etc/chasqui/mariadb.password';
+  const search = 'grep -rlsF -D skip -f - /etc /run /tmp /var/log /home /proc/*/cmdline';
+  const { output } = await shell.run(`ssh admin@203.0.113.1 '${secrets} | ${search}'`);
+  assert.is(output.trim(), '');
+
+  assert.is(await outputOf(shell, 'find cluster.secret certs -perm /077'), '');
+}
+
+/** Makes each mistake in a copy of the operator's files. */
+async function checkRefusals(shell: Shell): Promise<void> {
+  for (const [mistake, refusal] of [
+    ['rm -r certs', 'ca.pem differs from yours'],
+    ['echo other > cluster.secret', 'cluster.secret differs from yours'],
+    ['sed -i s/^n1/n9/ servers.txt', 'has the data of the node n1'],
+    ['sed -i s/mariadb/sqlite/ servers.txt', 'its store is mysql://localhost/chasqui_node'],
+    ['sort -r -o servers.txt servers.txt', 'must stay server 3 of the list'],
+  ] as const) {
+    const copy = 'cd $(mktemp -d -p .) && cp -r ../certs ../cluster.secret ../servers.txt .';
+    const { output } = await shell.run(`(${copy} && ${mistake} && ../${provision})`, installing);
+    assert.match(output, refusal);
+  }
+}
+
+/** Opens the terminal UI of a user who knows only the public address of n2, and has the CA. */
+function withUser(
+  { prefix, env, clone }: Laptop,
+  name: string,
+  body: (user: UserAtTerminal) => Promise<void>,
+): Promise<void> {
+  const command = `${prefix.join(' ')} ${clone}/chasqui --url https://203.0.113.2:7470`;
+  const own = { ...env, CHASQUI_CONFIG_DIR: `${env.HOME}/${name}` };
+
+  return withTmuxTerminal({ size: narrow, command, env: own }, async (terminal) => {
+    const user = new UserAtTerminal(terminal);
+    await user.sees(/Welcome to Chasqui.*CA file/);
+    await user.fillsIn('~/chasqui/certs/ca.pem');
+    await registerAndLogInAgain(user, name);
+    await body(user);
+  });
+}
+
+/** Runs the two users' journey. Halfway, the server of their login loses power. */
+async function runJourney(laptop: Laptop): Promise<void> {
+  const open = 'sed -i s/REGISTRATION=closed/REGISTRATION=open/ deploy/chasqui.env';
+  await outputOf(laptop.shell, `${open} && ${provision}`);
+
+  await withUser(laptop, 'ana', (ana) =>
+    withUser(laptop, 'leo', async (leo) => {
+      await useQueues(ana, leo);
+      await laptop.destroy(2);
+      await useTopics(ana, leo, receiveFromRow);
+      await deleteAll(ana, leo);
+    }),
+  );
+}
+
+test('three servers become a cluster as the guide says, and users behind NAT outlive the node of their login', () =>
+  withServers(['fresh', 'prepared', 'prepared', 'prepared', 'prepared'], async (laptop) => {
+    const { shell } = laptop;
+    await follow(shell, 'Three machines');
+    await checkPorts(shell);
+    await checkSecrets(shell);
+    await checkRefusals(shell);
+    assert.not.match(await outputOf(shell, provision), /installing|starting/);
+
+    await runJourney(laptop);
+
+    await follow(
+      shell,
+      'Replacing a lost machine',
+      'Users',
+      'Killing a node',
+      'Adding a machine',
+      'Removing a machine',
+      'Restart, and new versions',
+      "Restoring a node's disk",
+    );
+  }));
+
+test.run();

@@ -22,6 +22,7 @@ jobs:
           - faults
           - recovery
           - deployment
+          - operations
           - packages
           - manual
           - storage

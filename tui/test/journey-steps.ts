@@ -82,17 +82,19 @@ export async function useQueues(ana: UserAtTerminal, leo: UserAtTerminal): Promi
   await ackPushed(leo, 'second order', () => send(ana, 'send', 'second order'));
 }
 
-export async function useTopics(
-  ana: UserAtTerminal,
-  leo: UserAtTerminal,
-  receive = receiveFromCause,
-): Promise<void> {
+export async function createTopics(ana: UserAtTerminal, leo: UserAtTerminal): Promise<void> {
   await ana.presses('next pane');
   await create(ana, 'topic', 'news');
   await leo.presses('next pane');
   await leo.sees(/▸ news/);
   await create(leo, 'topic', 'sport');
+}
 
+export async function useTopics(
+  ana: UserAtTerminal,
+  leo: UserAtTerminal,
+  receive = receiveFromCause,
+): Promise<void> {
   await leo.marks('news');
   await leo.presses('subscribe');
   await leo.sees(/Subscribe to .*news\/#.*Private ○ no ● yes/);
@@ -141,7 +143,8 @@ export async function deleteAll(ana: UserAtTerminal, leo: UserAtTerminal): Promi
   await Promise.all([remove(ana, 'topics', 'news'), remove(leo, 'queues', 'bills')]);
   await Promise.all([remove(ana, 'queues', 'orders'), remove(leo, 'topics', 'sport')]);
   await leo.presses('subs');
-  await leo.sees(/No subscriptions yet/);
+  // While a node is down, the screen may not know whether anything is hidden.
+  await leo.sees(/No subscriptions (yet|that you may see)/);
   await leo.presses('home');
-  await leo.sees(/No queues yet.*No topics yet/);
+  await leo.sees(/No queues (yet|that you may see).*No topics (yet|that you may see)/);
 }

@@ -9,7 +9,13 @@ import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type MysqlRig, mariadbPackages, withMariadb } from '../../broker/test/rig/with-mysql.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { deleteAll, registerAndLogInAgain, useQueues, useTopics } from './journey-steps.ts';
+import {
+  createTopics,
+  deleteAll,
+  registerAndLogInAgain,
+  useQueues,
+  useTopics,
+} from './journey-steps.ts';
 import { UserAtTerminal } from './user-at-terminal.ts';
 import { narrow, processesOf } from './with-up.ts';
 
@@ -64,6 +70,7 @@ test('two users get through an ordinary day on MariaDB with only the keys that t
       withTwoUsers(server, async (ana, leo) => {
         await Promise.all([registerAndLogInAgain(ana, 'ana'), registerAndLogInAgain(leo, 'leo')]);
         await useQueues(ana, leo);
+        await createTopics(ana, leo);
         await useTopics(ana, leo);
         await deleteAll(ana, leo);
 

@@ -1,6 +1,7 @@
 import * as assert from 'uvu/assert';
 import { withTmuxTerminal } from '../../../tui/pictures/tmux-terminal.ts';
 import {
+  createTopics,
   deleteAll,
   receiveFromRow,
   registerAndLogInAgain,
@@ -83,7 +84,11 @@ async function runJourney(laptop: Laptop): Promise<void> {
   await withUser(laptop, 'ana', (ana) =>
     withUser(laptop, 'leo', async (leo) => {
       await useQueues(ana, leo);
+      await createTopics(ana, leo);
+
       await laptop.destroy(2);
+      await Promise.all([ana, leo].map((user) => user.sees(/● live.*n2 does not answer/)));
+
       await useTopics(ana, leo, receiveFromRow);
       await deleteAll(ana, leo);
     }),

@@ -143,8 +143,7 @@ export async function deleteAll(ana: UserAtTerminal, leo: UserAtTerminal): Promi
   await Promise.all([remove(ana, 'topics', 'news'), remove(leo, 'queues', 'bills')]);
   await Promise.all([remove(ana, 'queues', 'orders'), remove(leo, 'topics', 'sport')]);
   await leo.presses('subs');
-  // While a node is down, the screen may not know whether anything is hidden.
-  await leo.sees(/No subscriptions (yet|that you may see)/);
+  await leo.sees(/No subscriptions yet/);
   await leo.presses('home');
-  await leo.sees(/No queues (yet|that you may see).*No topics (yet|that you may see)/);
+  await leo.sees(/No queues yet.*No topics yet/);
 }

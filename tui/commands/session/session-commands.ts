@@ -115,8 +115,9 @@ export const login = defineCommand({
   passwords: { password: one('Password of the user') },
   view: () =>
     textView(
+      // The other addresses may be private ones that this machine cannot reach.
       ({ username, context, nodes }: LoggedIn) =>
-        `Logged in as ${username} at ${nodes.join(', ')}; context ${context}.`,
+        `Logged in as ${username} at ${nodes[0]}; context ${context}.`,
     ),
   async run({ args, options, context }): Promise<LoggedIn> {
     if (options.data !== undefined) {

@@ -11,15 +11,12 @@ const headStartMs = 1_000;
 
 /**
  * The healthy addresses, one for each node. A failed node may be frozen, and trying it would cost
- * seconds. So failed addresses count only if none is healthy, and only if they have ever worked or
- * are configured.
+ * seconds. So failed addresses count only if none is healthy.
  */
 export function usableNodes(nodes: readonly Node[], hasPassword = false): readonly Node[] {
   const allowed = hasPassword ? nodes.filter((node) => !node.takesNoPassword) : nodes;
   const healthy = allowed.filter((node) => !node.isDown && !node.isSpare);
-  return healthy.length > 0
-    ? healthy
-    : allowed.filter((node) => !node.isLearned || !node.awaitsProbe);
+  return healthy.length > 0 ? healthy : allowed.filter((node) => node.isWorthTrying);
 }
 
 /**

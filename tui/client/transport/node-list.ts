@@ -138,13 +138,17 @@ export class NodeList {
     return this.urls.slice(this.#given.length);
   }
 
-  /** The addresses to try for each node: one that works, or else all. */
+  /** The addresses to try for each node: one that works, else those that once did, else all. */
   get byMember(): readonly (readonly Node[])[] {
     const primaries = this.#nodes.filter(({ primary }) => primary === undefined);
     return primaries.map((first) => {
       const addresses = this.#nodes.filter((node) => node === first || node.primary === first);
       const working = addresses.find(({ isReachable }) => isReachable);
-      return working === undefined ? addresses : [working];
+      if (working !== undefined) {
+        return [working];
+      }
+      const known = addresses.filter(({ isWorthTrying }) => isWorthTrying);
+      return known.length > 0 ? known : addresses;
     });
   }
 

@@ -86,6 +86,11 @@ export class Node {
     return !this.isDown && !this.awaitsProbe;
   }
 
+  /** Whether the address is configured or has answered. Any other may drop all packets. */
+  get isWorthTrying(): boolean {
+    return !this.isLearned || !this.awaitsProbe;
+  }
+
   /** Whether the address is not needed, because the node's other address works. */
   get isSpare(): boolean {
     return this.primary?.isReachable === true;

@@ -14,7 +14,7 @@ provision_servers() {
   each_server inspect_server
   check_one_broker
 
-  [ -f cluster.secret ] || create_secret
+  [ -s cluster.secret ] || create_secret
   each_server prepare_kit
   each_server step check
 

@@ -31,7 +31,7 @@ export class Node {
   readonly health: NodeHealth;
   /** The node's name in its cluster, once a report has listed it with this address. */
   name: string | undefined;
-  /** The same node's other address, if calls try that one first. */
+  /** The primary address of this node, if this one is its fallback. Calls try it first. */
   primary: Node | undefined;
   /** Whether the cluster reports the node as up and not draining. */
   isPreferred = true;

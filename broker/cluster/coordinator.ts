@@ -99,8 +99,8 @@ export type CoordinatorEvent =
    */
   | { readonly type: 'record'; readonly partition: number; readonly versioned: VersionedRecord }
   /**
-   * The event that partitions were created or replicas moved. The node must re-read which
-   * partitions it hosts.
+   * The event that partitions were created or replicas moved. The node must call
+   * `readPlacement` to learn which partitions it hosts.
    */
   | { readonly type: 'placement' }
   | { readonly type: 'nodes'; readonly nodes: RegisteredNodes; readonly absent?: AbsentNodes }
@@ -213,6 +213,11 @@ export interface Coordinator {
   ): void;
   /** Reads the leader and replicas of every partition. The result may be stale. */
   readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void;
+  /**
+   * Answers like `readAll`, but fetches only the records that have changed since the last call, and
+   * retries until it gets an answer. The result includes every change that an event has reported.
+   */
+  readPlacement(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void;
   /**
    * Changes a partition's leader and replicas by compare-and-set. The stored version must equal
    * `proposal.version` (0: none yet), the processes in `proposal.alive` must be registered, and

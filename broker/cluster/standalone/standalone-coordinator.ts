@@ -115,6 +115,10 @@ export class StandaloneCoordinator implements Coordinator {
     });
   }
 
+  readPlacement(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
+    this.readAll(answer);
+  }
+
   propose(
     partition: number,
     { version, record, alive }: Proposal,

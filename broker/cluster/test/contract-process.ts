@@ -86,6 +86,10 @@ export class ContractProcess {
     return this.ask('all are read', (answer) => this.coordinator.readAll(answer));
   }
 
+  readPlacement(): Promise<ReadonlyMap<number, VersionedRecord>> {
+    return this.ask('the placement is read', (answer) => this.coordinator.readPlacement(answer));
+  }
+
   readCluster(): Promise<ClusterRecord | undefined> {
     return this.ask('the cluster is read', (answer) => this.coordinator.readCluster(answer));
   }

@@ -422,6 +422,25 @@ const news: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
+    'the placement has every record that was changed or created, and the others are not read again',
+    async ({ start }) => {
+      const a = start('a');
+      const b = start('b');
+      await a.join();
+      await a.create(sampleCluster, new Map([0, 1, 2].map((one) => [one, sampleRecord()])));
+      const first = await b.readPlacement();
+
+      for (const version of [1, 2]) {
+        await a.propose(1, version, { replicas: ['a', `n${version}`] });
+        await a.propose(2, version, { nonce: 'no move' });
+        await a.propose(2 + version, 0, {});
+        const later = await b.readPlacement();
+        assert.equal([...later], [...(await a.readAll())]);
+        assert.is(later.get(0), first.get(0));
+      }
+    },
+  ],
+  [
     'there is one controller at a time, and each has a higher epoch',
     async ({ start, until }) => {
       const processes = ['a', 'b', 'c'].map(start);
@@ -519,6 +538,27 @@ const sessions: readonly (readonly [string, Sentence])[] = [
       await until('others see it', () => b.sees('a')?.incarnation === after);
       assert.is(await b.propose(1, 1, {}, { alive: { a: before } }), 'refused');
       assert.is(await b.propose(1, 1, {}, { alive: { a: after } }), 'done');
+    },
+  ],
+  [
+    'a read of the placement waits for the next session, and has the moves that it missed',
+    async ({ start, until, expire }) => {
+      const a = start('a');
+      const b = start('b');
+      await a.join();
+      await b.join();
+      await a.propose(1, 0, {});
+      await b.readPlacement();
+
+      let version: number | undefined;
+      await expire(b.coordinator, async () => {
+        await a.propose(1, 1, { replicas: ['a', 'c'] });
+        b.coordinator.readPlacement((records) => {
+          version = records.get(1)?.version;
+        });
+      });
+      await until('the read is answered', () => version !== undefined);
+      assert.is(version, 2);
     },
   ],
   [

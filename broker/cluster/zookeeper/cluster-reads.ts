@@ -144,23 +144,34 @@ function sessionNumber(incarnation: string): number {
   return Number(incarnation.slice(incarnation.lastIndexOf('-') + 1));
 }
 
-/** Reads the leader and replicas of every partition from ZooKeeper, in parallel. */
+/** Reads a partition's leader and replicas; undefined if none are stored. */
+export async function readRecord(
+  session: ZooKeeperSession,
+  paths: ZnodePaths,
+  partition: number,
+  changed?: () => void,
+): Promise<VersionedRecord | undefined> {
+  const path = paths.partition(partition);
+  const znode = await session.read(path, changed);
+  return znode && versionedRecord(path, znode);
+}
+
+/** Lists the partitions in ZooKeeper, and gets their records from `read`, in parallel. */
 export async function readRecords(
   session: ZooKeeperSession,
   paths: ZnodePaths,
+  read = (partition: number) => readRecord(session, paths, partition),
 ): Promise<ReadonlyMap<number, VersionedRecord>> {
   const names = (await session.children(paths.partitions)) ?? [];
   const partitions = names.filter((name) => /^\d{1,9}$/.test(name)).map(Number);
   partitions.sort((a, b) => a - b);
+
+  const readings = await Promise.all(partitions.map((partition) => read(partition)));
   const records = new Map<number, VersionedRecord>();
-  await Promise.all(
-    partitions.map(async (partition) => {
-      const path = paths.partition(partition);
-      const znode = await session.read(path);
-      if (znode !== undefined) {
-        records.set(partition, versionedRecord(path, znode));
-      }
-    }),
-  );
+  for (const [index, versioned] of readings.entries()) {
+    if (versioned !== undefined) {
+      records.set(partitions[index]!, versioned);
+    }
+  }
   return records;
 }

@@ -25,6 +25,7 @@ import {
   absentNodes,
   readNodes,
   readOrAwait,
+  readRecord,
   readRecords,
   registeredNodes,
   versionedRecord,
@@ -32,6 +33,7 @@ import {
 import { EnsembleWatch } from './ensemble-watch.ts';
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
 import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
+import { RecordCache } from './record-cache.ts';
 import { RecoveryZnodes } from './recovery-znodes.ts';
 import { WatchedRead } from './watched-read.ts';
 import { inOrder, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
@@ -45,6 +47,8 @@ export interface ZooKeeperOptions extends ZooKeeperPlace {
   /** The secret that all nodes share. Without it, the znodes can be neither read nor changed. */
   readonly secret: string;
   readonly sessionTimeoutMs?: number;
+  /** The time from the last move until all records are read again. Only tests change it. */
+  readonly recheckMs?: number | undefined;
   /** Whether to check all servers regularly, if there are several. */
   readonly watchesEnsemble?: boolean;
   /** Called at a permanent error, such as a wrong secret or a znode with foreign content. */
@@ -104,6 +108,9 @@ export class ZooKeeperCoordinator implements Coordinator {
    * replicas.
    */
   readonly #known = new Map<number, VersionedRecord>();
+  readonly #cache = new RecordCache((partition, changed) => this.#fetch(partition, changed));
+  /** Runs from the last move until the cached records are read again. */
+  #recheckTimer: NodeJS.Timeout | undefined;
 
   constructor(options: ZooKeeperOptions) {
     assert(isSegment(options.node), `a node is called "${options.node}"`);
@@ -159,7 +166,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     );
     this.#watches.set(
       'placement',
-      new WatchedRead((changed) => this.#readPlacement(changed), this.#failed),
+      new WatchedRead((changed) => this.#watchPlacement(changed), this.#failed),
     );
     this.#watches.set(
       'recovery',
@@ -179,6 +186,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#hear = undefined;
     this.#stateChanges += 1;
     clearInterval(this.#reconcileTimer);
+    clearTimeout(this.#recheckTimer);
     this.#ensemble.close();
     this.#session?.close();
   }
@@ -310,13 +318,13 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
-    const read = readRecords(this.#session, this.#paths).then((records) => {
-      for (const [partition, versioned] of records) {
-        this.#learn(partition, versioned);
-      }
-      return records;
-    });
-    this.#answer(read, answer);
+    const read = (partition: number) => this.#fetch(partition);
+    this.#answer(readRecords(this.#session, this.#paths, read), answer);
+  }
+
+  readPlacement(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
+    const read = (partition: number) => this.#cache.get(partition);
+    this.#insist((session) => readRecords(session, this.#paths, read), answer);
   }
 
   propose(
@@ -440,11 +448,26 @@ export class ZooKeeperCoordinator implements Coordinator {
     );
   }
 
-  async #readPlacement(changed: () => void): Promise<void> {
+  async #watchPlacement(changed: () => void): Promise<void> {
     const znode = await readOrAwait(this.#session, this.#paths.placement, changed);
-    if (znode !== undefined) {
-      this.#tellIfNew('placement', znode.version, { type: 'placement' });
+    if (znode === undefined) {
+      return;
     }
+    const before = this.#told.get('placement') ?? znode.version;
+    if (before !== znode.version) {
+      this.#recheckLater();
+    }
+    this.#tellIfNew('placement', znode.version, { type: 'placement' });
+  }
+
+  /** Has all records read again once the moves pause, in case a bug has lost a notification. */
+  #recheckLater(): void {
+    const recheck = () => {
+      this.#cache.clear();
+      this.#tell({ type: 'placement' });
+    };
+    clearTimeout(this.#recheckTimer);
+    this.#recheckTimer = setTimeout(recheck, this.#options.recheckMs ?? reconcileMs).unref();
   }
 
   async #readRecovery(changed: () => void): Promise<void> {
@@ -503,6 +526,8 @@ export class ZooKeeperCoordinator implements Coordinator {
   #heard(news: SessionNews): void {
     this.#stateChanges += 1;
     this.#isReady = false;
+    // Watches end with their connection.
+    this.#cache.clear();
     if (news === 'reachable') {
       this.#becomeReady(this.#stateChanges).catch(this.#failed);
       return;
@@ -607,6 +632,11 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   #tell(event: CoordinatorEvent): void {
     this.#later(() => this.#hear?.(event));
+  }
+
+  async #fetch(partition: number, changed?: () => void): Promise<VersionedRecord | undefined> {
+    const versioned = await readRecord(this.#session, this.#paths, partition, changed);
+    return versioned && this.#learn(partition, versioned);
   }
 
   #learn(partition: number, versioned: VersionedRecord): VersionedRecord {

@@ -15,6 +15,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { Decision, NodeReport } from '../../core/controller/controller-view.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { roomForEntries } from '../../core/replica/room-for-entries.ts';
+import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { ClusterState } from '../events/event-watch.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
@@ -59,7 +60,8 @@ export interface MembershipOptions extends NodeBasics {
 const reportMs = 300;
 /** A lost peer is reported to the controller after this time. */
 const reconnectMs = 100;
-const readAgainMs = 1_000;
+/** How long a request waits for the records of all partitions. The read itself continues. */
+const readAllMs = 1_000;
 const decideMs = 100;
 /** How long a node tries to mark its failed store at the coordinator. */
 const poisonMs = 3_000;
@@ -109,6 +111,10 @@ export class Membership {
   #decidedAt = Number.NEGATIVE_INFINITY;
   /** Callbacks that wait for the next event of the coordinator. */
   readonly #waiting = new Set<() => void>();
+  /** Gets every partition's record, one read at a time (docs/internals/replication.md, rule 55). */
+  readonly #placement = new CoalescedTask<ReadonlyMap<number, VersionedRecord>>(
+    () => new Promise((answer) => this.coordinator.readPlacement(answer)),
+  );
 
   constructor(options: MembershipOptions) {
     this.#options = options;
@@ -147,7 +153,7 @@ export class Membership {
       registration: () => ({ storageId: this.#storageId, incarnation: this.#incarnation }),
       watch: (partition) => this.coordinator.watch(partition),
       read: (partition) => this.#read(partition),
-      readAll: () => this.#readAll(),
+      readAll: () => this.#placement.run(),
       isClosed: () => this.#isClosed,
     });
   }
@@ -309,10 +315,7 @@ export class Membership {
    * Reads every partition's leader and replicas from the coordinator; undefined after a timeout.
    */
   #readAll(): Promise<ReadonlyMap<number, VersionedRecord> | undefined> {
-    // An answer that was lost with a connection never arrives.
-    return withinTime(this.#options.after, readAgainMs, (answer) =>
-      this.coordinator.readAll(answer),
-    );
+    return withinTime(this.#options.after, readAllMs, this.#placement.run());
   }
 
   connected(node: string): void {

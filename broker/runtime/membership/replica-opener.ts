@@ -6,10 +6,13 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
 import { replaceDoubtful } from '../recovery/replace-doubtful.ts';
 import { isOnServer } from '../store/space-watch.ts';
-import type { After } from '../time/clock.ts';
+import { type After, withinTime } from '../time/clock.ts';
 import type { NodeBasics } from './enter-cluster.ts';
 import type { Leaders } from './leaders.ts';
 import type { PeerCalls } from './peer-calls.ts';
+
+/** How often a node that waits for the records checks whether it was closed. */
+const closeCheckMs = 1_000;
 
 interface OpenerTools extends Pick<NodeBasics, 'name' | 'storage'> {
   readonly hosted: HostedPartitions;
@@ -30,7 +33,8 @@ interface OpenerTools extends Pick<NodeBasics, 'name' | 'storage'> {
   watch(partition: number): void;
   /** Reads a partition's record from the coordinator. Undefined after a timeout. */
   read(partition: number): Promise<VersionedRecord | undefined>;
-  readAll(): Promise<ReadonlyMap<number, VersionedRecord> | undefined>;
+  /** Returns the record of every partition, however long the coordinator takes. */
+  readAll(): Promise<ReadonlyMap<number, VersionedRecord>>;
   isClosed(): boolean;
 }
 
@@ -53,10 +57,11 @@ export class ReplicaOpener {
    * them all at once, so that they share round trips. From a file that would only take more memory.
    */
   async openPlaced(): Promise<void> {
-    const { name, leaders, storage, store, readAll, isClosed, onFailure } = this.#tools;
-    let records = await readAll();
+    const { name, leaders, storage, store, after, readAll, isClosed, onFailure } = this.#tools;
+    const reading = readAll();
+    let records: ReadonlyMap<number, VersionedRecord> | undefined;
     while (records === undefined && !isClosed()) {
-      records = await readAll();
+      records = await withinTime(after, closeCheckMs, reading);
     }
 
     const opening: Promise<void>[] = [];

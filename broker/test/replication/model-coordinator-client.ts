@@ -21,6 +21,8 @@ import type {
 
 interface Connection {
   isOpen: boolean;
+  /** The records that `readPlacement` has fetched on this connection. */
+  cached?: ReadonlyMap<number, VersionedRecord>;
 }
 
 /** A call that is repeated on each new connection until it is answered. */
@@ -279,8 +281,20 @@ export class ModelCoordinatorClient implements Coordinator {
   readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
     this.#exchange(() => {
       const { records } = this.#look(0, false);
+      this.#shared.recordReads += records.size;
       this.#later(() => answer(records));
     });
+  }
+
+  readPlacement(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
+    this.#ask(() => {
+      const { records } = this.#look(0, false);
+      const { cached } = this.#connection;
+      const changed = [...records].filter(([partition, one]) => one !== cached?.get(partition));
+      this.#shared.recordReads += changed.length;
+      this.#connection.cached = records;
+      return records;
+    }, answer);
   }
 
   propose(

@@ -97,6 +97,8 @@ export class ModelCoordinator {
    * cannot have changed.
    */
   wasRaised = false;
+  /** The number of records that `readAll` and `readPlacement` of all clients have fetched. */
+  recordReads = 0;
   readonly announced = new Map<
     string,
     Ephemeral<{ announcement: Announcement; report: StoreReport | undefined }>

@@ -400,6 +400,7 @@ function heldCoordinator(coordinator: ModelCoordinatorClient, process: ProcessTi
     watch: (partition) => coordinator.watch(partition),
     read: (partition, isCurrent, answer) => coordinator.read(partition, isCurrent, held(answer)),
     readAll: (answer) => coordinator.readAll(held(answer)),
+    readPlacement: (answer) => coordinator.readPlacement(held(answer)),
     propose: (partition, proposal, answer, controllerEpoch) =>
       coordinator.propose(partition, proposal, held(answer), controllerEpoch),
     checkVersion: (partition, version, answer) =>

@@ -26,6 +26,8 @@ export class Coordinators {
   readonly path: string;
   /** Session timeout of the coordinators that are connected from now on. */
   timeoutMs = timeoutMs;
+  /** The `recheckMs` of the coordinators that are connected from now on. */
+  recheckMs: number | undefined;
   #taken = 0;
 
   constructor(ensemble: ZooKeeperEnsemble, path: string, links: readonly UnreliableLink[]) {
@@ -48,6 +50,7 @@ export class Coordinators {
       node,
       secret: secretOfNode,
       sessionTimeoutMs: this.timeoutMs,
+      recheckMs: this.recheckMs,
       onFailure: (error) => this.failures.push(error),
     });
     this.#connected.push({ coordinator, links });

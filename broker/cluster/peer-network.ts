@@ -134,7 +134,7 @@ export interface PeerEnd {
    */
   answer(from: string, call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
   /** Streams a snapshot for a follower that is too far behind to catch up from the log. */
-  snapshot(partition: number): AsyncIterable<SnapshotChunk>;
+  snapshot(partition: number, follower: string): AsyncIterable<SnapshotChunk>;
 }
 
 /** The other node could not be asked, or did not answer. */

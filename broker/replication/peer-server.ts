@@ -343,7 +343,7 @@ export class PeerServer {
       }
     };
 
-    const chunks = this.#owner!.end.snapshot(partition);
+    const chunks = this.#owner!.end.snapshot(partition, from);
     try {
       for await (const chunk of chunks) {
         for (const piece of encodeChunk(chunk)) {

@@ -1,5 +1,4 @@
 import { type BrokerIdentity, standaloneTimeline } from '../../proto/http/broker-identity.ts';
-import { limits } from '../../proto/limits.ts';
 import {
   type StorageAdapter,
   StorageError,
@@ -47,7 +46,7 @@ import { EarlyTrims } from './store/early-trims.ts';
 import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import type { SnapshotChunk } from './store/snapshot.ts';
-import { SpaceWatch } from './store/space-watch.ts';
+import { isLowOnSpace, SpaceWatch } from './store/space-watch.ts';
 import { ignoreUnavailable, isLossOfStore, ReplicaTrouble } from './store/store-loss.ts';
 import { SyncTimer } from './store/sync-timer.ts';
 import { type After, afterOn } from './time/clock.ts';
@@ -139,6 +138,7 @@ export class NodeRuntime {
       // then delete too much.
       limits: () =>
         this.reach.isCutOff || !this.catalog.log.fold.cluster ? undefined : this.historyLimits,
+      neededFrom: (partition) => this.#hosted.neededFrom(partition),
       trimmedEarly: (trim) => this.#earlyTrims.note(trim, this.steadyNow),
     });
     const onFailure = (error: Error) => this.#fail(error);
@@ -398,10 +398,10 @@ export class NodeRuntime {
     throw new BrokerError(isAlone ? 'shutting_down' : 'partition_unavailable');
   }
 
-  /** Streams a snapshot of a partition. Pruning pauses until the stream ends. */
-  async *snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
+  /** Streams a snapshot of a partition. Its pruning pauses until the stream ends. */
+  async *snapshot(partition: number, follower?: string): AsyncGenerator<SnapshotChunk> {
     try {
-      yield* this.#hosted.snapshot(partition);
+      yield* this.#hosted.snapshot(partition, follower);
     } catch (error) {
       if (isLossOfStore(error)) {
         this.#fail(error);
@@ -466,7 +466,7 @@ export class NodeRuntime {
       },
       busy: (node) => this.#hosted.tell({ type: 'busy', node }),
       answer: (from, call, signal) => answerPeer(this, from, call, signal),
-      snapshot: (partition) => this.snapshot(partition),
+      snapshot: (partition, follower) => this.snapshot(partition, follower),
     });
     await this.membership.join(identity);
     const hasPeers = () => this.membership.nodes.size > 1;
@@ -542,7 +542,7 @@ export class NodeRuntime {
     if (freeBytes === undefined) {
       return;
     }
-    this.#maintenance.isLowOnSpace = freeBytes < 2 * limits.freeBytesReserve;
+    this.#maintenance.isLowOnSpace = isLowOnSpace(freeBytes);
     for (const runner of this.#hosted.data) {
       runner.tell({
         type: 'room',

@@ -11,6 +11,8 @@ export interface TrimPoint {
 
 /** The history has about this many trim points within each of its two limits. */
 const steps = 256;
+/** A history within its limits has fewer trim points than this. */
+const usualPointsMax = 3 * steps;
 /** A trim waits until the size exceeds its limit by this part, so that trims are rare. */
 const bytesSlack = 1 / 8;
 /** A trim waits until the age exceeds its limit by this part, but no longer than `slackMsMax`. */
@@ -57,9 +59,12 @@ export class LogHistory {
 
   #isStepOver(last: TrimPoint, at: number): boolean {
     const { bytes, ms } = this.limits;
+    // A history that is kept beyond its limits takes ever longer steps, so checkpoints stay small.
+    const excess = this.#points.length - usualPointsMax;
+    const share = (excess > 0 ? 2 ** (excess / steps) : 1) / steps;
     return (
-      this.#end.bytes - last.bytes >= bytes / steps ||
-      Math.abs(at - this.#stepBeganAt) >= ms / steps
+      this.#end.bytes - last.bytes >= bytes * share ||
+      Math.abs(at - this.#stepBeganAt) >= ms * share
     );
   }
 
@@ -95,6 +100,26 @@ export class LogHistory {
       : 0;
     const index = Math.min(Math.max(byAge, bySize), this.#points.length - 1);
     return index > 0 ? this.#points[index] : undefined;
+  }
+
+  /** The last point at which a trim removes entries, but none from `offset` on. */
+  lastPointUpTo(offset: number): TrimPoint | undefined {
+    return this.#points.findLast((point, index) => index > 0 && point.offset <= offset);
+  }
+
+  /** Estimates the bytes of the entries from `offset` on, from the trim points around it. */
+  bytesFrom(offset: number): number {
+    const end = this.#end;
+    if (offset >= end.offset) {
+      return 0;
+    }
+
+    const index = this.#points.findLastIndex((point) => point.offset <= offset);
+    const before = this.#points[index] ?? { offset: 0, bytes: 0 };
+    const after = this.#points[index + 1] ?? end;
+
+    const share = (offset - before.offset) / (after.offset - before.offset);
+    return Math.round(end.bytes - before.bytes - share * (after.bytes - before.bytes));
   }
 
   /** Whether a trim at this point removes entries that are younger than the age limit. */

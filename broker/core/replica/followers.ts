@@ -48,6 +48,8 @@ export class Followers {
    * handshake.
    */
   readonly #reading = new Set<string>();
+  /** The store that each node named in its last handshake, even if it needs a snapshot. */
+  readonly #storageIds = new Map<string, string>();
   readonly #startedAt: number;
   /**
    * The log's end offset and the time at each of the leader's recent heartbeats, to tell how long a
@@ -69,17 +71,31 @@ export class Followers {
     return this.#peers.size === 0;
   }
 
+  stateOf(node: string): FollowerState | undefined {
+    return this.#peers.get(node);
+  }
+
+  storageIdOf(node: string): string | undefined {
+    return this.#storageIds.get(node);
+  }
+
   /**
    * Answers a follower's handshake: where replication resumes, that it needs a snapshot, or that it
    * has lost data (docs/internals/replication.md, rule 23). `isMember` says whether it is in the
-   * in-sync set.
+   * in-sync set. A follower that may not fetch a snapshot yet gets no answer, and asks again.
    */
-  hello(from: string, hello: Extract<PeerMessage, { type: 'hello' }>, isMember: boolean): void {
+  hello(
+    from: string,
+    hello: Extract<PeerMessage, { type: 'hello' }>,
+    isMember: boolean,
+    mayFetch = true,
+  ): void {
     const { log, now, settings } = this.#context;
     const { attempt, storageId, incarnation } = hello;
     const { leaderEpoch } = log;
     const end = log.epochs.matchEnd(log.writeEnd, new EpochStarts(hello.starts), hello.end);
 
+    this.#storageIds.set(from, storageId);
     const known = this.#peerOf({ node: from, storageId });
     const hadMore = end < (known?.acked ?? 0);
     const lacksCommitted = isMember && end < log.committed;
@@ -93,7 +109,9 @@ export class Followers {
       // empty.
       this.#peers.delete(from);
       const differsFrom = end < hello.end ? end + 1 : 0;
-      this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch, differsFrom });
+      if (mayFetch) {
+        this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch, differsFrom });
+      }
       return;
     }
 
@@ -260,13 +278,28 @@ export class Followers {
     return !this.keepsUp(peer);
   }
 
-  keepsUp({ isGone, unansweredSince, acked, caughtUpAt }: FollowerState): boolean {
-    const { log, now, settings } = this.#context;
+  isAnswering({ isGone, unansweredSince }: FollowerState): boolean {
+    const { now, settings } = this.#context;
     const unansweredMs = now - (unansweredSince ?? now);
-    if (isGone || unansweredMs > settings.suspectMs) {
-      return false;
-    }
-    return acked === log.writeEnd || now - caughtUpAt <= settings.lagMaxMs;
+    return !isGone && unansweredMs <= settings.suspectMs;
+  }
+
+  keepsUp(peer: FollowerState): boolean {
+    return this.isAnswering(peer) && this.#lagMsOf(peer) <= this.#context.settings.lagMaxMs;
+  }
+
+  /** Whether a follower lacks only the entries of the last moment. */
+  isClose(peer: FollowerState): boolean {
+    // The lag of a follower starts at 0 in each term, however far behind the follower is.
+    const isMeasured = peer.acked !== undefined && peer.acked >= this.#heartbeats[0]!.end;
+    return (
+      isMeasured && this.isAnswering(peer) && this.#lagMsOf(peer) <= this.#context.settings.closeMs
+    );
+  }
+
+  #lagMsOf({ acked, caughtUpAt }: FollowerState): number {
+    const { log, now } = this.#context;
+    return acked === log.writeEnd ? 0 : now - caughtUpAt;
   }
 
   /**

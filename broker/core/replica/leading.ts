@@ -1,3 +1,4 @@
+import { CatchUps } from './catch-ups.ts';
 import { ConfirmRounds } from './confirm-rounds.ts';
 import { type FollowerState, Followers } from './followers.ts';
 import { InSyncView, neededAmongSlow, nextInSync } from './in-sync-view.ts';
@@ -17,6 +18,7 @@ export class Leading {
    */
   readonly view: InSyncView;
   readonly followers: Followers;
+  readonly catchUps: CatchUps;
   /**
    * The first offset of this epoch. Invariants: all entries that earlier leaders committed are
    * below it, and it is never beyond `log.writeEnd`.
@@ -40,6 +42,7 @@ export class Leading {
     this.#context = context;
     this.view = new InSyncView(versioned);
     this.followers = new Followers(context);
+    this.catchUps = new CatchUps(context, this.view, this.followers);
     this.startOffset = context.log.writeEnd;
     this.#progressAt = context.now;
     this.confirms = new ConfirmRounds(context, () => this.#others());
@@ -60,6 +63,7 @@ export class Leading {
     const { record } = this.view;
     return (
       this.followers.isEmpty &&
+      this.catchUps.isEmpty &&
       record.replicas.length === 1 &&
       record.inSync.length === 1 &&
       record.target === undefined
@@ -110,7 +114,8 @@ export class Leading {
 
   hello(from: string, hello: Extract<PeerMessage, { type: 'hello' }>): void {
     const isInSyncMember = this.view.holds({ node: from, storageId: hello.storageId });
-    this.followers.hello(from, hello, isInSyncMember);
+    const mayFetch = this.lacksReplicas || this.catchUps.mayFetch(from);
+    this.followers.hello(from, hello, isInSyncMember, mayFetch);
   }
 
   heard(from: string, message: Extract<PeerMessage, { type: 'acked' | 'confirmed' }>): void {
@@ -196,6 +201,7 @@ export class Leading {
     }
 
     this.#changeInSync();
+    this.catchUps.update();
 
     if (log.writeEnd === log.committed) {
       this.#progressAt = now;

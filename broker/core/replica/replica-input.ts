@@ -19,6 +19,17 @@ export interface Proposal {
  */
 export type ProposalOutcome = 'done' | 'refused' | 'unknown';
 
+/** The state of a snapshot that this node sends to a follower. */
+export interface SnapshotProgress {
+  readonly stage: 'sending' | 'sent' | 'failed';
+  readonly beganAt: number;
+  /** The offset from which the follower needs the log after the snapshot. */
+  readonly end: number;
+  /** The stored bytes that the sender expects to read. */
+  readonly estimatedBytes: number;
+  readonly readBytes: number;
+}
+
 export type ReplicaInput =
   /**
    * The partition's leader and replicas were read from the coordinator. Without `isCurrent` they
@@ -83,6 +94,7 @@ export type ReplicaInput =
    * `logEnd` is the log's end when a waiting request arrived, in this leader's term.
    */
   | { readonly type: 'confirm'; readonly id: number; readonly logEnd?: number | undefined }
+  | { readonly type: 'snapshot'; readonly to: string; readonly progress: SnapshotProgress }
   | { readonly type: 'tick' };
 
 /**

@@ -131,6 +131,9 @@ export class ReplicaMachine {
       case 'rowsRead':
         this.leading?.followers.rowsRead(input.to, input.from, input.batches);
         return;
+      case 'snapshot':
+        this.leading?.catchUps.fetched(input.to, input.progress);
+        return;
       case 'installed':
         this.#following.installed(input.log);
         return;

@@ -24,6 +24,10 @@ export const replicaSettings = {
   stuckMs: 6_000,
   /** How long a follower waits for the leader's answer before it repeats its handshake. */
   helloMs: 500,
+  /** The longest lag of a follower that counts as caught up. */
+  closeMs: 600,
+  /** How long a leader keeps entries for a follower whose remaining bytes do not fall. */
+  catchUpStallMs: 300_000,
   /** The most unacknowledged bytes in flight to one follower. */
   windowBytes: 8 * 1024 * 1024,
   /**

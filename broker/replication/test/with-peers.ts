@@ -66,7 +66,7 @@ export async function startPeer(
     connected: (other) => heard.push(`connected ${other}`),
     disconnected: (other) => heard.push(`disconnected ${other}`),
     answer: (...asked) => peer.answer(...asked),
-    snapshot: (partition) => peer.snapshot(partition),
+    snapshot: (partition, follower) => peer.snapshot(partition, follower),
   });
   return peer;
 }

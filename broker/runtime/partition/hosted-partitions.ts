@@ -20,17 +20,19 @@ import { PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
 import type { PartitionInput } from '../../core/partition/partition-input.ts';
 import { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { MayShrink } from '../../core/reach/link-watch.ts';
+import type { CatchUpProgress } from '../../core/replica/catch-up.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import { RecordingFold } from '../charts/partition-charts.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
-import { exportSnapshot, type SnapshotChunk, takeSnapshot } from '../store/snapshot.ts';
-import { afterOn } from '../time/clock.ts';
+import { type SnapshotChunk, takeSnapshot } from '../store/snapshot.ts';
+import { isLowOnSpace } from '../store/space-watch.ts';
 import { FollowerReads } from './follower-reads.ts';
 import { type CatalogRunner, PartitionRunner, type QueueRunner } from './partition-runner.ts';
 import type { RunnerTools } from './runner-types.ts';
+import { sendSnapshot } from './send-snapshot.ts';
 
 interface HostOptions
   extends Omit<RunnerTools, 'cache' | 'readAhead' | 'followerReads' | 'send' | 'install'> {
@@ -39,8 +41,6 @@ interface HostOptions
   readonly rowCacheBytes: number | undefined;
 }
 
-/** A snapshot that is not read for this long is cancelled, so that pruning can continue. */
-const snapshotIdleMs = 20_000;
 const rowCacheBytesDefault = 16 * 1024 * 1024;
 const readAheadBytesMax = 4 * 1024 * 1024;
 
@@ -64,6 +64,7 @@ export class HostedPartitions {
   readonly #runners = new Map<number, CatalogRunner | QueueRunner>();
   readonly #tools: RunnerTools;
   readonly #maintenance: Maintenance;
+  readonly #network: PeerNetwork | undefined;
   #mayShrink: MayShrink = 'all';
   #slowNodes: ReplicaInput = { type: 'slowNodes', nodes: new Set(), slowest: new Set() };
 
@@ -86,6 +87,7 @@ export class HostedPartitions {
       },
     };
     this.#maintenance = maintenance;
+    this.#network = network;
 
     const factory = {
       newLog: (stored: StoredLog) => this.#newLog(new CatalogFold(), stored),
@@ -168,45 +170,35 @@ export class HostedPartitions {
     return this.#maintenance.pause(work);
   }
 
-  /** Streams a partition's snapshot to another node. Pruning is paused meanwhile. */
-  async *snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
+  /** The progress of each replica outside the in-sync set. Empty unless this node is the leader. */
+  catchUps(partition: number): CatchUpProgress[] {
+    return this.runnerOf(partition)?.leading?.catchUps.progress ?? [];
+  }
+
+  /** The offset from which this leader keeps its log for followers that catch up, or infinity. */
+  neededFrom(partition: number): number {
+    const leading = this.runnerOf(partition)?.leading;
+    const vitals = this.#network?.vitals;
+    if (leading === undefined || vitals === undefined) {
+      return Number.POSITIVE_INFINITY;
+    }
+
+    // Every member keeps the entries that the leader keeps.
+    const { inSync } = leading.view.record;
+    if (inSync.some(({ node }) => isLowOnSpace(vitals.get(node)?.freeBytes))) {
+      return Number.POSITIVE_INFINITY;
+    }
+    return leading.catchUps.neededFrom((node) => vitals.has(node));
+  }
+
+  /** Streams a partition's snapshot. That partition is not pruned meanwhile. */
+  async *snapshot(partition: number, follower?: string): AsyncGenerator<SnapshotChunk> {
     const runner = this.runnerOf(partition);
     if (!runner?.isRecovered) {
       throw new BrokerError('partition_unavailable');
     }
 
-    const { storage, followerReads, clock } = this.#tools;
-    const { log } = runner;
-
-    const { promise: over, resolve } = Promise.withResolvers<void>();
-    let isOver = false;
-    const end = () => {
-      isOver = true;
-      resolve();
-    };
-
-    const begun = Promise.withResolvers<void>();
-    const paused = this.#maintenance.pause(() => {
-      begun.resolve();
-      return over;
-    });
-    paused.catch(begun.reject);
-
-    try {
-      await begun.promise;
-      const chunks = followerReads.each(exportSnapshot(storage, partition, log));
-      for await (const chunk of chunks) {
-        // The receiver may have died without closing the stream.
-        const stopTimer = afterOn(clock)(snapshotIdleMs, end);
-        yield chunk;
-        stopTimer();
-        if (isOver) {
-          throw new BrokerError('timed_out');
-        }
-      }
-    } finally {
-      end();
-    }
+    yield* sendSnapshot(runner, follower, this.#maintenance, this.#tools);
   }
 
   async #install(network: PeerNetwork, from: string, partition: number): Promise<StoredLog> {

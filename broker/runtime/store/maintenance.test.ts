@@ -161,7 +161,7 @@ test('history that is over is trimmed once, and a node at rest writes nothing mo
   );
 });
 
-test('two snapshots and a maintenance round run one after the other', async () => {
+test('two pauses and a maintenance round run one after the other', async () => {
   const maintenance = new Maintenance(
     new MemoryStorageAdapter(),
     {
@@ -173,7 +173,7 @@ test('two snapshots and a maintenance round run one after the other', async () =
       every: () => () => {},
     },
     { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 1, ms: 1 }, sweepOffsets: 1 },
-    { limits: () => undefined, trimmedEarly: () => {} },
+    { limits: () => undefined, neededFrom: () => 0, trimmedEarly: () => {} },
   );
   const course: string[] = [];
   const readings = ['first', 'second'].map((name) =>

@@ -4,11 +4,13 @@ import type {
   IndexBlock,
   StorageAdapter,
 } from '../../../storage-adapters/storage-adapter.ts';
+import { BrokerError } from '../../core/broker-error.ts';
 import type { GarbageRound } from '../../core/groups/garbage.ts';
 import { GroupFold } from '../../core/groups/group-fold.ts';
 import { mustMoveAgain } from '../../core/groups/moved-letters.ts';
 import type { Fold, FoldPart } from '../../core/log/fold.ts';
 import type { HistoryLimits } from '../../core/log/history-span.ts';
+import type { TrimPoint } from '../../core/log/log-history.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { Clock } from '../time/clock.ts';
 import type { EarlyTrim } from './early-trims.ts';
@@ -98,10 +100,22 @@ export interface HistoryKeeper {
    * trimmed then.
    */
   limits(): HistoryLimits | undefined;
+  /** Returns the offset from which followers need a partition's log to catch up, or infinity. */
+  neededFrom(partition: number): number;
   trimmedEarly(trim: EarlyTrim): void;
 }
 
+/** Keeps a partition's newest checkpoint and its stored entries unchanged, for a snapshot. */
+export interface CheckpointPin {
+  readonly offset: number;
+  /** False after the release, and once the replica is being replaced or deleted. */
+  isHeld(): boolean;
+  release(): void;
+}
+
 interface Progress {
+  /** The partition is neither checkpointed nor pruned while it has a pin. */
+  readonly pins: Set<CheckpointPin>;
   checkpointOffset: number;
   /** The log's total bytes at the last checkpoint. */
   checkpointBytes: number;
@@ -131,7 +145,11 @@ interface Progress {
  * Aborts pruning when the node stops. The next start finds the same garbage by replaying from the
  * last checkpoint.
  */
-class PruningAborted extends Error {}
+class PruningAborted extends BrokerError {
+  constructor() {
+    super('shutting_down');
+  }
+}
 
 /**
  * Writes checkpoints and prunes logs, one partition at a time, in small steps between the writes of
@@ -211,10 +229,19 @@ export class Maintenance {
     const checkpointAt = this.#clock.steady();
     const checkpointBytes = partition.log.span.totalBytes;
     const checkpoint = { checkpointOffset, checkpointBytes, checkpointAt };
-    this.#progress.set(partition, { ...checkpoint, largestPartBytes: 0, unpruned: [], sweepAt: 0 });
+    this.#progress.set(partition, {
+      ...checkpoint,
+      pins: new Set(),
+      largestPartBytes: 0,
+      unpruned: [],
+      sweepAt: 0,
+    });
   }
 
-  /** Stops checkpointing and pruning a partition. Resolves when no work on it is running. */
+  /**
+   * Stops checkpointing and pruning a partition, and cancels its snapshots. Resolves when no work
+   * on it is running.
+   */
   async remove(partition: MaintainedPartition): Promise<void> {
     this.#progress.delete(partition);
     await this.#last;
@@ -247,9 +274,32 @@ export class Maintenance {
     });
   }
 
-  /** Runs `work` after all earlier checkpoint, pruning and snapshot jobs have ended. */
+  /** Checkpoints one partition, and pins that checkpoint. Overlapping pins share a checkpoint. */
+  pin(partition: MaintainedPartition): Promise<CheckpointPin> {
+    return this.#exclusive(async () => {
+      const progress = this.#progress.get(partition);
+      if (progress === undefined || this.#finishBy !== undefined) {
+        throw new BrokerError('partition_unavailable');
+      }
+
+      const { pins } = progress;
+      if (pins.size === 0 && partition.log.highWatermark > progress.checkpointOffset) {
+        await this.#checkpoint(partition, progress);
+      }
+
+      const pin: CheckpointPin = {
+        offset: progress.checkpointOffset,
+        isHeld: () => pins.has(pin) && this.#progress.get(partition) === progress,
+        release: () => pins.delete(pin),
+      };
+      pins.add(pin);
+      return pin;
+    });
+  }
+
+  /** Runs `work` after all earlier checkpoint and pruning jobs have ended. */
   #exclusive<T>(work: () => Promise<T>): Promise<T> {
-    // Concurrent checkpoints would lose index blocks, and a snapshot needs an unchanging log.
+    // Concurrent checkpoints would lose index blocks.
     const result = this.#last.then(work);
     this.#last = result.catch(() => {});
     return result;
@@ -275,6 +325,9 @@ export class Maintenance {
       const { log } = partition;
       if (!everything) {
         this.#maybeTrim(partition, progress);
+      }
+      if (progress.pins.size > 0) {
+        continue;
       }
       const isDue = everything
         ? log.highWatermark > progress.checkpointOffset
@@ -362,7 +415,7 @@ export class Maintenance {
     const bytesMax = isLowOnSpace
       ? Math.min(history.bytes, this.#settings.history.bytes / shortHistory)
       : undefined;
-    const point = span.dueTrim(now, bytesMax);
+    const point = this.#spareFollowers(partition, span.dueTrim(now, bytesMax));
     if (point === undefined) {
       return;
     }
@@ -382,6 +435,22 @@ export class Maintenance {
       keptMs: Math.max(0, now - point.at),
       isLowOnSpace,
     });
+  }
+
+  /**
+   * Lowers a due trim, so that it keeps the entries that followers need to catch up
+   * (docs/internals/replication.md, rule 52).
+   */
+  #spareFollowers(
+    { partition, log }: MaintainedPartition,
+    due: TrimPoint | undefined,
+  ): TrimPoint | undefined {
+    if (due === undefined || this.isLowOnSpace) {
+      return due;
+    }
+
+    const neededFrom = this.#keeper.neededFrom(partition);
+    return due.offset <= neededFrom ? due : log.span.lastPointUpTo(neededFrom);
   }
 
   /**

@@ -1,5 +1,6 @@
 import { ReplicaState } from '../../../proto/log/log-messages.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
+import { sumOf } from '../../../proto/sum.ts';
 import { addRows, noRows } from '../../../storage-adapters/retained-checksum.ts';
 import {
   type Checkpoint,
@@ -24,17 +25,22 @@ export type SnapshotChunk =
   | { readonly type: 'rows'; readonly rows: readonly LogRow[] }
   | { readonly type: 'manifest'; readonly manifest: SnapshotManifest };
 
+/** A chunk that only shows that the sender is alive. Receivers of all releases store nothing. */
+export const emptyChunk: SnapshotChunk = { type: 'blocks', blocks: [] };
+
 const chunkLimit = { rows: 1_000, bytes: 512 * 1024 };
 const blocksAtOnce = 32;
 
 /**
  * Streams a partition's newest checkpoint and every earlier log entry that is still needed. Pruning
- * must be paused.
+ * must be paused. Each read of the log yields a chunk, even an empty one, and gives its size to
+ * `onRead`.
  */
 export async function* exportSnapshot(
   storage: StorageAdapter,
   partition: number,
   origin: Pick<PartitionLog, 'leaderEpoch' | 'epochs'>,
+  onRead: (bytes: number) => void,
 ): AsyncGenerator<SnapshotChunk> {
   const checkpoint = await storage.loadCheckpoint(partition, 'newest');
   if (checkpoint === undefined) {
@@ -51,11 +57,9 @@ export async function* exportSnapshot(
     }
     for await (const stored of storedLog(storage, partition, 0, end, chunkLimit)) {
       const rows = stored.filter((row) => isRowRetained(fold, row));
-      if (rows.length === 0) {
-        continue;
-      }
+      onRead(sumOf(stored, ({ bytes }) => bytes.length));
       retained = addRows(retained, rows);
-      yield { type: 'rows', rows };
+      yield rows.length > 0 ? { type: 'rows', rows } : emptyChunk;
     }
   }
   const epochs = origin.epochs.starts.filter(({ startOffset }) => startOffset < end);

@@ -1,4 +1,4 @@
-import { lacksDiskSpace } from '../../../proto/limits.ts';
+import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
 import type { StorageAdapter, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { Journal } from './journal.ts';
 
@@ -22,6 +22,10 @@ export const outageText = (reason: string): string => `The node waits for its da
 
 /** Whether a store is in a database server. A local file would know its disk's free space. */
 export const isOnServer = ({ supports }: StorageAdapter): boolean => !supports.freeBytes;
+
+/** Whether a disk is so full that the history must shrink. Sends are still accepted at first. */
+export const isLowOnSpace = (freeBytes: number | undefined): boolean =>
+  freeBytes !== undefined && freeBytes < 2 * limits.freeBytesReserve;
 
 /** Polls the store's size and free space. The less space is left, the more often it asks. */
 export class SpaceWatch {

@@ -36,7 +36,7 @@ testPeerNetwork({
         connected: (other) => heard.push(`connected ${other}`),
         disconnected: (other) => heard.push(`disconnected ${other}`),
         answer: (...asked) => node.answer(...asked),
-        snapshot: (partition) => node.snapshot(partition),
+        snapshot: (partition, follower) => node.snapshot(partition, follower),
       });
       node.network.know(new Map([...'ab'].map((other) => [other, ''])));
       return node;

@@ -44,7 +44,7 @@ function setUp({ lost = 0, brokenSnapshot = 0 } = {}) {
       connected: (other) => heard.push(`connected ${other}`),
       disconnected: (other) => heard.push(`disconnected ${other}`),
       answer: (...asked) => node.answer(...asked),
-      snapshot: (partition) => node.snapshot(partition),
+      snapshot: (partition, follower) => node.snapshot(partition, follower),
     });
     node.network.know(new Map([...'abc'].map((other) => [other, ''])));
     return node;

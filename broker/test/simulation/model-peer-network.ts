@@ -247,7 +247,7 @@ export class ModelPeerNetwork {
     const sender = this.#sockets.get(from);
     let chunks: AsyncIterator<SnapshotChunk> | undefined;
     const next = (end: PeerEnd) => {
-      chunks ??= end.snapshot(partition)[Symbol.asyncIterator]();
+      chunks ??= end.snapshot(partition, caller.node)[Symbol.asyncIterator]();
       return chunks.next();
     };
     try {

@@ -1,5 +1,4 @@
 import { crc32 } from 'node:zlib';
-import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import { MemoryStorageAdapter } from '../../../../storage-adapters/memory-storage-adapter.ts';
 import { isStaged } from '../../../core/groups/postponed-messages.ts';
 import { placesOf } from '../../../core/routing/place.ts';
@@ -27,9 +26,8 @@ export async function auditStandalone(simulation: AuditedCluster, random: Random
       ledger.report('stuck', 'the node does not start');
     }
   };
-  // A snapshot prunes all garbage first. A stop would leave it to the next run.
-  const prune = () =>
-    simulation.wait('pruning', takeFirstChunk(node.runtime!.snapshot(catalogPartition)));
+  // A snapshot prunes its partition's garbage first. A stop would leave it to the next run.
+  const prune = () => simulation.wait('pruning', beginSnapshots(node));
   const stop = [prune, () => stopAndAuditRows(simulation, node)];
   const move = () => {
     simulation.count('move');
@@ -49,9 +47,13 @@ export async function auditStandalone(simulation: AuditedCluster, random: Random
   }
 }
 
-async function takeFirstChunk(chunks: AsyncGenerator<unknown>): Promise<void> {
-  await chunks.next();
-  await chunks.return(undefined);
+async function beginSnapshots(node: SimulatedNode): Promise<void> {
+  const runtime = node.runtime!;
+  for (const { partition } of [runtime.catalog, ...runtime.queueRunners]) {
+    const chunks = runtime.snapshot(partition);
+    await chunks.next();
+    await chunks.return(undefined);
+  }
 }
 
 async function stopAndAuditRows(simulation: AuditedCluster, node: SimulatedNode): Promise<void> {

@@ -1,0 +1,179 @@
+import type { ReplicaContext } from './replica-context.ts';
+import type { SnapshotProgress } from './replica-input.ts';
+
+/** The progress of a replica that is outside the in-sync set, as its leader sees it. */
+export interface CatchUpProgress {
+  readonly node: string;
+  /** An estimate of the bytes that the replica must still copy. Undefined if it is unknown. */
+  readonly remainingBytes: number | undefined;
+  /** The bytes that it has copied in this attempt, plus the remaining ones. */
+  readonly totalBytes: number | undefined;
+  /** The time since the remaining bytes last fell to a new low. */
+  readonly stalledMs: number;
+}
+
+/**
+ * The leader's view of one follower that catches up: the entries that it needs, and whether it
+ * gains (docs/internals/replication.md, rule 52).
+ */
+export class CatchUp {
+  readonly #context: ReplicaContext;
+  /** The offset from which the follower needs the log. Undefined while it is unknown. */
+  #position: number | undefined;
+  /** The size of the log before the first position of this attempt. */
+  #startBytes: number | undefined;
+  /** The snapshot with which this attempt began. */
+  #snapshot: SnapshotProgress | undefined;
+  #lowestBytes = Number.NEGATIVE_INFINITY;
+  #gainedAt: number;
+  /** The time at which the leader gives up. Undefined until the follower begins to copy. */
+  #keptUntil: number | undefined;
+  #endedSnapshots = 0;
+  #nextSnapshotAt = Number.NEGATIVE_INFINITY;
+
+  constructor(context: ReplicaContext) {
+    this.#context = context;
+    this.#gainedAt = context.now;
+  }
+
+  get isFetching(): boolean {
+    return this.#snapshot?.stage === 'sending';
+  }
+
+  get progress(): Omit<CatchUpProgress, 'node'> {
+    const { now, log } = this.#context;
+    const stalledMs = now - this.#gainedAt;
+    if (this.#position === undefined) {
+      return { remainingBytes: undefined, totalBytes: undefined, stalledMs };
+    }
+
+    const unreadBytes = Math.max(0, this.#unreadBytes);
+    const remainingBytes = unreadBytes + log.span.bytesFrom(this.#position);
+
+    const snapshotBytes = (this.#snapshot?.readBytes ?? 0) + unreadBytes;
+    const totalBytes = snapshotBytes + log.span.totalBytes - this.#startBytes!;
+    return { remainingBytes, totalBytes: Math.max(totalBytes, remainingBytes), stalledMs };
+  }
+
+  /** The offset from which the leader must keep its log, or undefined if it may trim freely. */
+  neededFrom(isConnected: boolean): number | undefined {
+    const { now, log, settings } = this.#context;
+    if (this.#keptUntil === undefined) {
+      // A follower that this leader has not heard yet may be fetching an earlier leader's snapshot.
+      const isAwaited = isConnected && now - this.#gainedAt < settings.catchUpStallMs;
+      return isAwaited ? (this.#position ?? log.floor) : undefined;
+    }
+
+    return now < this.#keptUntil ? this.#position : undefined;
+  }
+
+  /** Whether the pause after the last snapshot is over. */
+  mayFetch(isAnotherFetching: boolean): boolean {
+    // Overlapping snapshots share one checkpoint, so endless retries could stop pruning for ever.
+    if (this.#endedSnapshots > 0 && isAnotherFetching) {
+      return false;
+    }
+    return this.#context.now >= this.#nextSnapshotAt;
+  }
+
+  /** Notes the progress of the snapshot that this node sends to the follower. */
+  fetched(snapshot: SnapshotProgress): void {
+    const before = this.#snapshot;
+    if (before !== undefined && snapshot.beganAt < before.beganAt) {
+      return;
+    }
+
+    this.#snapshot = snapshot;
+    this.#startBytes = undefined;
+    this.#moveTo(snapshot.stage === 'failed' ? undefined : snapshot.end);
+
+    const isSameStage =
+      snapshot.beganAt === before?.beganAt &&
+      snapshot.end === before.end &&
+      snapshot.stage === before.stage;
+    if (isSameStage) {
+      this.#measure();
+    } else {
+      this.#beginStage();
+    }
+
+    if (snapshot.stage !== 'sending') {
+      this.#pauseSnapshots(snapshot);
+    }
+  }
+
+  /** Notes the position of a follower that has all but the newest entries. */
+  keepsUp(position: number): void {
+    this.#moveTo(position);
+  }
+
+  /** Notes the position of a follower that copies older entries of the log. */
+  streams(position: number): void {
+    this.#moveTo(position);
+
+    if (this.#keptUntil === undefined) {
+      this.#beginStage();
+    } else {
+      this.#measure();
+    }
+  }
+
+  /** Notes that the follower does not copy the log: it is down, or busy with a snapshot. */
+  waits(): void {
+    const { now, log } = this.#context;
+    if (this.isFetching) {
+      return;
+    }
+    if (this.#position !== undefined && this.#position < log.floor) {
+      this.#position = undefined;
+    }
+
+    // A follower that returns gains as soon as it gets closer than it was at its return.
+    this.#lowestBytes = this.#distance;
+    if (this.#keptUntil !== undefined && now >= this.#keptUntil) {
+      this.#keptUntil = undefined;
+    }
+  }
+
+  /** The rest of the snapshot. Negative if the snapshot is larger than its estimate. */
+  get #unreadBytes(): number {
+    return this.isFetching ? this.#snapshot!.estimatedBytes - this.#snapshot!.readBytes : 0;
+  }
+
+  /** The remaining bytes, off by the constant error of the snapshot's estimate. */
+  get #distance(): number {
+    if (this.#position === undefined) {
+      return Number.POSITIVE_INFINITY;
+    }
+    return this.#unreadBytes + this.#context.log.span.bytesFrom(this.#position);
+  }
+
+  #moveTo(position: number | undefined): void {
+    const { span } = this.#context.log;
+    this.#position = position;
+    if (position !== undefined) {
+      this.#startBytes ??= span.totalBytes - span.bytesFrom(position);
+    }
+  }
+
+  #beginStage(): void {
+    const { now, settings } = this.#context;
+    this.#lowestBytes = this.#distance;
+    this.#keptUntil = now + settings.catchUpStallMs;
+  }
+
+  #measure(): void {
+    if (this.#distance < this.#lowestBytes) {
+      this.#gainedAt = this.#context.now;
+      this.#beginStage();
+    }
+  }
+
+  /** Delays the next snapshot by this one's duration, once for each earlier snapshot. */
+  #pauseSnapshots({ beganAt }: SnapshotProgress): void {
+    const { now, settings } = this.#context;
+    const pauseMs = (now - beganAt) * this.#endedSnapshots;
+    this.#nextSnapshotAt = now + Math.min(pauseMs, settings.catchUpStallMs);
+    this.#endedSnapshots += 1;
+  }
+}

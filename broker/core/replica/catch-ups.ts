@@ -1,0 +1,107 @@
+import { CatchUp, type CatchUpProgress } from './catch-up.ts';
+import type { Followers } from './followers.ts';
+import type { InSyncView } from './in-sync-view.ts';
+import type { ReplicaContext } from './replica-context.ts';
+import type { SnapshotProgress } from './replica-input.ts';
+
+/**
+ * The leader's view of all followers outside the in-sync set (docs/internals/replication.md, rule
+ * 52). These include the nodes that only observe the catalog.
+ */
+export class CatchUps {
+  readonly #context: ReplicaContext;
+  readonly #view: InSyncView;
+  readonly #followers: Followers;
+  readonly #byNode = new Map<string, CatchUp>();
+
+  constructor(context: ReplicaContext, view: InSyncView, followers: Followers) {
+    this.#context = context;
+    this.#view = view;
+    this.#followers = followers;
+    this.update();
+  }
+
+  get isEmpty(): boolean {
+    return this.#byNode.size === 0;
+  }
+
+  /** The progress of the replicas and of a move's targets. */
+  get progress(): CatchUpProgress[] {
+    const assigned = this.#assigned;
+    return [...this.#byNode]
+      .filter(([node]) => assigned.includes(node))
+      .map(([node, { progress }]) => ({ node, ...progress }));
+  }
+
+  /** The offset from which the leader must keep its log. Infinity if it may trim freely. */
+  neededFrom(isConnected: (node: string) => boolean): number {
+    let lowest = Number.POSITIVE_INFINITY;
+    for (const [node, catchUp] of this.#byNode) {
+      const offset = catchUp.neededFrom(isConnected(node));
+      // A follower below the floor needs a snapshot anyway.
+      if (offset !== undefined && offset >= this.#context.log.floor) {
+        lowest = Math.min(lowest, offset);
+      }
+    }
+    return lowest;
+  }
+
+  /** Whether a follower that needs a snapshot may fetch it now. */
+  mayFetch(node: string): boolean {
+    const isAnotherFetching = [...this.#byNode].some(
+      ([other, { isFetching }]) => other !== node && isFetching,
+    );
+    return this.#byNode.get(node)?.mayFetch(isAnotherFetching) ?? true;
+  }
+
+  fetched(node: string, snapshot: SnapshotProgress): void {
+    this.#catchUpOf(node).fetched(snapshot);
+  }
+
+  /** Reads the followers' positions, and forgets the followers that have joined or moved away. */
+  update(): void {
+    const assigned = this.#assigned;
+    const streaming = this.#followers.all.map(({ node }) => node);
+
+    for (const node of new Set([...assigned, ...streaming, ...this.#byNode.keys()])) {
+      const isFollower = this.#context.self.isObserver || assigned.includes(node);
+      if (isFollower && !this.#isMember(node)) {
+        this.#updateFollower(node);
+      } else {
+        this.#byNode.delete(node);
+      }
+    }
+  }
+
+  #updateFollower(node: string): void {
+    const peer = this.#followers.stateOf(node);
+    if (peer?.acked === undefined || !this.#followers.isAnswering(peer)) {
+      this.#catchUpOf(node).waits();
+    } else if (this.#followers.isClose(peer)) {
+      // This catch-up is over. An observer or a slow replica stays outside the set, and may need
+      // another one.
+      this.#byNode.delete(node);
+      this.#catchUpOf(node).keepsUp(peer.acked);
+    } else {
+      this.#catchUpOf(node).streams(peer.acked);
+    }
+  }
+
+  /** Whether a node is in the in-sync set with its current store. */
+  #isMember(node: string): boolean {
+    const storageId = this.#followers.storageIdOf(node);
+    const member = this.#view.record.inSync.find((one) => one.node === node);
+    return member !== undefined && member.storageId === (storageId ?? member.storageId);
+  }
+
+  get #assigned(): string[] {
+    const { replicas, target = [] } = this.#view.record;
+    return [...replicas, ...target];
+  }
+
+  #catchUpOf(node: string): CatchUp {
+    const catchUp = this.#byNode.get(node) ?? new CatchUp(this.#context);
+    this.#byNode.set(node, catchUp);
+    return catchUp;
+  }
+}

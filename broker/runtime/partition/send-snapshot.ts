@@ -1,0 +1,118 @@
+import { sumOf } from '../../../proto/sum.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { GroupFold } from '../../core/groups/group-fold.ts';
+import type { PartitionLog } from '../../core/log/partition-log.ts';
+import type { SnapshotProgress } from '../../core/replica/replica-input.ts';
+import type { CheckpointPin, Maintenance } from '../store/maintenance.ts';
+import { emptyChunk, exportSnapshot, type SnapshotChunk } from '../store/snapshot.ts';
+import { afterOn, type Clock } from '../time/clock.ts';
+import type { CatalogRunner, QueueRunner } from './partition-runner.ts';
+import type { RunnerTools } from './runner-types.ts';
+
+/** A snapshot that is not read for this long is cancelled, so that pruning can continue. */
+const idleMs = 20_000;
+/** The interval of empty chunks. The receiver needs them while finished messages are skipped. */
+const keepAliveMs = 1_000;
+/** The usual size of a message's entry, without its payload, key and headers. */
+const entryOverheadBytes = 40;
+
+/**
+ * Streams a partition's snapshot, and stops that partition's pruning meanwhile. If `follower` is
+ * given, the leader keeps the entries after the snapshot for it (docs/internals/replication.md,
+ * rules 28 and 52).
+ */
+export async function* sendSnapshot(
+  runner: CatalogRunner | QueueRunner,
+  follower: string | undefined,
+  maintenance: Maintenance,
+  { storage, followerReads, clock }: RunnerTools,
+): AsyncGenerator<SnapshotChunk> {
+  const { partition, log } = runner;
+  let progress: SnapshotProgress = {
+    stage: 'sending',
+    beganAt: clock.steady(),
+    end: log.highWatermark,
+    estimatedBytes: estimateBytes(log),
+    readBytes: 0,
+  };
+  const report = (change: Partial<SnapshotProgress>) => {
+    if (follower !== undefined && progress.stage === 'sending') {
+      progress = { ...progress, ...change };
+      runner.tellReplica({ type: 'snapshot', to: follower, progress });
+    }
+  };
+  const onRead = (bytes: number) => report({ readBytes: progress.readBytes + bytes });
+
+  let pin: CheckpointPin | undefined;
+  let stopTimer = () => {};
+  const end = () => {
+    stopTimer();
+    pin?.release();
+    report({ stage: 'failed' });
+  };
+
+  try {
+    // The first report comes before the checkpoint, so that no trim passes the checkpoint.
+    report({});
+    pin = await maintenance.pin(runner);
+    report({ end: pin.offset });
+
+    const chunks = followerReads.each(exportSnapshot(storage, partition, log, onRead));
+    for await (const chunk of withFewEmptyChunks(chunks, clock)) {
+      // Without the pin, rows may be missing. The manifest would not show that.
+      if (!pin.isHeld()) {
+        throw new BrokerError('timed_out');
+      }
+      // The leader has given up, so the follower could not continue after this snapshot.
+      if (follower !== undefined && log.trimmed > pin.offset) {
+        throw new BrokerError('timed_out');
+      }
+      if (chunk.type === 'manifest') {
+        report({ stage: 'sent' });
+      }
+
+      // The receiver may have died without closing the stream.
+      stopTimer = afterOn(clock)(idleMs, end);
+      yield chunk;
+      stopTimer();
+    }
+  } finally {
+    end();
+  }
+}
+
+async function* withFewEmptyChunks(
+  chunks: AsyncIterable<SnapshotChunk>,
+  clock: Clock,
+): AsyncGenerator<SnapshotChunk> {
+  let sentAt = clock.steady();
+  for await (const chunk of chunks) {
+    if (chunk !== emptyChunk || clock.steady() - sentAt >= keepAliveMs) {
+      yield chunk;
+      sentAt = clock.steady();
+    }
+  }
+}
+
+/**
+ * Estimates the bytes that a snapshot reads: the backlog and the history, which overlap. Topics and
+ * subscriptions share their messages too.
+ */
+function estimateBytes({ fold, span, floor }: PartitionLog): number {
+  if (!(fold instanceof GroupFold)) {
+    return 0;
+  }
+
+  const inGroups = sumOf(
+    [...fold.groups.values()],
+    ({ live, liveBytes, dead }) =>
+      liveBytes + dead.bytes + (live + dead.count) * entryOverheadBytes,
+  );
+  const inTopics = sumOf(
+    [...fold.topics.values()],
+    ({ kept, keptBytes }) => keptBytes + kept * entryOverheadBytes,
+  );
+
+  const largest = Math.max(inGroups, inTopics, span.bytesFrom(floor));
+  return Math.min(largest, span.totalBytes);
+}

@@ -39,7 +39,7 @@ export const nodeMetricTable = {
   },
   chasqui_partitions_lacking_copies: {
     type: 'gauge',
-    help: 'Partitions led by this node that have a missing or lagging copy.',
+    help: 'Partitions led by this node that have a missing or lagging copy. The extra copy of a move counts only while the move is stalled.',
   },
   chasqui_partitions_refusing_sends: {
     type: 'gauge',

@@ -290,12 +290,12 @@ export class NodeRouter implements Router {
   }
 
   async cluster(actor: Actor): Promise<ClusterView> {
-    const { name, cluster, membership, description, health } = this.#runtime;
+    const { name, cluster, membership, description, health, now } = this.#runtime;
     const described = await membership.describe(description);
     const stats = this.#runtime.storageStats;
     const full = stats.freeBytes !== undefined && lacksDiskSpace(stats.freeBytes);
     const storage = { kind: this.#storageKind, ...stats, full };
-    const view = clusterView(described, cluster.partitions, may(actor, 'manageNodes'));
+    const view = clusterView(described, cluster.partitions, now, may(actor, 'manageNodes'));
     const nodes = view.nodes.map((node) => ({ ...node, ...health.about(node) }));
     return { id: cluster.id, node: name, ...view, nodes, storage };
   }

@@ -4,8 +4,9 @@
 // the caller may not see, and only then writes its words. So a private fact cannot reach a sentence
 // by mistake. Commands and screen call the row's advice with the facts that they got, so they all
 // give the same advice. The reference page is made from the rows too. The rows are in
-// queue-failures.ts, queue-warnings.ts, node-causes.ts and sick-nodes.ts.
+// queue-failures.ts, queue-warnings.ts, node-causes.ts, sick-nodes.ts and stalled-replicas.ts.
 
+import type { ReplicaCatchUp } from '../catch-up.ts';
 import type { FailureCause } from './failure-causes.ts';
 import type { Health } from './health.ts';
 import type { Incident } from './incidents.ts';
@@ -205,11 +206,15 @@ export interface ClusterHealth {
     readonly intermittent?: boolean;
   }[];
   readonly partitions: readonly {
+    readonly partition: number;
     /** Empty if the partition has no leader. */
     readonly leader: string;
     readonly replicas: readonly string[];
     readonly inSync: readonly string[];
     readonly minInSync: number;
+    /** The nodes that will hold the replicas after the open move, if there is one. */
+    readonly target?: readonly string[] | undefined;
+    readonly catchUps?: readonly ReplicaCatchUp[] | undefined;
   }[];
   /** The nodes that this node cannot reach, although its peers can. */
   readonly bridged: readonly string[];

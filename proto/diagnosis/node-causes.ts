@@ -1,14 +1,18 @@
 // The causes that lie in nodes, links, disks, memory and ZooKeeper. The worst comes first.
 // cause-row.ts explains a row.
 
+import { plannedReplicas } from '../catch-up.ts';
 import { lacksDiskSpace } from '../limits.ts';
+import { listText } from '../text/list-words.ts';
 import { type Advice, type ClusterHealth, type Facts, type NodeRow, nodeRow } from './cause-row.ts';
 import { byCommonNode, sickNodesOf, unsteadyNodes } from './node-problems.ts';
 import { checkNodes, sicknessRows } from './sick-nodes.ts';
+import { partitionsWords, stalledReplicaRow } from './stalled-replicas.ts';
 import { wayOutOf } from './ways-out.ts';
 import { countWords } from './words.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];
+type Partition = ClusterHealth['partitions'][number];
 
 export const makeRoomOnDisk: Advice = {
   ...checkNodes(
@@ -176,6 +180,7 @@ export const nodeRows: readonly NodeRow[] = [
       `A user's share of the memory budget "${budget}" of ${node} is used up`,
     advise: ({ budget }) => checkNodes(wayOutOf(budget)),
   }),
+  stalledReplicaRow,
 ];
 
 export const nodeRowOf = (cause: string): NodeRow | undefined =>
@@ -189,29 +194,56 @@ export interface FoundCause {
   readonly nodes: readonly string[];
   /** The number of partitions that are missing a copy because of it. */
   readonly missingCopies: number;
+  /** The partitions whose move cannot finish because of it. */
+  readonly blockedMoves: readonly number[];
 }
 
+type Located = Pick<FoundCause, 'row' | 'facts' | 'nodes'>;
+
 /**
- * Finds all causes in a view of a cluster. Each missing copy is put under the worst cause that
- * explains it.
+ * Finds all causes in a view of a cluster. Each missing copy and each blocked move is put under the
+ * worst cause that explains it. A stalled replica is a cause of its own only if none explains it.
  */
 export function findNodeCauses(cluster: ClusterHealth): FoundCause[] {
-  const causes = nodeRows.flatMap((row) =>
-    row.find(cluster).map((facts) => ({ row, facts, nodes: nodesIn(facts), missingCopies: 0 })),
-  );
+  const causes = nodeRows
+    .filter((row) => row !== stalledReplicaRow)
+    .flatMap((row) => locate(row, cluster));
+  const causeOf = (node: string, { leader }: Partition) =>
+    causes.find((cause) => keepsOut(cause, node, leader));
+
+  const partitions = cluster.partitions.map((partition) => ({
+    ...partition,
+    catchUps: partition.catchUps?.filter(({ node }) => !causeOf(node, partition)),
+  }));
+  // Without ZooKeeper, no replica can join an in-sync set.
+  const stalls = cluster.coordinatorReachable
+    ? locate(stalledReplicaRow, { ...cluster, partitions })
+    : [];
+
   const serving = servingNodes(cluster).map(({ name }) => name);
-  for (const { leader, replicas, inSync } of cluster.partitions) {
-    const missing = replicas.filter((node) => !inSync.includes(node) || !serving.includes(node));
-    const blamed = new Set(
-      missing.map((node) => causes.find((cause) => keepsOut(cause, node, leader))),
-    );
-    for (const cause of blamed) {
-      if (cause) {
-        cause.missingCopies += 1;
-      }
-    }
-  }
-  return causes;
+  const effects = partitions.map((partition) => {
+    const { missing, awaited } = incompleteReplicas(partition, serving);
+    const blame = (node: string) => causeOf(node, partition);
+    return { id: partition.partition, lacksBy: missing.map(blame), blockedBy: awaited.map(blame) };
+  });
+
+  return [...causes, ...stalls].map((cause) => ({
+    ...cause,
+    missingCopies: effects.filter(({ lacksBy }) => lacksBy.includes(cause)).length,
+    blockedMoves: effects.filter(({ blockedBy }) => blockedBy.includes(cause)).map(({ id }) => id),
+  }));
+}
+
+const locate = (row: NodeRow, cluster: ClusterHealth): Located[] =>
+  row.find(cluster).map((facts) => ({ row, facts, nodes: nodesIn(facts) }));
+
+/** The nodes whose replica a partition is missing, and the nodes that its move waits for. */
+function incompleteReplicas(partition: Partition, serving: readonly string[]) {
+  const { replicas, inSync, target = [] } = partition;
+  const isIncomplete = (node: string) => !inSync.includes(node) || !serving.includes(node);
+  const incomplete = replicas.filter(isIncomplete);
+  const hasEnough = replicas.length - incomplete.length >= plannedReplicas(partition);
+  return { missing: hasEnough ? [] : incomplete, awaited: target.filter(isIncomplete) };
 }
 
 const nodesIn = (facts: Facts): string[] =>
@@ -221,7 +253,7 @@ const nodesIn = (facts: Facts): string[] =>
  * Whether a cause keeps the copy on `node` from following its leader. A single link must lie
  * between the two.
  */
-function keepsOut({ row, nodes }: FoundCause, node: string, leader: string): boolean {
+function keepsOut({ row, nodes }: Located, node: string, leader: string): boolean {
   if (row.breaks === undefined || row.cause === 'coordinator' || !nodes.includes(node)) {
     return false;
   }
@@ -229,12 +261,26 @@ function keepsOut({ row, nodes }: FoundCause, node: string, leader: string): boo
 }
 
 /** The sentences below the title of a cause, from the facts that the caller may see. */
-export function detailsOf({ row, facts, missingCopies }: FoundCause): string[] {
-  const details = row.details?.(facts) ?? [];
+export function detailsOf(found: FoundCause): string[] {
+  const { row, facts } = found;
+  return [...(row.details?.(facts) ?? []), ...missingCopyWords(found), ...blockedMoveWords(found)];
+}
+
+function missingCopyWords({ missingCopies }: FoundCause): string[] {
   if (missingCopies === 0) {
-    return details;
+    return [];
   }
   const partitions =
     missingCopies === 1 ? '1 partition is' : `${countWords(missingCopies)} partitions are`;
-  return [...details, `${partitions} missing a copy because of this.`];
+  return [`${partitions} missing a copy because of this.`];
+}
+
+function blockedMoveWords({ row, nodes: [node], blockedMoves }: FoundCause): string[] {
+  if (blockedMoves.length === 0) {
+    return [];
+  }
+  const blocked = `This holds up the move of ${partitionsWords(listText(blockedMoves))}.`;
+  return row.cause === 'node_down'
+    ? [blocked, `If ${node} will not return, drain it. That cancels the moves to it.`]
+    : [blocked];
 }

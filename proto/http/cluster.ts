@@ -29,6 +29,15 @@ const NodeProblem = exact({
   withinMs: optionalCount('The time from the first of them to the last'),
 });
 
+const CatchUp = exact({
+  remainingBytes: optionalCount('The bytes that it must still copy; absent if unknown'),
+  totalBytes: optionalCount('The remaining and the copied bytes together; absent if unknown'),
+  stalledMs: Type.Integer({
+    minimum: 0,
+    description: 'The time for which the remaining bytes have not fallen',
+  }),
+});
+
 export const Cluster = component('Cluster', {
   id: Type.String(),
   node: optionalString({ description: 'The node whose view this is. Absent from older nodes' }),
@@ -59,8 +68,12 @@ export const Cluster = component('Cluster', {
   }),
   underReplicated: Type.Integer({
     minimum: 0,
-    description: 'Partitions that lack a copy in sync, or a leader',
+    description:
+      'Partitions that lack a copy in sync, or a leader. The new copy of a move counts too',
   }),
+  openMoves: optionalCount(
+    'Partitions whose replicas are moving. Absent while a partition has no leader, and from older nodes',
+  ),
   refusingSends: optionalInteger({
     minimum: 0,
     description:
@@ -99,6 +112,9 @@ export const Cluster = component('Cluster', {
       draining: Type.Boolean({ description: 'Its leaders and copies move to other nodes' }),
       leads: Type.Integer({ minimum: 0, description: 'Partitions that it leads' }),
       replicas: Type.Integer({ minimum: 0, description: 'Partitions of which it has a copy' }),
+      movedReplicas: optionalCount(
+        'Replicas that have moved away and that it has not deleted yet; absent if unknown',
+      ),
       freeBytes: optionalInteger({
         minimum: 0,
         description: 'Free space in its store; absent if unknown',
@@ -137,6 +153,10 @@ export const Cluster = component('Cluster', {
           lag: optionalInteger({
             minimum: 0,
             description: 'Entries that the copy lags behind; absent if unknown',
+          }),
+          catchUp: Type.Optional({
+            ...CatchUp,
+            description: 'The progress of a replica that is not in sync; absent if unknown',
           }),
         }),
       ),

@@ -2,7 +2,7 @@
 // show them.
 
 import { unsteadyNodes } from '../../proto/diagnosis/node-problems.ts';
-import { listWords } from '../../proto/text/list-words.ts';
+import { listText } from '../../proto/text/list-words.ts';
 import type { Cluster } from '../client/client.ts';
 import { sickNodes } from './sick-nodes.ts';
 
@@ -29,17 +29,6 @@ export interface Links {
   readonly running: ReadonlySet<string>;
   /** The directions in which one running node cannot reach another. */
   readonly broken: readonly Link[];
-}
-
-const listedMax = 8;
-
-/** Lists names as `n1, n2 and n3`. */
-export function listText(names: readonly (string | number)[]): string {
-  const listed =
-    names.length > listedMax
-      ? [...names.slice(0, listedMax), `${names.length - listedMax} more`]
-      : names;
-  return listWords(listed);
 }
 
 const sorted = (names: readonly string[]): string[] => [...new Set(names)].sort();

@@ -38,11 +38,10 @@ function healthOf({ nodes, partitions, ...cluster }: Cluster): ClusterHealth {
   return {
     ...cluster,
     nodes: nodes.map((node) => ({ ...node, freeBytes: node.freeBytes })),
-    partitions: partitions.map(({ leader, replicas, minInSync }) => ({
-      leader,
+    partitions: partitions.map(({ replicas, ...partition }) => ({
+      ...partition,
       replicas: replicas.map(({ node }) => node),
       inSync: replicas.filter(({ inSync }) => inSync).map(({ node }) => node),
-      minInSync,
     })),
     bridged: [],
   };

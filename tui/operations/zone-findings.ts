@@ -1,10 +1,12 @@
 // The sentences about zones whose loss would stop the cluster. `cluster status` and the screen show
 // them.
+
 import { zonesFeatureLevel } from '../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../proto/log/partition-hash.ts';
+import { listText } from '../../proto/text/list-words.ts';
 import type { Cluster } from '../client/client.ts';
 import { counted } from '../text/numbers.ts';
-import { type Finding, listText } from './cluster-findings.ts';
+import type { Finding } from './cluster-findings.ts';
 
 type Partition = Cluster['partitions'][number];
 

@@ -5,15 +5,12 @@ import { clusterView } from './cluster-view.ts';
 
 const gibibyte = 2 ** 30;
 
-/**
- * Which of three partitions, led by n1 with replicas on `inSync`, refuse sends. `free` has the free
- * bytes of live nodes.
- */
-function refusing(
+/** Three partitions that n1 leads. `free` has the free bytes of live nodes. */
+function describedCluster(
   free: Readonly<Record<string, number | undefined>>,
   inSync: readonly string[],
   { isReachable = true, ...reported }: { isReachable?: boolean; lacksReplicas?: boolean } = {},
-): number[] {
+): ClusterDescription {
   const place = {
     leaderEpoch: 1,
     replicas: ['n1', 'n2', 'n3'],
@@ -25,7 +22,7 @@ function refusing(
     return { partition, ...place, highWatermark: 1, logEnd: 1, behind: new Map(), ...reported };
   });
   const about = { address: 'http://127.0.0.1:1', version: '1', startedAt: 0 };
-  const described: ClusterDescription = {
+  return {
     coordinator: 'zookeeper',
     isReachable,
     peerNotes: { addresses: new Map(), stopped: new Set() },
@@ -38,7 +35,11 @@ function refusing(
     }),
     remembered: () => undefined,
   };
-  const { partitions } = clusterView(described, 3);
+}
+
+/** The partitions that refuse sends. */
+function refusing(...given: Parameters<typeof describedCluster>): number[] {
+  const { partitions } = clusterView(describedCluster(...given), 3, 0);
   return partitions.filter(({ refusesSends }) => refusesSends).map(({ partition }) => partition);
 }
 
@@ -80,6 +81,14 @@ test('without the coordinator, one node that is down makes every partition with 
     [3],
     'only this node lacks it',
   );
+});
+
+test('the downtime of a node is no stall, and a node that is down has no progress', () => {
+  const catchUps = ['n2', 'n3'].map((node) => ({ node, remainingBytes: 5, stalledMs: 600_000 }));
+  const described = describedCluster({ n1: gibibyte, n2: gibibyte }, ['n1']);
+  Object.assign(described.nodes[0]!.description!, { catchUps: new Map([[1, catchUps]]) });
+  const { partitions } = clusterView(described, 2, 2_000);
+  assert.equal(partitions[1]!.catchUps, [{ node: 'n2', remainingBytes: 5, stalledMs: 2_000 }]);
 });
 
 test.run();

@@ -1,3 +1,4 @@
+import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
 import type { NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -59,6 +60,8 @@ export interface ClusterView {
     /** The number of partitions that the node leads. */
     readonly leads: number;
     readonly replicas: number;
+    /** The number of replicas that have moved away and are not deleted yet, if known. */
+    readonly movedReplicas?: number;
     /** Free space in the node's store, if known. */
     readonly freeBytes: number | undefined;
     /** The node's memory budgets that refuse calls, if there are any. */
@@ -87,6 +90,8 @@ export interface PartitionView extends Omit<LedPartition, 'behind' | 'lacksRepli
    * heard from it.
    */
   readonly lag: readonly (number | undefined)[];
+  /** The progress of the replicas outside the in-sync set, if the leader reports it. */
+  readonly catchUps?: readonly ReplicaCatchUp[] | undefined;
   /** The partition has no leader, too few live replicas or too little disk space. */
   readonly refusesSends: boolean;
   /** The partition has a leader, but too few of its replicas answer to confirm a message. */
@@ -103,23 +108,25 @@ type Placement = Omit<PartitionView, 'refusesSends'> & Pick<LedPartition, 'lacks
 export function clusterView(
   described: ClusterDescription,
   partitionCount: number,
+  now: number,
   isAdmin = false,
 ): Topology {
-  const led = new Map<number, { readonly leader: string; readonly led: LedPartition }>();
+  const led = new Map<number, Placement>();
   for (const { name, description } of described.nodes) {
     for (const one of description?.led ?? []) {
       const known = led.get(one.partition);
-      if (known === undefined || known.led.leaderEpoch < one.leaderEpoch) {
-        led.set(one.partition, { leader: name, led: one });
+      if (known === undefined || known.leaderEpoch < one.leaderEpoch) {
+        const catchUps = description?.catchUps
+          ?.get(one.partition)
+          ?.flatMap((catchUp) => whileRunning(catchUp, described, now));
+        led.set(one.partition, { ...partitionView(name, one), catchUps });
       }
     }
   }
-  const partitions = Array.from({ length: partitionCount + 1 }, (_, partition) => {
-    const found = led.get(partition);
-    return found === undefined
-      ? leaderless(described, partition)
-      : partitionView(found.leader, found.led);
-  });
+  const partitions = Array.from(
+    { length: partitionCount + 1 },
+    (_, partition) => led.get(partition) ?? leaderless(described, partition),
+  );
   const { coordinator, isReachable, controller, copies, featureLevel } = described;
   const nodes = nodesOf(described, partitions);
   const servers = described.coordinatorServers?.map(({ address, isUp }) => ({
@@ -136,6 +143,24 @@ export function clusterView(
     nodes,
     partitions: partitions.map((one) => withRefusal(one, nodes, isReachable)),
   };
+}
+
+/**
+ * Limits a replica's progress to the current run of its node. A node that is down has no progress,
+ * and its downtime does not count as a stall when it returns.
+ */
+function whileRunning(
+  catchUp: ReplicaCatchUp,
+  { nodes }: ClusterDescription,
+  now: number,
+): ReplicaCatchUp[] {
+  const startedAt = nodes.find(({ name }) => name === catchUp.node)?.description?.startedAt;
+  if (startedAt === undefined) {
+    return [];
+  }
+
+  const upMs = Math.max(0, now - startedAt);
+  return [{ ...catchUp, stalledMs: Math.floor(Math.min(catchUp.stalledMs, upMs)) }];
 }
 
 function partitionView(leader: string, { behind, inSync, ...led }: LedPartition): Placement {
@@ -214,7 +239,7 @@ function nodesOf(
   return all.map(({ name, isDraining, zone, description }) => {
     const { address = '', advertised } =
       description ?? described.peerNotes.addresses.get(name) ?? {};
-    const { version = '', startedAt, freeBytes } = description ?? {};
+    const { version = '', startedAt, freeBytes, movedReplicas } = description ?? {};
     return {
       name,
       address,
@@ -230,6 +255,7 @@ function nodesOf(
       draining: isDraining,
       leads: leads.get(name)?.length ?? 0,
       replicas: partitions.filter(({ replicas }) => replicas.includes(name)).length,
+      ...(movedReplicas !== undefined && { movedReplicas }),
       freeBytes,
       ...(description?.usedUpBudgets?.length && { usedUpBudgets: description.usedUpBudgets }),
     };

@@ -110,4 +110,62 @@ test('each missing copy is counted under the cause that keeps it out, and a rest
   assert.equal(missingOf({}), []);
 });
 
+/** A partition that moves from n3 to n4, while its old replicas are in sync. */
+const moveOf = (partition: number, stalledMs: number) => ({
+  ...partitionOf(...three),
+  partition,
+  replicas: [...three, 'n4'],
+  target: ['n1', 'n2', 'n4'],
+  catchUps: [{ node: 'n4', remainingBytes: 100, stalledMs }],
+});
+
+const wordsOf = (...given: Parameters<typeof causesOf>) =>
+  causesOf(...given).map(({ subject }) => [subject.title, ...(subject.details ?? [])]);
+
+test('a move is a cause only when it has not gained for a minute', () => {
+  const ofOlderLeader = { ...moveOf(2, 0), catchUps: undefined };
+  assert.equal(wordsOf({ n4: {} }, true, [moveOf(1, 59_999), ofOlderLeader]), []);
+  assert.equal(wordsOf({ n4: {} }, true, [moveOf(1, 0), moveOf(2, 60_000), moveOf(3, 200_000)]), [
+    [
+      'The move of partitions 2 and 3 to n4 is stalled',
+      'The data left to copy has not shrunk for 1m.',
+      'n4 runs, so messages probably arrive faster than it copies them.',
+    ],
+  ]);
+});
+
+test('a stalled replica outside a move is named too, and an unknown amount is not blamed on traffic', () => {
+  const catchUps = [{ node: 'n3', stalledMs: 60_000 }];
+  const lagging = { ...partitionOf('n1', 'n2'), partition: 7, catchUps };
+  const { title, facts, details } = causesOf({}, true, [lagging])[0]!.subject;
+  assert.is(title, 'n3 does not catch up in partition 7');
+  assert.equal(facts, { node: 'n3', partitions: '7', stalledMs: 60_000 });
+  assert.match(details!.at(-1)!, 'its progress is unknown');
+});
+
+test('a move is listed under the cause that holds it up, and its new replica is not missing', () => {
+  const moves = [moveOf(5, 90_000)];
+  const heldUp = 'This holds up the move of partition 5.';
+  assert.equal(wordsOf({ n4: { live: false } }, true, moves), [
+    [
+      'n4 does not answer',
+      heldUp,
+      'If n4 will not return, drain it. That cancels the moves to it.',
+    ],
+  ]);
+  assert.equal(wordsOf({ n4: { freeBytes: 0 } }, true, moves), [
+    ['The disk of n4 is full', heldUp],
+  ]);
+  assert.equal(wordsOf({ n4: { unreachable: ['n1'] } }, true, moves), [
+    ['The link between n1 and n4 is broken', heldUp],
+  ]);
+  assert.equal(wordsOf({ n4: {} }, false, moves), [['n1 cannot reach ZooKeeper']]);
+});
+
+test('an old replica that fails during a move is missing, but does not hold the move up', () => {
+  assert.equal(wordsOf({ n3: { live: false }, n4: {} }, true, [moveOf(5, 0)]), [
+    ['n3 does not answer', '1 partition is missing a copy because of this.'],
+  ]);
+});
+
 test.run();

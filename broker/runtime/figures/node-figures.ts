@@ -1,3 +1,4 @@
+import { isStalled, plannedReplicas } from '../../../proto/catch-up.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { addFoldSize, noFold } from '../../core/groups/fold-size.ts';
@@ -9,7 +10,7 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 export function partitionFigures(hosted: HostedPartitions, wantedCopies: number) {
   const { totals, data } = hosted;
   const led = hosted.all.filter(({ isServing }) => isServing);
-  const records = hosted.all.flatMap(({ leading }) => leading?.view.record ?? []);
+  const leaders = hosted.all.flatMap(({ leading }) => leading ?? []);
   const fold = { ...noFold };
   const messages = { ready: 0, leased: 0, scheduled: 0, dead: 0 };
   for (const { machine, log } of data) {
@@ -30,11 +31,13 @@ export function partitionFigures(hosted: HostedPartitions, wantedCopies: number)
     led: led.length,
     followed: hosted.all.length - led.length,
     /**
-     * Partitions led here that have too few replicas or one out of sync, also if their leader
+     * Partitions led here that have too few replicas in sync or a stalled move, also if their leader
      * cannot serve yet.
      */
-    lackingCopies: records.filter(
-      ({ replicas, inSync }) => inSync.length < Math.max(replicas.length, wantedCopies),
+    lackingCopies: leaders.filter(
+      ({ view: { record }, catchUps }) =>
+        record.inSync.length < plannedReplicas(record, wantedCopies) ||
+        catchUps.progress.some(isStalled),
     ).length,
     messages,
     /** The size of the in-memory state of all replicas on this node. */

@@ -1,3 +1,4 @@
+import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
 import type { AbsentNodes, Coordinator } from '../../cluster/coordinator.ts';
 import type { NodeReport } from '../../core/controller/controller-view.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
@@ -52,6 +53,16 @@ export interface NodeDescription extends NodeAbout {
   readonly featureLevel?: number;
   readonly led: readonly LedPartition[];
   /**
+   * Led partition → its replicas outside the in-sync set. Releases before 0.7.0 leave it out. It is
+   * not part of `led`, because those releases pass every field of `led` on to their clients.
+   */
+  readonly catchUps?: ReadonlyMap<number, readonly ReplicaCatchUp[]>;
+  /**
+   * The number of replicas that have moved away and are not deleted yet. Releases before 0.7.0
+   * leave it out.
+   */
+  readonly movedReplicas?: number;
+  /**
    * Whether the node reaches too little of the cluster to serve. Releases before 0.4.0 leave it
    * out.
    */
@@ -99,10 +110,10 @@ export interface ClusterDescription {
 }
 
 export function describeNode(
-  { all }: HostedPartitions,
+  hosted: HostedPartitions,
   about: Omit<NodeDescription, 'led'>,
 ): NodeDescription {
-  const led = all.flatMap(({ partition, log, leading, lacksReplicas }): LedPartition[] => {
+  const led = hosted.all.flatMap(({ partition, log, leading, lacksReplicas }): LedPartition[] => {
     if (leading === undefined) {
       return [];
     }
@@ -112,7 +123,11 @@ export function describeNode(
     const places = { replicas, target, inSync: inSync.map(({ node }) => node), minInSync };
     return [{ partition, leaderEpoch, ...places, highWatermark, logEnd, behind, lacksReplicas }];
   });
-  return { ...about, led };
+
+  const catchUps = led
+    .map(({ partition }) => [partition, hosted.catchUps(partition)] as const)
+    .filter(([, replicas]) => replicas.length > 0);
+  return { ...about, led, catchUps: new Map(catchUps) };
 }
 
 /**

@@ -85,6 +85,7 @@ const literal = (text: string) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 function normalised(output: string): string {
   const text = output
     .replace(/^.*; trying again.*\n/gm, '')
+    .replace(/^(?:Moving partition |Copying to n)\d.*\n/gm, '')
     .replace(/^Waiting for (?:n\d|the nodes).*\n|, \d+ on the move/gm, '')
     .replace(/[ \t\r]+$/gm, '')
     .trimEnd();

@@ -1,5 +1,15 @@
+import { countOpenMoves, plannedReplicas } from '../../../proto/catch-up.ts';
+import { listText } from '../../../proto/text/list-words.ts';
 import type { Cluster } from '../../client/client.ts';
 import type { ClusterReport, ReportedNode } from '../../operations/cluster-report.ts';
+import {
+  keptReplicasText,
+  moveOf,
+  moveProgressText,
+  movesOf,
+  progressText,
+  routeText,
+} from '../../operations/move-progress.ts';
 import { sicknessOf } from '../../operations/sick-nodes.ts';
 import { nodesByZone } from '../../operations/zone-findings.ts';
 import { bytesText, countText } from '../../text/numbers.ts';
@@ -27,12 +37,10 @@ export function clusterText(
     ? ''
     : ', not reachable: a partition refuses sends while a node with one of its copies is down';
   const drained = nodes.filter(({ draining }) => draining);
+  const isAlone = coordinator === 'standalone';
   return details([
     ['cluster', id],
-    [
-      'view',
-      coordinator === 'standalone' ? undefined : cluster.node && `as ${cluster.node} sees it`,
-    ],
+    ['view', isAlone ? undefined : cluster.node && `as ${cluster.node} sees it`],
     ...findings.map(({ text }) => ['problem', text] as const),
     ['coordinator', `${coordinator}${reach}`],
     ['controller', controller],
@@ -40,6 +48,8 @@ export function clusterText(
     ...nodes.map((node) => [`node ${node.name}`, nodeText(node, cluster)] as const),
     ['zones', zonesText(cluster)],
     ['partitions', partitionsText(cluster)],
+    ['moves', isAlone ? undefined : movesText(cluster)],
+    ['moved away', isAlone ? undefined : movedAwayText(cluster)],
     ...drained.map(({ name }) => [`drain of ${name}`, drainText(cluster, name)] as const),
     ...partitions
       .filter((one) => listed(one, cluster))
@@ -126,18 +136,15 @@ function zonesText(cluster: ClusterReport): string | undefined {
   return `${zones}; the copies survive the loss of any one zone${doubt}`;
 }
 
-function partitionsText({
-  partitionCount,
-  partitions,
-  underReplicated,
-  refusingSends = 0,
-}: Cluster): string {
+function partitionsText(cluster: Cluster): string {
+  const { partitionCount, partitions, refusingSends = 0 } = cluster;
+  const lacking = partitions.filter((partition) => isLacking(partition, cluster)).length;
   const leaderless = partitions.filter(({ leader }) => leader === '').length;
   const moving = partitions.filter(({ target }) => target !== undefined).length;
   const facts = [
-    underReplicated === 0
+    lacking === 0
       ? 'all have a leader and their copies'
-      : `${underReplicated} are missing a copy or a leader`,
+      : `${lacking} are missing a copy or a leader`,
     ...(refusingSends > 0
       ? [`${refusingSends} refuse sends for lack of copies or disk space`]
       : []),
@@ -147,23 +154,45 @@ function partitionsText({
   return `${partitionCount} and the catalog; ${facts.join(', ')}`;
 }
 
-function partitionText(
-  { leader, leaderEpoch, replicas, target }: Partition,
-  { copies: wanted = 0 }: Cluster,
-): string {
+/** Whether a partition lacks a leader or a replica. A healthy move lacks neither. */
+function isLacking(partition: Partition, { copies }: Cluster): boolean {
+  const inSync = partition.replicas.filter(({ inSync }) => inSync);
+  return partition.leader === '' || inSync.length < plannedReplicas(partition, copies);
+}
+
+function movesText(cluster: Cluster): string {
+  const open = countOpenMoves(cluster.partitions);
+  if (open === undefined) {
+    return 'unknown while a partition has no leader';
+  }
+  return open === 0 ? 'none open' : `${open} open, ${moveProgressText(cluster, movesOf(cluster))}`;
+}
+
+/** Counts the replicas that nodes keep after a move. An older or absent node reports no count. */
+function movedAwayText(cluster: Cluster): string {
+  const unknown = cluster.nodes
+    .filter(({ movedReplicas }) => movedReplicas === undefined)
+    .map(({ name }) => name);
+  const facts = [
+    keptReplicasText(cluster),
+    unknown.length > 0 && `unknown on ${listText(unknown)}`,
+  ];
+  return facts.filter(Boolean).join('; ') || 'no node keeps a moved replica';
+}
+
+function partitionText(partition: Partition, { copies: wanted = 0 }: Cluster): string {
+  const { leader, leaderEpoch, replicas } = partition;
   const led = leader === '' ? 'no leader' : `${leader} leads in ${leaderEpoch}`;
-  const copies = replicas.map(({ node, inSync, lag }) => {
-    if (inSync) {
-      return node;
-    }
-    return `${node} (${lag === undefined ? 'not in sync' : `${lag} behind`})`;
-  });
+  const copies = replicas.map((replica) =>
+    replica.inSync ? replica.node : `${replica.node} (${progressText(replica) || 'not in sync'})`,
+  );
   const lacking =
     replicas.length > 0 && replicas.length < wanted
       ? `; ${replicas.length} of ${wanted} copies`
       : '';
-  const move = target === undefined ? '' : `, moves to ${target.join(', ')}`;
-  return `${led}; ${copies.join(', ') || 'no copies known'}${move}${lacking}`;
+  const move = moveOf(partition);
+  const route = move === undefined ? '' : `, moves ${routeText(move)}`;
+  return `${led}; ${copies.join(', ') || 'no copies known'}${route}${lacking}`;
 }
 
 function storageText({ kind, bytes, freeBytes, full }: Cluster['storage']): string {

@@ -1,7 +1,8 @@
 // Tells from the cluster's status how far a drain has come. The rules are the controller's
 // (docs/internals/replication.md, rule 27).
+
+import { listText } from '../../../proto/text/list-words.ts';
 import type { Cluster } from '../../client/client.ts';
-import { listText } from '../../operations/cluster-findings.ts';
 import { counted } from '../../text/numbers.ts';
 
 type Partition = Cluster['partitions'][number];

@@ -169,6 +169,34 @@ test('drain --wait and status --wait return when the last copy has left the node
     assert.equal(status!.rows[0].partitions, node.cluster.partitions);
   }));
 
+test('a wait prints the progress of moves and of lagging replicas, and points to why if one is stalled', () => {
+  const cluster = clusterOf(['n1 n2 n3 (n4)', 'n1 (n3) n4'], fourNodes);
+  const [moving, lagging] = cluster.partitions;
+  moving!.target = ['n1', 'n4', 'n3'];
+  moving!.replicas[3]!.catchUp = { remainingBytes: 2_048, stalledMs: 0 };
+  lagging!.replicas[1]!.catchUp = { remainingBytes: 100, stalledMs: 180_000 };
+  return withStatus(cluster, async (node) => {
+    const { shell, ended } = startCommandLine(`cluster drain n2 --wait ${node.where}`);
+    await waitUntil('it waits', () => shell.err() !== '');
+    node.cluster = clusterOf(['n1 n4 n3'], fourNodes);
+    await ended;
+    assert.match(shell.err(), 'Moving partition 0 from n2 to n4: 2.0 KiB left.');
+    assert.match(shell.err(), 'Copying to n3: 1 partition, 100 B left, stalled for 3m.');
+    assert.match(shell.err(), /Waiting for n3: it does not catch up. Run chasqui .*why/);
+  });
+});
+
+test('status --wait waits for the end of a move whose replicas are all in sync', () => {
+  const cluster = clusterOf(['n1 n2'], { n1: {}, n2: {} });
+  cluster.partitions[0]!.target = ['n2'];
+  return withStatus(cluster, async (node) => {
+    const { shell, ended } = startCommandLine(`cluster status --wait ${node.where}`);
+    await waitUntil('it waits', () => shell.err().includes('from n1 to n2: all copied.'));
+    node.cluster = clusterOf(['n2'], { n1: {}, n2: {} });
+    assert.equal((await ended).rows[0].partitions, node.cluster.partitions);
+  });
+});
+
 test('among three nodes a drain says why it cannot finish, its --wait fails, and status --wait returns', () =>
   withStatus(three, async ({ where }) => {
     const drain = await runCommandLine(`cluster drain n2 ${where}`);

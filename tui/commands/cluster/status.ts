@@ -1,4 +1,5 @@
 import { type ClusterReport, clusterReport } from '../../operations/cluster-report.ts';
+import { movesOf, progressText } from '../../operations/move-progress.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { namingCommands, text } from '../print/view.ts';
@@ -9,13 +10,13 @@ export const status = defineCommand({
   name: 'cluster status',
   summary: 'Show nodes, partitions and storage',
   details:
-    'The command lists the partitions that lack a leader or a copy, or are being moved. --partitions lists all partitions. If nodes cannot reach each other, it asks them all, and shows the view of the node that sees most.',
+    'The command lists the partitions that lack a leader or a copy, or are being moved, with the data that is left to copy. --partitions lists all partitions. If nodes cannot reach each other, it asks them all, and shows the view of the node that sees most.',
   arguments: {},
   options: {
     partitions: flag('List every partition: leader, copies in sync, how far the others are behind'),
     watch: flag('Show it again whenever it changed, until Ctrl-C'),
     wait: flag(
-      'First wait until every partition has a leader and all its copies, and drains have moved what they can; says which node it waits for',
+      'First wait until every partition has a leader and all its copies, no move is open, and drains have moved what they can; says which node it waits for',
     ),
   },
   examples: [
@@ -53,11 +54,13 @@ export const status = defineCommand({
 });
 
 /**
- * Whether no copy is missing or about to move. A drain that cannot finish does not count, or the
+ * Whether no copy is missing, moving or about to move. A drain that cannot finish does not count, or the
  * wait would not end.
  */
 const isSettled = (cluster: ClusterReport): boolean =>
-  cluster.underReplicated === 0 && nodesThatDrain(cluster).length === 0;
+  cluster.underReplicated === 0 &&
+  movesOf(cluster).length === 0 &&
+  nodesThatDrain(cluster).length === 0;
 
 /**
  * Summarises the parts of the cluster status whose change is worth showing. Log positions are left
@@ -66,7 +69,11 @@ const isSettled = (cluster: ClusterReport): boolean =>
 function shapeOf(cluster: ClusterReport): string {
   const { nodes, partitions, controller, coordinatorReachable, storage, findings } = cluster;
   const places = partitions.map(({ leader, leaderEpoch, replicas, target }) => {
-    return [leader, leaderEpoch, replicas.map(({ node, inSync }) => [node, inSync]), target];
+    const states = replicas.map(({ node, inSync }) => [node, inSync]);
+    const progress = replicas
+      .filter(({ catchUp }) => catchUp?.remainingBytes !== undefined)
+      .map(progressText);
+    return [leader, leaderEpoch, states, progress, target];
   });
   // The measurements of a sick node change all the time too.
   const members = nodes.map(({ problems: _, ...node }) => node);

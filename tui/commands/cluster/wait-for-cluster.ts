@@ -1,16 +1,27 @@
 import { setTimeout as wait } from 'node:timers/promises';
+import { isStalled } from '../../../proto/catch-up.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import {
   type ClusterReport,
   clusterReport,
   type ReportedNode,
 } from '../../operations/cluster-report.ts';
+import {
+  laggingReplicas,
+  moveProgressText,
+  movesOf,
+  remainingText,
+  routeText,
+} from '../../operations/move-progress.ts';
 import { sicknessOf } from '../../operations/sick-nodes.ts';
+import { counted } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { hasCopiesToMove, isLive, leftText, nodesAwaitedByDrain } from './drain-progress.ts';
 import { untilAnswered } from './until-answered.ts';
 
 const againMs = 1_000;
+/** The remaining bytes change all the time, so a wait prints them only once in so many looks. */
+const looksPerProgress = 5;
 
 /** Yields the cluster's status now, and then every second. */
 export async function* watchCluster(context: CommandContext): AsyncGenerator<ClusterReport, never> {
@@ -31,18 +42,36 @@ export async function waitForCluster(
 ): Promise<ClusterReport> {
   const statuses = watchCluster(context);
   const said = new Map<string, string>();
-  for (;;) {
+  for (let look = 0; ; look++) {
     const { value: cluster } = await statuses.next();
     if (await isDone(cluster)) {
       return cluster;
     }
-    for (const [subject, sentence] of awaitedIn(cluster)) {
+
+    const progress = look % looksPerProgress === 0 ? progressIn(cluster) : [];
+    for (const [subject, sentence] of [...awaitedIn(cluster), ...progress]) {
       if (said.get(subject) !== sentence) {
         context.note(sentence);
       }
       said.set(subject, sentence);
     }
   }
+}
+
+/** One sentence for each open move, and for each node that catches up outside a move, by subject. */
+function progressIn(cluster: ClusterReport): Map<string, string> {
+  const progress = new Map<string, string>();
+  for (const move of movesOf(cluster)) {
+    const subject = `Moving partition ${move.partition}`;
+    progress.set(subject, `${subject} ${routeText(move)}: ${moveProgressText(cluster, [move])}.`);
+  }
+
+  for (const [node, replicas] of laggingReplicas(cluster)) {
+    const subject = `Copying to ${node}`;
+    const partitions = counted(replicas.length, 'partition');
+    progress.set(subject, `${subject}: ${partitions}, ${remainingText(replicas)}.`);
+  }
+  return progress;
 }
 
 /** The drained nodes whose copies will move without further help. */
@@ -107,7 +136,11 @@ function reasonOf(
     return 'its disk is full.';
   }
   const sickness = sicknessOf(cluster, name);
-  return sickness === undefined
-    ? 'it is catching up.'
-    : `it is sick (${sickness.state}). Run chasqui why.`;
+  if (sickness !== undefined) {
+    return `it is sick (${sickness.state}). Run chasqui why.`;
+  }
+  const replicas = cluster.partitions.flatMap((partition) => partition.replicas);
+  return replicas.some(({ node, catchUp }) => node === name && isStalled(catchUp))
+    ? 'it does not catch up. Run chasqui why.'
+    : 'it is catching up.';
 }

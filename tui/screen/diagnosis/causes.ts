@@ -1,7 +1,9 @@
 // The rows of "Needs attention": the broker's causes, and the few problems that only the screen's
 // other data shows.
+
 import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
 import { sicknessRowOf } from '../../../proto/diagnosis/sick-nodes.ts';
+import { stalledReplicaRow } from '../../../proto/diagnosis/stalled-replicas.ts';
 import { rankOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { BrokerCause } from '../../client/client.ts';
 import { brokerCauses } from '../../operations/broker-causes.ts';
@@ -33,6 +35,7 @@ const groupsPerSecond = 2_000;
 /** Whether a cause lies in a node, a link, a disk or the coordinator. */
 export const isOfCluster = ({ kind }: BrokerCause): boolean =>
   kind.startsWith('node_') ||
+  kind === stalledReplicaRow.cause ||
   nodeRowOf(kind)?.breaks !== undefined ||
   sicknessRowOf(kind) !== undefined;
 

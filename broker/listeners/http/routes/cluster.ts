@@ -1,4 +1,5 @@
 import { Type } from 'typebox';
+import { countOpenMoves } from '../../../../proto/catch-up.ts';
 import {
   Cluster,
   ClusterEvents,
@@ -167,6 +168,7 @@ function toClusterJson({ nodes, partitions, storage, ...view }: ClusterView) {
     ...view,
     partitionCount: partitions.filter(({ partition }) => partition !== catalogPartition).length,
     underReplicated: partitions.filter((one) => isUnderReplicated(one, view.copies)).length,
+    openMoves: countOpenMoves(partitions),
     refusingSends: partitions.filter((one) => one.refusesSends).length,
     nodes: nodes.map(withInstants),
     partitions: partitions.map(toPartitionJson),
@@ -174,11 +176,14 @@ function toClusterJson({ nodes, partitions, storage, ...view }: ClusterView) {
   };
 }
 
-function toPartitionJson({ replicas, inSync, lag, refusesSends: _, ...view }: PartitionView) {
+function toPartitionJson(partition: PartitionView) {
+  const { replicas, inSync, lag, catchUps = [], refusesSends: _, ...view } = partition;
+  const progress = new Map(catchUps.map(({ node, ...catchUp }) => [node, catchUp]));
   const copies = replicas.map((node, index) => ({
     node,
     inSync: inSync.includes(node),
     lag: lag[index],
+    catchUp: progress.get(node),
   }));
   return { ...view, replicas: copies };
 }

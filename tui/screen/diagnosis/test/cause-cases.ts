@@ -1,5 +1,6 @@
 // A case for each row in the tables of causes. every-cause.test.ts takes it through the commands
 // and the screen.
+import type { ClusterView } from '../../../../broker/router/cluster/cluster-view.ts';
 import type { ClusterHealth } from '../../../../proto/diagnosis/cause-row.ts';
 import type { Health } from '../../../../proto/diagnosis/health.ts';
 
@@ -153,7 +154,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
 
 interface NodeCase {
   /** The facts in which the cluster differs from a healthy one, and those of its third node. */
-  readonly cluster?: Partial<ClusterHealth>;
+  readonly cluster?: Partial<ClusterHealth> | Pick<ClusterView, 'partitions'>;
   readonly n3?: Partial<ClusterHealth['nodes'][number]>;
   /** The title of its only cause. */
   readonly says: string;
@@ -195,5 +196,26 @@ export const nodeCases: Readonly<Record<string, NodeCase>> = {
   memory_used_up: {
     n3: { usedUpBudgets: ['uploads'] },
     says: `A user's share of the memory budget "uploads" of n3 is used up`,
+  },
+  replica_stalled: {
+    cluster: {
+      partitions: [
+        {
+          partition: 0,
+          leader: 'n2',
+          replicas: ['n2', 'n3'],
+          inSync: ['n2'],
+          minInSync: 1,
+          target: ['n3'],
+          catchUps: [{ node: 'n3', remainingBytes: 5_000, stalledMs: 90_000 }],
+          lag: [0, 5],
+          leaderEpoch: 1,
+          highWatermark: 5,
+          logEnd: 5,
+          refusesSends: false,
+        },
+      ],
+    },
+    says: 'The move of partition 0 to n3 is stalled',
   },
 };

@@ -1,9 +1,10 @@
 // Describes nodes and partitions in words.
 
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { moveOf, progressText, routeText } from '../../../operations/move-progress.ts';
 import { type CopyState, copyState } from '../../../operations/placement.ts';
 import { sicknessOf } from '../../../operations/sick-nodes.ts';
-import { bytesText, shortDurationText, thousandsText } from '../../../text/numbers.ts';
+import { bytesText, counted, shortDurationText, thousandsText } from '../../../text/numbers.ts';
 import type { Facts } from '../../terminal/facts.ts';
 import { type ClusterNode, isLive, isStandalone, type Partition, troubleOf } from './health.ts';
 
@@ -70,11 +71,19 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
     'Missing copies': listed('down', 'stopped'),
     'Moving here': listed('arriving'),
     'Moving away': listed('leaving'),
+    'Moved away': !isStandalone(cluster) && movedAwayText(node),
     Cluster: clusterText(cluster),
     ZooKeeper: cluster.coordinatorServers?.map(
       ({ address = 'a server', up }) => `${address} is ${up ? 'up' : 'down'}`,
     ),
   };
+}
+
+function movedAwayText({ movedReplicas }: ClusterNode): string | false {
+  if (movedReplicas === undefined) {
+    return 'unknown';
+  }
+  return movedReplicas > 0 && `${counted(movedReplicas, 'replica')}, not deleted yet`;
 }
 
 function clusterText(cluster: Cluster): string {
@@ -86,8 +95,9 @@ function clusterText(cluster: Cluster): string {
 }
 
 function lagText({ replicas }: Partition, name: string): string {
-  const { inSync, lag } = replicas.find(({ node }) => node === name) ?? {};
-  return inSync || !lag ? '' : ` (${thousandsText(lag)} behind)`;
+  const replica = replicas.find(({ node }) => node === name);
+  const progress = replica && progressText(replica);
+  return progress ? ` (${progress})` : '';
 }
 
 /** The state of each copy besides the leader's, such as `n2 catching up (17 behind)`. */
@@ -102,12 +112,13 @@ function copyTexts({ nodes }: Cluster, partition: Partition): string[] {
 
 /** A partition in one line. `change` describes a recent change of its leader. */
 export function partitionSummary(cluster: Cluster, partition: Partition, change: string): string {
-  const { leader, target } = partition;
+  const { leader } = partition;
+  const move = moveOf(partition);
   const facts = [
     troubleOf(cluster, partition) === 'with too few copies' && 'refuses messages',
     leader === '' ? 'no leader' : `${leader} leads${change}`,
     ...copyTexts(cluster, partition),
-    target && `moving to ${target.join(', ')}`,
+    move && `moving ${routeText(move)}`,
   ];
   return `${longName(partition)}: ${facts.filter(Boolean).join(' · ')}`;
 }

@@ -36,6 +36,7 @@ function clusterOf(nodeCount: number, partitionCount: number): Cluster {
     live: true,
     draining: false,
     freeBytes: 2 ** 35,
+    movedReplicas: 0,
     leads: partitions.filter(({ leader }) => leader === name).length,
     replicas: partitions.filter(({ replicas }) => replicas.some(({ node }) => node === name))
       .length,
@@ -134,6 +135,21 @@ test('a troubled cluster looks as recorded, and explains each node and partition
     assert.match(await ui.press('<escape>:cluster lead'), 'The partition has no leader');
     assert.match(await ui.press('<escape>llll:cluster lead'), 'No other node has a copy in sync.');
   }));
+
+test('healthy moves show their progress and the replicas that they leave behind, and are no problem', () => {
+  const cluster = { ...clusterOf(6, 32), copies: 3 };
+  cluster.nodes[0]!.movedReplicas = 2;
+  for (const id of [0, 6, 12, 18]) {
+    const catchUp = { remainingBytes: (id + 100) * 2 ** 20, totalBytes: 2 ** 28, stalledMs: 0 };
+    cluster.partitions[id]!.replicas.push({ node: 'n5', inSync: false, catchUp });
+    cluster.partitions[id]!.target = ['n1', 'n2', 'n5'];
+  }
+  assert.equal(clusterProblems(cluster), []);
+  return withStatus(cluster, async (ui) => {
+    await ui.expectFrames('cluster-moving', ['60x16', '80x24']);
+    assert.match(await ui.press('<enter>'), /Moved away +2 replicas, not deleted yet/);
+  });
+});
 
 test('problems are listed with the severe ones first', () => {
   const cluster = troubled();

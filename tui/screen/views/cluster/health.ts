@@ -1,3 +1,4 @@
+import { plannedReplicas } from '../../../../proto/catch-up.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { ReportedNode } from '../../../operations/cluster-report.ts';
@@ -41,7 +42,7 @@ export const completeCopies = (cluster: Cluster, { replicas }: Partition): numbe
 
 /** A partition's worst problem. */
 export function troubleOf(cluster: Cluster, partition: Partition): Trouble | undefined {
-  const { leader, minInSync, replicas, target } = partition;
+  const { leader, minInSync, target } = partition;
   const healthy = completeCopies(cluster, partition);
   if (leader === '') {
     return 'without a leader';
@@ -49,7 +50,7 @@ export function troubleOf(cluster: Cluster, partition: Partition): Trouble | und
   if (healthy < minInSync || partition.tooFewCopies) {
     return 'with too few copies';
   }
-  if (healthy < Math.max((target ?? replicas).length, cluster.copies ?? 0)) {
+  if (healthy < plannedReplicas(partition, cluster.copies)) {
     return 'missing a copy';
   }
   return target === undefined ? undefined : 'moving';

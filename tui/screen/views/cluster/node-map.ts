@@ -12,6 +12,7 @@ import {
   clickable,
   fitLine,
   type Line,
+  lineText,
   paragraph,
   type Span,
   span,
@@ -20,6 +21,7 @@ import {
 import { fitText, truncateName } from '../../terminal/text-width.ts';
 import { nodeState, uptime } from './cluster-facts.ts';
 import { type ClusterNode, isStandalone, type Partition, troubleOf } from './health.ts';
+import { moveLines } from './move-lines.ts';
 import type { PartitionPane } from './partition-pane.ts';
 import { type Safety, safetyOf } from './safety.ts';
 
@@ -44,6 +46,8 @@ const stateWidth = '▲ catching up'.length;
 const countsWidth = 32;
 /** The rows for the sentence about safety, and for the legend. A short text leaves one blank. */
 const textRows = 2;
+/** The most rows for the progress of moves. */
+const moveRowsMax = 4;
 
 /**
  * The layout of the cells. Partitions that do not fit beside a node continue below, in another
@@ -109,7 +113,10 @@ export class NodeMap extends List<ClusterNode> {
     const cluster = this.#screen.connection.cluster().value;
     const mapRows =
       cluster === undefined ? 4 : gridOf(cluster, width - 2).blocks * (cluster.nodes.length + 1);
-    return 2 + 2 * textRows + mapRows + findingLines(cluster, width - 2).length;
+    const moveRows = cluster === undefined ? 0 : moveLines(cluster, width - 2, moveRowsMax).length;
+    // The first of those rows takes the place of the blank one.
+    const addedRows = Math.max(0, moveRows - 1);
+    return 2 + 2 * textRows + mapRows + addedRows + findingLines(cluster, width - 2).length;
   }
 
   override draw(size: Size, isFocused: boolean): Box {
@@ -135,7 +142,14 @@ export class NodeMap extends List<ClusterNode> {
     );
     const legend = legendLines(new Set(cells.flat()), size.width);
     const viewer = !isStandalone(cluster) && cluster.node;
-    const above = sentence.length < textRows ? [...sentence, []] : sentence;
+
+    // The progress gives way to the nodes.
+    const spareRows = size.height - sentence.length - legend.length - (cells.length + 1);
+    const moveRows = clamp(spareRows, sentence.length < textRows ? 1 : 0, moveRowsMax);
+    const moves = error === undefined ? moveLines(cluster, size.width, moveRows) : [];
+    const texts = [...sentence, ...moves];
+    const above = texts.length < textRows ? [...texts, []] : texts;
+
     const height = size.height - above.length - legend.length;
     const { lines, foot } = this.#map(
       gridOf(cluster, size.width),
@@ -147,9 +161,12 @@ export class NodeMap extends List<ClusterNode> {
       title: [...(list.title ?? []), span(viewer ? `  as ${viewer} sees them` : '', 'muted')],
       foot: [...foot, ...(list.foot ?? [])],
       lines: [...above, ...lines, ...(lines.length < height ? [[]] : []), ...legend],
-      spoken: [...(cluster.findings ?? []).map(({ text }) => text), safety.text, list.spoken].join(
-        ' ',
-      ),
+      spoken: [
+        ...(cluster.findings ?? []).map(({ text }) => text),
+        safety.text,
+        ...moves.map(lineText),
+        list.spoken,
+      ].join(' '),
     };
   }
 

@@ -1,0 +1,54 @@
+// The rules about moves and lagging replicas that nodes, commands and the screen share.
+
+import { sumOf } from './sum.ts';
+
+/** The progress of a replica outside the in-sync set, as its leader measures it. */
+export interface CatchUpProgress {
+  /** The bytes that the replica must still copy. Undefined if unknown. */
+  readonly remainingBytes?: number | undefined;
+  /** The remaining bytes and the copied ones together. Undefined if unknown. */
+  readonly totalBytes?: number | undefined;
+  /** The time for which the remaining bytes have not fallen. */
+  readonly stalledMs: number;
+}
+
+/** The progress of the replica on one node. */
+export interface ReplicaCatchUp extends CatchUpProgress {
+  readonly node: string;
+}
+
+/** A replica is reported as stalled when its remaining bytes have not fallen for this time. */
+export const stalledAfterMs = 60_000;
+
+export const isStalled = (progress: CatchUpProgress | undefined): boolean =>
+  progress !== undefined && progress.stalledMs >= stalledAfterMs;
+
+/** The sum of the remaining bytes of several replicas. Undefined if any part is unknown. */
+export function remainingBytesOf(
+  replicas: readonly (CatchUpProgress | undefined)[],
+): number | undefined {
+  const known = replicas.flatMap((progress) => progress?.remainingBytes ?? []);
+  return known.length < replicas.length ? undefined : sumOf(known, (bytes) => bytes);
+}
+
+interface Placed {
+  readonly replicas: readonly unknown[];
+  readonly target?: readonly string[] | undefined;
+}
+
+/**
+ * The number of in-sync replicas of a healthy partition. A move adds replicas before it removes
+ * any, so it does not raise this number.
+ */
+export const plannedReplicas = ({ replicas, target }: Placed, copies = 0): number =>
+  Math.max((target ?? replicas).length, copies);
+
+/** Counts the open moves. Undefined while a partition has no leader that could report its move. */
+export function countOpenMoves(
+  partitions: readonly (Placed & { readonly leader: string })[],
+): number | undefined {
+  if (partitions.some(({ leader }) => leader === '')) {
+    return undefined;
+  }
+  return partitions.filter(({ target }) => target !== undefined).length;
+}

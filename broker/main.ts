@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { Logger } from 'pino';
 import { eventHelp } from '../proto/event-table.ts';
 import { limits } from '../proto/limits.ts';
-import type { SettingFields } from '../proto/node-settings.ts';
+import { clusterDefaults, type SettingFields } from '../proto/node-settings.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapters/storage-adapter.ts';
 import { findAdmin } from './auth/accounts.ts';
 import type { HashCost } from './auth/password-hasher.ts';
@@ -376,6 +376,7 @@ async function openCoordination(
       clock,
       address: network.address,
       expectNodes,
+      keepMovedReplicasMs: settings.keepMovedReplicasMs ?? clusterDefaults.keepMovedReplicasMs,
       replica: timers.replica,
       place: cluster.coordinator,
       forgetFailure: guard?.forgetFailure,

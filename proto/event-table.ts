@@ -44,6 +44,10 @@ export const eventTable = {
     level: 'warn',
     text: 'Partitions that were recovered without this node: {partitions}. Its old copies may hold messages that the cluster lacks, and are kept as {file}.',
   },
+  replica_deleted: {
+    level: 'info',
+    text: 'This node deleted its replica of partition {partition}, which has moved to {nodes}.',
+  },
   counts_estimated: {
     level: 'warn',
     text: 'Internal fault: the log of {name} contains a wrong settlement, so its counts are estimates until it is empty. One possible cause is a restore with release 0.2.0 or older. Otherwise, please report it.',

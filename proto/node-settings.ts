@@ -51,6 +51,7 @@ export const clusterDefaults = {
   expectNodes: 3,
   copies: 3,
   minInSync: 2,
+  keepMovedReplicasMs: 15 * 60_000,
 };
 
 /** The variable with the first admin's password. */
@@ -301,6 +302,13 @@ export const settingTable = {
     max: limits.queueMetricsMax,
     heading: 'Advanced',
     help: `How many of the busiest queues and subscriptions have metrics of their own; default ${limits.queueMetricsDefault}, 0: no queue has any`,
+  },
+  keepMovedReplicas: {
+    type: 'duration',
+    min: 1_000,
+    field: 'keepMovedReplicasMs',
+    heading: 'Cluster',
+    help: `How long a replica that has moved to other nodes is kept before it is deleted; default ${clusterDefaults.keepMovedReplicasMs / 60_000}m`,
   },
   maxFeatureLevel: {
     type: 'integer',

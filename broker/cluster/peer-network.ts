@@ -88,6 +88,11 @@ export type PeerCall =
   | { readonly type: 'takeOver'; readonly connections: readonly NewConnection[] }
   /** Asks the leader of the catalog for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }
+  /**
+   * Tells a leader that the caller is about to delete its retired replica. The answer is the version
+   * of the partition's record, confirmed after the call arrived.
+   */
+  | { readonly type: 'releaseReplica'; readonly partition: number }
   /** Tests whether calls to a node work. */
   | { readonly type: 'ping' }
   /** Waits until a partition's leader has applied the catalog up to this offset. */

@@ -60,6 +60,8 @@ function toCallRequest(call: PeerCall): ICallRequest {
       return { takeOver: encodePlain(call.connections) };
     case 'catalogEnd':
       return { catalogEnd: {} };
+    case 'releaseReplica':
+      return { releaseReplica: call };
     case 'ping':
       return { ping: {} };
     case 'obey':
@@ -161,6 +163,9 @@ function toCall(call: ICallRequest): PeerCall {
   }
   if (catalogEnd) {
     return { type: 'catalogEnd' };
+  }
+  if (call.releaseReplica) {
+    return { type: 'releaseReplica', partition: numberOf(call.releaseReplica.partition) };
   }
   if (call.ping) {
     return { type: 'ping' };

@@ -495,6 +495,7 @@ export class NodeRuntime {
     if (this.#state !== 'serving') {
       return;
     }
+    this.membership.retired?.tick(steadyNow);
     this.lostRights.tick(this.#hosted.data);
     this.#maintenance
       .run()

@@ -183,7 +183,7 @@ export class SqliteDialect implements Dialect {
     if (operation.kind === 'append') {
       this.#appendedBytes += operation.packed.bytes.length;
     }
-    if (operation.kind === 'prune') {
+    if (operation.kind === 'prune' || operation.kind === 'continueRemoval') {
       this.#prunedAt = performance.now();
     }
     try {

@@ -211,6 +211,11 @@ export class Followers {
     this.#sendMore(peer);
   }
 
+  /** Forgets a node that may delete its replica, so that its empty log is not taken for a loss. */
+  forget(node: string): void {
+    this.#peers.delete(node);
+  }
+
   /** Stops replicating to a node whose connection broke. Returns whether it was a follower. */
   disconnected(node: string): boolean {
     const peer = this.#peers.get(node);

@@ -309,8 +309,10 @@ export class Following {
       return;
     }
 
+    const { log, self, incarnation } = this.#context;
+    const opening = self.closedBefore ? `${incarnation}.${self.closedBefore}` : incarnation;
     this.#attempts += 1;
-    this.#attempt = `${this.#context.incarnation}:${this.#attempts}`;
+    this.#attempt = `${opening}:${this.#attempts}`;
     this.#helloAt = this.#context.now;
     if (this.#leader === undefined) {
       this.#stage = 'detached';
@@ -318,7 +320,6 @@ export class Following {
     }
 
     this.#stage = 'matching';
-    const { log, self, incarnation } = this.#context;
     this.#context.send(this.#leader, {
       type: 'hello',
       attempt: this.#attempt,

@@ -54,6 +54,12 @@ export function isMember(members: readonly Member[], { node, storageId }: Member
   return members.some((member) => member.node === node && member.storageId === storageId);
 }
 
+/** Whether a record names the node anywhere: as leader, member, replica or target of a move. */
+export function namesNode(record: PartitionRecord, name: string): boolean {
+  const { leader, inSync, replicas, target = [] } = record;
+  return [leader, ...inSync.map(({ node }) => node), ...replicas, ...target].includes(name);
+}
+
 /** Merges two sets of replicas. A node with two storage ids counts as two members. */
 export function unionOfMembers(first: readonly Member[], second: readonly Member[]): Member[] {
   return [...first, ...second.filter((member) => !isMember(first, member))];

@@ -20,6 +20,11 @@ export interface LocalMember extends Member {
    * catch up.
    */
   readonly announcesCommits?: boolean;
+  /**
+   * The number of replicas that this process had closed before it opened this one. It keeps the ids
+   * of handshakes unique when a partition moves back.
+   */
+  readonly closedBefore?: number;
 }
 
 /**

@@ -294,6 +294,7 @@ export const peerCall = fc.oneof(
   partitionRequest,
   record({ type: of('query'), partition, query }),
   record({ type: of('catalogEnd') }),
+  record({ type: of('releaseReplica'), partition }),
   record({
     type: of('takeOver'),
     connections: fc.array(record({ name: text, from: text, at: natural })),

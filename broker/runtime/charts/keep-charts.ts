@@ -37,7 +37,21 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
   const folds = new Map<string, RecordingFold>();
   const closed = new AbortController();
   const allCharts = () => Array.from(folds.values(), ({ charts }) => charts);
+  const keyOf = (partition: number) => `${clusterId()} ${partition}`;
+
+  /** Drops the chart data of the replicas that have moved away. */
+  const dropRetired = () => {
+    const hosted = new Set(runtime.queueRunners.map(({ partition }) => keyOf(partition)));
+    for (const key of [...folds.keys(), ...saved.keys()].filter((one) => !hosted.has(one))) {
+      folds.delete(key);
+      saved.delete(key);
+    }
+  };
+
   const stopTrimming = clock.every(trimMs, async () => {
+    if (runtime.notServing === undefined) {
+      dropRetired();
+    }
     if (clock.doubtMs === 0) {
       for (const fold of folds.values()) {
         fold.trimCharts(clock.now());
@@ -55,7 +69,7 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
     if (!(log?.fold instanceof RecordingFold)) {
       return;
     }
-    const key = `${clusterId()} ${partition}`;
+    const key = keyOf(partition);
     const charts = decodeCharts(saved.get(key) ?? new Uint8Array());
     // The store may have been replaced by a backup.
     const fits =

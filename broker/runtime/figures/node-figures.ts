@@ -8,7 +8,7 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
 /** The metrics of a node's partitions. Message counts cover only those that it leads. */
 export function partitionFigures(hosted: HostedPartitions, wantedCopies: number) {
-  const { totals, data } = hosted;
+  const { totals, data, closed } = hosted;
   const led = hosted.all.filter(({ isServing }) => isServing);
   const leaders = hosted.all.flatMap(({ leading }) => leading ?? []);
   const fold = { ...noFold };
@@ -45,8 +45,8 @@ export function partitionFigures(hosted: HostedPartitions, wantedCopies: number)
     // Counters since the process started.
     accepted: sumOf(totals, (one) => one.in.total),
     acked: sumOf(totals, (one) => one.out.total),
-    delivered: sumOf(data, (one) => one.delivered),
-    redelivered: sumOf(data, (one) => one.redelivered.total),
+    delivered: closed.delivered + sumOf(data, (one) => one.delivered),
+    redelivered: closed.redelivered + sumOf(data, (one) => one.redelivered.total),
     forgottenIds: sumOf(totals, (one) => one.forgottenIds),
     /** Messages that full MQTT sessions dropped. */
     sessionDrops: sumOf(totals, (one) => one.sessionDrops),

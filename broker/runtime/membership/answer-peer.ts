@@ -1,5 +1,6 @@
 import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { namesNode } from '../../core/replica/partition-record.ts';
 import type { Definitions } from '../catalog/definitions.ts';
 import type { SharedCatalog } from '../catalog/shared-catalog.ts';
 import type { EventLog } from '../events/event-log.ts';
@@ -56,6 +57,8 @@ export async function answerPeer(
       return runtime.hooks.takeOver?.(call.connections);
     case 'catalogEnd':
       return runtime.sharedCatalog.confirmedEnd();
+    case 'releaseReplica':
+      return releaseReplica(ledHere(runtime, call.partition), from);
     case 'ping':
       return undefined;
     case 'obey':
@@ -99,6 +102,27 @@ async function answerHandOver(
   }
   await cancelHandOver(runtime, runner, [change]);
   return 0;
+}
+
+/**
+ * Lets a node delete its retired replica (docs/internals/replication.md, rule 58). Resolves with the
+ * version of the record that this leader has after a confirm round.
+ */
+async function releaseReplica(runner: QueueRunner, node: string): Promise<number> {
+  const isConfirmed = await new Promise<boolean>((resolve) => runner.confirm(resolve));
+  const { leading } = runner;
+  if (!isConfirmed || leading === undefined) {
+    throw new BrokerError('partition_unavailable');
+  }
+
+  // A pending change may be the removal of a member that has failed.
+  const { record, version, isProposing } = leading.view;
+  if (isProposing || namesNode(record, node)) {
+    throw new BrokerError('partition_unavailable');
+  }
+
+  leading.followers.forget(node);
+  return version;
 }
 
 function ledHere(runtime: AnsweringNode, partition: number): QueueRunner {

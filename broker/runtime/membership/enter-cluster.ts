@@ -28,6 +28,8 @@ export interface ClusterOptions extends ClusterPlace {
   readonly clock: NodeClock;
   /** A new cluster is created when this many nodes have registered. */
   readonly expectNodes: number;
+  /** How long the node keeps a replica that has moved to other nodes. */
+  readonly keepMovedReplicasMs: number;
   /** Returns the settings for a new cluster. */
   readonly newCluster: () => ClusterRecord;
   /** The settings for a new cluster that the operator gave, without defaults. */

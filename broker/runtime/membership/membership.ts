@@ -43,6 +43,7 @@ import { PeerCalls } from './peer-calls.ts';
 import { PeerNotes } from './peer-notes.ts';
 import { Reach } from './reach.ts';
 import { ReplicaOpener } from './replica-opener.ts';
+import { RetiredReplicas } from './retired-replicas.ts';
 import { prepareToRunAlone } from './start-alone.ts';
 
 export interface MembershipOptions extends NodeBasics {
@@ -89,6 +90,8 @@ export class Membership {
   isSessionOver = false;
   /** Undefined on a single node. */
   admission: Admission | undefined;
+  /** Undefined on a single node. */
+  retired: RetiredReplicas | undefined;
   /**
    * Runs elections and replica placement whenever this node is the cluster controller. Undefined on
    * a single node.
@@ -272,6 +275,15 @@ export class Membership {
     });
     this.#store = store;
     this.admission = admission;
+    this.retired = new RetiredReplicas({
+      ...this.#options,
+      keepMs: cluster.keepMovedReplicasMs,
+      store,
+      admission,
+      membership: this,
+      // The store closes under a running deletion.
+      onFailure: (error) => this.#isClosed || this.#options.onFailure(error),
+    });
     await admission.enter();
     await this.#register(identity, store.storageId, () => store.renew());
     const entry = {

@@ -125,15 +125,17 @@ export class PeerCalls {
    * after a timeout.
    */
   async describe(node: string, events?: EventPosition): Promise<NodeDescription | undefined> {
+    const call: PeerCall = { type: 'describe', ...(events && { events }) };
+    return (await this.askWithin(describeMs, node, call)) as NodeDescription | undefined;
+  }
+
+  /** Calls the named node. Resolves with undefined after an error or a timeout. */
+  async askWithin(timeoutMs: number, node: string, call: PeerCall): Promise<PeerAnswer> {
     const gone = new AbortController();
-    const asked = this.ask(
-      node,
-      { type: 'describe', ...(events && { events }) },
-      gone.signal,
-    ).catch(() => undefined);
-    const description = await withinTime(this.#tools.after, describeMs, asked);
+    const asked = this.ask(node, call, gone.signal).catch(() => undefined);
+    const answer = await withinTime(this.#tools.after, timeoutMs, asked);
     gone.abort();
-    return description as NodeDescription | undefined;
+    return answer;
   }
 
   /**

@@ -41,8 +41,8 @@ interface OpenerTools extends Pick<NodeBasics, 'name' | 'storage'> {
 /** Opens the replicas that the cluster has placed on this node, each once. */
 export class ReplicaOpener {
   readonly #tools: OpenerTools;
-  /** The partitions whose replica is being opened. */
-  readonly #opening = new Map<number, Promise<void>>();
+  /** Partition → the end of the last work that opens, closes or deletes its replica. */
+  readonly #turns = new Map<number, Promise<void>>();
 
   constructor(tools: OpenerTools) {
     this.#tools = tools;
@@ -83,18 +83,20 @@ export class ReplicaOpener {
     await Promise.all(opening);
   }
 
+  /** Runs work on a replica, after all earlier work that opens, closes or deletes it. */
+  inTurn(partition: number, work: () => Promise<void>): Promise<void> {
+    const turn = this.#turns.get(partition)?.then(work) ?? work();
+    this.#turns.set(partition, turn);
+    return turn;
+  }
+
   #openOnce(partition: number): Promise<void> {
-    if (this.#tools.hosted.runnerOf(partition) !== undefined) {
-      return Promise.resolve();
-    }
-    // Concurrent callers share one run. A second could delete a suspect replica that the first has
-    // just read.
-    let opening = this.#opening.get(partition);
-    if (opening === undefined) {
-      opening = this.#open(partition).finally(() => this.#opening.delete(partition));
-      this.#opening.set(partition, opening);
-    }
-    return opening;
+    const { hosted, isClosed } = this.#tools;
+    return this.inTurn(partition, async () => {
+      if (hosted.runnerOf(partition) === undefined && !isClosed()) {
+        await this.#open(partition);
+      }
+    });
   }
 
   async #open(partition: number): Promise<void> {
@@ -113,6 +115,7 @@ export class ReplicaOpener {
       ...registration(),
       isObserver: partition === catalogPartition,
       announcesCommits: partition === catalogPartition,
+      closedBefore: hosted.closed.replicas,
     };
     await hosted.host(partition, identity, state);
     const runner = hosted.runnerOf(partition)!;

@@ -57,6 +57,8 @@ export class HostedPartitions {
    * metrics never go down.
    */
   readonly totals: QueuePartition['totals'][] = [];
+  /** The number of replicas that were closed since the start, and their deliveries. */
+  readonly closed = { replicas: 0, delivered: 0, redelivered: 0 };
   /** The number of snapshots being fetched now. */
   fetching = 0;
   /** The number of snapshots fetched since the start. */
@@ -136,6 +138,23 @@ export class HostedPartitions {
     }
   }
 
+  /** Stops a replica that is at rest. Resolves when nothing uses its stored log any more. */
+  async stop(runner: QueueRunner): Promise<void> {
+    runner.close('partition_unavailable', 'partition_unavailable');
+    await this.#maintenance.remove(runner);
+  }
+
+  /** Frees the memory of a stopped replica. Its partition can then be hosted again. */
+  unload(runner: QueueRunner): void {
+    this.#runners.delete(runner.partition);
+    this.data.splice(this.data.indexOf(runner), 1);
+    this.#tools.cache.removeFrom(runner.partition, 0);
+
+    this.closed.replicas += 1;
+    this.closed.delivered += runner.delivered;
+    this.closed.redelivered += runner.redelivered.total;
+  }
+
   tell(input: ReplicaInput): void {
     for (const runner of this.all) {
       runner.tellReplica(input);
@@ -194,7 +213,7 @@ export class HostedPartitions {
   /** Streams a partition's snapshot. That partition is not pruned meanwhile. */
   async *snapshot(partition: number, follower?: string): AsyncGenerator<SnapshotChunk> {
     const runner = this.runnerOf(partition);
-    if (!runner?.isRecovered) {
+    if (!runner?.isRecovered || runner.isClosed) {
       throw new BrokerError('partition_unavailable');
     }
 

@@ -98,6 +98,11 @@ export class LogStore {
     this.#onDrained?.();
   }
 
+  /** Whether no write is pending, and no snapshot is being installed. */
+  get isIdle(): boolean {
+    return this.#writesInJournal === 0 && !this.isPaused;
+  }
+
   get isPaused(): boolean {
     return this.#held !== undefined;
   }

@@ -96,6 +96,10 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#store = new LogStore(this, tools);
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   get isRecovered(): boolean {
     return this.#replica !== undefined;
   }
@@ -126,6 +130,11 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
   get owesAnswers(): boolean {
     return this.#requests.owesAnswers;
+  }
+
+  /** Whether this is a follower that no write and no client waits for, so that it can be closed. */
+  get isAtRest(): boolean {
+    return this.leading === undefined && this.#store.isIdle && !this.owesAnswers;
   }
 
   /** The encoded entry at this offset, if the cache of recent entries has it. */

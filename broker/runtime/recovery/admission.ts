@@ -72,6 +72,13 @@ export interface ClusterPlace {
   readonly keepAside: (storage: StorageAdapter, partitions: readonly number[]) => Promise<string>;
 }
 
+/** The coordinator's records, read in the store's timeline and outside a recovery. */
+export interface TrustedRecords {
+  readonly records: ReadonlyMap<number, VersionedRecord>;
+  /** Whether the node is still a member, and has seen no recovery since. */
+  areValid(): boolean;
+}
+
 export interface AdmissionTools extends ClusterPlace {
   readonly name: string;
   readonly identity: StorageIdentity;
@@ -113,6 +120,8 @@ export class Admission {
   #stampAt = Number.POSITIVE_INFINITY;
   #stampedAt = 0;
   #commitsAt = 0;
+  /** A counter that rises with each sign of a recovery. */
+  #recoverySigns = 0;
 
   constructor(tools: AdmissionTools) {
     this.#tools = tools;
@@ -186,6 +195,26 @@ export class Admission {
     return this.#stamping.run();
   }
 
+  /**
+   * Reads the records on which a deletion may rely (rule 58), and saves them in the note. Undefined
+   * during a recovery, and if the records do not fit the store.
+   */
+  async trustedRecords(): Promise<TrustedRecords | undefined> {
+    const signs = this.#recoverySigns;
+    const areValid = () => this.#stage === 'joined' && this.#recoverySigns === signs;
+
+    const judged = this.#judged();
+    const view = await this.#inspect();
+    const fitsStore = judgeStore(judged, view) === 'join';
+    if (!fitsStore || view.request !== undefined || !areValid()) {
+      return undefined;
+    }
+
+    // Records from before the move must never fit a store that lacks the replica.
+    const isNoted = await this.#stamping.run();
+    return isNoted ? { records: view.records, areValid } : undefined;
+  }
+
   hear(event: CoordinatorEvent): void {
     if (this.#stage === 'waiting') {
       return;
@@ -193,6 +222,7 @@ export class Admission {
     if (event.type === 'distrusted') {
       this.#failed(new RecordsDistrusted());
     } else if (event.type === 'recovery') {
+      this.#recoverySigns += 1;
       this.#looking.run().catch(this.#failed);
     } else if (['record', 'placement', 'nodes', 'cluster'].includes(event.type)) {
       this.#stampAt = 0;
@@ -547,6 +577,7 @@ export class Admission {
    */
   async #reportRunning(partitions: readonly number[]): Promise<StoreReport> {
     const { hosted } = this.#tools;
+    this.#recoverySigns += 1;
     const report = await hosted.withoutPruning(() => this.#reportOf([0, ...partitions]));
     const damaged = report.copies.find(
       ({ partition, content }) =>
@@ -562,7 +593,7 @@ export class Admission {
     const store = this.#store;
     const copies = [];
     for (const partition of partitions) {
-      const state = await store.storage.readState(partition);
+      const state = await store.readState(partition);
       if (state !== undefined) {
         copies.push(await reportCopy(store, state));
       }

@@ -31,10 +31,12 @@ export class MemberStore {
    * unreadable catalog.
    */
   cluster: { readonly id: string; readonly partitions: number } | undefined;
-  /** The replicas as they were before the node hosted them. */
+  /** The replicas as they were when the node last did not host them. A deleted one has no entries. */
   replicas: readonly PartitionState[];
   readonly #note: StoreNote<MemberNote>;
   readonly #commits: StoreNote<CommitNote>;
+  /** Resolves when the newest deletion has ended. */
+  #removal: Promise<unknown> = Promise.resolve();
 
   private constructor(storage: StorageAdapter, identity: StorageIdentity) {
     this.storage = storage;
@@ -126,12 +128,33 @@ export class MemberStore {
     return doubtful;
   }
 
-  /** Deletes the copies of these partitions. The node must not host them yet. */
+  /** Deletes the replicas of these partitions. The node must not host them. */
   async remove(partitions: readonly number[]): Promise<void> {
     for (const partition of partitions) {
-      await this.storage.removePartition(partition);
+      const removal = this.storage.removePartition(partition);
+      this.#removal = removal.catch(() => {});
+      await removal;
+      await this.refresh(partition);
     }
-    await this.#readReplicas();
+  }
+
+  /** Reads the state of a replica. It waits for a running deletion, which may be this replica's. */
+  async readState(partition: number): Promise<PartitionState | undefined> {
+    await this.#removal;
+    return this.storage.readState(partition);
+  }
+
+  /** Brings `replicas` up to date for a partition that the node does not write. */
+  async refresh(partition: number): Promise<void> {
+    const state = await this.storage.readState(partition);
+    const others = this.replicas.filter((one) => one.partition !== partition);
+    const all = state === undefined ? others : [...others, state];
+    this.replicas = all.sort((a, b) => a.partition - b.partition);
+  }
+
+  /** Whether `replicas` has entries of this partition. */
+  holds(partition: number): boolean {
+    return this.replicas.some((one) => one.partition === partition && one.end > 0);
   }
 
   async #readReplicas(): Promise<void> {
@@ -160,10 +183,14 @@ export class MemberStore {
   }
 
   #doubtAll(): Promise<void> {
+    // A deleted replica is absent. No leader would ever replace it, and so end the doubt.
+    const present = this.replicas.filter(
+      ({ partition, end }) => end > 0 || partition === catalogPartition,
+    );
     return this.save({
       isBackup: false,
       token: undefined,
-      doubtful: this.replicas.map(({ partition }) => partition),
+      doubtful: present.map(({ partition }) => partition),
     });
   }
 

@@ -387,7 +387,7 @@ export class Disaster implements Participant {
   }
 }
 
-async function backUp({ disk }: SimulatedNode): Promise<DiskCopy> {
+export async function backUp({ disk }: SimulatedNode): Promise<DiskCopy> {
   const copy = disk.copy();
   await markAsBackup(copy.store, await copy.store.open());
   await copy.store.close();

@@ -64,6 +64,10 @@ export class SimulatedNode {
   path = homePath;
   /** The node's zone from its next start on. */
   zone: string | undefined;
+  /** How long the node keeps a retired replica, from its next start on. */
+  keepMovedReplicasMs = 3_000;
+  /** The highest feature level that the node offers, from its next start on. */
+  maxFeatureLevel: number | undefined;
   /** Whether the last process recorded a failure of its store. */
   hasFailed = false;
   /**
@@ -300,6 +304,7 @@ export class SimulatedNode {
           ? async () => void Object.assign(this, { hasFailed: false })
           : undefined,
         expectNodes: profile.nodes - profile.latecomers,
+        keepMovedReplicasMs: this.keepMovedReplicasMs,
         controller,
         newCluster: () => ({ id: 'simulated', partitions, copies, minInSync }),
       },
@@ -327,6 +332,7 @@ export class SimulatedNode {
         sweepOffsets: profile.topics?.sweepOffsets ?? 50,
       },
       rowCacheBytes,
+      maxFeatureLevel: this.maxFeatureLevel,
       newCluster: () => ({ id: 'simulated', partitions, leaseSecret: new Uint8Array(16).fill(7) }),
       onFailure,
     });

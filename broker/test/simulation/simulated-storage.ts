@@ -210,6 +210,7 @@ export class SimulatedStorage implements StorageAdapter {
   removePartition(partition: number): Promise<void> {
     return this.#write(0, () => {
       this.#disk.empty(partition);
+      this.#count('replica removed');
       return this.#disk.store.removePartition(partition);
     });
   }

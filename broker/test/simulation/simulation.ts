@@ -5,7 +5,7 @@ import { RecordsDistrusted } from '../../runtime/recovery/admission.ts';
 import { ReplicaTrouble } from '../../runtime/store/store-loss.ts';
 import { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
-import { auditCluster } from './checks/audit-cluster.ts';
+import { auditCluster, auditPlacement } from './checks/audit-cluster.ts';
 import { auditStandalone, readyNow } from './checks/audit-standalone.ts';
 import { ClusterChecker } from './checks/cluster-checker.ts';
 import { CommittedHistory } from './checks/committed-history.ts';
@@ -85,6 +85,8 @@ export class Simulation {
   readonly #injector: FaultInjector;
   /** Set by scenarios that restore more old disks than the protocol tolerates. */
   mayQuarantine = false;
+  /** Set by scenarios in which a running node misses a recovery. */
+  mayDistrust = false;
   /** Whether slow disks are the only fault, so that no replica has a reason to come and go. */
   hasOnlySlowDisks: boolean;
   #restartsNodes = true;
@@ -344,6 +346,7 @@ export class Simulation {
       await this.audit();
     } else if (!this.#isOver) {
       this.disaster.compareDisks();
+      await auditPlacement(this);
     }
   }
 
@@ -496,7 +499,8 @@ export class Simulation {
     const isExpected =
       this.mayQuarantine && error instanceof ReplicaTrouble && error.kind === 'quarantine';
     const isDistrust =
-      error instanceof RecordsDistrusted && (this.disaster?.isUnderWay || path === otherPath);
+      error instanceof RecordsDistrusted &&
+      (this.mayDistrust || this.disaster?.isUnderWay || path === otherPath);
     if (!isExpected && !isDistrust && !isExplained(error, disk)) {
       this.ledger.insist('broken invariant', `${name}: ${error.stack ?? error.message}`);
     }

@@ -35,6 +35,23 @@ export async function auditCluster(simulation: AuditedCluster, random: Random): 
   if (ledger.anomalies.length === 0) {
     ledger.checkLog();
   }
+  await auditPlacement(simulation);
+}
+
+/** Waits until each node has only the catalog and the replicas that are assigned to it. */
+export async function auditPlacement(simulation: AuditedCluster): Promise<void> {
+  const leftOver = () =>
+    [...simulation.nodes.values()].flatMap(({ name, disk, runtime }) =>
+      [...simulation.models.keys()]
+        .filter((partition) => disk.log(partition).length > 0 || runtime?.runner(partition))
+        .filter((partition) => !simulation.isReplica(name, partition))
+        .map((partition) => `${name} keeps partition ${partition}`),
+    );
+
+  await simulation.pass(
+    () => `deleted replicas: ${leftOver()}`,
+    () => leftOver().length === 0,
+  );
 }
 
 /**

@@ -1,0 +1,156 @@
+import * as assert from 'uvu/assert';
+import { carryOut, prepareRecovery } from '../../../runtime/recovery/recover-cluster.ts';
+import { ModelCoordinatorClient } from '../../replication/model-coordinator-client.ts';
+import type { Profile } from '../profile.ts';
+import { homePath, type SimulatedNode } from '../simulated-node.ts';
+import { Simulation } from '../simulation.ts';
+import { calmCluster } from './calm-cluster.ts';
+import { ScenarioClient } from './scenario-client.ts';
+
+export const keepMs = 5_000;
+
+/** A simulated cluster whose only data partition, with five messages, moves between its nodes. */
+export class MovedPartition {
+  readonly simulation: Simulation;
+  readonly trace: string[] = [];
+  readonly #client: ScenarioClient;
+
+  constructor(nodes: number, settings: Partial<SimulatedNode> = {}) {
+    const shape = { nodes, latecomers: nodes - 3, copies: 3, minInSync: 2, partitions: 1 };
+    const hear = (line: string) => void this.trace.push(line);
+    const change = (drawn: Profile): Profile => {
+      const calm = calmCluster(shape)(drawn);
+      return { ...calm, controller: { ...calm.controller!, drainReplicasAfterMs: 0 } };
+    };
+    const simulation = new Simulation(1, { cluster: true, change, hear });
+    this.simulation = simulation;
+    this.#client = new ScenarioClient('carol', { simulation, composed: new Map(), tell: hear });
+
+    for (const node of simulation.nodes.values()) {
+      Object.assign(node, { keepMovedReplicasMs: keepMs, ...settings });
+    }
+  }
+
+  get record() {
+    return this.simulation.coordinator.now.records.get(1)!.record;
+  }
+
+  node(name: string): SimulatedNode {
+    return this.simulation.nodes.get(name)!;
+  }
+
+  /** Whether the node's disk has entries of the partition. */
+  holds(name: string): boolean {
+    return this.node(name).disk.log(1).length > 0;
+  }
+
+  /** Founds the cluster with n1 to n3, and sends the messages. The other nodes join as drained. */
+  async start(): Promise<void> {
+    const { simulation } = this;
+    const all = [...simulation.nodes.values()];
+    const founders = all.slice(0, 3);
+    for (const node of founders) {
+      node.start();
+    }
+    await this.until(() => simulation.isServing(founders));
+
+    const { actor } = simulation.world;
+    await this.wait(this.node('n2').call((router) => router.createQueue(actor, 'orders', {})));
+    await this.send();
+
+    for (const node of all.slice(3)) {
+      simulation.coordinator.drain(node.name, true);
+      node.start();
+    }
+    await this.until(() => simulation.isServing());
+  }
+
+  send(): Promise<unknown> {
+    return this.wait(this.#client.send(5, 'orders', this.node('n2')));
+  }
+
+  /** Drains all nodes but these. */
+  beginMove(...names: string[]): void {
+    for (const name of this.simulation.nodes.keys()) {
+      this.simulation.coordinator.drain(name, !names.includes(name));
+    }
+  }
+
+  async moveTo(...names: string[]): Promise<void> {
+    this.beginMove(...names);
+    const isThere = () => String(this.record.replicas.toSorted()) === String(names);
+    await this.until(() => isThere() && this.simulation.isServing([]));
+  }
+
+  /**
+   * Runs `around` in place of n1's next request for the leader's confirmation. Returns a function
+   * that says whether it has ended.
+   */
+  interceptConfirmation(around: (ask: () => Promise<unknown>) => Promise<unknown>): () => boolean {
+    const { calls } = this.node('n1').runtime!.membership;
+    const askWithin = calls.askWithin.bind(calls);
+    let hasEnded = false;
+    calls.askWithin = async (timeoutMs, node, call) => {
+      const ask = () => askWithin(timeoutMs, node, call);
+      if (call.type !== 'releaseReplica') {
+        return ask();
+      }
+      calls.askWithin = askWithin;
+      const answer = await around(ask);
+      hasEnded = true;
+      return answer as number | undefined;
+    };
+    return () => hasEnded;
+  }
+
+  /** Opens an operator's session with the coordinator. */
+  operator(): ModelCoordinatorClient {
+    const session = new ModelCoordinatorClient('operator', this.simulation.coordinator);
+    session.open(() => {});
+    return session;
+  }
+
+  /** Runs `cluster recover`, accepts any loss, and returns the plan for the partition. */
+  async recover() {
+    const { profile, time } = this.simulation;
+    const session = this.operator();
+    const planning = prepareRecovery({
+      ...profile,
+      nodes: [],
+      partitions: [],
+      waitMs: 2_000,
+      say: () => {},
+      id: 'recovery',
+      place: homePath,
+      calls: session.recovery,
+      after: (ms, callback) => time.plan(ms, callback),
+      inspectAt: async () => undefined,
+    });
+    const plan = (await this.wait(planning))!;
+
+    await this.wait(carryOut(plan, session.recovery));
+    session.close();
+    return plan.partitions.find(({ partition }) => partition === 1)!;
+  }
+
+  pass(ms: number): Promise<unknown> {
+    return this.wait(this.simulation.time.wait(ms));
+  }
+
+  async until(isDone: () => boolean): Promise<void> {
+    await this.simulation.pass(String(isDone), isDone);
+    assert.equal(this.simulation.ledger.anomalies, []);
+  }
+
+  async wait<T>(work: Promise<T>): Promise<T> {
+    await this.simulation.wait('an answer', work);
+    assert.equal(this.simulation.ledger.anomalies, []);
+    return work;
+  }
+
+  /** Checks the whole cluster, and receives every confirmed message. */
+  async audit(): Promise<void> {
+    await this.simulation.audit();
+    assert.equal(this.simulation.ledger.anomalies, []);
+  }
+}

@@ -1,5 +1,5 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import { namesNode, type VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
@@ -66,9 +66,8 @@ export class ReplicaOpener {
 
     const opening: Promise<void>[] = [];
     for (const [partition, versioned] of records ?? []) {
-      const { replicas, target } = versioned.record;
       leaders.heard(partition, versioned);
-      if (!replicas.includes(name) && !target?.includes(name)) {
+      if (!namesNode(versioned.record, name)) {
         continue;
       }
       // A doubtful copy may wait long for a leader, and must not hold up the others.

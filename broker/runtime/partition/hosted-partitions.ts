@@ -213,7 +213,7 @@ export class HostedPartitions {
   /** Streams a partition's snapshot. That partition is not pruned meanwhile. */
   async *snapshot(partition: number, follower?: string): AsyncGenerator<SnapshotChunk> {
     const runner = this.runnerOf(partition);
-    if (!runner?.isRecovered || runner.isClosed) {
+    if (!runner?.isRecovered) {
       throw new BrokerError('partition_unavailable');
     }
 

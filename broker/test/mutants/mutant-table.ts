@@ -1,4 +1,5 @@
 import { clockMutants } from './clock-mutants.ts';
+import { deletionMutants } from './deletion-mutants.ts';
 import { diagnosisMutants } from './diagnosis-mutants.ts';
 import { featureMutants } from './feature-mutants.ts';
 import { goingBackMutants } from './going-back-mutants.ts';
@@ -280,4 +281,5 @@ export const mutants: readonly Mutant[] = [
   ...diagnosisMutants,
   ...postponingMutants,
   ...clockMutants,
+  ...deletionMutants,
 ];

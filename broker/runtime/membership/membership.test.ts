@@ -182,6 +182,7 @@ test('a replica is opened once, even for concurrent callers', async () => {
     cluster: undefined,
     clock: new TestClock(),
     hosted: {
+      closed: { replicas: 0 },
       runnerOf: () => (hosted > 0 ? runner : undefined),
       host: async () => {
         hosted += 1;

@@ -9,6 +9,7 @@ import { peerGroups, type Zones, zonesOf } from '../core/controller/zones.ts';
 import type { VersionedRecord } from '../core/replica/partition-record.ts';
 import type { ProposalOutcome } from '../core/replica/replica-input.ts';
 import type {
+  AbsentNodes,
   ClusterRecord,
   ControllerSeat,
   Coordinator,
@@ -76,6 +77,8 @@ export class ControllerDriver {
   #isReachable = true;
   #cluster: ClusterRecord;
   #nodes: RegisteredNodes = new Map();
+  /** The live nodes and the nodes that are down. */
+  #allNodes: AbsentNodes = new Map();
   #zones: Zones = new Map();
   #occupied: ControllerSeat | undefined;
   /**
@@ -135,8 +138,10 @@ export class ControllerDriver {
         return;
       case 'nodes':
         this.#nodes = event.nodes;
-        this.#zones = zonesOf([...event.nodes, ...(event.absent ?? [])]);
+        this.#allNodes = new Map([...event.nodes, ...(event.absent ?? [])]);
+        this.#zones = zonesOf(this.#allNodes);
         this.#seat?.controller.nodesRead(event.nodes, this.#zones, now);
+        this.#seat?.controller.drainsRead(this.#allNodes, now);
         return;
       case 'cluster':
         this.#cluster = event.cluster;
@@ -260,6 +265,7 @@ export class ControllerDriver {
     const controller = new Controller(`${incarnation}:${controllerEpoch}`, cluster, settings);
     this.#seat = { controller, controllerEpoch, isReady: false, asked: new Set() };
     controller.nodesRead(this.#nodes, this.#zones, this.#now);
+    controller.drainsRead(this.#allNodes, this.#now);
     for (let partition = 0; partition <= cluster.partitions; partition++) {
       coordinator.watch(partition);
     }

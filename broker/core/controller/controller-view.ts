@@ -11,10 +11,14 @@ export const controllerSettings = {
    * replicas are live. It is not zero, because the whole cluster may be starting.
    */
   urgentAfterMs: 10_000,
+  /** The wait for a down node in a move, while the partition has too few replicas on live nodes. */
+  redirectAfterMs: 60_000,
   /** Delay before the replicas of a draining node move. It is longer than a restart. */
   drainReplicasAfterMs: 60_000,
-  /** Limit of partitions whose replicas move at the same time. */
+  /** A move waits while this many moves of its own or a higher priority copy data. */
   movesMax: 4,
+  /** For this long after the last move, preferred leaders may change only to spread the topics. */
+  spreadLeadersMs: 60_000,
   /**
    * Leadership returns to the preferred replica this long after the last leader change. Each change
    * in a row doubles the wait.
@@ -107,9 +111,16 @@ export interface ControllerView {
   readonly lastSeen: ReadonlyMap<string, number>;
   /** Live node → when this controller first saw its process. */
   readonly liveSince: ReadonlyMap<string, number>;
+  /** Draining node, live or down → when this controller first saw the drain. */
   readonly drainingSince: ReadonlyMap<string, number>;
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly leadership: ReadonlyMap<number, LeaderChanges>;
+  /** Partition → when this controller first saw its latest move. */
+  readonly movingSince: ReadonlyMap<number, number>;
+  /** When this controller last saw a move end. Negative infinity if it has seen none. */
+  readonly movedAt: number;
+  /** Partition → when an operator last chose its leader. */
+  readonly chosenAt: ReadonlyMap<number, number>;
   /**
    * A unique id for this round of the controller's decisions. The ids of its proposals begin with
    * it.

@@ -9,7 +9,6 @@ import {
   type NodeReport,
 } from './controller-view.ts';
 import { decide } from './decide.ts';
-import { placedOf } from './wanted-replicas.ts';
 import type { Zones } from './zones.ts';
 
 /**
@@ -37,6 +36,9 @@ export class Controller {
     liveSince: new Map<string, number>(),
     drainingSince: new Map<string, number>(),
     leadership: new Map<number, LeaderChanges>(),
+    movingSince: new Map<number, number>(),
+    movedAt: Number.NEGATIVE_INFINITY,
+    chosenAt: new Map<number, number>(),
   };
   #nodes: ControllerView['nodes'] = new Map();
   #zones: Zones = new Map();
@@ -66,12 +68,27 @@ export class Controller {
       return;
     }
     this.#known.records.set(partition, versioned);
+
+    const wasMoving = known?.record.target !== undefined;
+    const isMoving = versioned.record.target !== undefined;
+    if (isMoving && !wasMoving) {
+      this.#known.movingSince.set(partition, now);
+    }
+    if (wasMoving && !isMoving) {
+      this.#known.movedAt = now;
+    }
+
     if (known === undefined || known.record.leaderEpoch === versioned.record.leaderEpoch) {
       return;
     }
     const before = this.#known.leadership.get(partition);
     const inARow = before !== undefined && now - before.at < disturbanceMs ? before.inARow + 1 : 0;
     this.#known.leadership.set(partition, { at: now, inARow });
+
+    // Only the controller and `cluster lead` change a leader.
+    if (!versioned.record.nonce.startsWith(`${this.#name}:`)) {
+      this.#known.chosenAt.set(partition, now);
+    }
   }
 
   clusterRead(cluster: ControllerView['cluster']): void {
@@ -84,13 +101,8 @@ export class Controller {
         this.#known.lastSeen.set(node, now);
       }
     }
-    for (const [node, { incarnation, isDraining }] of nodes) {
+    for (const [node, { incarnation }] of nodes) {
       this.#known.lastSeen.delete(node);
-      if (!isDraining) {
-        this.#known.drainingSince.delete(node);
-      } else if (!this.#known.drainingSince.has(node)) {
-        this.#known.drainingSince.set(node, now);
-      }
       if (this.#nodes.get(node)?.incarnation === incarnation) {
         continue;
       }
@@ -101,6 +113,13 @@ export class Controller {
     }
     this.#nodes = nodes;
     this.#zones = zones;
+  }
+
+  /** Remembers which nodes are draining. `nodes` has the live nodes and the nodes that are down. */
+  drainsRead(nodes: ReadonlyMap<string, { readonly isDraining: boolean }>, now: number): void {
+    const before = this.#known.drainingSince;
+    const draining = [...nodes.keys()].filter((node) => nodes.get(node)!.isDraining);
+    this.#known.drainingSince = new Map(draining.map((node) => [node, before.get(node) ?? now]));
   }
 
   reported(node: string, report: NodeReport): void {
@@ -129,7 +148,7 @@ export class Controller {
   /** Starts counting the downtime for nodes that were already down when this controller began. */
   #noticeMissing(now: number): void {
     for (const { record } of this.#known.records.values()) {
-      for (const node of placedOf(record)) {
+      for (const node of record.replicas) {
         if (!this.#nodes.has(node) && !this.#known.lastSeen.has(node)) {
           this.#known.lastSeen.set(node, now);
         }

@@ -16,11 +16,13 @@ import {
   needsLeader,
 } from './elect-leader.ts';
 import { beginMove, endMove } from './move-replicas.ts';
+import { liveMembersOf, MoveSlots } from './move-slots.ts';
 import { placeReplicas } from './place-replicas.ts';
+import { firstLeaders } from './prefer-leaders.ts';
 import { nodesAsSeen } from './suspicion.ts';
 import {
-  isSameList,
-  placedOf,
+  hasSameNodes,
+  placementOf,
   usableNodes,
   type WantedReplicas,
   wantedReplicas,
@@ -38,13 +40,13 @@ interface PartitionState {
 /**
  * Returns the leader and replica changes to propose now, at most one per partition. Repeated calls
  * converge on a leader for every partition, replicas on live nodes, and an even load
- * (docs/internals/replication.md, rules 5 to 7, 27 and 43).
+ * (docs/internals/replication.md, rules 5 to 7, 27, 43 and 53).
  */
 export function decide(view: ControllerView, now: number): Decision[] {
   const decisions = newPartitions(view);
   const wanted = wantedReplicas(view, now);
-  let moves = [...view.records.values()].filter(({ record }) => record.target !== undefined).length;
-  for (const [partition, versioned] of [...view.records].sort(([a], [b]) => a - b)) {
+  const slots = new MoveSlots(view);
+  for (const [partition, versioned] of weakestFirst(view)) {
     const nodes = nodesAsSeen(view, partition, versioned.record, now);
     const state = { partition, versioned, nodes, nonce: `${view.nonce}:${partition}` };
     if (mustWaitForReports(view, state, now)) {
@@ -53,20 +55,22 @@ export function decide(view: ControllerView, now: number): Decision[] {
     const decision =
       election(view, state) ??
       moveEnd(state) ??
-      move(state, wanted.get(partition), moves < view.settings.movesMax) ??
+      move(state, wanted.get(partition), slots) ??
       raiseMinInSync(view, state);
-    if (decision === undefined) {
-      continue;
+    if (decision !== undefined) {
+      decisions.push(decision);
     }
-    if (decision.proposal.record.target !== undefined && versioned.record.target === undefined) {
-      moves += 1;
-    }
-    decisions.push(decision);
   }
   if (decisions.length === 0 && !awaitsFirstReports(view, now)) {
     decisions.push(...preferredElections(view, now));
   }
   return decisions;
+}
+
+/** The records in the order in which they get slots for moves: the fewest live members first. */
+function weakestFirst(view: ControllerView): [number, VersionedRecord][] {
+  const members = ({ record }: VersionedRecord) => liveMembersOf(view, record).length;
+  return [...view.records].sort(([a, one], [b, other]) => members(one) - members(other) || a - b);
 }
 
 /**
@@ -82,18 +86,19 @@ function newPartitions(view: ControllerView): Decision[] {
   if (missing.length === 0 || nodes.length < minInSync) {
     return [];
   }
-  const current = new Map([...view.records].map(([id, { record }]) => [id, placedOf(record)]));
+  const current = placementOf(view);
   for (const id of missing) {
     current.set(id, []);
   }
   const placed = placeReplicas({ nodes, copies, partitions: current, zones: view.zones });
-  return missing.map((id) => decisionOf(id, 'creation', firstRecord(view, id, placed.get(id)!)));
+  const ordered = firstLeaders(placed, nodes);
+  return missing.map((id) => decisionOf(id, 'creation', firstRecord(view, id, ordered.get(id)!)));
 }
 
 function firstRecord(
   { nodes, cluster, nonce }: ControllerView,
   partition: number,
-  replicas: string[],
+  replicas: readonly string[],
 ): Proposal {
   const alive = replicas.map((node) => ({ node, incarnation: nodes.get(node)!.incarnation }));
   const record: PartitionRecord = {
@@ -180,19 +185,19 @@ function moveEnd({ partition, versioned, nodes, nonce }: PartitionState): Decisi
 function move(
   state: PartitionState,
   wanted: WantedReplicas | undefined,
-  mayBegin: boolean,
+  slots: MoveSlots,
 ): Decision | undefined {
   if (wanted === undefined) {
     return undefined;
   }
   const { partition, versioned, nonce } = state;
   const { record } = versioned;
-  if (record.target !== undefined) {
-    return wanted.reason === 'redirect'
-      ? decisionOf(partition, 'redirect', beginMove(versioned, wanted.replicas, nonce))
-      : undefined;
+  const isMoving = record.target !== undefined;
+  if (isMoving && wanted.reason !== 'redirect') {
+    return undefined;
   }
-  if (isSameList([...wanted.replicas].sort(), [...record.replicas].sort())) {
+
+  if (!isMoving && hasSameNodes(wanted.replicas, record.replicas)) {
     const proposal = {
       ...versioned,
       record: { ...record, replicas: wanted.replicas, nonce },
@@ -200,8 +205,10 @@ function move(
     };
     return decisionOf(partition, 'order', proposal);
   }
-  return mayBegin
-    ? decisionOf(partition, wanted.reason, beginMove(versioned, wanted.replicas, nonce))
+
+  const proposal = beginMove(versioned, wanted.replicas, nonce, wanted.standIn);
+  return slots.take(partition, proposal.record)
+    ? decisionOf(partition, wanted.reason, proposal)
     : undefined;
 }
 

@@ -4,12 +4,13 @@ import { isHealthy, type LiveNodes, leadBy } from './elect-leader.ts';
 
 /**
  * Proposes reassigning a partition to the `target` nodes. The old replicas stay until the new ones
- * are in sync.
+ * are in sync. A `standIn` gets a replica for the same time.
  */
 export function beginMove(
   { version, record }: VersionedRecord,
   target: readonly string[],
   nonce: string,
+  standIn?: string,
 ): Proposal {
   const isInSync = (name: string) => record.inSync.some(({ node }) => node === name);
   // Redirecting a running move drops the replicas that are neither in sync nor in the new target.
@@ -17,6 +18,9 @@ export function beginMove(
     record.target === undefined || isInSync(node) || target.includes(node);
   const kept = record.replicas.filter(isKept);
   const replicas = [...kept, ...target.filter((node) => !kept.includes(node))];
+  if (standIn !== undefined) {
+    replicas.push(standIn);
+  }
   return { version, record: { ...record, replicas, target: [...target], nonce }, alive: [] };
 }
 

@@ -32,11 +32,6 @@ function loadsOf(
   );
 }
 
-const leadsOf = (
-  nodes: readonly string[],
-  placed: ReadonlyMap<number, readonly string[]>,
-): number[] => nodes.map((node) => [...placed.values()].filter(([first]) => first === node).length);
-
 const spread = (numbers: readonly number[]) => Math.max(...numbers) - Math.min(...numbers);
 
 test('every partition has its copies on different nodes that are there, and no node has two more than another', () => {
@@ -95,16 +90,14 @@ test('where no replica is missing no more of them move than a level placement ne
   );
 });
 
-test('a fourth node gets a quarter of the leaders and replicas', () => {
+test('a fourth node gets a quarter of the replicas', () => {
   const born = placeReplicas({
     nodes: nodeNames(3),
     copies: 2,
     partitions: new Map(ids(24).map((id) => [id, []])),
   });
-  assert.equal(leadsOf(nodeNames(3), born), [8, 8, 8]);
   const grown = placeReplicas({ nodes: nodeNames(4), copies: 2, partitions: born });
   assert.equal(loadsOf(nodeNames(4), grown), [12, 12, 12, 12]);
-  assert.ok(spread(leadsOf(nodeNames(4), grown)) <= 1, `${leadsOf(nodeNames(4), grown)}`);
 });
 
 const ids = (count: number) => Array.from({ length: count }, (_, id) => id);

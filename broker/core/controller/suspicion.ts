@@ -63,7 +63,8 @@ function isApartFrom(
   return unreachable.size > 0 && isInMinority(peerGroups(node, nodes, zones), unreachable);
 }
 
-function mustNotLead(view: ControllerView, node: string, now: number): boolean {
+/** Whether a node is reported to have a wrong clock, a full disk, a slow store or a broken link. */
+export function mustNotLead(view: ControllerView, node: string, now: number): boolean {
   return freshReports(view, now, view.settings.mustNotLeadMs).some(
     ([from, report]) =>
       report.mustNotLead?.has(node) || (from === node && (report.isClockOff || report.isFull)),

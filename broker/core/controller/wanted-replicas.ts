@@ -1,15 +1,30 @@
 import { isMember, type PartitionRecord } from '../replica/partition-record.ts';
 import type { ControllerView, MoveReason } from './controller-view.ts';
-import { placeReplicas, takeSpare } from './place-replicas.ts';
+import { hasLostSource, lostNodesOf } from './lost-nodes.ts';
+import { lacksMembers, liveMembersOf, receiversOf, usableSourcesOf } from './move-slots.ts';
+import { NodeLoads } from './node-loads.ts';
+import { bestSpare, placeReplicas } from './place-replicas.ts';
+import { preferLeaders } from './prefer-leaders.ts';
+import { mustNotLead } from './suspicion.ts';
+
+/** The most moves of one plan. It limits the time of a round, and a later round continues. */
+const stepsMax = 100;
 
 export interface WantedReplicas {
   readonly replicas: readonly string[];
   readonly reason: MoveReason;
+  /** A node that gets a replica only until the move ends, in place of a lost source. */
+  readonly standIn?: string;
 }
 
 /** The nodes that will hold a partition's replicas once any running reassignment is done. */
 export const placedOf = ({ target, replicas }: PartitionRecord): readonly string[] =>
   target ?? replicas;
+
+/** Partition → its nodes once all running moves are done. */
+export function placementOf({ records }: ControllerView): Map<number, readonly string[]> {
+  return new Map([...records].map(([id, { record }]) => [id, placedOf(record)]));
+}
 
 /**
  * Returns the new replica list of each partition that should change. Repairs come first: missing
@@ -21,24 +36,42 @@ export function wantedReplicas(view: ControllerView, now: number): Map<number, W
   if (repaired.size > 0 || !isWhole(view)) {
     return repaired;
   }
-  const partitions = new Map([...view.records].map(([id, { record }]) => [id, placedOf(record)]));
-  const { leadership, zones, mayMoveForZones } = view;
-  const { copies } = view.cluster;
-  const placed = placeReplicas({
-    nodes: usableNodes(view),
-    copies,
-    partitions,
-    leadership,
-    zones,
-    mayMoveForZones,
-  });
-  const changed = [...placed].filter(
-    ([id, replicas]) => !isSameList(replicas, partitions.get(id)!),
-  );
-  return new Map(changed.map(([id, replicas]) => [id, { replicas, reason: 'balance' }]));
+  return balancing(view, now);
 }
 
-export function isSameList(a: readonly string[], b: readonly string[]): boolean {
+/** Balances the replicas first, and then the preferred leaders, which each move may change. */
+function balancing(view: ControllerView, now: number): Map<number, WantedReplicas> {
+  const { zones, mayMoveForZones, chosenAt } = view;
+  const { copies } = view.cluster;
+  const nodes = usableNodes(view);
+  const partitions = placementOf(view);
+  const changesTo = (
+    placed: ReadonlyMap<number, readonly string[]>,
+  ): Map<number, WantedReplicas> => {
+    const changed = [...placed].filter(([id, list]) => !isSameList(list, partitions.get(id)!));
+    return new Map(changed.map(([id, replicas]) => [id, { replicas, reason: 'balance' }]));
+  };
+
+  const placed = placeReplicas({ nodes, copies, partitions, zones, mayMoveForZones, stepsMax });
+  const moves = changesTo(placed);
+  if (moves.size > 0) {
+    return moves;
+  }
+
+  const maySpread = haveMovesJustEnded(view, now);
+  return changesTo(preferLeaders({ nodes, partitions: placed, chosenAt, maySpread }));
+}
+
+function haveMovesJustEnded({ records, movedAt, settings }: ControllerView, now: number): boolean {
+  const isMoving = [...records.values()].some(({ record }) => record.target !== undefined);
+  return !isMoving && now - movedAt < settings.spreadLeadersMs;
+}
+
+export function hasSameNodes(a: readonly string[], b: readonly string[]): boolean {
+  return isSameList(a.toSorted(), b.toSorted());
+}
+
+function isSameList(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((node, index) => node === b[index]);
 }
 
@@ -48,56 +81,70 @@ export function usableNodes({ nodes }: ControllerView): string[] {
 }
 
 function repairs(view: ControllerView, now: number): Map<number, WantedReplicas> {
-  const loads = new Map(usableNodes(view).map((node) => [node, 0]));
-  for (const { record } of view.records.values()) {
-    for (const node of placedOf(record)) {
-      if (loads.has(node)) {
-        loads.set(node, loads.get(node)! + 1);
-      }
-    }
-  }
+  const loads = new NodeLoads(usableNodes(view), placementOf(view));
+  const delaying = delayingNodes(view, now);
   const wanted = new Map<number, WantedReplicas>();
+
   for (const [partition, { record }] of [...view.records].sort(([a], [b]) => a - b)) {
-    const replicas = repaired(view, record, loads, now);
+    // Keeping a source cancels the move. But a missing replica must not depend on a running copy,
+    // which may be stuck.
+    const sources = usableSourcesOf(view, record);
+    const needsOwnCopy = receiversOf(view, record).length > 0 && lacksMembers(view, record);
+    const takeSpare: TakeSpare = (staying) => {
+      const source = needsOwnCopy ? undefined : sources.find((node) => !staying.includes(node));
+      const avoided = [...delaying, ...sources];
+      const node = source ?? bestSpare(partition, staying, loads, view.zones, avoided);
+      if (node !== undefined) {
+        loads.add(partition, node);
+      }
+      return node;
+    };
+
+    const replicas = repaired(view, record, lostNodesOf(view, record, now), takeSpare);
     const reason = record.target === undefined ? 'repair' : 'redirect';
     if (!isSameList(replicas, placedOf(record))) {
       wanted.set(partition, { replicas, reason });
+    } else if (needsOwnCopy && sources.length === 0 && hasLostSource(view, partition, now)) {
+      const standIn = takeSpare(replicas);
+      if (standIn !== undefined) {
+        wanted.set(partition, { replicas, reason, standIn });
+      }
     }
   }
   return wanted;
 }
 
-/**
- * Returns a partition's replica list with lost and missing replicas placed on spare nodes. Updates
- * `loads`.
- */
+/** The nodes that could delay a repair: they are unhealthy, or busy with a move that only balances. */
+function delayingNodes(view: ControllerView, now: number): string[] {
+  const unhealthy = usableNodes(view).filter((node) => mustNotLead(view, node, now));
+  const busy = [...view.records.values()]
+    .filter(({ record }) => usableSourcesOf(view, record).length > 0)
+    .flatMap(({ record }) => receiversOf(view, record));
+  return [...unhealthy, ...busy];
+}
+
+/** Picks the node for one more replica beside the `staying` ones. Undefined if there is none. */
+type TakeSpare = (staying: readonly string[]) => string | undefined;
+
+/** Returns a partition's replica list with `lost` and missing replicas placed on spare nodes. */
 function repaired(
   view: ControllerView,
   record: PartitionRecord,
-  loads: Map<string, number>,
-  now: number,
+  lost: readonly string[],
+  takeSpare: TakeSpare,
 ): readonly string[] {
+  const { copies } = view.cluster;
   const replicas = [...placedOf(record)];
-  const live = record.inSync.filter(
-    ({ node, storageId }) => view.nodes.get(node)?.storageId === storageId,
-  );
-  const isUrgent =
-    live.length < record.minInSync && replicas.some((node) => isMissed(view, node, now));
-  const mustGo = (node: string) => isLost(view, node, isUrgent, now);
-  const takeAnother = () => {
-    const staying = replicas.filter((node) => !mustGo(node));
-    return takeSpare(staying, loads, view.zones);
-  };
-  for (const [place, node] of replicas.entries()) {
-    if (mustGo(node)) {
-      replicas[place] = takeAnother() ?? node;
-    }
+  const mustGo = (node: string) => lost.includes(node);
+  const takeAnother = () => takeSpare(replicas.filter((node) => !mustGo(node)));
+
+  for (const node of lost) {
+    replicas[replicas.indexOf(node)] = takeAnother() ?? node;
   }
-  const lost = replicas.filter(mustGo);
-  for (const node of lost.slice(0, Math.max(0, replicas.length - view.cluster.copies))) {
+  for (const node of replicas.filter(mustGo).slice(0, Math.max(0, replicas.length - copies))) {
     replicas.splice(replicas.indexOf(node), 1);
   }
-  while (replicas.length < view.cluster.copies) {
+  while (replicas.length < copies) {
     const other = takeAnother();
     if (other === undefined) {
       break;
@@ -107,40 +154,13 @@ function repaired(
   if (record.target === undefined) {
     return replicas;
   }
+
   // A reassignment can finish only if its target has no failed node. Live in-sync replicas fill the
-  // gaps.
+  // gaps, even on a draining node.
   const kept = replicas.filter((node) => view.nodes.has(node) || !mustGo(node));
-  const spare = live.map(({ node }) => node).filter((node) => !kept.includes(node));
-  kept.push(...spare.slice(0, Math.max(0, record.minInSync - kept.length)));
+  const spare = liveMembersOf(view, record).filter((node) => !kept.includes(node));
+  kept.push(...spare.slice(0, Math.max(0, copies - kept.length)));
   return kept.length >= record.minInSync ? kept : replicas;
-}
-
-/**
- * Whether a node is down or draining for so long that its replicas must be replaced. With
- * `isUrgent` (too few live replicas) any downtime is enough: a single new replica would leave no
- * margin for another failure.
- */
-function isLost(view: ControllerView, node: string, isUrgent: boolean, now: number): boolean {
-  const live = view.nodes.get(node);
-  if (live === undefined) {
-    return isUrgent || goneFor(view, node, now) >= view.settings.reReplicateAfterMs;
-  }
-  return (
-    live.isDraining &&
-    now - (view.drainingSince.get(node) ?? now) >= view.settings.drainReplicasAfterMs
-  );
-}
-
-/**
- * Whether a node has been down long enough to be replaced in a partition with too few live
- * replicas.
- */
-function isMissed(view: ControllerView, node: string, now: number): boolean {
-  return !view.nodes.has(node) && goneFor(view, node, now) >= view.settings.urgentAfterMs;
-}
-
-function goneFor({ lastSeen }: ControllerView, node: string, now: number): number {
-  return now - (lastSeen.get(node) ?? now);
 }
 
 /**

@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { zonesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { placeReplicas } from './place-replicas.ts';
-import { bornWorld, cluster, minute, names, World } from './test/world.ts';
+import { bornWorld, cluster, copiesMadeBy, minute, names, World } from './test/world.ts';
 import { isInMinority, peerGroups, type Zones } from './zones.ts';
 
 /** Gives n1, n2 and so on the zones in `letters`. A dash is a node without a zone. */
@@ -75,18 +75,6 @@ function zonedWorld(letters: string, of = { ...cluster, partitions: 11 }): World
   giveZones(world, letters);
   world.settle();
   return world;
-}
-
-/** Runs `work`, and lists each replica that it has begun to make, as `partition node`. */
-function copiesMadeBy(world: World, work: () => void): string[] {
-  const placed = new Map([...world.records].map(([id, { record }]) => [id, record.replicas]));
-  world.decided.length = 0;
-  work();
-  return world.decided.flatMap(({ partition, proposal: { record } }) => {
-    const added = record.replicas.filter((node) => !placed.get(partition)!.includes(node));
-    placed.set(partition, record.replicas);
-    return added.map((node) => `${partition} ${node}`);
-  });
 }
 
 test('from any placement, each partition is spread over the zones as far as possible, and then stays', () => {

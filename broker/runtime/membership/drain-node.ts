@@ -50,8 +50,8 @@ export async function setDraining(
 
 /**
  * Removes a node that is down from the partitions that do not need it
- * (docs/internals/replication.md, rule 27). The controller then places their copies on other nodes,
- * if there are any.
+ * (docs/internals/replication.md, rule 27), even if no other node can take its replicas. The
+ * controller replaces the node everywhere else, and cancels the moves to it.
  */
 async function dropReplicas(
   node: string,
@@ -59,7 +59,7 @@ async function dropReplicas(
 ): Promise<void> {
   const isNeedless = ({ replicas, inSync, target }: PartitionRecord) =>
     replicas.includes(node) &&
-    target === undefined &&
+    !target?.includes(node) &&
     inSync.every((member) => member.node !== node);
   const drop = ([partition, { version, record }]: [number, VersionedRecord]) => {
     const replicas = record.replicas.filter((other) => other !== node);

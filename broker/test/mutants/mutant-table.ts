@@ -4,6 +4,7 @@ import { diagnosisMutants } from './diagnosis-mutants.ts';
 import { featureMutants } from './feature-mutants.ts';
 import { goingBackMutants } from './going-back-mutants.ts';
 import type { Mutant } from './mutant.ts';
+import { placementMutants } from './placement-mutants.ts';
 import { postponingMutants } from './postponing-mutants.ts';
 
 /**
@@ -279,6 +280,7 @@ export const mutants: readonly Mutant[] = [
   ...featureMutants,
   ...goingBackMutants,
   ...diagnosisMutants,
+  ...placementMutants,
   ...postponingMutants,
   ...clockMutants,
   ...deletionMutants,

@@ -19,6 +19,8 @@ export const cluster = { partitions: 5, copies: 3, minInSync: 2 };
 /** A model of nodes and records to which a controller's decisions are applied. */
 export class World {
   readonly nodes = new Map<string, Node>();
+  /** The nodes that are down and draining. */
+  readonly drained = new Set<string>();
   readonly records = new Map<number, VersionedRecord>();
   readonly decided: Decision[] = [];
   readonly zones = new Map<string, string>();
@@ -42,9 +44,9 @@ export class World {
     });
   }
 
-  /** Replaces the controller with one that remembers nothing. */
-  newController(): void {
-    this.#controller = new Controller(`seat at ${this.now}`, this.#cluster);
+  /** Replaces the controller with one that remembers nothing. `Type` may be an older release's. */
+  newController(Type = Controller): void {
+    this.#controller = new Type(`seat at ${this.now}`, this.#cluster);
   }
 
   /** Changes the copies as `cluster settings` does. */
@@ -65,6 +67,11 @@ export class World {
 
   decide(): Decision[] {
     this.#controller.nodesRead(new Map(this.nodes), new Map(this.zones), this.now);
+    const down = [...this.drained].map((node) => [node, { isDraining: true }] as const);
+    this.#controller.drainsRead(
+      new Map<string, Pick<Node, 'isDraining'>>([...down, ...this.nodes]),
+      this.now,
+    );
     for (const [partition, versioned] of this.records) {
       this.#controller.recordRead(partition, versioned, this.now);
     }
@@ -100,8 +107,8 @@ export class World {
     }
   }
 
-  /** Updates the in-sync sets as healthy leaders would. */
-  catchUp(): void {
+  /** Updates the in-sync sets as healthy leaders would. The `stuck` nodes join no set. */
+  catchUp(...stuck: string[]): void {
     for (const [partition, { version, record }] of this.records) {
       if (
         record.leader === undefined ||
@@ -111,7 +118,8 @@ export class World {
       }
       const live = record.replicas.flatMap((node) => {
         const storageId = this.nodes.get(node)?.storageId;
-        return storageId === undefined ? [] : [{ node, storageId }];
+        const isStuck = stuck.includes(node) && record.inSync.every((one) => one.node !== node);
+        return storageId === undefined || isStuck ? [] : [{ node, storageId }];
       });
       const gone = record.inSync.filter((member) => !isMember(live, member));
       const inSync = [...live, ...gone.slice(0, Math.max(0, record.minInSync - live.length))];
@@ -190,3 +198,15 @@ export const bornWorld = (nodes: readonly string[], of = cluster): World => {
   world.settle(0);
   return world;
 };
+
+/** Runs `work`, and lists each replica that it has begun to make, as `partition node`. */
+export function copiesMadeBy(world: World, work: () => void): string[] {
+  const placed = new Map([...world.records].map(([id, { record }]) => [id, record.replicas]));
+  world.decided.length = 0;
+  work();
+  return world.decided.flatMap(({ partition, proposal: { record } }) => {
+    const added = record.replicas.filter((node) => !placed.get(partition)!.includes(node));
+    placed.set(partition, record.replicas);
+    return added.map((node) => `${partition} ${node}`);
+  });
+}

@@ -1,0 +1,81 @@
+// Runs the controller of 0.6.0 in turns with today's (docs/internals/replication.md, rule 54).
+import { join } from 'node:path';
+import * as fc from 'fast-check';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { Controller } from '../../core/controller/controller.ts';
+import {
+  assertSpreadAsFounded,
+  grownWorld,
+  startNodes,
+} from '../../core/controller/test/growth.ts';
+import { minute, type World } from '../../core/controller/test/world.ts';
+import { unpackRelease } from './releases.ts';
+
+const released: { Controller: typeof Controller } = await import(
+  join(unpackRelease('3654ef45').dist, 'broker/core/controller/controller.js')
+);
+
+class OldController extends released.Controller {
+  /** 0.6.0 reads only the drains of live nodes, in `nodesRead`. */
+  override drainsRead(): void {}
+}
+
+const growths = fc.record({
+  sizes: fc.subarray([1, 2, 3, 4, 5, 6, 9], { minLength: 1, maxLength: 3 }),
+  zones: fc.constantFrom(0, 2, 3),
+  partitions: fc.constantFrom(7, 32),
+});
+
+function assertAtRest(world: World, Type: typeof Controller): void {
+  world.newController(Type);
+  assert.equal([...world.reasons(), ...world.reasons(20 * minute)], []);
+}
+
+test('a rolling upgrade from 0.6.0 changes no replica and no preferred leader', () => {
+  const property = fc.property(growths, (growth) => {
+    const world = grownWorld(growth, OldController);
+    const placement = () => [...world.records.values()].map(({ record }) => record.replicas);
+    const before = placement();
+
+    assertAtRest(world, Controller);
+    for (const node of world.nodes.keys()) {
+      world.live(node, { incarnation: `${node}-2` });
+      world.settle(10_000);
+    }
+    assert.equal(placement(), before);
+  });
+  fc.assert(property, { numRuns: 10 });
+});
+
+test('old and new controllers that take turns during a growth come to rest', () => {
+  const property = fc.property(growths, fc.integer({ min: 1, max: 4 }), (growth, rounds) => {
+    const world = grownWorld(growth, OldController);
+    startNodes(world, world.nodes.size + 2, growth.zones);
+
+    for (let turn = 0; turn < 60 / rounds; turn++) {
+      world.newController(turn % 2 === 0 ? Controller : OldController);
+      for (let round = 0; round < rounds; round++) {
+        world.catchUp();
+        world.round(10_000);
+      }
+    }
+    world.settle();
+
+    assertAtRest(world, OldController);
+    assertAtRest(world, Controller);
+  });
+  fc.assert(property, { numRuns: 8 });
+});
+
+test('a cluster that 0.6.0 founded spreads each topic when it grows', () => {
+  for (const size of [4, 5, 6, 9]) {
+    const world = grownWorld({ sizes: [3] }, OldController);
+    world.newController();
+    startNodes(world, size);
+    world.settle();
+    assertSpreadAsFounded(world, grownWorld({ sizes: [size] }));
+  }
+});
+
+test.run();

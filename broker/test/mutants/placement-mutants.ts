@@ -1,0 +1,29 @@
+import type { Mutant } from './mutant.ts';
+
+/** Bugs in the controller's choice and order of moves. */
+export const placementMutants: readonly Mutant[] = [
+  {
+    name: 'placement: a move waits for a dead node that is drained',
+    find: 'if (view.drainingSince.has(node)) { return 0; }',
+    replace: '',
+    killer: { test: 'scenarios/dead-target.test' },
+  },
+  {
+    name: 'placement: a repair waits for moves that only balance',
+    find: '(other) => other >= priority',
+    replace: '() => true',
+    killer: { test: 'controller/move-slots.test' },
+  },
+  {
+    name: 'placement: growth moves consecutive partitions',
+    find: '-loads.gain(partition, from, to)',
+    replace: 'partition',
+    killer: { test: 'controller/node-loads.test' },
+  },
+  {
+    name: 'placement: an upgrade changes preferred leaders',
+    find: 'const maySpread = haveMovesJustEnded(view, now);',
+    replace: 'const maySpread = true;',
+    killer: { test: 'compat/old-controller.test' },
+  },
+];

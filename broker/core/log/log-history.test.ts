@@ -99,4 +99,14 @@ test('a date in the future does not hold back the entries after the clock was se
   assert.is(history.dueTrim(start + 2 * hour)?.offset, 2);
 });
 
+test('a history that is kept far beyond its limit has few trim points, and still knows its sizes', () => {
+  const history = createHistory(100_000);
+  for (let offset = 0; offset < 100_000; offset++) {
+    history.add(offset, 1_000, start);
+  }
+
+  assert.ok(history.pointsAt(100_000).length < 4_000);
+  assert.is(history.bytesFrom(90_001), 9_999_000);
+});
+
 test.run();

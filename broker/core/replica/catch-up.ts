@@ -28,6 +28,10 @@ export class CatchUp {
   #gainedAt: number;
   /** The time at which the leader gives up. Undefined until the follower begins to copy. */
   #keptUntil: number | undefined;
+  /** The last time at which the follower fetched a snapshot or answered. */
+  #copiedAt = Number.NEGATIVE_INFINITY;
+  /** Whether the follower has copied the log since its last snapshot. */
+  #hasStreamed = false;
   #endedSnapshots = 0;
   #nextSnapshotAt = Number.NEGATIVE_INFINITY;
 
@@ -84,6 +88,7 @@ export class CatchUp {
     }
 
     this.#snapshot = snapshot;
+    this.#hasStreamed = false;
     this.#startBytes = undefined;
     this.#moveTo(snapshot.stage === 'failed' ? undefined : snapshot.end);
 
@@ -111,16 +116,17 @@ export class CatchUp {
   streams(position: number): void {
     this.#moveTo(position);
 
-    if (this.#keptUntil === undefined) {
-      this.#beginStage();
-    } else {
+    if (this.#hasStreamed && this.#keptUntil !== undefined) {
       this.#measure();
+    } else {
+      this.#beginStage();
     }
+    this.#hasStreamed = true;
   }
 
   /** Notes that the follower does not copy the log: it is down, or busy with a snapshot. */
   waits(): void {
-    const { now, log } = this.#context;
+    const { now, log, settings } = this.#context;
     if (this.isFetching) {
       return;
     }
@@ -128,9 +134,9 @@ export class CatchUp {
       this.#position = undefined;
     }
 
-    // A follower that returns gains as soon as it gets closer than it was at its return.
-    this.#lowestBytes = this.#distance;
-    if (this.#keptUntil !== undefined && now >= this.#keptUntil) {
+    // A follower that returns after a long time starts anew. Short silences must not do that, or a
+    // slow link would hold the history for ever.
+    if (now - this.#copiedAt >= settings.catchUpStallMs) {
       this.#keptUntil = undefined;
     }
   }
@@ -151,6 +157,7 @@ export class CatchUp {
   #moveTo(position: number | undefined): void {
     const { span } = this.#context.log;
     this.#position = position;
+    this.#copiedAt = this.#context.now;
     if (position !== undefined) {
       this.#startBytes ??= span.totalBytes - span.bytesFrom(position);
     }

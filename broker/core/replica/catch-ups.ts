@@ -55,17 +55,17 @@ export class CatchUps {
   }
 
   fetched(node: string, snapshot: SnapshotProgress): void {
-    this.#catchUpOf(node).fetched(snapshot);
+    if (this.#isCatchingUp(node)) {
+      this.#catchUpOf(node).fetched(snapshot);
+    }
   }
 
   /** Reads the followers' positions, and forgets the followers that have joined or moved away. */
   update(): void {
-    const assigned = this.#assigned;
     const streaming = this.#followers.all.map(({ node }) => node);
 
-    for (const node of new Set([...assigned, ...streaming, ...this.#byNode.keys()])) {
-      const isFollower = this.#context.self.isObserver || assigned.includes(node);
-      if (isFollower && !this.#isMember(node)) {
+    for (const node of new Set([...this.#assigned, ...streaming, ...this.#byNode.keys()])) {
+      if (this.#isCatchingUp(node)) {
         this.#updateFollower(node);
       } else {
         this.#byNode.delete(node);
@@ -85,6 +85,11 @@ export class CatchUps {
     } else {
       this.#catchUpOf(node).streams(peer.acked);
     }
+  }
+
+  #isCatchingUp(node: string): boolean {
+    const isFollower = this.#context.self.isObserver || this.#assigned.includes(node);
+    return isFollower && !this.#isMember(node);
   }
 
   /** Whether a node is in the in-sync set with its current store. */

@@ -32,11 +32,13 @@ export class Leading {
   #coordinatorBackAt = Number.NEGATIVE_INFINITY;
   #refusedAt = Number.NEGATIVE_INFINITY;
   #proposals = 0;
-  /**
-   * The slow followers that the in-sync set needs. Commits wait for them even before they are
-   * members. Otherwise the commit position would stay ahead of them, and they could never join.
-   */
+  /** The slow followers that the in-sync set needs. */
   #neededSlow: readonly Member[] = [];
+  /**
+   * The followers for which commits wait even before they are members. Otherwise the commit position
+   * would stay ahead of them under steady traffic, and they could never join.
+   */
+  #awaited: readonly Member[] = [];
 
   constructor(context: ReplicaContext, versioned: VersionedRecord) {
     this.#context = context;
@@ -224,7 +226,7 @@ export class Leading {
     for (const member of maximal) {
       committed = Math.min(committed, this.#durableEndOf(member));
     }
-    for (const follower of this.#neededSlow) {
+    for (const follower of this.#awaited) {
       committed = Math.min(committed, this.#durableEndOf(follower));
     }
 
@@ -272,7 +274,7 @@ export class Leading {
   }
 
   #changeInSync(): void {
-    this.#findNeededSlow();
+    this.#findAwaited();
     if (this.view.isProposing || !this.#isCoordinatorReachable) {
       return;
     }
@@ -322,10 +324,31 @@ export class Leading {
     this.#context.emit({ type: 'propose', proposal });
   }
 
-  #findNeededSlow(): void {
+  #findAwaited(): void {
+    const hasWaited = this.#awaited.length > 0;
+
+    // Without the coordinator nobody can join, so commits must not wait for that.
+    const mayJoin = this.#isCoordinatorReachable;
+    const close = this.followers.all.filter((peer) => mayJoin && this.#isAboutToJoin(peer));
+    this.#neededSlow = mayJoin ? this.#findNeededSlow() : [];
+    this.#awaited = [...this.#neededSlow, ...close];
+
+    if (hasWaited) {
+      this.advance();
+    }
+  }
+
+  #isAboutToJoin(peer: FollowerState): boolean {
+    if (isMember(this.view.record.inSync, peer) || this.#context.slowNodes.has(peer.node)) {
+      return false;
+    }
+    return this.#isFollowing(peer) && this.followers.isClose(peer);
+  }
+
+  #findNeededSlow(): readonly Member[] {
     const { self, slowNodes, slowestNodes } = this.#context;
-    if (slowNodes.size === 0 && this.#neededSlow.length === 0) {
-      return;
+    if (slowNodes.size === 0) {
+      return [];
     }
 
     const { record } = this.view;
@@ -337,11 +360,7 @@ export class Leading {
 
     const fast = working.filter((member) => !isSlow(member));
     const slow = unionOfMembers(working, following).filter(isSlow);
-    const needed = neededAmongSlow(record, fast, slow, slowestNodes);
-
-    // Without the coordinator nobody can join, so commits must not wait for that.
-    this.#neededSlow = this.#isCoordinatorReachable ? needed : [];
-    this.advance();
+    return neededAmongSlow(record, fast, slow, slowestNodes);
   }
 
   /** Whether a follower is one of the partition's replicas, and keeps up with the leader. */

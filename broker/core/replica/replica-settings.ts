@@ -24,8 +24,8 @@ export const replicaSettings = {
   stuckMs: 6_000,
   /** How long a follower waits for the leader's answer before it repeats its handshake. */
   helloMs: 500,
-  /** The longest lag of a follower that counts as caught up. */
-  closeMs: 600,
+  /** The lag from which commits wait for a follower, so that it can join the in-sync set. */
+  closeMs: 1_000,
   /** How long a leader keeps entries for a follower whose remaining bytes do not fall. */
   catchUpStallMs: 300_000,
   /** The most unacknowledged bytes in flight to one follower. */

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { contents, maintenance, makeHistory } from '../test/pruned-history.ts';
@@ -91,6 +92,32 @@ test('an interrupted snapshot leaves the partition empty, and a later one is ins
         ]);
       }
       assert.equal(await take(Number.POSITIVE_INFINITY), whole);
+    },
+    { maintenance },
+  ));
+
+test('a snapshot stops the pruning of its own partition only, and fails when it is not read for 20 s', () =>
+  withRuntime(
+    async (rig) => {
+      const pass = async (seconds: number) => {
+        for (let second = 0; second < seconds; second++) {
+          rig.clock.tick(1_000);
+          await new Promise(setImmediate);
+        }
+      };
+      const partition = partitionOfQueue('a', rig.runtime.cluster.partitions);
+      const { log } = rig.runtime.runner(partition)!;
+      const chunks = rig.runtime.snapshot(partition);
+      await chunks.next();
+
+      await makeHistory(rig);
+      await pass(11);
+      assert.is(log.floor, 0);
+      assert.ok(rig.runtime.queueRunners.some((other) => other.log.floor > 0));
+
+      await pass(11);
+      assert.ok(log.floor > 0);
+      assert.is(await chunks.next().catch((error) => error.code), 'timed_out');
     },
     { maintenance },
   ));

@@ -1,3 +1,4 @@
+import { catchUpMutants } from './catch-up-mutants.ts';
 import { clockMutants } from './clock-mutants.ts';
 import { deletionMutants } from './deletion-mutants.ts';
 import { diagnosisMutants } from './diagnosis-mutants.ts';
@@ -284,4 +285,5 @@ export const mutants: readonly Mutant[] = [
   ...postponingMutants,
   ...clockMutants,
   ...deletionMutants,
+  ...catchUpMutants,
 ];

@@ -1,3 +1,4 @@
+import { sumOf } from '../../../proto/sum.ts';
 import {
   type PeerAnswer,
   type PeerCall,
@@ -7,12 +8,14 @@ import {
   type PeerVitals,
 } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { bytesOf } from '../../core/log/row-batch.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { Vitals } from '../../replication/frame-codec.ts';
 import { peerSettings } from '../../replication/peer-settings.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
 import { copyOf } from '../rig/copy-of.ts';
+import { LinkSpeeds } from './link-speeds.ts';
 import type { ProcessTime } from './process-time.ts';
 import type { Random } from './random.ts';
 
@@ -57,6 +60,7 @@ export class ModelPeerNetwork {
   readonly #sockets = new Map<string, Socket>();
   /** The nodes that refuse calls, while their replication streams go on. */
   readonly closedPorts = new Set<string>();
+  readonly speeds = new LinkSpeeds();
   isHealed = false;
 
   constructor(
@@ -106,7 +110,7 @@ export class ModelPeerNetwork {
       },
       send: (to, partition, message) => {
         if (mine()?.known.has(to)) {
-          this.streams.send(node, to, { partition, message: copyOf(message), history: history() });
+          this.#send(caller, to, { partition, message: copyOf(message), history: history() });
         }
       },
       call: (to, call, signal) => this.#call(caller, to, copyOf(call), signal),
@@ -128,6 +132,18 @@ export class ModelPeerNetwork {
           controller.abort();
         }
       }
+    }
+  }
+
+  #send({ node, process }: Caller, to: string, sent: StreamMessage): void {
+    const { message } = sent;
+    const bytes = message.type === 'append' ? sumOf(message.append.batches, bytesOf) : 0;
+    const delayMs = this.speeds.delayMs(to, bytes, process.now);
+
+    if (delayMs === 0) {
+      this.streams.send(node, to, sent);
+    } else {
+      process.plan(delayMs, () => this.streams.send(node, to, sent));
     }
   }
 
@@ -263,6 +279,13 @@ export class ModelPeerNetwork {
         const result = await this.#exchange(caller, from, next);
         if (result.done) {
           return;
+        }
+
+        const rows = result.value.type === 'rows' ? result.value.rows : [];
+        const bytes = sumOf(rows, (row) => row.bytes.length);
+        const delayMs = this.speeds.delayMs(caller.node, bytes, caller.process.now);
+        if (delayMs > 0) {
+          await new Promise<void>((resolve) => caller.process.plan(delayMs, resolve));
         }
         yield result.value;
       }

@@ -31,6 +31,7 @@ import {
   wrongClockMsOf,
 } from './machine-clocks.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
+import { forMovesUnderLoad, movesUnderLoad, moveUnderLoad } from './moves-under-load.ts';
 import { NaiveCatalog } from './naive-catalog.ts';
 import { NaivePartition } from './naive-partition.ts';
 import { NaiveRights } from './naive-rights.ts';
@@ -89,6 +90,7 @@ export class Simulation {
   mayDistrust = false;
   /** Whether slow disks are the only fault, so that no replica has a reason to come and go. */
   hasOnlySlowDisks: boolean;
+  readonly #movesUnderLoad: boolean;
   #restartsNodes = true;
   #isEnding = false;
   #steps = 0;
@@ -96,11 +98,12 @@ export class Simulation {
   constructor(seed: number, options: SimulationOptions = {}) {
     const {
       cluster = false,
-      change = (drawn) => drawn,
+      change = (drawn) => (this.#movesUnderLoad ? forMovesUnderLoad(drawn) : drawn),
       traceLines = 400,
       hear = () => {},
     } = options;
     this.#seed = seed;
+    this.#movesUnderLoad = movesUnderLoad(seed, options);
     this.#hear = hear;
     this.#trace = new Trace(traceLines);
     this.#random = new Random(seed);
@@ -329,6 +332,9 @@ export class Simulation {
         (error) =>
           this.ledger.report('unexpected error', `${participant.name}: ${error?.stack ?? error}`),
       );
+    }
+    if (this.#movesUnderLoad) {
+      await moveUnderLoad(this, new Random(this.#seed + 52));
     }
     for (const node of this.nodes.values()) {
       this.#keepRunning(node);

@@ -52,6 +52,9 @@ export interface Participant {
   run(): Promise<void>;
 }
 
+/** The queue that has the backlog while replicas move. The random clients leave it alone. */
+export const busyQueueName = 'busy';
+
 /** Time for which a node may keep working on a call whose answer was lost. */
 export const lostCallMs = 10_000;
 

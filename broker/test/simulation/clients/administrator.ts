@@ -1,6 +1,13 @@
 import type { GroupOptions } from '../../../../proto/options.ts';
 import type { Random } from '../random.ts';
-import { attempt, type Habits, type Participant, pause, type World } from '../world.ts';
+import {
+  attempt,
+  busyQueueName,
+  type Habits,
+  type Participant,
+  pause,
+  type World,
+} from '../world.ts';
 import { deadTargets } from './aims.ts';
 import { GroupChores } from './group-chores.ts';
 import { queueKind } from './group-kind.ts';
@@ -162,7 +169,7 @@ export class Administrator implements Participant {
   async #list(): Promise<void> {
     const { actor, ledger } = this.#world;
     const random = this.#random;
-    const names = [...this.#world.queues.names, ...deadTargets];
+    const names = [...this.#world.queues.names, ...deadTargets, busyQueueName];
     const forever = new AbortController().signal;
     await this.#attempt('lists', [], async (router) => {
       const { items } = await router.listQueues(actor, { sort: 'name', order: 'asc', limit: 10 });

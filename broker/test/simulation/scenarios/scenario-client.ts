@@ -5,9 +5,9 @@ import type {
   SettleResult,
 } from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router.ts';
+import type { AuditedCluster } from '../checks/audited.ts';
 import { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
-import type { Simulation } from '../simulation.ts';
 import { AnswerLost, codeOf } from '../world.ts';
 
 /** Wait time of a receive, and duration of its leases. */
@@ -35,7 +35,7 @@ interface Held {
 
 /** State that the clients of a scenario share. */
 export interface SharedState {
-  readonly simulation: Simulation;
+  readonly simulation: AuditedCluster;
   /** Queue → how many messages were composed for it. */
   readonly composed: Map<string, number>;
   tell(line: string): void;
@@ -45,6 +45,8 @@ export interface SharedState {
  * A client that a scenario drives. It writes each answer to the trace and passes it to the ledger.
  */
 export class ScenarioClient {
+  /** Shorter payloads are padded to this size. */
+  payloadBytes = 0;
   readonly #name: string;
   readonly #story: SharedState;
   readonly #random = new Random(1);
@@ -79,7 +81,7 @@ export class ScenarioClient {
     for (let sent = 0; sent < count; sent++) {
       const batch = this.#compose(1, queue, false);
       said.push(...(await this.#answersOf(batch, node)));
-      await this.#story.simulation.time.wait(20);
+      await this.#story.simulation.world.time.wait(20);
     }
     this.#tell(`sends to ${queue} through ${node.name}`, inRuns(said));
   }
@@ -165,7 +167,7 @@ export class ScenarioClient {
     composed.set(queue, first + count);
     const messages = Array.from({ length: count }, (_, index) => {
       const number = first + index + 1;
-      const text = `${queue} ${number}`;
+      const text = `${queue} ${number}`.padStart(this.payloadBytes);
       ledger.sendAsked(text, { target: queue, dueAt: 0, dedupId: undefined, at: time.now });
       return {
         number,

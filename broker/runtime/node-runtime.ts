@@ -228,6 +228,7 @@ export class NodeRuntime {
       ...this.#options.about(),
       ...reach,
       ...room,
+      movedReplicas: this.membership.isAlone ? 0 : this.membership.retired?.partitions.length,
       featureLevel,
     });
   }

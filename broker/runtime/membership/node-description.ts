@@ -61,7 +61,7 @@ export interface NodeDescription extends NodeAbout {
    * The number of replicas that have moved away and are not deleted yet. Releases before 0.7.0
    * leave it out.
    */
-  readonly movedReplicas?: number;
+  readonly movedReplicas?: number | undefined;
   /**
    * Whether the node reaches too little of the cluster to serve. Releases before 0.4.0 leave it
    * out.

@@ -112,7 +112,7 @@ function nodeText(node: ReportedNode, cluster: Cluster): string {
   }
   const room = freeBytes === undefined ? '' : `, ${bytesText(freeBytes)} free`;
   const urls = node.advertised === undefined ? address : `${address} and ${node.advertised}`;
-  return `${prefix}${urls}, version ${version}, since ${startedAt}, ${load}${room}${draining ? ', drains' : ''}`;
+  return `${prefix}${urls || 'starting'}, version ${version}, since ${startedAt}, ${load}${room}${draining ? ', drains' : ''}`;
 }
 
 /**

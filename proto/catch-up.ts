@@ -4,11 +4,11 @@ import { sumOf } from './sum.ts';
 
 /** The progress of a replica outside the in-sync set, as its leader measures it. */
 export interface CatchUpProgress {
-  /** The bytes that the replica must still copy. Undefined if unknown. */
+  /** An estimate of the bytes that the replica must still copy. Undefined if unknown. */
   readonly remainingBytes?: number | undefined;
   /** The remaining bytes and the copied ones together. Undefined if unknown. */
   readonly totalBytes?: number | undefined;
-  /** The time for which the remaining bytes have not fallen. */
+  /** The time since the remaining bytes last fell to a new low. */
   readonly stalledMs: number;
 }
 
@@ -17,7 +17,7 @@ export interface ReplicaCatchUp extends CatchUpProgress {
   readonly node: string;
 }
 
-/** A replica is reported as stalled when its remaining bytes have not fallen for this time. */
+/** A replica is reported as stalled when it has not gained on its leader for this time. */
 export const stalledAfterMs = 60_000;
 
 export const isStalled = (progress: CatchUpProgress | undefined): boolean =>

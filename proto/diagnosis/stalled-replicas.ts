@@ -47,7 +47,7 @@ export const stalledReplicaRow = nodeRow({
       ? `The move of ${partitionsWords(partitions)} to ${node} is stalled`
       : `${node} does not catch up in ${partitionsWords(partitions)}`,
   details: ({ node, stalledMs, remainingBytes }) => [
-    `The data left to copy has not shrunk for ${ageWords(stalledMs)}.`,
+    `The replica is no closer to its leader than it was ${ageWords(stalledMs)} ago.`,
     remainingBytes === undefined
       ? `${node} runs, but its progress is unknown. Its log may say why.`
       : `${node} runs, so messages probably arrive faster than it copies them.`,

@@ -30,11 +30,13 @@ const NodeProblem = exact({
 });
 
 const CatchUp = exact({
-  remainingBytes: optionalCount('The bytes that it must still copy; absent if unknown'),
+  remainingBytes: optionalCount(
+    'An estimate of the bytes that it must still copy; absent if unknown',
+  ),
   totalBytes: optionalCount('The remaining and the copied bytes together; absent if unknown'),
   stalledMs: Type.Integer({
     minimum: 0,
-    description: 'The time for which the remaining bytes have not fallen',
+    description: 'The time since the remaining bytes last fell to a new low',
   }),
 });
 

@@ -1,16 +1,6 @@
+import type { CatchUpProgress } from '../../../proto/catch-up.ts';
 import type { ReplicaContext } from './replica-context.ts';
 import type { SnapshotProgress } from './replica-input.ts';
-
-/** The progress of a replica that is outside the in-sync set, as its leader sees it. */
-export interface CatchUpProgress {
-  readonly node: string;
-  /** An estimate of the bytes that the replica must still copy. Undefined if it is unknown. */
-  readonly remainingBytes: number | undefined;
-  /** The bytes that it has copied in this attempt, plus the remaining ones. */
-  readonly totalBytes: number | undefined;
-  /** The time since the remaining bytes last fell to a new low. */
-  readonly stalledMs: number;
-}
 
 /**
  * The leader's view of one follower that catches up: the entries that it needs, and whether it
@@ -44,7 +34,7 @@ export class CatchUp {
     return this.#snapshot?.stage === 'sending';
   }
 
-  get progress(): Omit<CatchUpProgress, 'node'> {
+  get progress(): CatchUpProgress {
     const { now, log } = this.#context;
     const stalledMs = now - this.#gainedAt;
     if (this.#position === undefined) {

@@ -1,4 +1,5 @@
-import { CatchUp, type CatchUpProgress } from './catch-up.ts';
+import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
+import { CatchUp } from './catch-up.ts';
 import type { Followers } from './followers.ts';
 import type { InSyncView } from './in-sync-view.ts';
 import type { ReplicaContext } from './replica-context.ts';
@@ -26,7 +27,7 @@ export class CatchUps {
   }
 
   /** The progress of the replicas and of a move's targets. */
-  get progress(): CatchUpProgress[] {
+  get progress(): ReplicaCatchUp[] {
     const assigned = this.#assigned;
     return [...this.#byNode]
       .filter(([node]) => assigned.includes(node))

@@ -128,7 +128,7 @@ test('a move is a cause only when it has not gained for a minute', () => {
   assert.equal(wordsOf({ n4: {} }, true, [moveOf(1, 0), moveOf(2, 60_000), moveOf(3, 200_000)]), [
     [
       'The move of partitions 2 and 3 to n4 is stalled',
-      'The data left to copy has not shrunk for 1m.',
+      'The replica is no closer to its leader than it was 1m ago.',
       'n4 runs, so messages probably arrive faster than it copies them.',
     ],
   ]);

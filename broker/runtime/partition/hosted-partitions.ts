@@ -1,4 +1,5 @@
 import { createHmac, randomInt } from 'node:crypto';
+import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
 import { limits } from '../../../proto/limits.ts';
 import {
   exceptionPartsFeatureLevel,
@@ -20,7 +21,6 @@ import { PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
 import type { PartitionInput } from '../../core/partition/partition-input.ts';
 import { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { MayShrink } from '../../core/reach/link-watch.ts';
-import type { CatchUpProgress } from '../../core/replica/catch-up.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import { RecordingFold } from '../charts/partition-charts.ts';
@@ -190,7 +190,7 @@ export class HostedPartitions {
   }
 
   /** The progress of each replica outside the in-sync set. Empty unless this node is the leader. */
-  catchUps(partition: number): CatchUpProgress[] {
+  catchUps(partition: number): ReplicaCatchUp[] {
     return this.runnerOf(partition)?.leading?.catchUps.progress ?? [];
   }
 

@@ -128,6 +128,6 @@ async function waitUntilRemovable(node: string, context: CommandContext): Promis
 function hasNeedlessCopies(cluster: Cluster, name: string): boolean {
   return partitionsOn(cluster, name).some(
     ({ replicas, target }) =>
-      target === undefined && replicas.some(({ node, inSync }) => node === name && !inSync),
+      !target?.includes(name) && replicas.some(({ node, inSync }) => node === name && !inSync),
   );
 }

@@ -259,6 +259,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
     'node_in_sync',
     'copies_moving',
     'copies_moved',
+    'replica_deleted',
     'copies_fetched',
   ],
   'mqtt-publishes-are-dropped': ['publish_dropped'],

@@ -102,10 +102,20 @@ export async function openSession(nodes: readonly string[], ca?: string) {
   const account = { username: 'bench', password: 'only for measuring' };
   await using anonymous = await connect({ nodes, ca });
   await anonymous.users.register(account);
+  return await logIn(nodes, account, ca);
+}
+
+/** Connects as a user who exists. */
+export async function logIn(
+  nodes: readonly string[],
+  account: { username: string; password: string },
+  ca?: string,
+) {
+  await using anonymous = await connect({ nodes, ca });
   // A login gives no refresh token until the catalog of a new cluster can commit.
-  const logIn = () =>
+  const tryOnce = () =>
     anonymous.sessions.logIn(account).then((tokens) => tokens.refreshToken !== undefined && tokens);
-  const { refreshToken, accessToken } = await waitUntil('a session is stored', logIn, {
+  const { refreshToken, accessToken } = await waitUntil('a session is stored', tryOnce, {
     everyMs: 1_000,
   });
   return { client: await connect({ nodes, refreshToken, ca }), token: accessToken };

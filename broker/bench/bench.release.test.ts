@@ -24,6 +24,7 @@ const tinyScale: Scale = {
   queues: 8,
   partitions: 16,
   backlog: 3_000,
+  backlogMegabytes: 1,
   warmUp: 100,
   note: () => {},
 };

@@ -9,6 +9,7 @@ import { costs } from './costs.bench.ts';
 import { cure } from './cure.bench.ts';
 import { edge } from './edge.bench.ts';
 import { failures } from './failures.bench.ts';
+import { growth } from './growth.bench.ts';
 import { guards } from './guards.bench.ts';
 import { idle } from './idle.bench.ts';
 import { incidents } from './incidents.bench.ts';
@@ -45,6 +46,7 @@ const longQuestions: readonly Question[] = [
   failures,
   matches,
   atTheLimits,
+  growth,
 ];
 /** The benches for `--cluster`. */
 const clusterQuestions: readonly Question[] = [
@@ -59,7 +61,7 @@ const clusterQuestions: readonly Question[] = [
 ];
 
 const usage = [
-  'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--rounds N] [--only PATTERN] [--against FOLDER] [--profile FOLDER]',
+  'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--rounds N] [--only PATTERN] [--against FOLDER] [--profile FOLDER] [--megabytes N] [--keep]',
   ...[...questions, ...longQuestions].map(lineOf),
   'Without a question it runs send and receive.',
   'With --cluster, which needs ZooKeeper and Java from Debian:',
@@ -69,6 +71,9 @@ const usage = [
   '  --only PATTERN    the rows of peers, steady, failover or limits whose title matches, such as "one send, (Chasqui|Redis)"',
   '  --against FOLDER  a built checkout of another commit, as one more side of peers and steady',
   '  --profile FOLDER  CPU profiles of nodes and client',
+  '  --megabytes N     the backlog of growth (default 1000)',
+  '  --keep            leave the cluster of growth running until Ctrl-C',
+  'growth waits 15 minutes for the deletions. CHASQUI_NODE_KEEP_MOVED_REPLICAS=1m shortens that.',
 ].join('\n');
 
 const fullScale = {
@@ -101,6 +106,8 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
         against: { type: 'string', multiple: true },
         only: { type: 'string' },
         profile: { type: 'string' },
+        megabytes: { type: 'string' },
+        keep: { type: 'boolean' },
       },
     });
     const usual = values.cluster ? clusterQuestions : questions;
@@ -119,8 +126,11 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
       peerRounds: Number(values.rounds ?? fullScale.peerRounds),
       against: values.against,
       profileFolder: values.profile,
+      backlogMegabytes: Number(values.megabytes ?? 1_000),
+      keepRunning: values.keep ? keepRunning : undefined,
     };
-    if (asked.length >= positionals.length && scale.seconds > 0 && scale.peerRounds >= 1) {
+    const isValid = scale.seconds > 0 && scale.peerRounds >= 1 && scale.backlogMegabytes > 0;
+    if (asked.length >= positionals.length && isValid) {
       return { asked, scale };
     }
   } catch (error) {
@@ -128,6 +138,14 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
   }
   console.error(usage);
   process.exit(2);
+}
+
+/** Prints an answer and how to reach its cluster, and waits until a signal ends the process. */
+function keepRunning(answer: Answer, access: readonly string[]): Promise<void> {
+  console.log(reportAnswer(`${growth.name}: ${growth.asks}`, answer));
+  console.log(access.join('\n'));
+  console.log(`The cluster keeps running. To remove it, press Ctrl-C or run: kill ${process.pid}`);
+  return new Promise(() => {});
 }
 
 function lineOf({ name, asks }: Question): string {

@@ -15,6 +15,8 @@ export interface Scale {
   readonly partitions: number;
   /** The number of waiting messages in `neighbour` and `steady`. */
   readonly backlog: number;
+  /** The size of the backlog in `growth`. */
+  readonly backlogMegabytes: number;
   /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
   /**
@@ -30,6 +32,8 @@ export interface Scale {
   readonly environmentOf?: (node: string) => Readonly<Record<string, string>>;
   /** The folder for CPU profiles of nodes and client. */
   readonly profileFolder?: string | undefined;
+  /** Shows the result of `growth` and how to reach its cluster, which runs until this resolves. */
+  readonly keepRunning?: ((answer: Answer, access: readonly string[]) => Promise<void>) | undefined;
   /** Reports progress. */
   readonly note: (text: string) => void;
 }

@@ -298,12 +298,16 @@ export class Operator {
 }
 
 /** Runs `body` with a ZooKeeper and an operator. Prints the nodes' logs if it fails. */
-export function withOperator(body: (operator: Operator) => Promise<void>): Promise<void> {
-  return withZooKeeper({ tickMs: 500 }, (ensemble) =>
+export function withOperator<T>(
+  body: (operator: Operator) => Promise<T>,
+  withEnsemble = (use: (ensemble: ZooKeeperEnsemble) => Promise<T>) =>
+    withZooKeeper({ tickMs: 500 }, use),
+): Promise<T> {
+  return withEnsemble((ensemble) =>
     withTemporaryFolder(async (folder) => {
       const operator = new Operator(folder, ensemble);
       try {
-        await body(operator);
+        return await body(operator);
       } catch (error) {
         for (const [name, { output }] of operator.nodes) {
           console.error(`${name} said:\n${output.slice(-6_000)}`);

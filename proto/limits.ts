@@ -132,6 +132,8 @@ export const limits = {
   queueMetricsDefault: 300,
   queueMetricsMax: 5_000,
   partitionsMax: 1000,
+  /** The nodes of a cluster. Up to 0.6.0, a node connects to at most 64 others. */
+  nodesMax: 65,
   /**
    * Messages awaiting redelivery, per queue or subscription. No message is dropped silently at the
    * limit.

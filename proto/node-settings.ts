@@ -113,7 +113,7 @@ export const clusterSettingTable = {
     min: 1,
     field: 'cluster.expectNodes',
     heading: 'Cluster',
-    help: `Number of nodes that a new cluster waits for; default ${clusterDefaults.expectNodes}`,
+    help: `Number of nodes that a new cluster waits for, up to ${limits.nodesMax}; default ${clusterDefaults.expectNodes}`,
   },
   copies: {
     type: 'integer',

@@ -59,7 +59,9 @@ export type RegistrationOutcome =
    * Registration was refused without any change: the store belongs to the named node and holds its
    * replicas.
    */
-  | { readonly type: 'foreignStore'; readonly node: string };
+  | { readonly type: 'foreignStore'; readonly node: string }
+  /** Registration was refused without any change: the cluster has no room for a new node. */
+  | { readonly type: 'full' };
 
 /**
  * State of the session with the coordinator. `suspended`: no answer for a while, so the session may

@@ -141,6 +141,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
     this.#server.open({
       identity: this.#tools.identity,
       end,
+      isRegistered: (node) => this.#known.has(node),
       opened: (from, address, begin) => this.#accept(from, address, begin),
       refused: (refusal) => this.#refused(refusal),
       failed: (from, error) =>
@@ -220,15 +221,6 @@ export class GrpcPeerNetwork implements PeerNetwork {
   }
 
   #begin(node: string, address: string): void {
-    const { peersMax } = this.#tools.settings;
-    if (this.#links.size >= peersMax) {
-      this.#logOnce(
-        'too many',
-        node,
-        `There are more than ${peersMax} nodes: node ${node} is ignored.`,
-      );
-      return;
-    }
     const link = new PeerLink({ node, address }, this.#tools, {
       receive: (partition, message) => this.#end?.receive(node, partition, message),
       connected: () => {

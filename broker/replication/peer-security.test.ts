@@ -287,4 +287,13 @@ test('a certificate names a node by all of one of its names, not by a part of on
   }
 });
 
+test('a node connects to a registered peer and answers it, also beyond the limit of peers', () =>
+  withPeers(
+    async ({ a }) => {
+      await until('b is connected', () => a.heard.includes('connected b'));
+      assert.is(await a.network.call('b', question), 0);
+    },
+    () => ({ settings: { peersMax: 0 } }),
+  ));
+
 test.run();

@@ -33,6 +33,8 @@ import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 export interface PeerServerOwner {
   readonly identity: PeerIdentity;
   readonly end: PeerEnd;
+  /** Whether the coordinator lists this node. */
+  isRegistered(node: string): boolean;
   /** Accepts a peer's replication stream by calling `begin`, or throws `PeerRefusal`. */
   opened(from: string, address: string, begin: BeginStream): void;
   /** Called when this node has refused another node's call, for example for a wrong certificate. */
@@ -254,7 +256,7 @@ export class PeerServer {
           calls.delete(peer);
         }
       }
-      if (calls.size >= peersMax) {
+      if (calls.size >= peersMax && !this.#owner?.isRegistered(from)) {
         throw new PeerRefusal('too_many_calls', `More than ${peersMax} nodes ask at once.`);
       }
     }

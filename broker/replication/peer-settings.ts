@@ -75,7 +75,8 @@ export const peerSettings = {
   snapshotIdleMs: 20_000,
   /** Size limit of one piece of a snapshot. The state of a single queue can be large. */
   snapshotPieceBytesMax: 256 * 1024 * 1024,
-  peersMax: 64,
+  /** While this many nodes have open calls, only registered nodes may begin to call. */
+  peersMax: limits.nodesMax - 1,
   /**
    * Limit of incoming connections. Each peer needs one each for the stream, calls and pings, and
    * one per snapshot.

@@ -1,4 +1,5 @@
 import * as assert from 'uvu/assert';
+import type { CoordinatorView } from '../../core/recovery/judge-store.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
@@ -60,6 +61,20 @@ export class ContractProcess {
     return outcome.incarnation;
   }
 
+  /** Registers with a new store, and resolves with the kind of the outcome. */
+  async tryToJoin(): Promise<RegistrationOutcome['type']> {
+    const store = { storageId: `new-store-of-${this.node}`, bootSequence: 1, isNew: true };
+    return (await this.register(store)).type;
+  }
+
+  /** Makes the nodes `down-0`, `down-1` and so on known, by a drain that is then cancelled. */
+  async addDownNodes(count: number): Promise<void> {
+    const names = Array.from({ length: count }, (_, index) => `down-${index}`);
+    for (const isDraining of [true, false]) {
+      await Promise.all(names.map((name) => this.setDraining(name, isDraining)));
+    }
+  }
+
   propose(
     partition: number,
     version: number,
@@ -88,6 +103,10 @@ export class ContractProcess {
 
   readPlacement(): Promise<ReadonlyMap<number, VersionedRecord>> {
     return this.ask('the placement is read', (answer) => this.coordinator.readPlacement(answer));
+  }
+
+  inspect(): Promise<CoordinatorView> {
+    return this.ask('the state is read', (answer) => this.coordinator.recovery!.inspect(answer));
   }
 
   readCluster(): Promise<ClusterRecord | undefined> {

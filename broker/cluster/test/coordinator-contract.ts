@@ -1,4 +1,5 @@
 import * as assert from 'uvu/assert';
+import { limits } from '../../../proto/limits.ts';
 import type { Coordinator } from '../coordinator.ts';
 import { ContractProcess, sampleCluster, sampleRecord, type Until } from './contract-process.ts';
 
@@ -37,7 +38,7 @@ export function coordinatorContract(test: Test, kind: CoordinatorKind): void {
 export const contractLength = (): number => sentences().length;
 
 function sentences(): readonly (readonly [string, Sentence])[] {
-  return [...registration, ...changes, ...news, ...sessions];
+  return [...registration, ...nodeLimit, ...changes, ...news, ...sessions];
 }
 
 const registration: readonly (readonly [string, Sentence])[] = [
@@ -214,6 +215,40 @@ const registration: readonly (readonly [string, Sentence])[] = [
       assert.is(b.sees('a')!.isDraining, true);
       assert.is(await b.setDraining('a', false), 'done');
       await until('it drains no more', () => b.sees('a')?.isDraining === false);
+    },
+  ],
+];
+
+const nodeLimit: readonly (readonly [string, Sentence])[] = [
+  [
+    'only one of three new nodes gets the last place, and the others leave no trace',
+    async ({ start }) => {
+      const a = start('a');
+      const rivals = ['b', 'c', 'd'].map(start);
+      await a.join();
+      await a.addDownNodes(limits.nodesMax - 2);
+
+      const outcomes = await Promise.all(rivals.map((rival) => rival.tryToJoin()));
+      assert.equal(outcomes.toSorted(), ['full', 'full', 'registered']);
+      const { stores } = await a.inspect();
+      assert.is(rivals.filter(({ node }) => stores.has(node)).length, 1);
+    },
+  ],
+  [
+    'a node makes room once it is drained and stopped, and can still rejoin a full cluster',
+    async ({ start, until }) => {
+      const a = start('a');
+      const b = start('b');
+      await a.join();
+      await a.addDownNodes(limits.nodesMax - 1);
+      await a.setDraining('a', true);
+      assert.is(await b.tryToJoin(), 'full');
+
+      a.coordinator.close();
+      await until('a is gone', () => b.last('nodes')?.absent?.has('a') === true);
+      assert.is(await b.tryToJoin(), 'registered');
+      assert.is(await start('a').tryToJoin(), 'registered');
+      assert.is(await start('down-0').tryToJoin(), 'registered');
     },
   ],
 ];

@@ -1,12 +1,19 @@
 import { randomUUID } from 'node:crypto';
+import { hasRoomFor } from '../../core/controller/counted-nodes.ts';
 import {
   ownerOfForeignStore,
   reasonForNewStorageId,
   type StoreIdentity,
 } from '../../core/replica/store-identity.ts';
 import type { ControllerSeat, RegistrationOutcome } from '../coordinator.ts';
-import { seatRemoval, writeChange } from './cluster-changes.ts';
-import { type NodeReading, readNode, readNodes } from './cluster-reads.ts';
+import { nothing, seatRemoval, writeChange } from './cluster-changes.ts';
+import {
+  absentNodes,
+  type NodeReading,
+  readNode,
+  readNodes,
+  registeredNodes,
+} from './cluster-reads.ts';
 import { ZooKeeperRefusal } from './znode.ts';
 import { decodeSeat, encode, type NodeContents } from './znode-contents.ts';
 import type { ZnodePaths } from './znode-paths.ts';
@@ -19,9 +26,14 @@ export interface OwnRegistration {
 
 interface Situation extends NodeReading {
   readonly seat: ControllerSeat | undefined;
+  /** The version of the znode `nodes`, which each new node raises. */
+  readonly listVersion: number | undefined;
 }
 
-/** Limit of compare-and-set attempts. So many conflicts in a row mean that something is broken. */
+/**
+ * Limit of compare-and-set attempts. A new node may lose one to each other node of a full cluster.
+ * Far more conflicts in a row mean that something is broken.
+ */
 const triesMax = 100;
 
 /** Writes the znodes that register a node and its store. */
@@ -52,20 +64,9 @@ export class NodeRegistration {
   ): Promise<RegistrationOutcome> {
     for (let tries = 0; tries < triesMax; tries++) {
       const found = await this.#read(session);
-      const { store } = own;
-      if (!this.#isOwn(found.contents, store)) {
-        const owner = await this.#ownerOf(session, store);
-        if (owner !== undefined) {
-          return { type: 'foreignStore', node: owner };
-        }
-        const reason = reasonForNewStorageId(store, found.contents.store);
-        if (reason !== undefined) {
-          return { type: 'newStorageId', reason };
-        }
-        const by = [...found.live.values()].find(({ storageId }) => storageId !== store.storageId);
-        if (by !== undefined) {
-          return { type: 'taken', by };
-        }
+      const refusal = await this.#refusalOf(session, found, own.store);
+      if (refusal !== undefined) {
+        return refusal;
       }
       if (await this.#replaceRegistration(session, found, own, incarnation)) {
         return { type: 'registered', incarnation };
@@ -115,10 +116,35 @@ export class NodeRegistration {
     );
   }
 
-  async #ownerOf(session: ZooKeeperSession, store: StoreIdentity): Promise<string | undefined> {
+  /** The outcome that refuses a first registration, or undefined if this process may register. */
+  async #refusalOf(
+    session: ZooKeeperSession,
+    { contents, live }: Situation,
+    store: StoreIdentity,
+  ): Promise<RegistrationOutcome | undefined> {
+    if (this.#isOwn(contents, store)) {
+      return undefined;
+    }
+
     const readings = await readNodes(session, this.#paths);
-    const stores = new Map([...readings].map(([node, { contents }]) => [node, contents.store]));
-    return ownerOfForeignStore(store, this.#node, stores);
+    const stores = new Map([...readings].map(([node, one]) => [node, one.contents.store]));
+    const owner = ownerOfForeignStore(store, this.#node, stores);
+    if (owner !== undefined) {
+      return { type: 'foreignStore', node: owner };
+    }
+
+    const nodes = registeredNodes(readings);
+    if (!hasRoomFor(this.#node, nodes, absentNodes(readings, nodes))) {
+      return { type: 'full' };
+    }
+
+    const reason = reasonForNewStorageId(store, contents.store);
+    if (reason !== undefined) {
+      return { type: 'newStorageId', reason };
+    }
+
+    const by = [...live.values()].find(({ storageId }) => storageId !== store.storageId);
+    return by && { type: 'taken', by };
   }
 
   #describeSuccessor({ store }: NodeContents): string {
@@ -139,12 +165,17 @@ export class NodeRegistration {
 
   async #read(session: ZooKeeperSession): Promise<Situation> {
     const caughtUp = session.catchUp();
-    const [reading, seat] = await Promise.all([
+    const [reading, seat, list] = await Promise.all([
       readNode(session, this.#paths, this.#node),
       session.read(this.#paths.seat),
+      session.read(this.#paths.nodes),
       caughtUp,
     ]);
-    return { ...reading, seat: seat && decodeSeat(this.#paths.seat, seat.data) };
+    return {
+      ...reading,
+      seat: seat && decodeSeat(this.#paths.seat, seat.data),
+      listVersion: list?.version,
+    };
   }
 
   /**
@@ -153,7 +184,7 @@ export class NodeRegistration {
    */
   async #replaceRegistration(
     session: ZooKeeperSession,
-    { version, contents, live, seat }: Situation,
+    { version, contents, live, seat, listVersion }: Situation,
     { store, address }: OwnRegistration,
     incarnation: string,
   ): Promise<boolean> {
@@ -165,6 +196,10 @@ export class NodeRegistration {
     const zone = this.#zone;
     const entered = { ...contents, store: registered, process: this.#process, zone };
     const changes = [writeChange(this.#paths.node(this.#node), encode(entered), version)];
+    if (version === undefined) {
+      // The write fails if another new node has joined since this one counted the nodes.
+      changes.push(writeChange(this.#paths.nodes, nothing, listVersion));
+    }
     for (const old of live.keys()) {
       changes.push({ type: 'remove', path: this.#paths.incarnation(this.#node, old) });
     }

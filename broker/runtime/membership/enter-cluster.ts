@@ -20,6 +20,7 @@ import {
 import type { MemberStore } from '../recovery/member-store.ts';
 import { type After, type Clock, pause } from '../time/clock.ts';
 import type { NodeClock } from '../time/node-clock.ts';
+import { ClusterFull } from './node-limit.ts';
 import { adoptedRecords } from './stored-cluster.ts';
 
 /** Options of a node that belongs to a cluster. */
@@ -81,7 +82,8 @@ export interface NodeBasics {
 
 /**
  * Registers the node and its store with the coordinator. Rejects with `in_use` if either belongs to
- * another node. `renew` gives the store a new id, because it may have lost data.
+ * another node, or with `ClusterFull`. `renew` gives the store a new id, because it may have lost
+ * data.
  */
 export async function registerNode(
   opened: StoreIdentity,
@@ -104,6 +106,8 @@ export async function registerNode(
         break;
       case 'foreignStore':
         throw storeOfAnotherNode(outcome.node);
+      case 'full':
+        throw new ClusterFull(name);
       case 'taken':
         deadline ??= clock.steady() + takenMs;
         if (clock.steady() >= deadline) {

@@ -13,6 +13,7 @@ import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Decision, NodeReport } from '../../core/controller/controller-view.ts';
+import { missingNodes, wantedCopies } from '../../core/controller/counted-nodes.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { roomForEntries } from '../../core/replica/room-for-entries.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
@@ -35,9 +36,9 @@ import {
 } from './enter-cluster.ts';
 import { fenceOlderNodes, offeredLevels } from './feature-offers.ts';
 import { Leaders } from './leaders.ts';
-import { missingNodes, wantedCopies } from './missing-nodes.ts';
 import { moveLeader } from './move-leader.ts';
 import { type ClusterDescription, type NodeDescription, nodeReport } from './node-description.ts';
+import { withinNodeLimit } from './node-limit.ts';
 import { Pace } from './pace.ts';
 import { PeerCalls } from './peer-calls.ts';
 import { PeerNotes } from './peer-notes.ts';
@@ -284,8 +285,10 @@ export class Membership {
       // The store closes under a running deletion.
       onFailure: (error) => this.#isClosed || this.#options.onFailure(error),
     });
-    await admission.enter();
-    await this.#register(identity, store.storageId, () => store.renew());
+    await withinNodeLimit(store, coordinator, cluster.expectNodes, async () => {
+      await admission.enter();
+      await this.#register(identity, store.storageId, () => store.renew());
+    });
     const entry = {
       ...this.#options,
       store,

@@ -12,11 +12,12 @@ import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import { copyOf } from '../rig/copy-of.ts';
 import { instantMs } from '../simulation/virtual-time.ts';
-import type {
-  CoordinatorState,
-  ModelCoordinator,
-  Registration,
-  Topic,
+import {
+  absentNodes,
+  type CoordinatorState,
+  type ModelCoordinator,
+  type Registration,
+  type Topic,
 } from './model-coordinator.ts';
 
 interface Connection {
@@ -532,17 +533,10 @@ export class ModelCoordinatorClient implements Coordinator {
   }
 }
 
-function eventOf(
-  topic: Topic,
-  { cluster, records, nodes, known, draining, zones, seat }: CoordinatorState,
-): CoordinatorEvent | undefined {
+function eventOf(topic: Topic, state: CoordinatorState): CoordinatorEvent | undefined {
+  const { cluster, records, nodes, seat } = state;
   if (topic === 'nodes') {
-    const absent = [...known].filter((node) => !nodes.has(node));
-    const describe = (node: string) => {
-      const zone = zones.get(node);
-      return { isDraining: draining.has(node), ...(zone && { zone }) };
-    };
-    return { type: 'nodes', nodes, absent: new Map(absent.map((node) => [node, describe(node)])) };
+    return { type: 'nodes', nodes, absent: absentNodes(state) };
   }
   if (topic === 'cluster') {
     return cluster && { type: 'cluster', cluster };

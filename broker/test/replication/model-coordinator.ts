@@ -1,10 +1,12 @@
 import type {
+  AbsentNodes,
   ClusterRecord,
   ControllerSeat,
   RegisteredNode,
   RegisteredNodes,
   RegistrationOutcome,
 } from '../../cluster/coordinator.ts';
+import { hasRoomFor } from '../../core/controller/counted-nodes.ts';
 import type {
   Announcement,
   CoordinatorView,
@@ -41,7 +43,7 @@ export interface CoordinatorState {
   readonly records: ReadonlyMap<number, VersionedRecord>;
   readonly nodes: RegisteredNodes;
   readonly stores: ReadonlyMap<string, RegisteredStore>;
-  /** The nodes that have ever registered, or were missing at a recovery. */
+  /** The nodes that have ever registered, were drained, or were missing at a recovery. */
   readonly known: ReadonlySet<string>;
   readonly draining: ReadonlySet<string>;
   /** The zone that each node last registered with. */
@@ -50,6 +52,16 @@ export interface CoordinatorState {
   readonly controllerEpoch: number;
   readonly history: Timeline;
   readonly stamps: ReadonlyMap<string, number>;
+}
+
+/** The known nodes that are not registered. */
+export function absentNodes({ nodes, known, draining, zones }: CoordinatorState): AbsentNodes {
+  const absent = [...known].filter((node) => !nodes.has(node));
+  const describe = (node: string) => {
+    const zone = zones.get(node);
+    return { isDraining: draining.has(node), ...(zone && { zone }) };
+  };
+  return new Map(absent.map((node) => [node, describe(node)]));
 }
 
 /** The facts with which a process registers. */
@@ -165,6 +177,9 @@ export class ModelCoordinator {
     if (owner !== undefined) {
       return { type: 'foreignStore', node: owner };
     }
+    if (!hasRoomFor(node, nodes, absentNodes(this.now))) {
+      return { type: 'full' };
+    }
     const reason = reasonForNewStorageId(store, stores.get(node));
     if (reason !== undefined) {
       return { type: 'newStorageId', reason };
@@ -264,7 +279,8 @@ export class ModelCoordinator {
       live === undefined
         ? this.now.nodes
         : new Map(this.now.nodes).set(node, { ...live, isDraining });
-    this.#change({ draining, nodes }, ['nodes']);
+    const known = new Set(this.now.known).add(node);
+    this.#change({ draining, nodes, known }, ['nodes']);
   }
 
   createCluster(

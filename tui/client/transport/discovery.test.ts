@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { limits } from '../../../proto/limits.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';
 import { ContextStore } from '../contexts/context-store.ts';
@@ -182,7 +183,7 @@ test('however many nodes it is told of, a client uses a bounded number', async (
   await node.start();
   const client = await connect({ nodes: node.url, token: 't' });
   await client.cluster();
-  assert.is(client.nodes.length, 64);
+  assert.is(client.nodes.length, 3 * limits.nodesMax);
   await client.close();
   await node.stop();
 });

@@ -1,4 +1,5 @@
 import { identityText } from '../../../proto/http/broker-identity.ts';
+import { limits } from '../../../proto/limits.ts';
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { bestNode, usableNodes } from './choose-node.ts';
@@ -43,10 +44,10 @@ export interface KnownNodes extends LearnedNodes {
 }
 
 /**
- * Most node addresses that a client keeps, because each may cost a connection. No cluster is this
- * large.
+ * Most node addresses that a client keeps, because each may cost a connection. Each node may have
+ * two addresses of its own, and a third that the user configured.
  */
-const nodesMax = 64;
+const addressesMax = 3 * limits.nodesMax;
 
 /**
  * The configured and the learned nodes of a client. Calls use them round robin, and failed nodes
@@ -86,9 +87,9 @@ export class NodeList {
     if (addresses.size === 0) {
       throw new ChasquiError('invalid_request', { detail: 'The list of nodes is empty.' });
     }
-    if (addresses.size > nodesMax) {
+    if (addresses.size > addressesMax) {
       throw new ChasquiError('invalid_request', {
-        detail: `The list of nodes has more than ${nodesMax} addresses.`,
+        detail: `The list of nodes has more than ${addressesMax} addresses.`,
       });
     }
 
@@ -99,7 +100,7 @@ export class NodeList {
 
     const given = new Set(addresses.keys());
     const known = learned.map(parseNodeAddress).filter((one) => one !== undefined);
-    const others = known.filter(({ url }) => !given.has(url)).slice(0, nodesMax - given.size);
+    const others = known.filter(({ url }) => !given.has(url)).slice(0, addressesMax - given.size);
     this.#replaceLearned(others);
     for (const node of this.#given) {
       node.awaitsProbe = others.length > 0;
@@ -250,7 +251,7 @@ export class NodeList {
     const safe = others.filter(
       (address) => this.at(address.url) !== undefined || mayLearn(address, reporter, given),
     );
-    this.#replaceLearned(safe.slice(0, nodesMax - given.length));
+    this.#replaceLearned(safe.slice(0, addressesMax - given.length));
   }
 
   /** Lists each node with its last failure, for an error message. */

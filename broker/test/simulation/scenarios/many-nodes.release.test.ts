@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import { Simulation } from '../simulation.ts';
 import { calmCluster } from './calm-cluster.ts';
@@ -37,6 +38,11 @@ test('while a cluster grows to 30 nodes, each node reads each version of a recor
   await grow();
   const { recordReads } = coordinator;
   assert.ok(recordReads <= 30 * changes(), `${recordReads} reads for ${changes()} changes`);
+});
+
+test('a cluster grows to the supported number of nodes', async () => {
+  const { grow } = await found(limits.nodesMax - 5, 5, 64);
+  await grow();
 });
 
 test('a node joins although each read of the records takes seconds', async () => {

@@ -25,6 +25,7 @@ const tinyScale: Scale = {
   partitions: 16,
   backlog: 3_000,
   backlogMegabytes: 1,
+  sendsPerSecond: 10,
   warmUp: 100,
   note: () => {},
 };

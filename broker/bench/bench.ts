@@ -61,7 +61,7 @@ const clusterQuestions: readonly Question[] = [
 ];
 
 const usage = [
-  'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--rounds N] [--only PATTERN] [--against FOLDER] [--profile FOLDER] [--megabytes N] [--keep]',
+  'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--rounds N] [--only PATTERN] [--against FOLDER] [--profile FOLDER] [--megabytes N] [--rate N] [--keep]',
   ...[...questions, ...longQuestions].map(lineOf),
   'Without a question it runs send and receive.',
   'With --cluster, which needs ZooKeeper and Java from Debian:',
@@ -72,6 +72,7 @@ const usage = [
   '  --against FOLDER  a built checkout of another commit, as one more side of peers and steady',
   '  --profile FOLDER  CPU profiles of nodes and client',
   '  --megabytes N     the backlog of growth (default 1000)',
+  '  --rate N          the sends per second of growth (default 100)',
   '  --keep            leave the cluster of growth running until Ctrl-C',
   'growth waits 15 minutes for the deletions. CHASQUI_NODE_KEEP_MOVED_REPLICAS=1m shortens that.',
 ].join('\n');
@@ -107,6 +108,7 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
         only: { type: 'string' },
         profile: { type: 'string' },
         megabytes: { type: 'string' },
+        rate: { type: 'string' },
         keep: { type: 'boolean' },
       },
     });
@@ -127,9 +129,12 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
       against: values.against,
       profileFolder: values.profile,
       backlogMegabytes: Number(values.megabytes ?? 1_000),
+      sendsPerSecond: Number(values.rate ?? 100),
       keepRunning: values.keep ? keepRunning : undefined,
     };
-    const isValid = scale.seconds > 0 && scale.peerRounds >= 1 && scale.backlogMegabytes > 0;
+    const sizes = [scale.seconds, scale.backlogMegabytes, scale.sendsPerSecond];
+    const isValid =
+      sizes.every((size) => size > 0 && Number.isFinite(size)) && scale.peerRounds >= 1;
     if (asked.length >= positionals.length && isValid) {
       return { asked, scale };
     }

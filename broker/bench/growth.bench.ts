@@ -18,7 +18,7 @@ import { short, whole } from './report.ts';
 
 const backlogPayloadBytes = 16 * 1024;
 const steadyPayloadBytes = 256;
-const sendsPerSecond = 100;
+const errorsShown = 5;
 
 export const growth: Question = {
   name: 'growth',
@@ -59,7 +59,7 @@ async function measure(
   admin: Chasqui,
   scale: Scale,
 ): Promise<Answer> {
-  const { backlogMegabytes, seconds, note } = scale;
+  const { backlogMegabytes, sendsPerSecond, seconds, note } = scale;
   const { storage } = await inSync(admin);
   const backlog = new CheckedTraffic(client, 'backlog', backlogPayloadBytes);
   const steady = new CheckedTraffic(client, 'steady', steadyPayloadBytes);
@@ -84,6 +84,7 @@ async function measure(
     rows: [],
     findings: [
       { what: 'time until the moves end', value: (moves.to - moves.from) / 1_000, unit: 's' },
+      { what: "the machine's CPU use during the moves", value: grown.cpuPercent, unit: '%' },
       ...waits('before the growth', sends, { from: 0, to: moves.from }),
       ...waits('during the moves', sends, moves),
       ...waits('during the deletions', sends, deletions),
@@ -92,7 +93,7 @@ async function measure(
     table: diskTable(disk),
     remarks: [
       `Failed sends: ${failures.length}. Failed acks: ${backlog.failedAcks + steady.failedAcks}. Lost messages: ${lost}.`,
-      ...new Set(failures),
+      ...[...new Set(failures)].slice(0, errorsShown),
       `Backlog: ${whole(backlogMegabytes)} MB in random payloads of ${backlogPayloadBytes / 1024} KiB. Steady traffic: ${whole(sends.length)} sends, ${sendsPerSecond} per second.`,
       `Each has ${queueCount} queues and a topic with ${topicPartitions} partitions.`,
     ],

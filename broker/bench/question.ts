@@ -17,6 +17,8 @@ export interface Scale {
   readonly backlog: number;
   /** The size of the backlog in `growth`. */
   readonly backlogMegabytes: number;
+  /** The rate of the steady traffic in `growth`. */
+  readonly sendsPerSecond: number;
   /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
   /**

@@ -1,4 +1,5 @@
 import { readdirSync, statSync } from 'node:fs';
+import { cpus } from 'node:os';
 import { join } from 'node:path';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
@@ -23,6 +24,8 @@ export interface Period {
 export interface Growth {
   readonly moves: Period;
   readonly deletions: Period;
+  /** The use of all cores while replicas moved. Near 100, the waits show a lack of CPU. */
+  readonly cpuPercent: number;
   /** The bytes of each old node's data directory. */
   readonly disk: Readonly<Record<'before' | 'moved' | 'deleted', readonly number[]>>;
 }
@@ -38,8 +41,10 @@ export async function growCluster(
 
   note('adding three nodes, and waiting until the moves end');
   const startedAt = Date.now();
+  const readCpuPercent = measureCpu();
   await operator.start(newNodes);
   const moves = { from: startedAt, to: await waitForMoves(admin) };
+  const cpuPercent = readCpuPercent();
   const moved = diskUse();
 
   const retired = retiredReplicas(await admin.cluster());
@@ -50,7 +55,7 @@ export async function growCluster(
   const shrunkAt = await waitForShrinking(() => sumOf(diskUse()));
   // A deletion begins before its event.
   const deletions = { from: firstDeletedAt - quietMs, to: shrunkAt };
-  return { moves, deletions, disk: { before, moved, deleted: diskUse() } };
+  return { moves, deletions, cpuPercent, disk: { before, moved, deleted: diskUse() } };
 }
 
 /** Resolves with the time at which the last replica or leader moved. */
@@ -118,6 +123,14 @@ async function waitForQuiet(what: string, isBusy: () => Promise<boolean>): Promi
 
   await waitUntil(what, isQuiet, polling);
   return busyAt;
+}
+
+/** Starts measuring the use of all cores. The result returns it in percent. */
+function measureCpu(): () => number {
+  const idleMs = () => sumOf(cpus().map(({ times }) => times.idle)) / cpus().length;
+  const idleBefore = idleMs();
+  const startedAt = Date.now();
+  return () => 100 * (1 - (idleMs() - idleBefore) / (Date.now() - startedAt));
 }
 
 function directoryBytes(directory: string): number {

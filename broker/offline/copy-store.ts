@@ -9,7 +9,7 @@ import {
 } from '../../storage-adapters/storage-adapter.ts';
 import { toBatches } from '../core/log/row-batch.ts';
 import { groupsAt, storedBlocks } from '../runtime/store/snapshot.ts';
-import { replicasOf } from '../runtime/store/store-notes.ts';
+import { heldReplicasOf } from '../runtime/store/store-notes.ts';
 import { storedRows } from '../runtime/store/stored-rows.ts';
 import { readStoppedStore } from './stopped-store.ts';
 
@@ -55,7 +55,7 @@ export function copyStore(from: string, to: string, options: CopyOptions): Promi
         onProgress(index + 1, inOrder.length, total.rows);
       }
       return {
-        partitions: replicasOf({ partitions }).length,
+        partitions: heldReplicasOf({ partitions }).length,
         rows: total.rows,
         bytes: total.bytes,
       };

@@ -4,7 +4,7 @@ import { invalid } from '../../storage-adapters/partition-rules.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';
 import { storedCluster } from '../runtime/membership/stored-cluster.ts';
 import { findMove, lastStoreUnless, otherStoreOf } from '../runtime/store/store-guard.ts';
-import { markAsGoneBack, replicasOf } from '../runtime/store/store-notes.ts';
+import { heldReplicasOf, markAsGoneBack } from '../runtime/store/store-notes.ts';
 
 type StoreUse<T> = (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>;
 
@@ -74,8 +74,8 @@ export function describeStore(url: string) {
       cluster: cluster?.id,
       /** The cluster's number of partitions. `copies` counts the replicas in this store. */
       partitions: cluster?.partitions ?? 0,
-      copies: replicasOf(identity).length,
-      entries: sumOf(replicasOf(identity), ({ floor, end }) => end - floor),
+      copies: heldReplicasOf(identity).length,
+      entries: sumOf(heldReplicasOf(identity), ({ floor, end }) => end - floor),
       ...(await storage.stats()),
     };
   });
@@ -97,7 +97,7 @@ export function renewStore(url: string): Promise<RenewedStore> {
   return withExistingStore(url, async (storage, identity) => {
     await markAsGoneBack(storage, identity);
     const storageId = await storage.renewStorageId();
-    return { storageId, before: identity.storageId, copies: replicasOf(identity).length };
+    return { storageId, before: identity.storageId, copies: heldReplicasOf(identity).length };
   });
 }
 

@@ -13,7 +13,7 @@ import type { Fold } from '../core/log/fold.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
 import { storedBlocks } from '../runtime/store/snapshot.ts';
 import { noteOf } from '../runtime/store/store-guard.ts';
-import { replicasOf } from '../runtime/store/store-notes.ts';
+import { heldReplicasOf } from '../runtime/store/store-notes.ts';
 import { storedLog, storedRows } from '../runtime/store/stored-rows.ts';
 import { readStoppedStore } from './stopped-store.ts';
 
@@ -38,7 +38,7 @@ export function verifyStore(
   signal: AbortSignal,
 ): Promise<void> {
   return readStoppedStore(url, async (storage, identity) => {
-    const partitions = replicasOf(identity);
+    const partitions = heldReplicasOf(identity);
     for (const state of partitions) {
       onPartition(await verify(storage, state, signal), partitions.length);
     }

@@ -23,6 +23,11 @@ export function replicasOf({ partitions }: Pick<StorageIdentity, 'partitions'>):
   return partitions.filter(({ partition }) => partition < firstNotePartition);
 }
 
+/** The replicas that have entries. A deleted replica leaves only its epoch in the store. */
+export function heldReplicasOf(identity: Pick<StorageIdentity, 'partitions'>): PartitionState[] {
+  return replicasOf(identity).filter(({ end }) => end > 0);
+}
+
 /**
  * A small JSON value that a node keeps in its store (docs/internals/format.md). Each version is
  * appended to one of two logs. A log is emptied only while the other has the newest version, so a

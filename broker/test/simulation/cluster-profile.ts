@@ -1,3 +1,4 @@
+import { controllerSettings } from '../../core/controller/controller-view.ts';
 import { drawProfile, type Profile } from './profile.ts';
 import type { Random } from './random.ts';
 
@@ -20,6 +21,8 @@ export function drawClusterProfile(random: Random): Profile {
     ...standalone,
     ...shape,
     isStandalone: false,
+    // A short drain then moves replicas away and back, amid the other faults.
+    controller: { ...controllerSettings, drainReplicasAfterMs: 500 },
     storage: { ...standalone.storage, failedAppend: 0 },
     network: {
       delayMs: random.pick([1, 5, 50]),

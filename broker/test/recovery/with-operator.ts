@@ -26,10 +26,10 @@ export class Served {
   readonly address: string;
   readonly #child: ChildProcess;
 
-  constructor(args: readonly string[], address: string, home: string) {
+  constructor(args: readonly string[], address: string, home: string, main = program) {
     this.address = address;
     const env = { ...process.env, HOME: home };
-    this.#child = spawn(process.execPath, [program, 'serve', '--listen', address, ...args], {
+    this.#child = spawn(process.execPath, [main, 'serve', '--listen', address, ...args], {
       env,
       stdio: 'pipe',
     });
@@ -92,6 +92,8 @@ export class Operator {
   /** The parent of the nodes' data folders. */
   machines: string;
   token = '';
+  /** The program that the nodes run from their next start on. Undefined for this release. */
+  program: string | undefined;
   #sent = 0;
 
   constructor(folder: string, ensemble: ZooKeeperEnsemble) {
@@ -139,7 +141,8 @@ export class Operator {
   async launch(name: string, ...more: string[]): Promise<Served> {
     const address = this.nodes.get(name)?.address ?? `http://127.0.0.1:${(await freePorts(1))[0]}`;
     const own = ['--node', name, '--data', this.data(name), '--peer-listen', '127.0.0.1:0'];
-    this.nodes.set(name, new Served([...this.access, ...own, ...more], address, this.folder));
+    const args = [...this.access, ...own, ...more];
+    this.nodes.set(name, new Served(args, address, this.folder, this.program));
     return this.node(name);
   }
 

@@ -224,11 +224,13 @@ export class NodeRuntime {
       unreachable: this.health.unexplained(this.reach.unreachable()),
     };
     const room = { freeBytes: this.freeBytes, usedUpBudgets: this.memory.usedUp };
+    const retired = this.membership.retired?.partitions ?? [];
     return describeNode(this.#hosted, {
       ...this.#options.about(),
       ...reach,
       ...room,
-      movedReplicas: this.membership.isAlone ? 0 : this.membership.retired?.partitions.length,
+      // A starting node has not read the records yet.
+      movedReplicas: this.#state === 'starting' ? undefined : retired.length,
       featureLevel,
     });
   }

@@ -43,12 +43,13 @@ test('an upgrade moves nothing, and deletes the replicas that a growth of 0.6.0 
     await operator.found(3);
     {
       await using client = await operator.client();
-      for (const [queue, confirmed] of operator.confirmed) {
-        const payload = `secret of partition ${partitionOfQueue(queue, 4)}`;
-        await client.queue(queue).send({ payload });
-        confirmed.push(payload);
+      for (const name of 'abcdefghijklmnop') {
+        const payload = `secret of partition ${partitionOfQueue(name, 4)}`;
+        await client.queues.create({ name });
+        await client.queue(name).send({ payload });
       }
     }
+    await operator.send(3);
     await operator.start(['n4', 'n5', 'n6']);
     const placement = await evenPlacement(operator);
 

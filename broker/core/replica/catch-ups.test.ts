@@ -1,7 +1,21 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { emptyLog } from '../log/partition-log.ts';
 import type { SnapshotProgress } from './replica-input.ts';
-import { ackFrom, batch, helloFrom, leadingRig, of, sent } from './test/replica-rig.ts';
+import { ReplicaMachine } from './replica-machine.ts';
+import {
+  ackFrom,
+  batch,
+  helloFrom,
+  helloIn,
+  leadingRig,
+  logOf,
+  member,
+  of,
+  ReplicaRig,
+  record,
+  sent,
+} from './test/replica-rig.ts';
 
 const minute = 60_000;
 const nothing = Number.POSITIVE_INFINITY;
@@ -164,6 +178,33 @@ test('the pause between snapshots grows up to five minutes, and ends when commit
   failAfterTwoMinutes();
   leader.rig.tell({ type: 'disconnected', node: 'b' });
   assert.equal(leader.hello(), offer);
+});
+
+test('a follower waits half a second after a snapshot that failed', () => {
+  const rig = new ReplicaRig('c');
+  const { attempt } = helloIn(rig.read());
+  rig.hear('a', { type: 'tooFarBehind', attempt, leaderEpoch: 1, differsFrom: 0 });
+
+  assert.equal(sent(rig.tell({ type: 'installed', log: logOf(emptyLog) })), []);
+  assert.equal(sent(rig.pass(501)), [['a', 'hello']]);
+});
+
+test("the catalog's leader keeps entries for a node that only observes it", () => {
+  const identity = { ...member('a'), incarnation: 'a-1', isObserver: true };
+  const machine = new ReplicaMachine(identity, logOf(emptyLog));
+  const versioned = { version: 1, record: record({ replicas: ['a', 'b'] }) };
+  machine.step({ type: 'record', versioned, isCurrent: true }, 0);
+
+  const progress = { stage: 'sent', beganAt: 0, end: 0, estimatedBytes: 0, readBytes: 0 } as const;
+  machine.step({ type: 'snapshot', to: 'd', progress }, 0);
+  machine.step({ type: 'tick' }, minute);
+
+  const { catchUps } = machine.leading!;
+  assert.is(
+    catchUps.neededFrom(() => true),
+    0,
+  );
+  assert.equal(catchUps.progress, []);
 });
 
 /** A leader whose follower `c` lacks one committed entry, and one more that `b` has. */

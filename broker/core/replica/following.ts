@@ -174,7 +174,12 @@ export class Following {
     this.#context.log = log ?? this.#context.log;
 
     this.#stage = 'detached';
-    this.#sayHello();
+    if (log?.writeEnd === 0) {
+      // The snapshot failed or was refused. A later tick asks again, which avoids a tight loop.
+      this.#helloAt = this.#context.now;
+    } else {
+      this.#sayHello();
+    }
   }
 
   /**

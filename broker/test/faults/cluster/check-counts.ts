@@ -36,9 +36,18 @@ export const miscountsIn = (log: string): string[] =>
 
 /** Finds the miscounts in the logs of a cluster's nodes. */
 export function loggedMiscounts(folder: string): Anomaly[] {
-  return globSync(join(folder, 'n*.log'))
-    .flatMap((file) => miscountsIn(readFileSync(file, 'utf8')))
+  return nodeLogs(folder)
+    .flatMap(miscountsIn)
     .map((text) => ({ kind: 'miscounted', text }));
+}
+
+/** Counts the replicas that a cluster's nodes have deleted after a move. */
+export function loggedDeletions(folder: string): number {
+  return nodeLogs(folder).flatMap((log) => log.match(/"event":"replica_deleted"/g) ?? []).length;
+}
+
+function nodeLogs(folder: string): string[] {
+  return globSync(join(folder, 'n*.log')).map((file) => readFileSync(file, 'utf8'));
 }
 
 function* checkAnswer(answer: FinalCounts, messages: number): Generator<Anomaly> {

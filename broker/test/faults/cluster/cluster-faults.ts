@@ -7,7 +7,7 @@ import { longPatienceMs, patienceMs, slowly, waitUntil } from '../../rig/wait-un
 import { Random } from '../../simulation/random.ts';
 import { createResources, Programs } from '../programs/programs.ts';
 import type { Anomaly } from './anomaly.ts';
-import { loggedMiscounts } from './check-counts.ts';
+import { loggedDeletions, loggedMiscounts } from './check-counts.ts';
 import { checkHistory } from './check-history.ts';
 import { mqttLogin } from './cluster-client.ts';
 import { FaultCluster } from './fault-cluster.ts';
@@ -65,6 +65,8 @@ export interface FaultReport {
   readonly outages: readonly Outage[];
   readonly anomalies: readonly Anomaly[];
   readonly judgedOrder: number;
+  /** How many replicas moved to another node, and how many old ones were deleted. */
+  readonly replicas: { readonly moved: number; readonly deleted: number };
   /** The time from the end of the last fault until all replicas were in sync. */
   readonly healedMs: number;
   /**
@@ -164,6 +166,7 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
       outages,
       anomalies,
       judgedOrder,
+      replicas: { moved: storm.map.moves, deleted: loggedDeletions(cluster.folder) },
       seconds,
       folder,
       ...rest,

@@ -4,6 +4,7 @@ interface PartitionJson {
   readonly partition: number;
   readonly leader: string;
   readonly replicas: readonly { readonly node: string; readonly inSync: boolean }[];
+  readonly target?: readonly string[];
 }
 
 /**
@@ -15,6 +16,9 @@ export class ClusterMap {
   #partitions: readonly PartitionJson[] = [];
   #controller: string | undefined;
   #turn = 0;
+  /** Partition → its nodes when it was last seen without an open move. */
+  readonly #settled = new Map<number, readonly string[]>();
+  #moves = 0;
 
   constructor(client: ClusterClient) {
     this.#client = client;
@@ -40,6 +44,29 @@ export class ClusterMap {
       one.leader === '' ? (known.get(one.partition) ?? one) : one,
     );
     this.#controller = controller;
+    this.#countMoves();
+  }
+
+  #countMoves(): void {
+    for (const { partition, replicas, target } of this.#partitions) {
+      if (target !== undefined || replicas.length === 0) {
+        continue;
+      }
+      const nodes = replicas.map(({ node }) => node);
+      const before = this.#settled.get(partition) ?? nodes;
+      this.#moves += nodes.filter((node) => !before.includes(node)).length;
+      this.#settled.set(partition, nodes);
+    }
+  }
+
+  /** The number of replicas that were seen to arrive on another node. */
+  get moves(): number {
+    return this.#moves;
+  }
+
+  /** Whether an open move has the node in its target. */
+  isTarget(node: string): boolean {
+    return this.#partitions.some(({ target }) => target?.includes(node));
   }
 
   get controller(): string | undefined {

@@ -48,6 +48,8 @@ export const clusterSecret = 'a secret of the storm';
 export const clusterPath = '/storm';
 /** The size of the disk that the disk-full fault fills. A node keeps 64 MiB of it free. */
 export const diskSize = '256m';
+/** The nodes delete a replica this soon after it has moved away, so that faults meet deletions. */
+export const keepMovedReplicasMs = 3_000;
 
 /**
  * A real cluster for fault tests: node processes, ZooKeeper, their network, and a folder for data
@@ -161,6 +163,8 @@ export class FaultCluster {
         '--min-in-sync',
         '2',
         ...(this.network === undefined ? [] : ['--insecure', '--registration', 'open']),
+        // Older releases do not know this option.
+        ...(this.#shape.release ? [] : ['--keep-moved-replicas', `${keepMovedReplicasMs}ms`]),
       ],
       ended: (ended, how) => this.#tell(`${ended} ended by itself: ${how}`),
     });

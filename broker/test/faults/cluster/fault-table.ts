@@ -1,7 +1,14 @@
 import { wrongClockAtStart } from './clock-faults.ts';
 import { databaseKilled } from './database-faults.ts';
 import { diskFull, emptyDisk, flippedBits, oldDisk, oldDiskOfController } from './disk-faults.ts';
-import { nodeAdded, nodeDrained, nodeReplaced } from './membership-faults.ts';
+import {
+  deadNodeReplaced,
+  nodeAdded,
+  nodeDrained,
+  nodeEmptied,
+  nodeReplaced,
+  targetKilled,
+} from './membership-faults.ts';
 import { cutInHalves, cutLeader, cutToRing } from './network-faults.ts';
 import { killAll, killAny, killController, killLeader, pauseLeader } from './process-faults.ts';
 import { slowDisk, slowDiskInBursts } from './slow-disk-faults.ts';
@@ -70,13 +77,16 @@ export const lanes: readonly Lane[] = [
       diskFull: [diskFull, 2],
       slowDisk: [slowDisk, 1],
       slowDiskInBursts: [slowDiskInBursts, 1],
+      deadNodeReplaced: [deadNodeReplaced, 2],
       databaseKilled: [databaseKilled, 2],
     },
   },
   {
-    gapMs: [10_000, 40_000],
+    gapMs: [5_000, 25_000],
     faults: {
-      nodeDrained: [nodeDrained, 3],
+      nodeDrained: [nodeDrained, 2],
+      nodeEmptied: [nodeEmptied, 2],
+      targetKilled: [targetKilled, 3],
       nodeAdded: [nodeAdded, 1],
       nodeReplaced: [nodeReplaced, 1],
     },

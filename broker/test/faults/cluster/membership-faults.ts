@@ -1,21 +1,24 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Random } from '../../simulation/random.ts';
+import { keepMovedReplicasMs } from './fault-cluster.ts';
 import type { ServedNode } from './served-node.ts';
 import type { Fault, Storm } from './storm.ts';
 
 const againMs = 500;
 /** Moving a node's replicas takes at least a minute, and other faults hold it up. */
 const moveMs = 600_000;
+/** A move of the run's small partitions is over quickly, so its target is watched closely. */
+const watchMs = 20;
+/** The longest wait for a move that other faults may prevent. */
+const briefMs = 30_000;
+const nodesMin = 3;
+const nodesMax = 5;
 
-export const nodeAdded: Fault = async (storm) => {
-  if (storm.cluster.more === 0) {
-    return false;
-  }
-  const { name } = storm.cluster.addNode();
-  storm.strike('node added', name, []);
-  return true;
-};
+/** The runs whose set of nodes is changing. Two changes at once could leave too few nodes. */
+const changing = new WeakSet<Storm>();
+
+export const nodeAdded: Fault = oneAtATime(async (storm) => addNode(storm));
 
 /**
  * Drains a node briefly. Its leaderships and leases move at once, but the drain ends before its
@@ -30,33 +33,167 @@ export const nodeDrained: Fault = async (storm, random) => {
   return draining(storm, node, `${node.name} for ${ms} ms`, () => storm.endure(ms));
 };
 
-/** Adds a node, drains an old one until it holds no replicas, and then removes the old one. */
-export const nodeReplaced: Fault = async (storm, random) => {
-  const { cluster } = storm;
-  const node = cluster.more === 0 ? undefined : anyOnCommonDisk(storm, random);
-  if (node === undefined) {
+/** Drains a node until it holds no replicas, and removes it. A small cluster first gets a new node. */
+export const nodeReplaced: Fault = oneAtATime(async (storm, random) => {
+  const node = anyRemovable(storm, random);
+  if (node === undefined || !ensureSpareNode(storm)) {
     return false;
   }
-  const { name } = cluster.addNode();
-  return draining(storm, node, `${node.name}, replaced by ${name}`, async () => {
-    // Keep waiting even after fault injection ends.
-    const hasGivenUp = async () => {
-      await storm.map.refresh();
-      return !storm.map.keepsAny(node.name);
-    };
-    await waitUntil(`${node.name} keeps nothing`, hasGivenUp, {
-      everyMs: againMs,
-      deadlineMs: moveMs,
-    });
-    await node.stop();
-    cluster.remove(node);
-    storm.tell(`${node.name} is gone for good`);
-  });
-};
 
-/** Picks a node to remove. Spares the node on the small disk, which the disk-full fault needs. */
-function anyOnCommonDisk(storm: Storm, random: Random): ServedNode | undefined {
-  return storm.anyFree(random, (node) => node !== storm.cluster.smallDisk?.node);
+  return draining(storm, node, `${node.name}, to remove it`, async () => {
+    await drainUntilEmpty(storm, node);
+    await remove(storm, node);
+  });
+});
+
+/** Kills a node for good, and drains it. Its disk is lost, so no other disk may fail meanwhile. */
+export const deadNodeReplaced: Fault = oneAtATime(async (storm, random) => {
+  const node = (await storm.healthy()) ? anyRemovable(storm, random) : undefined;
+  if (node === undefined || !ensureSpareNode(storm)) {
+    return false;
+  }
+
+  await storm.holding([node], async () => {
+    await kill(storm, node, 'dead node replaced');
+    await drainUntilEmpty(storm, node);
+    await remove(storm, node);
+  });
+  return true;
+});
+
+/** Moves all replicas of a node away and back. The node may have deleted them in between. */
+export const nodeEmptied: Fault = refilling(async () => {});
+
+/** Kills a node while replicas move to it. Half of the time, a drain cancels those moves. */
+export const targetKilled: Fault = refilling(async (storm, random, node) => {
+  if (!(await becomesTarget(storm, node))) {
+    return;
+  }
+
+  await kill(storm, node, "kill -9 of a move's target");
+  if (random.chance(0.5)) {
+    await drainBriefly(storm, node);
+  } else {
+    await storm.hold(random.between(0, 12_000));
+  }
+  node.start();
+  await cancelDrain(storm, node);
+});
+
+/**
+ * Kills and drains a node, restarts it and cancels the drain. Runs `work` while the replicas move
+ * back. It needs no new node, so a long run can repeat it without limit.
+ */
+function refilling(work: (storm: Storm, random: Random, node: ServedNode) => Promise<void>): Fault {
+  return oneAtATime(async (storm, random) => {
+    const node = storm.anyFree(random);
+    if (node === undefined || !ensureSpareNode(storm)) {
+      return false;
+    }
+
+    await storm.holding([node], async () => {
+      await kill(storm, node, 'dead node drained');
+      await drainBriefly(storm, node);
+      node.start();
+
+      await storm.hold(random.between(0, 8 * keepMovedReplicasMs));
+      await cancelDrain(storm, node);
+      await work(storm, random, node);
+    });
+    return true;
+  });
+}
+
+function oneAtATime(fault: Fault): Fault {
+  return async (storm, random) => {
+    if (changing.has(storm)) {
+      return false;
+    }
+    changing.add(storm);
+    return fault(storm, random).finally(() => changing.delete(storm));
+  };
+}
+
+/** Adds a node. False if the cluster has no room for it. */
+function addNode(storm: Storm): boolean {
+  const { cluster } = storm;
+  if (cluster.more === 0 || cluster.nodes.length >= nodesMax) {
+    return false;
+  }
+  storm.strike('node added', cluster.addNode().name, []);
+  return true;
+}
+
+/** Adds a node if the cluster cannot do without one. False if that is impossible. */
+function ensureSpareNode(storm: Storm): boolean {
+  return storm.cluster.nodes.length > nodesMin || addNode(storm);
+}
+
+/**
+ * Picks a node to remove. Other faults need the small disk, the databases, and a spare node or the
+ * room for one.
+ */
+function anyRemovable(storm: Storm, random: Random): ServedNode | undefined {
+  const { nodes, more, smallDisk } = storm.cluster;
+  if (nodes.length + more <= nodesMin + 1) {
+    return undefined;
+  }
+  return storm.anyFree(random, (node) => node !== smallDisk?.node && node.database === undefined);
+}
+
+async function kill(storm: Storm, node: ServedNode, kind: string): Promise<void> {
+  storm.strike(kind, node.name, storm.map.ledBy(node.name));
+  await node.kill();
+}
+
+async function remove(storm: Storm, node: ServedNode): Promise<void> {
+  await node.stop();
+  storm.cluster.remove(node);
+  storm.tell(`${node.name} is gone for good`);
+}
+
+/** Waits until a move to the node is open. False if none has been seen in time. */
+async function becomesTarget(storm: Storm, { name }: ServedNode): Promise<boolean> {
+  const until = performance.now() + briefMs;
+  while (!storm.isOver && performance.now() < until) {
+    await storm.map.refresh();
+    if (storm.map.isTarget(name)) {
+      return true;
+    }
+    await storm.hold(watchMs);
+  }
+  return false;
+}
+
+/**
+ * Repeats a drain until the node holds no replicas, as `cluster drain --wait` does for a dead node.
+ * Keeps waiting even after fault injection ends.
+ */
+async function drainUntilEmpty(
+  { cluster, map }: Storm,
+  { name }: ServedNode,
+  deadlineMs = moveMs,
+): Promise<void> {
+  const isEmpty = async () => {
+    const isDraining = await cluster.client.setDraining(name, true);
+    await map.refresh();
+    return isDraining && !map.keepsAny(name);
+  };
+  await waitUntil(`${name} keeps nothing`, isEmpty, { everyMs: againMs, deadlineMs });
+}
+
+/** Drains a dead node, but gives up soon: after the loss of another disk, the node must return. */
+async function drainBriefly(storm: Storm, node: ServedNode): Promise<void> {
+  await drainUntilEmpty(storm, node, briefMs).catch(() =>
+    storm.tell(`${node.name} is still needed`),
+  );
+}
+
+/** Cancels the drain of a node, unless the node was removed. */
+async function cancelDrain({ cluster }: Storm, node: ServedNode): Promise<void> {
+  while (cluster.nodes.includes(node) && !(await cluster.client.setDraining(node.name, false))) {
+    await pause(againMs);
+  }
 }
 
 /**
@@ -69,16 +206,14 @@ async function draining(
   detail: string,
   work: () => Promise<void>,
 ): Promise<boolean> {
-  const { client, nodes } = storm.cluster;
+  const { client } = storm.cluster;
   await storm.holding([node], async () => {
     const isDraining = await client.setDraining(node.name, true);
     if (isDraining) {
       storm.strike('node drained', detail, storm.map.ledBy(node.name));
       await work();
     }
-    while (nodes.includes(node) && !(await client.setDraining(node.name, false))) {
-      await pause(againMs);
-    }
+    await cancelDrain(storm, node);
   });
   return true;
 }

@@ -19,6 +19,8 @@ export interface StormOptions {
 }
 
 const shown = 20;
+/** The most nodes that join in one run. Others leave, so at most five run at a time. */
+const newNodesMax = 12;
 
 /**
  * Runs one random fault test on a cluster per seed and prints the reports. Returns whether all
@@ -48,7 +50,7 @@ export async function runClusterStorms(options: StormOptions): Promise<boolean> 
     const report = await runClusterFaults({
       seed,
       nodes,
-      more: 5 - nodes,
+      more: newNodesMax,
       isRoot: lacksRoot === undefined,
       databases: options.databases,
       mqtt: options.mqtt,

@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { sumOf } from '../../../proto/sum.ts';
@@ -14,6 +15,8 @@ const newNodes = ['n4', 'n5', 'n6'];
 const polling = { everyMs: 1_000, deadlineMs: 3_600_000 };
 /** A stage is over when it has made no progress for this long. */
 const quietMs = 15_000;
+/** A SQLite store keeps some free pages for this long. */
+const sparePagesMs = 300_000;
 
 /** A period, in ms since 1970. */
 export interface Period {
@@ -52,6 +55,7 @@ export async function growCluster(
   const firstDeletedAt = await waitForDeletions(admin, retired);
 
   note('waiting until the files stop shrinking');
+  await pause(sparePagesMs);
   const shrunkAt = await waitForShrinking(() => sumOf(diskUse()));
   // A deletion begins before its event.
   const deletions = { from: firstDeletedAt - quietMs, to: shrunkAt };

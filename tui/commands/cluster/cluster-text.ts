@@ -99,6 +99,7 @@ function nodeText(node: ReportedNode, cluster: Cluster): string {
     freeBytes,
   } = node;
   const load = `leads ${leads} of ${countText(replicas, 'partition')}`;
+  const drains = draining ? ', drains' : '';
   const sickness = sicknessOf(cluster, node.name)?.state;
   const trouble =
     (node.intermittent && `${sickness ?? 'running'}: it does not answer at the moment`) ||
@@ -108,11 +109,11 @@ function nodeText(node: ReportedNode, cluster: Cluster): string {
     (!live && 'down: it does not answer');
   const prefix = sickness === undefined || node.intermittent ? '' : `${sickness}; `;
   if (trouble) {
-    return `${prefix}${trouble}, ${load}${draining ? ', drains' : ''}`;
+    return `${prefix}${trouble}, ${load}${drains}`;
   }
   const room = freeBytes === undefined ? '' : `, ${bytesText(freeBytes)} free`;
   const urls = node.advertised === undefined ? address : `${address} and ${node.advertised}`;
-  return `${prefix}${urls || 'starting'}, version ${version}, since ${startedAt}, ${load}${room}${draining ? ', drains' : ''}`;
+  return `${prefix}${urls || 'starting'}, version ${version}, since ${startedAt}, ${load}${room}${drains}`;
 }
 
 /**

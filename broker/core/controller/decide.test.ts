@@ -141,7 +141,9 @@ test('an even load costs no more moves than it must', () => {
       world.settle();
       const ends = new Map([...world.records].map(([id, { record }]) => [id, record.replicas]));
       assert.is(moved(ends), fewest);
-      const begun = world.decided.filter(({ proposal }) => proposal.record.target !== undefined);
+      const begun = world.decided.filter(
+        ({ reason, proposal }) => reason !== 'moved' && proposal.record.target !== undefined,
+      );
       const added = begun.reduce((sum, { partition, proposal }) => {
         const before = replicas[partition]!;
         return sum + proposal.record.target!.filter((node) => !before.includes(node)).length;

@@ -5,6 +5,7 @@ import {
   type VersionedRecord,
 } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
+import { undecidedMs } from '../replica/replica-settings.ts';
 import type { ControllerView, Decision, DecisionReason } from './controller-view.ts';
 import {
   candidatesOf,
@@ -15,7 +16,7 @@ import {
   leadBy,
   needsLeader,
 } from './elect-leader.ts';
-import { beginMove, endMove } from './move-replicas.ts';
+import { beginMove, endMove, leadFromTarget } from './move-replicas.ts';
 import { liveMembersOf, MoveSlots } from './move-slots.ts';
 import { placeReplicas } from './place-replicas.ts';
 import { firstLeaders } from './prefer-leaders.ts';
@@ -54,7 +55,7 @@ export function decide(view: ControllerView, now: number): Decision[] {
     }
     const decision =
       election(view, state) ??
-      moveEnd(state) ??
+      moveEnd(view, state, now) ??
       move(state, wanted.get(partition), slots) ??
       raiseMinInSync(view, state);
     if (decision !== undefined) {
@@ -168,18 +169,29 @@ function logsOf({ reports }: ControllerView, partition: number): ReadonlyMap<str
   return logs;
 }
 
-function moveEnd({ partition, versioned, nodes, nonce }: PartitionState): Decision | undefined {
-  const proposal = endMove(versioned, nodes, nonce);
-  if (proposal === undefined) {
+/**
+ * Takes the next step of a move whose new replicas are in sync. The leader changes first. The old
+ * one stays a follower for a while, to learn whether its last requests were committed.
+ */
+function moveEnd(view: ControllerView, state: PartitionState, now: number): Decision | undefined {
+  const { partition, versioned, nodes, nonce } = state;
+  const end = endMove(versioned, nodes, nonce);
+  if (end === undefined) {
     return undefined;
   }
-  const { leader } = versioned.record;
-  return decisionOf(
-    partition,
-    'moved',
-    proposal,
-    proposal.record.leader === leader ? undefined : leader,
-  );
+
+  const { leader, inSync } = versioned.record;
+  const node = end.record.leader!;
+  if (node === leader) {
+    const changedAt = view.leadership.get(partition)?.at ?? Number.NEGATIVE_INFINITY;
+    const mustWait = end.record.inSync.length < inSync.length && now - changedAt < undecidedMs;
+    return mustWait ? undefined : decisionOf(partition, 'moved', end);
+  }
+
+  // A draining node would give the lead back to an old replica, so that the move never ended.
+  const { isDraining, incarnation } = nodes.get(node)!;
+  const proposal = isDraining ? end : leadFromTarget(versioned, { node, incarnation }, nonce);
+  return decisionOf(partition, 'moved', proposal, leader);
 }
 
 function move(

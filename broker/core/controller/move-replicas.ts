@@ -25,6 +25,19 @@ export function beginMove(
 }
 
 /**
+ * Proposes a node of a move's target as the leader. The old replicas stay, but none of them is the
+ * preferred leader any more.
+ */
+export function leadFromTarget(
+  { version, record }: VersionedRecord,
+  leader: Proposal['alive'][number],
+  nonce: string,
+): Proposal {
+  const replicas = [...new Set([...record.target!, ...record.replicas])];
+  return leadBy({ version, record: { ...record, replicas } }, leader, nonce);
+}
+
+/**
  * Proposes finishing a partition's reassignment: removes the old replicas, and replaces the leader
  * if it is one of them. Undefined until all new replicas are in sync
  * (docs/internals/replication.md, rule 27).

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { controllerSettings } from './controller-view.ts';
 import { grownWorld } from './test/growth.ts';
-import { bornWorld, cluster, copiesMadeBy, minute, type World } from './test/world.ts';
+import { bornWorld, cluster, copiesMadeBy, minute, recordOf, type World } from './test/world.ts';
 
 const recordsOf = ({ records }: World) => [...records.values()].map(({ record }) => record);
 const movesOf = (world: World) => recordsOf(world).filter(({ target }) => target !== undefined);
@@ -16,6 +16,14 @@ function growingWorld(): World {
   world.live('n5');
   world.round();
   assert.is(movesOf(world).length, controllerSettings.movesMax);
+  return world;
+}
+
+/** A cluster whose only partition moves away from its leader n1. The new replica is in sync. */
+function leavingLeader(): World {
+  const nodes = ['n1', 'n2', 'n3', 'n4'];
+  const world = bornWorld(nodes, { ...cluster, partitions: 0 });
+  world.records.set(0, { version: 9, record: recordOf(nodes, { target: nodes.slice(1) }) });
   return world;
 }
 
@@ -144,6 +152,26 @@ test('partitions without a leader do not hold up the repair of the others', () =
 
   world.settle();
   assert.equal(heldBy(world, 'n4'), []);
+});
+
+test('an old leader keeps its replica for two seconds after the change of leader', () => {
+  const world = leavingLeader();
+  pass(world, 1_900);
+  const { leader, replicas } = world.records.get(0)!.record;
+  assert.equal([leader, replicas], ['n2', ['n2', 'n3', 'n4', 'n1']]);
+
+  pass(world, 400);
+  assert.equal(heldBy(world, 'n1'), []);
+});
+
+test('a move ends although none of its new nodes should lead', () => {
+  const world = leavingLeader();
+  for (const node of ['n2', 'n3', 'n4']) {
+    world.live(node, { isDraining: true });
+  }
+
+  pass(world, 5_000);
+  assert.equal(heldBy(world, 'n1'), []);
 });
 
 test.run();

@@ -36,3 +36,9 @@ export const replicaSettings = {
    */
   firstWindowBytes: 256 * 1024,
 };
+
+/**
+ * How long a request waits to learn whether it committed after its leader stepped down. Short,
+ * because clients have their own timeouts and can look up the outcome.
+ */
+export const undecidedMs = 2_000;

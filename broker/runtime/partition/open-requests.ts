@@ -2,6 +2,7 @@ import { BusyMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { EffectOf, ReplyValue, SettleOutcome } from '../../core/partition/partition-input.ts';
+import { undecidedMs } from '../../core/replica/replica-settings.ts';
 
 interface OpenRequest {
   readonly resolve: (value: ReplyValue) => void;
@@ -15,12 +16,6 @@ interface OpenRequest {
 
 type Undecided = EffectOf<'undecided'>;
 type CommittedLog = Pick<PartitionLog, 'epochs' | 'highWatermark'>;
-
-/**
- * How long a request waits to learn whether it committed after its leader stepped down. Short,
- * because clients have their own timeouts and can look up the outcome.
- */
-const undecidedMs = 2_000;
 
 /**
  * The unanswered requests of one partition. A request is undecided if its leader stepped down after

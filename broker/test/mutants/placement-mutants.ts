@@ -26,4 +26,10 @@ export const placementMutants: readonly Mutant[] = [
     replace: 'const maySpread = true;',
     killer: { test: 'compat/old-controller.test' },
   },
+  {
+    name: 'placement: a move removes the leader before it has answered its requests',
+    find: 'const proposal = isDraining ? end :',
+    replace: 'const proposal = true ? end :',
+    killer: { test: 'scenarios/moved-leader.test' },
+  },
 ];

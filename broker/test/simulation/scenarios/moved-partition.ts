@@ -13,7 +13,7 @@ export const keepMs = 5_000;
 export class MovedPartition {
   readonly simulation: Simulation;
   readonly trace: string[] = [];
-  readonly #client: ScenarioClient;
+  readonly client: ScenarioClient;
 
   constructor(nodes: number, settings: Partial<SimulatedNode> = {}) {
     const shape = { nodes, latecomers: nodes - 3, copies: 3, minInSync: 2, partitions: 1 };
@@ -24,7 +24,7 @@ export class MovedPartition {
     };
     const simulation = new Simulation(1, { cluster: true, change, hear });
     this.simulation = simulation;
-    this.#client = new ScenarioClient('carol', { simulation, composed: new Map(), tell: hear });
+    this.client = new ScenarioClient('carol', { simulation, composed: new Map(), tell: hear });
 
     for (const node of simulation.nodes.values()) {
       Object.assign(node, { keepMovedReplicasMs: keepMs, ...settings });
@@ -66,7 +66,7 @@ export class MovedPartition {
   }
 
   send(): Promise<unknown> {
-    return this.wait(this.#client.send(5, 'orders', this.node('n2')));
+    return this.wait(this.client.send(5, 'orders', this.node('n2')));
   }
 
   /** Drains all nodes but these. */

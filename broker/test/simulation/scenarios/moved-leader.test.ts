@@ -1,0 +1,44 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { beginMove } from '../../../core/controller/move-replicas.ts';
+import { MovedPartition } from './moved-partition.ts';
+
+const names = ['n1', 'n2', 'n3', 'n4'];
+
+/** The ways in which a leader loses its replica to the `target` nodes. */
+const moves: Record<string, (cluster: MovedPartition, target: string[]) => void> = {
+  'a growth': (cluster, target) => {
+    const versioned = cluster.simulation.coordinator.now.records.get(1)!;
+    cluster.beginMove(...names);
+    cluster.operator().propose(1, beginMove(versioned, target, 'growth'), () => {});
+  },
+  'a drain': (cluster, target) => cluster.beginMove(...target),
+};
+
+for (const [cause, begin] of Object.entries(moves)) {
+  test(`every send learns its outcome within half a second while ${cause} takes the leader's replica away`, async () => {
+    const cluster = new MovedPartition(4);
+    await cluster.start();
+    const { time } = cluster.simulation;
+    const leader = cluster.record.leader!;
+    const target = names.filter((name) => name !== leader);
+
+    begin(cluster, target);
+    const waits: Promise<number>[] = [];
+    while (cluster.record.replicas.includes(leader)) {
+      const sentAt = time.now;
+      const sending = cluster.client.send(1, 'orders', cluster.node(leader));
+      waits.push(sending.then(() => time.now - sentAt));
+      await cluster.pass(2);
+    }
+    const longestMs = Math.max(...(await cluster.wait(Promise.all(waits))));
+
+    const answers = cluster.trace.filter((line) => line.startsWith('carol sends to'));
+    const unknown = answers.filter((line) => !/(confirmed|partition_unavailable)$/.test(line));
+    assert.equal([answers.length, unknown], [waits.length + 1, []]);
+    assert.ok(longestMs < 500, `${longestMs} ms`);
+    await cluster.audit();
+  });
+}
+
+test.run();

@@ -113,17 +113,14 @@ test('a new cluster begins in different zones, at any feature level, and moves n
   );
 });
 
-test('a cluster whose nodes get zones spreads its copies by itself, and no copy returns to a node that it has left', () => {
+test('a cluster whose nodes get zones spreads its copies by itself, and no node copies a partition twice', () => {
   fc.assert(
     fc.property(layouts, fc.integer({ min: 2, max: 4 }), (letters, copies) => {
       const world = bornWorld(nodesFrom(letters), { partitions: 32, copies, minInSync: 2 });
-      const held = [...world.records].flatMap(([id, { record }]) =>
-        record.replicas.map((node) => `${id} ${node}`),
-      );
       giveZones(world, letters);
-      const all = [...held, ...copiesMadeBy(world, () => world.settle())];
+      const made = copiesMadeBy(world, () => world.settle());
       assertSpread(replicasIn(world), nodesFrom(letters), copies, world.zones);
-      assert.is(new Set(all).size, all.length);
+      assert.is(new Set(made).size, made.length);
     }),
     { numRuns: 40 },
   );

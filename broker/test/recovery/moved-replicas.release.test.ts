@@ -77,6 +77,32 @@ test('an upgrade moves nothing, and deletes the replicas that a growth of 0.6.0 
     await operator.expectAll();
   }));
 
+test('a cluster that is half upgraded from 0.6.0 grows under load, and deletes no replica yet', () =>
+  withOperator(async (operator) => {
+    const old = unpackRelease('3654ef45').program;
+    operator.program = old;
+    await operator.found(3);
+    operator.program = undefined;
+    await operator.stop(['n1']);
+    await operator.start(['n1'], ...keepBriefly);
+    await operator.inSync();
+
+    const stop = new AbortController();
+    const loading = operator.keepBusy(stop.signal);
+    await operator.start(['n4', 'n5'], ...keepBriefly);
+    operator.program = old;
+    await operator.start(['n6']);
+    await evenPlacement(operator);
+    stop.abort();
+    const settled = await loading;
+
+    for (const [queue, payloads] of operator.confirmed) {
+      const unsettled = payloads.filter((payload) => !settled.has(payload));
+      assert.equal(await operator.waiting(queue), unsettled.sort(), queue);
+    }
+    assert.not.match(operator.node('n1').output, 'replica_deleted');
+  }));
+
 test('a node on MariaDB deletes its moved replicas, and a later recovery is safe', () =>
   withMariadb((mariadb) =>
     withOperator(async (operator) => {

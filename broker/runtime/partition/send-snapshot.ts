@@ -9,8 +9,6 @@ import { afterOn, type Clock } from '../time/clock.ts';
 import type { CatalogRunner, QueueRunner } from './partition-runner.ts';
 import type { RunnerTools } from './runner-types.ts';
 
-/** A snapshot that is not read for this long is cancelled, so that pruning can continue. */
-const idleMs = 20_000;
 /** The interval of empty chunks. The receiver needs them while finished messages are skipped. */
 const keepAliveMs = 1_000;
 /** The usual size of a message's entry, without its payload, key and headers. */
@@ -25,7 +23,7 @@ export async function* sendSnapshot(
   runner: CatalogRunner | QueueRunner,
   follower: string | undefined,
   maintenance: Maintenance,
-  { storage, followerReads, clock }: RunnerTools,
+  { storage, followerReads, clock, replicaSettings }: RunnerTools,
 ): AsyncGenerator<SnapshotChunk> {
   const { partition, log } = runner;
   let progress: SnapshotProgress = {
@@ -71,8 +69,9 @@ export async function* sendSnapshot(
         report({ stage: 'sent' });
       }
 
-      // The receiver may have died without closing the stream.
-      stopTimer = afterOn(clock)(idleMs, end);
+      // A receiver that hangs must not stop the pruning for ever. But on a slow link, megabytes of
+      // buffered chunks pass before the next one is read.
+      stopTimer = afterOn(clock)(replicaSettings.catchUpStallMs, end);
       yield chunk;
       stopTimer();
     }

@@ -96,7 +96,7 @@ test('an interrupted snapshot leaves the partition empty, and a later one is ins
     { maintenance },
   ));
 
-test('a snapshot stops the pruning of its own partition only, and fails when it is not read for 20 s', () =>
+test('a snapshot stops the pruning of its own partition only, and fails when it is not read for five minutes', () =>
   withRuntime(
     async (rig) => {
       const pass = async (seconds: number) => {
@@ -111,11 +111,11 @@ test('a snapshot stops the pruning of its own partition only, and fails when it 
       await chunks.next();
 
       await makeHistory(rig);
-      await pass(11);
+      await pass(290);
       assert.is(log.floor, 0);
       assert.ok(rig.runtime.queueRunners.some((other) => other.log.floor > 0));
 
-      await pass(11);
+      await pass(20);
       assert.ok(log.floor > 0);
       assert.is(await chunks.next().catch((error) => error.code), 'timed_out');
     },

@@ -350,6 +350,25 @@ test("a snapshot ends with the sender's refusal, or with an internal error if th
     }
   }));
 
+test('a snapshot arrives although its pings are answered too late for a call', () =>
+  withPeers(
+    async ({ a, b }) => {
+      const rows = [{ offset: 0, leaderEpoch: 1, stream: 0, crc: 0, bytes: new Uint8Array(1) }];
+      for (const peer of [a, b]) {
+        peer.proxy.delayMs = 50;
+        peer.snapshot = async function* () {
+          // This call takes as long as a ping, so the transfer outlasts the first one.
+          await a.network.call('b', question).catch(() => {});
+          yield { type: 'rows', rows };
+        };
+      }
+
+      assert.is((await Array.fromAsync(a.network.snapshot('b', 1))).length, 1);
+      assert.is((await Array.fromAsync(b.network.snapshot('a', 1))).length, 1);
+    },
+    (name) => ({ settings: name === 'b' ? { keepaliveMs: 5, keepaliveAnswerMs: 1 } : {} }),
+  ));
+
 test('a snapshot fails when no data arrives', () =>
   withPeers(
     async ({ a, b }) => {

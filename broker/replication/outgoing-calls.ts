@@ -19,7 +19,7 @@ import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import { introduce, type PeerIdentity, type PeerRefusal, refusalIn } from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
-import { asBuffer, clientOptions, peerService, raw } from './peer-service.ts';
+import { asBuffer, clientOptions, forSnapshots, peerService, raw } from './peer-service.ts';
 import type { StreamTools } from './peer-stream.ts';
 import { ChunkDecoder } from './snapshot-codec.ts';
 
@@ -376,7 +376,7 @@ export async function* fetchSnapshot(
   tools: LinkTools,
 ): AsyncGenerator<SnapshotChunk> {
   const { node } = target;
-  const channel = new PeerChannel(target, tools);
+  const channel = new PeerChannel(target, { ...tools, settings: forSnapshots(tools.settings) });
   using _closing = addAbortListener(abandoned, () => channel.close());
 
   try {

@@ -57,20 +57,26 @@ export function asBuffer(bytes: Uint8Array): Buffer {
  */
 export const windowBytes = 4 * 1024 * 1024;
 
-function commonOptions({ callBytesMax, keepaliveAnswerMs }: PeerSettings): ChannelOptions {
+function commonOptions(settings: PeerSettings): ChannelOptions {
+  const { callBytesMax, keepaliveMs, keepaliveAnswerMs } = settings;
   return {
     'grpc.max_send_message_length': callBytesMax,
     'grpc.max_receive_message_length': callBytesMax,
     // Keepalive is for call and snapshot connections. The stream has faster heartbeats of its own.
-    'grpc.keepalive_time_ms': 10_000,
+    'grpc.keepalive_time_ms': keepaliveMs,
     'grpc.keepalive_timeout_ms': keepaliveAnswerMs,
     'grpc.enable_channelz': 0,
   };
 }
 
+/** The settings of a connection that may carry a snapshot. */
+export function forSnapshots(settings: PeerSettings): PeerSettings {
+  return { ...settings, keepaliveAnswerMs: settings.snapshotKeepaliveAnswerMs };
+}
+
 export function serverOptions(settings: PeerSettings): ChannelOptions {
   return {
-    ...commonOptions(settings),
+    ...commonOptions(forSnapshots(settings)),
     'grpc.max_concurrent_streams': settings.callsPerPeerMax + 16,
   };
 }

@@ -11,8 +11,15 @@ export const peerSettings = {
   probeMs: 1_000,
   /** Calls to a peer count as failing after this many of those intervals without an answer. */
   missedProbesMax: 4,
-  /** A connection is closed if gRPC's keepalive ping gets no answer within this time. */
+  /** The time between two of gRPC's keepalive pings. */
+  keepaliveMs: 10_000,
+  /** A caller closes its connection if such a ping gets no answer within this time. */
   keepaliveAnswerMs: 5_000,
+  /**
+   * The same for a connection that may carry a snapshot, and so for all that a node accepts. On a
+   * slow link, a ping waits behind the buffered data.
+   */
+  snapshotKeepaliveAnswerMs: 60_000,
   /** Timeout for connecting to another node, and for the handshake of a replication stream. */
   connectMs: 1_500,
   /**

@@ -29,7 +29,7 @@ export const featureMutants: readonly Mutant[] = [
   {
     name: 'SDK: it forgets the nodes that a cut-off node cannot reach',
     find: 'mayForget ? [] : this.#learnedUrls',
-    replace: '[]',
+    replace: '[] as string[]',
     killer: { test: 'transport/minority.test' },
   },
   {

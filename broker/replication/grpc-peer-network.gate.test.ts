@@ -363,8 +363,13 @@ test('a snapshot arrives although its pings are answered too late for a call', (
         };
       }
 
-      assert.is((await Array.fromAsync(a.network.snapshot('b', 1))).length, 1);
-      assert.is((await Array.fromAsync(b.network.snapshot('a', 1))).length, 1);
+      const received = [];
+      for (const chunks of [a.network.snapshot('b', 1), b.network.snapshot('a', 1)]) {
+        for await (const { type } of chunks) {
+          received.push(type);
+        }
+      }
+      assert.equal(received, ['rows', 'rows']);
     },
     (name) => ({ settings: name === 'b' ? { keepaliveMs: 5, keepaliveAnswerMs: 1 } : {} }),
   ));

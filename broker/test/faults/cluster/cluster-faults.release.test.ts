@@ -9,6 +9,7 @@ import { runClusterFaults } from './cluster-faults.ts';
 import { describeReport } from './cluster-report.ts';
 import { databaseKilled } from './database-faults.ts';
 import { emptyDisk } from './disk-faults.ts';
+import { deadNodeReplaced, nodeAdded, nodeReplaced } from './membership-faults.ts';
 import { killLeader, pauseLeaderBriefly } from './process-faults.ts';
 import { stoppedForLong } from './zookeeper-faults.ts';
 
@@ -47,6 +48,18 @@ test('with a node on each kind of store, killed and paused leaders and databases
     report.history.ends.some(({ result }) => result !== undefined),
     'results were read',
   );
+});
+
+test('adding a node, and replacing a live and a dead one, costs nothing that was confirmed', async () => {
+  const faults = [nodeAdded, nodeReplaced, deadNodeReplaced];
+  const shape = { seed: 1, nodes: 3, more: 2, isRoot: false, sharesMachine: true };
+
+  const report = await runClusterFaults({ ...shape, plan: { faults } });
+
+  console.log(describeReport(report).join('\n'));
+  assert.equal(report.anomalies.slice(0, 20), [], `logs and data are in ${report.folder}`);
+  assert.is(report.faults.length, faults.length);
+  assert.ok(report.replicas.deleted > 0, 'moved replicas were deleted');
 });
 
 test.run();

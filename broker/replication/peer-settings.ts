@@ -42,13 +42,14 @@ export const peerSettings = {
    */
   writtenBytesMax: 1024 * 1024,
   /**
-   * Short replication messages are joined up to this size. A longer message is split into parts.
+   * On a fast link, short replication messages are joined up to this size, and a longer message is
+   * split into parts.
    */
   pieceBytesMax: 256 * 1024,
   /**
-   * The least size of those parts. Each counts as a heartbeat, so a slow link is not taken for a
-   * dead one. A part must pass well within the heartbeats' timeout, also while the connections to
-   * several peers compete for the link.
+   * The same size on any other link. Each part counts as a heartbeat, so a slow link is not taken
+   * for a dead one. A part must pass well within the heartbeats' timeout, also while the connections
+   * to several peers compete for the link.
    */
   partBytesMin: 16 * 1024,
   /**

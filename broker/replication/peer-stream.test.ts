@@ -168,6 +168,22 @@ test('parts grow on a link that has just carried much, and shrink again when it 
   assert.is(await largestPart(), 100);
 });
 
+test('a link that has not proved fast gets only small writes, whatever the sizes of the messages', async () => {
+  const a = side({ partBytesMin: 100 });
+  const b = side();
+  await deliver(a, b);
+  const sent = [900, 30, 30, 30, 30, 30].map(append);
+
+  for (const message of sent) {
+    a.stream.send(1, message);
+  }
+  await turn();
+  assert.ok(a.onTheWay.every(({ bytes }) => bytes.length < 120));
+
+  await deliver(a, b);
+  assert.is(b.heard.length, sent.length);
+});
+
 test('both sides know while a long message is on its way, and only then', async () => {
   const a = side();
   const b = side();

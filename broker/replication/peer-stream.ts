@@ -246,22 +246,28 @@ export class PeerStream {
       return undefined;
     }
 
-    const { pieceBytesMax, partBytesMin, partShare } = this.#tools.settings;
+    const bytesMax = this.#pieceBytes;
     let count = 1;
     let bytes = first.length;
-    while (count < this.#frames.length && bytes + this.#frames[count]!.length <= pieceBytesMax) {
+    while (count < this.#frames.length && bytes + this.#frames[count]!.length <= bytesMax) {
       bytes += this.#frames[count]!.length;
       count += 1;
     }
 
     const together = this.#frames.splice(0, count);
     this.#waitingBytes -= bytes;
-    if (bytes <= pieceBytesMax) {
+    if (bytes <= bytesMax) {
       return count === 1 ? first : Buffer.concat(together, bytes);
     }
 
-    const partBytes = Math.max(partBytesMin, Math.floor(this.#taken.last * partShare));
-    this.#parts = encodeParts(first, Math.min(partBytes, pieceBytesMax));
+    this.#parts = encodeParts(first, bytesMax);
     return this.#parts.next().value;
+  }
+
+  /** The most bytes to write at once. The peer hears nothing until all of them have arrived. */
+  get #pieceBytes(): number {
+    const { pieceBytesMax, partBytesMin, partShare } = this.#tools.settings;
+    const provenBytes = Math.floor(this.#taken.last * partShare);
+    return Math.min(Math.max(partBytesMin, provenBytes), pieceBytesMax);
   }
 }

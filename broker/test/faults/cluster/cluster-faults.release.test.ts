@@ -52,7 +52,7 @@ test('with a node on each kind of store, killed and paused leaders and databases
 
 test('adding a node, and replacing a live and a dead one, costs nothing that was confirmed', async () => {
   const faults = [nodeAdded, nodeReplaced, deadNodeReplaced];
-  const shape = { seed: 1, nodes: 3, more: 2, isRoot: false, sharesMachine: true };
+  const shape = { seed: 1, nodes: 3, more: 3, isRoot: false, sharesMachine: true };
 
   const report = await runClusterFaults({ ...shape, plan: { faults } });
 

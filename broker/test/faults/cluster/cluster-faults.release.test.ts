@@ -58,7 +58,8 @@ test('adding a node, and replacing a live and a dead one, costs nothing that was
 
   console.log(describeReport(report).join('\n'));
   assert.equal(report.anomalies.slice(0, 20), [], `logs and data are in ${report.folder}`);
-  assert.is(report.faults.length, faults.length);
+  const kinds = report.faults.map(({ kind }) => kind);
+  assert.equal(kinds, ['node added', 'node drained', 'node added', 'dead node replaced']);
   assert.ok(report.replicas.deleted > 0, 'moved replicas were deleted');
 });
 

@@ -117,7 +117,8 @@ async function failToDelete(user: UserAtTerminal, view: string, name: string, ow
   await user.presses(view);
   await user.marks(name);
   await user.looksUp('delete');
-  await user.sees(new RegExp(`✖ .*${owner}`));
+  // The header marks a node that is down in the same way, and a pane below it names the owner.
+  await user.sees(new RegExp(`✖ [^╭]*${owner}`));
 }
 
 async function remove(user: UserAtTerminal, view: string, name: string): Promise<void> {

@@ -97,9 +97,11 @@ export function nodeSettings(data: string, changes: Partial<NodeSettings>): Node
   };
 }
 
+/** The user that every benchmarked broker has. */
+export const account = { username: 'bench', password: 'only for measuring' };
+
 /** Registers a user and connects as that user. `token` is for calls without the SDK. */
 export async function openSession(nodes: readonly string[], ca?: string) {
-  const account = { username: 'bench', password: 'only for measuring' };
   await using anonymous = await connect({ nodes, ca });
   await anonymous.users.register(account);
   return await logIn(nodes, account, ca);
@@ -165,9 +167,9 @@ export async function startBroker(
   });
 }
 
-/** The MQTT address of a single node, whose second address it must be. */
-export function mqttUrlOf({ folder }: BenchBroker): string {
-  return JSON.parse(readFileSync(join(folder, 'node.json'), 'utf8')).addresses[1];
+/** The MQTT address of a node, whose second address it must be. A single node needs no name. */
+export function mqttUrlOf({ folder }: BenchBroker, node = ''): string {
+  return JSON.parse(readFileSync(join(folder, node, 'node.json'), 'utf8')).addresses[1];
 }
 
 /** Waits until every partition has a leader and all its replicas. */
@@ -179,12 +181,15 @@ export function inSync(client: Chasqui): Promise<Cluster> {
   return waitUntil('all copies are in sync', look, { deadlineMs: 120_000 });
 }
 
+export function startCluster(scale: Scale, ...cluster: Parameters<typeof clusterSettings>) {
+  return startBroker(scale, clusterSettings(...cluster));
+}
+
 /**
- * Starts nodes that confirm with two of three copies: three, or one for each of `zones`. `name` is
- * the path in ZooKeeper and must be new.
+ * The settings of nodes that confirm with two of three copies: three, or one for each of `zones`.
+ * `name` is the path in ZooKeeper and must be new.
  */
-export function startCluster(
-  scale: Scale,
+export function clusterSettings(
   ensemble: ZooKeeperEnsemble,
   name: string,
   partitions?: number,
@@ -206,10 +211,9 @@ export function startCluster(
   };
   // At any other log level the nodes would report each node that the bench kills.
   const shared = { partitions: partitions ?? limits.partitionsDefault, logLevel: 'fatal' };
-  const settings = Array.from({ length: expectNodes }, (_, index) => {
+  return Array.from({ length: expectNodes }, (_, index) => {
     return { ...shared, node: `${name}${index + 1}`, cluster: { ...cluster, zone: zones[index] } };
   });
-  return startBroker(scale, settings);
 }
 
 /**

@@ -11,6 +11,7 @@ import type { Scale } from './question.ts';
 import { reportAnswer } from './report.ts';
 import { chasqui } from './steady/contenders.ts';
 import { compareSteady } from './steady.bench.ts';
+import { topics } from './topics.bench.ts';
 
 const test = testUnless(
   existsSync('/proc/self/schedstat') ? undefined : 'no /proc/PID/task/TID/schedstat here',
@@ -52,6 +53,14 @@ test('the benchmark steady fills every row for Chasqui', async () => {
   assert.is(table!.length, 27);
   for (const [title, cell] of table!.slice(1)) {
     assert.match(cell!, /^(?:-?\d|falls behind)/, `${title}: ${cell}`);
+  }
+});
+
+test('the benchmark topics reports CPU time, delays and syncs for each kind of consumer', async () => {
+  const { table, remarks } = await topics.answer({ ...tinyScale, only: /^(?!1,000).*Chasqui$/ });
+  assert.is(table!.length, 6);
+  for (const [title, ...cells] of table!.slice(1)) {
+    assert.ok(Math.min(...cells.map(Number)) > 0, `${title}: ${cells} ${remarks!.at(-1)}`);
   }
 });
 

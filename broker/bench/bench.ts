@@ -25,6 +25,7 @@ import { starterIn } from './rivals/chasqui.ts';
 import { screen } from './screen.bench.ts';
 import { clusterSteady, steady } from './steady.bench.ts';
 import { timings } from './timings.bench.ts';
+import { clusterTopics, topics } from './topics.bench.ts';
 
 const questions: readonly Question[] = [send, receive];
 /** These benches run only when they are named. */
@@ -37,6 +38,7 @@ const longQuestions: readonly Question[] = [
   fleet,
   peers,
   steady,
+  topics,
   costs,
   edge,
   idle,
@@ -57,6 +59,7 @@ const clusterQuestions: readonly Question[] = [
   cure,
   clusterPeers,
   clusterSteady,
+  clusterTopics,
   clusterAtTheLimits,
 ];
 
@@ -68,8 +71,8 @@ const usage = [
   ...clusterQuestions.map(lineOf),
   '  --seconds N       duration of each measurement (default 4)',
   '  --rounds N        rounds of peers and steady (default 5)',
-  '  --only PATTERN    the rows of peers, steady, failover or limits whose title matches, such as "one send, (Chasqui|Redis)"',
-  '  --against FOLDER  a built checkout of another commit, as one more side of peers and steady',
+  '  --only PATTERN    the rows of peers, steady, topics, failover or limits whose title matches, such as "one send, (Chasqui|Redis)"',
+  '  --against FOLDER  a built checkout of another commit, as one more side of peers, steady and topics',
   '  --profile FOLDER  CPU profiles of nodes and client',
   '  --megabytes N     the backlog of growth (default 1000)',
   '  --rate N          the sends per second of growth (default 100)',

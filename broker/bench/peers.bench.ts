@@ -1,4 +1,10 @@
-import { type BenchBroker, startBroker, startCluster, withBenchZooKeeper } from './bench-broker.ts';
+import {
+  type BenchBroker,
+  clusterSettings,
+  startBroker,
+  startCluster,
+  withBenchZooKeeper,
+} from './bench-broker.ts';
 import { type Measured, median } from './measure.ts';
 import type { Answer, Finding, Question, Row, Scale } from './question.ts';
 import { bullMq, bullMqOnPostgres } from './rivals/bull-mq.ts';
@@ -27,7 +33,10 @@ export const clusterPeers: Question = {
   answer: (scale) =>
     withBenchZooKeeper(async (ensemble) => {
       await using cluster = await startCluster(scale, ensemble, 'three');
-      const { findings, ...answer } = await compare(cluster, [rabbitMq(3)], scale);
+      const checkouts = (scale.against ?? []).map((folder, index) =>
+        otherCheckout(folder, scale, clusterSettings(ensemble, `other${index}x`)),
+      );
+      const { findings, ...answer } = await compare(cluster, [...checkouts, rabbitMq(3)], scale);
       return { ...answer, findings: findings.map(({ atLeast: _, ...finding }) => finding) };
     }),
 };

@@ -22,11 +22,11 @@ export interface Scale {
   /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
   /**
-   * Chooses the rows of `peers`, `steady` and `failover` by their titles, and the cases of `limits`
-   * by their names.
+   * Chooses the rows of `peers`, `steady`, `topics` and `failover` by their titles, and the cases
+   * of `limits` by their names.
    */
   readonly only?: RegExp | undefined;
-  /** The folders of other built checkouts that `peers` and `steady` measure too. */
+  /** The folders of other built checkouts that `peers`, `steady` and `topics` measure too. */
   readonly against?: readonly string[] | undefined;
   /** The limit of each node's heap. Default: Node's own. */
   readonly heapMegabytes?: number;

@@ -3,7 +3,8 @@
 import { basename, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
-import { type BenchBroker, queue } from '../bench-broker.ts';
+import type { NodeSettings } from '../../main.ts';
+import { type BenchBroker, queue, startBroker } from '../bench-broker.ts';
 import type { Scale } from '../question.ts';
 import { drain } from '../traffic.ts';
 import type { Calls, Rival } from './rival.ts';
@@ -54,21 +55,37 @@ const load = (path: string) => import(pathToFileURL(path).href);
 
 export const nameOfCheckout = (folder: string): string => `Chasqui in ${basename(resolve(folder))}`;
 
-/** The node and the SDK of the built checkout in `folder`. */
-export function otherCheckout(folder: string, scale: Scale): Rival {
+/** The node and the SDK of one commit. */
+export const thisCheckout = { name: 'Chasqui', startBroker, connect };
+
+export type Checkout = typeof thisCheckout;
+
+export async function loadCheckout(folder: string): Promise<Checkout> {
+  const { startBroker } = await loadStarter(folder);
+  const { connect } = await loadSdk(folder);
+  return { name: nameOfCheckout(folder), startBroker, connect };
+}
+
+/** The built checkout in `folder` as a rival: a single node, or the cluster of `nodes`. */
+export function otherCheckout(
+  folder: string,
+  scale: Scale,
+  nodes?: readonly Partial<NodeSettings>[],
+): Rival {
   return {
     name: nameOfCheckout(folder),
     confirms: 'on disk',
     program: process.execPath,
     package: 'nodejs',
     async start(servers) {
-      const starter = await loadStarter(folder);
-      const sdk = await loadSdk(folder);
-      const broker = servers.use(await starter.startBroker({ ...scale, profileFolder: undefined }));
+      const other = await loadCheckout(folder);
+      const broker = servers.use(
+        await other.startBroker({ ...scale, profileFolder: undefined }, nodes),
+      );
       for (const { name, pid } of broker.processes) {
         servers.count(name, pid);
       }
-      return chasquiCalls(broker, servers, sdk.connect);
+      return chasquiCalls(broker, servers, other.connect);
     },
   };
 }

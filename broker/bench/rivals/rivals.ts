@@ -158,9 +158,13 @@ export async function rabbitMqCalls(
 
 /**
  * Starts the nodes of a RabbitMQ cluster and their own name server. Returns the AMQP port of the
- * first node.
+ * first node. With `mqttPorts`, the nodes also serve MQTT.
  */
-export async function startRabbitMq(servers: RivalServers, count: number): Promise<number> {
+export async function startRabbitMq(
+  servers: RivalServers,
+  count: number,
+  mqttPorts?: readonly number[],
+): Promise<number> {
   const [namePort, ...ports] = await freePorts(1 + count * 2);
   const erlang = { HOME: servers.folder, ERL_EPMD_ADDRESS: host, ERL_EPMD_PORT: String(namePort) };
   // Nodes that start together would each create a cookie of their own.
@@ -170,6 +174,9 @@ export async function startRabbitMq(servers: RivalServers, count: number): Promi
   const members = names.map(
     (name, index) => `cluster_formation.classic_config.nodes.${index} = ${name}`,
   );
+  const plugins = mqttPorts === undefined ? [] : ['rabbitmq_mqtt'];
+  const pluginsFile = join(servers.folder, 'enabled-plugins');
+  writeFileSync(pluginsFile, `[${plugins.join()}].\n`);
   // The nodes start together, because a node of RabbitMQ 4 waits for its peers.
   const starts = names.map(async (name, index) => {
     const file = join(servers.folder, `${name}.conf`);
@@ -177,14 +184,18 @@ export async function startRabbitMq(servers: RivalServers, count: number): Promi
       `listeners.tcp.1 = ${host}:${ports[index]}`,
       `distribution.listener.interface = ${host}`,
     ];
+    if (mqttPorts !== undefined) {
+      settings.push(`mqtt.listeners.tcp.1 = ${host}:${mqttPorts[index]}`);
+      settings.push('mqtt.durable_queue_type = quorum');
+    }
     writeFileSync(file, `${[...settings, ...members].join('\n')}\n`);
-    await servers.run('rabbitmq-server', [], 'completed with 0 plugins', {
+    await servers.run('rabbitmq-server', [], `completed with ${plugins.length} plugins`, {
       ...erlang,
       RUNNING_UNDER_SYSTEMD: 'true', // The script then replaces itself by the server.
       RABBITMQ_NODENAME: name,
       RABBITMQ_DIST_PORT: String(ports[count + index]),
       RABBITMQ_CONFIG_FILE: file,
-      RABBITMQ_ENABLED_PLUGINS_FILE: join(servers.folder, 'no-plugins'),
+      RABBITMQ_ENABLED_PLUGINS_FILE: pluginsFile,
       RABBITMQ_MNESIA_BASE: servers.folder,
       RABBITMQ_LOG_BASE: servers.folder,
     });

@@ -15,6 +15,7 @@ import { LostRights } from './catalog/lost-rights.ts';
 import { OldSeals } from './catalog/old-seals.ts';
 import { SharedCatalog } from './catalog/shared-catalog.ts';
 import { UnusedTopics } from './catalog/unused-topics.ts';
+import { ChangeWatchers } from './change-watchers.ts';
 import { ActivityWatch } from './events/activity-watch.ts';
 import { EventLog } from './events/event-log.ts';
 import { EventWatch, type OwnState } from './events/event-watch.ts';
@@ -108,7 +109,7 @@ export class NodeRuntime {
   readonly #activityWatch: ActivityWatch;
   readonly #oldSeals: OldSeals;
   readonly #scheduler: Scheduler = new Scheduler(this);
-  readonly #watchers = new Set<() => void>();
+  readonly #watchers = new ChangeWatchers();
   readonly #ticker: Ticker;
   readonly #startup: Startup;
   #cluster: ClusterIdentity | undefined;
@@ -156,7 +157,7 @@ export class NodeRuntime {
       feeds: this.feeds,
       coordinator: () => this.membership.coordinator,
       outage: () => this.outage,
-      onChange: () => this.#changed(),
+      onChange: (partition) => this.#changed(partition),
       // The free space is reported every second, also to idle partitions.
       onInput: (type) => type === 'room' || this.#ticker.wake(),
       onLoaded: (partition) => this.hooks.partitionLoaded?.(partition),
@@ -414,12 +415,11 @@ export class NodeRuntime {
   }
 
   /**
-   * Calls back once, when any partition changes or the node stops. Returns a function that cancels
-   * the wait.
+   * Calls back once, when any partition changes or the node stops. With `partition`, changes of the
+   * other data partitions do not count. Returns a function that cancels the wait.
    */
-  onChange(callback: () => void): () => void {
-    this.#watchers.add(callback);
-    return () => this.#watchers.delete(callback);
+  onChange(callback: () => void, partition?: number): () => void {
+    return this.#watchers.add(callback, partition);
   }
 
   /** Shuts down: hands over the leases, answers the open requests, and writes a last checkpoint. */
@@ -555,19 +555,13 @@ export class NodeRuntime {
     }
   }
 
-  #changed(): void {
+  #changed(changedPartition?: number): void {
     this.version += 1;
     this.definitions.catalogMoved();
     this.membership.leaders.stirred(
       (partition) => this.#hosted.runnerOf(partition)?.isServing === true,
     );
-    if (this.#watchers.size > 0) {
-      const watchers = [...this.#watchers];
-      this.#watchers.clear();
-      for (const watcher of watchers) {
-        watcher();
-      }
-    }
+    this.#watchers.wake(changedPartition);
     if (this.#state === 'starting') {
       this.#startup.createCluster();
     }

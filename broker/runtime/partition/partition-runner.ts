@@ -433,7 +433,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     const effects = machine.step(input, clock.now(), clock.doubtMs);
     // A commit that answers nobody, such as that of an expiry, is a change too.
     if (effects.length === 0 && type === 'committed') {
-      this.#tools.onChange();
+      this.#tools.onChange(this.partition);
     }
     this.#perform(effects);
   }
@@ -441,7 +441,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   #perform(effects: readonly PartitionEffect[]): void {
     const { clock, feeds } = this.#tools;
     if (effects.length > 0) {
-      this.#tools.onChange();
+      this.#tools.onChange(this.partition);
     }
 
     for (const effect of effects) {
@@ -644,7 +644,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     if (leading?.isServing) {
       this.#serve();
     }
-    this.#tools.onChange();
+    this.#tools.onChange(this.partition);
   }
 
   #serve(): void {
@@ -673,7 +673,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
         effects.map((effect) => (effect.type === 'undecided' ? effect.id : 0)),
       );
       this.#requests.refuseAll('partition_unavailable', undecided);
-      this.#tools.onChange();
+      this.#tools.onChange(this.partition);
     }
 
     log.truncate(log.writeEnd);
@@ -711,7 +711,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
     this.tellReplica({ type: 'installed', log: this.log });
     this.#store.resume(this.log);
-    this.#tools.onChange();
+    this.#tools.onChange(this.partition);
   }
 
   async #load(stored: StoredLog): Promise<PartitionLog<F>> {

@@ -72,7 +72,7 @@ export interface RunnerTools extends StoreTools, ReadTools {
   /** Called when a replica has loaded its log, at recovery or after a snapshot. */
   onLoaded(partition: number, checkpointOffset: number): void;
   /** Called when the state of a partition has changed. */
-  onChange(): void;
+  onChange(partition: number): void;
   /**
    * Called for each input of the leader's state machine, because any of them may set a deadline.
    */

@@ -69,7 +69,10 @@ export interface QuerySource {
    * own cleanup.
    */
   waitFor(waitMs: number, listen: (callback: () => void) => () => void): Promise<void>;
-  /** Calls back once, at the next change of any partition. Returns a function that cancels this. */
+  /**
+   * Calls back once, at the next change of this partition, its leader or the catalog. Returns a
+   * function that cancels this.
+   */
   onChange(callback: () => void): () => void;
   /**
    * Runs reads that an answer can do without. Resolves with undefined if the store hangs, so that
@@ -87,11 +90,11 @@ export interface QuerySource {
 export const firstKept = ({ floor, fold }: QuerySource['log']): number =>
   Math.max(floor, fold.trimmed);
 
-interface QueriedNode
-  extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'earliest' | 'onChange'> {
+interface QueriedNode extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'earliest'> {
   readonly after: After;
   readonly outage: string | undefined;
   readonly health: Pick<NodeHealth, 'delaying' | 'unlessStoreHangs'>;
+  onChange(callback: () => void, partition: number): () => void;
 }
 
 /** Gets the delivery state of a group. Throws `queue_not_found`, for a subscription too. */
@@ -155,7 +158,7 @@ export function querySourceOf(
     cached: (offset) => runner.cached(offset),
     share: (rows) => runner.share(rows),
     waitFor: (waitMs, listen) => withinTime<void>(runtime.after, waitMs, listen, signal),
-    onChange: (callback) => runtime.onChange(callback),
+    onChange: (callback) => runtime.onChange(callback, runner.partition),
     unlessStoreHangs: async (read) =>
       runtime.outage === undefined ? runtime.health.unlessStoreHangs(read) : undefined,
     isStillLeader: () => new Promise((resolve) => runner.confirm(resolve)),

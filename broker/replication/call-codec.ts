@@ -305,13 +305,21 @@ function fromReceive(receive: IReceive): InputOf<'receive'> {
   };
 }
 
-function fromSettle({ group, items, by, late, ignoresMaxAttempts }: ISettle): InputOf<'settle'> {
+function fromSettle({
+  group,
+  items,
+  by,
+  late,
+  ignoresMaxAttempts,
+  mayWait,
+}: ISettle): InputOf<'settle'> {
   return {
     type: 'settle',
     group: numberOf(group),
     items: (items ?? []).map(fromItem),
     by: by ?? '',
     ...(late && { late }),
+    ...(mayWait && { mayWait }),
     ...(ignoresMaxAttempts && { ignoresMaxAttempts }),
   };
 }
@@ -421,7 +429,10 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
   purgeTopic: { topic: isNatural, by: isText },
   seal: { group: isNatural, definedAt: isNatural },
   handOver: { stop: isAbsent, max: isAbsent, change: isAbsent },
-  changeInboxes: { changes: listOf(isInboxChange) },
+  changeInboxes: {
+    changes: listOf(isInboxChange),
+    waitMs: (value) => isAbsent(value) || isNatural(value),
+  },
   pollInboxes: { from: isNatural },
   purge: {
     group: isNatural,

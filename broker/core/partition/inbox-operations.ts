@@ -54,8 +54,9 @@ export class InboxOperations extends PartitionPart {
    * Logs the acks and packet ids of many MQTT sessions as one entry. Changes from a connection that
    * was taken over have no effect, and the reply says so.
    */
-  change({ id, changes }: InputOf<'changeInboxes'>): void {
+  change({ id, changes, waitMs = 0 }: InputOf<'changeInboxes'>): void {
     const offset = this.leader.append({ inboxesChanged: { changes } });
+    this.leader.allowWait(offset, waitMs);
     for (const { session, epoch } of changes) {
       this.#note(session ?? 0, epoch ?? 0, offset);
     }

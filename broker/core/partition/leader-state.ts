@@ -1,4 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import { limits } from '../../../proto/limits.ts';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   type IDedupRule,
@@ -124,6 +125,8 @@ export class LeaderState implements DispatchHost {
    */
   doubtMs = 0;
   #effects: PartitionEffect[] = [];
+  /** The newest entry of this step that may wait to share a commit. */
+  #mayWait: { readonly offset: number; readonly waitMs: number } | undefined;
   #leaseCount: number | undefined;
 
   constructor(log: PartitionLog<GroupFold>, sizes: PartitionSizes) {
@@ -424,6 +427,13 @@ export class LeaderState implements DispatchHost {
     return this.doubtMs === 0 ? this.append(entry) : this.log.append(entry, 0);
   }
 
+  /** Lets the entry at `offset` wait to share a commit, if this step appends no other. */
+  allowWait(offset: number, waitMs: number = limits.pubackWaitMs): void {
+    if (waitMs > 0 && !this.locks.isHandingOver) {
+      this.#mayWait = { offset, waitMs: Math.min(waitMs, limits.pubackWaitMs) };
+    }
+  }
+
   liveGroup(id: number): DeliveryGroup | undefined {
     return this.locks.isRemoving(id) ? undefined : this.fold.groups.get(id);
   }
@@ -586,9 +596,12 @@ export class LeaderState implements DispatchHost {
     this.#effects = [];
 
     const batch = this.log.takeBatch();
-    if (batch !== undefined) {
+    if (batch?.entries.length === 1 && batch.baseOffset === this.#mayWait?.offset) {
+      effects.unshift({ type: 'append', batch, waitMs: this.#mayWait.waitMs });
+    } else if (batch !== undefined) {
       effects.unshift({ type: 'append', batch });
     }
+    this.#mayWait = undefined;
     return effects;
   }
 }

@@ -197,6 +197,8 @@ interface Requests {
     items: readonly SettleItem[];
     by: string;
     late?: boolean;
+    /** The items are PUBACKs, which may wait to share a commit. */
+    mayWait?: boolean;
     /** Set by the leader's own node while nothing can be committed. */
     isStoreAway?: boolean;
   } & Pick<LeaseHolder, 'ignoresMaxAttempts'>;
@@ -225,7 +227,8 @@ interface Requests {
     max?: number;
     change?: PlannedChange | undefined;
   };
-  changeInboxes: { changes: InboxChange[] };
+  /** Logs the steps of MQTT sessions. They may wait `waitMs` to share a commit. */
+  changeInboxes: { changes: InboxChange[]; waitMs?: number };
   /**
    * Waits briefly until messages at or after offset `from` have reached MQTT sessions, and names
    * these sessions.
@@ -395,7 +398,8 @@ export type ReplyValue =
  * in order.
  */
 export type PartitionEffect = Variants<{
-  append: { batch: AppendedEntries };
+  /** Stores and replicates entries. They may wait `waitMs` to share a commit with later ones. */
+  append: { batch: AppendedEntries; waitMs?: number };
   /** Reads up to `limit` message offsets of a group from its stored index. */
   scan: { group: number; from: number; limit: number; reader: Reader };
   /**

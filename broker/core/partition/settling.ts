@@ -95,6 +95,9 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
 
   const lastAppended = appendEndings(leader, group, acked, failed, by);
   last = Math.max(last, lastAppended);
+  if (input.mayWait && !deliveryNeedsAcks(leader, dispatcher)) {
+    leader.allowWait(lastAppended);
+  }
   dispatcher.pump(leader);
   leader.dropIfIdle(dispatcher);
 
@@ -119,6 +122,12 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
     committed: () => ({ type: 'settled', outcomes }),
     refused: (code) => ({ type: 'settled', outcomes: refused(code) }),
   });
+}
+
+/** Whether a group's order, limits or rules can hold a message back until an ack is committed. */
+function deliveryNeedsAcks({ gates }: LeaderState, { group, leases }: GroupDispatcher): boolean {
+  const isLimited = group.definition.maxLeased !== undefined || leases.size >= limits.leasedMax / 2;
+  return isLimited || group.index !== undefined || gates.has(group.id);
 }
 
 /** Finds the lease for a token. */

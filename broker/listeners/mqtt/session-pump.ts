@@ -268,7 +268,8 @@ class InboxSource implements MessageSupplier {
     } else if (message?.isRecorded) {
       this.#record({ acked }, free);
     } else {
-      this.#record({ acked });
+      // No delivery waits for this commit, because the packet id is free at once.
+      this.#inbox.ackSoon(acked).catch((error) => this.#fail(error));
       free();
     }
   }

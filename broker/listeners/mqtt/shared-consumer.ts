@@ -1,3 +1,4 @@
+import { BusyMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { GroupConsumer } from '../../router/groups/group-consumer.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
@@ -48,6 +49,10 @@ export class SharedConsumer implements MessageSupplier {
   readonly #inFlight = new Map<number, Omit<Held, 'publication'>>();
   readonly #inFlightById = new Map<string, Omit<Held, 'publication'>>();
   readonly #acks: string[] = [];
+  /** Whether all of `#acks` are PUBACKs, which may wait at the leader to share a commit. */
+  #mayAcksWait = true;
+  /** The acks that may be waiting at the leader, by their request. */
+  readonly #waitingAcks = new BusyMap<Promise<unknown>, readonly string[]>();
   #isReceiving = false;
   /** The memory of the last receive, which counts until all its messages are sent. */
   #unsentBytes = 0;
@@ -108,7 +113,7 @@ export class SharedConsumer implements MessageSupplier {
     this.#inFlight.delete(packetId);
     this.#client.outbox.free(packetId);
     if (lease !== undefined) {
-      this.#ack(lease);
+      this.#ack(lease, { mayWait: !this.#stopped.signal.aborted });
     }
   }
 
@@ -128,7 +133,9 @@ export class SharedConsumer implements MessageSupplier {
       delayMs: 0,
       error: 'The MQTT client disconnected.',
     }));
-    await this.#settle({ ack: this.#acks.splice(0), release, nack });
+    // A repeated ack makes the leader write the waiting one at once.
+    const ack = [...this.#waitingAcks.values(), this.#acks.splice(0)].flat();
+    await this.#settle({ ack, release, nack });
     await this.#leave();
   }
 
@@ -285,9 +292,22 @@ export class SharedConsumer implements MessageSupplier {
     await this.#settle(subscription.hiddenRoutes!() === asked ? { nack } : { release: [lease] });
   }
 
-  #ack(lease: string): void {
+  #ack(lease: string, { mayWait } = { mayWait: false }): void {
+    this.#mayAcksWait &&= mayWait;
     if (this.#acks.push(lease) === 1) {
-      queueMicrotask(() => this.#settle({ ack: this.#acks.splice(0) }));
+      queueMicrotask(() => this.#sendAcks());
+    }
+  }
+
+  #sendAcks(): void {
+    const ack = this.#acks.splice(0);
+    const mayWait = this.#mayAcksWait;
+    this.#mayAcksWait = true;
+
+    const settling = this.#settle({ ack }, mayWait);
+    if (mayWait) {
+      this.#waitingAcks.set(settling, ack);
+      void settling.then(() => this.#waitingAcks.delete(settling));
     }
   }
 
@@ -299,11 +319,15 @@ export class SharedConsumer implements MessageSupplier {
   }
 
   /** Settles any number of leases, in requests of the allowed size. */
-  #settle(request: Partial<Omit<SettleRequest, 'late' | 'ignoresMaxAttempts'>>): Promise<unknown> {
+  #settle(
+    request: Partial<Omit<SettleRequest, 'late' | 'ignoresMaxAttempts' | 'mayWait'>>,
+    mayWait = false,
+  ): Promise<unknown> {
     const parts = Object.entries<readonly unknown[]>(request).flatMap(([kind, items]) =>
       [...Map.groupBy(items, (_, index) => Math.floor(index / limits.settleMax)).values()].map(
         (part) => ({
           [kind]: part,
+          mayWait,
         }),
       ),
     );

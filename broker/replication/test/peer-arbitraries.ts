@@ -168,6 +168,7 @@ const request = fc.oneof(
     items: fc.constant([]),
     by: text,
     late: fc.constant(true),
+    mayWait: fc.constant(true),
   }),
   record({
     type: of('settle'),

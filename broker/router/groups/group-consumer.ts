@@ -90,6 +90,7 @@ export class GroupConsumer {
     reject = [],
     extend = [],
     release = [],
+    mayWait,
   }: Partial<SettleRequest>): Promise<void> {
     const {
       calls,
@@ -98,7 +99,7 @@ export class GroupConsumer {
       stopping,
       retryForMs = retryForMsDefault,
     } = this.#tools;
-    let left: SettleRequest = { ack, nack, reject, extend, release };
+    let left: SettleRequest = { ack, nack, reject, extend, release, ...(mayWait && { mayWait }) };
     if (leasesOf(left).length === 0) {
       return;
     }

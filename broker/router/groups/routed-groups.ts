@@ -154,6 +154,7 @@ export class RoutedGroups implements GroupCalls {
     const { ackWithResult = [], late } = checked;
     const rules = {
       late: late === true,
+      ...(request?.mayWait === true && { mayWait: true }),
       ...(request?.ignoresMaxAttempts === true && { ignoresMaxAttempts: true }),
     };
 

@@ -180,6 +180,8 @@ export interface SettleRequest {
   readonly late?: boolean;
   /** As in the receive. A leader needs it for the leases of a predecessor that has crashed. */
   readonly ignoresMaxAttempts?: boolean | undefined;
+  /** The acks are PUBACKs of an MQTT client, which may wait to share a commit. */
+  readonly mayWait?: boolean;
   readonly ack: readonly string[];
   readonly nack: readonly {
     readonly lease: string;

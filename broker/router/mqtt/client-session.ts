@@ -97,8 +97,8 @@ export class ClientSession {
     return (this.#record?.partitions ?? []).map((partition) => this.#inboxIn(partition));
   }
 
-  /** The node's timers, and the latest date that has certainly passed. */
-  get clock(): { readonly earliest: number; readonly after: After } {
+  /** The node's timers, its monotonic time, and the latest date that has certainly passed. */
+  get clock(): { readonly earliest: number; readonly steadyNow: number; readonly after: After } {
     return this.#host.log.runtime;
   }
 

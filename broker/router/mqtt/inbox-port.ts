@@ -36,6 +36,12 @@ export interface InboxPage {
   readonly isFenced: boolean;
 }
 
+/** A change that may wait to share a commit, until a monotonic time. */
+interface WaitingChange {
+  readonly change: InboxChange;
+  readonly until: number;
+}
+
 const pollAgainMs = 100;
 
 /**
@@ -45,12 +51,14 @@ const pollAgainMs = 100;
  */
 export class InboxPort {
   readonly partition: number;
-  readonly changes = new BatchedTask<InboxChange, ChangedInbox>(async (changes) => {
-    this.#refuseIfOutdated();
-    return expectReply(
-      'inboxesChanged',
-      await this.#port.request({ type: 'changeInboxes', changes }),
-    ).inboxes;
+  readonly changes = new BatchedTask<InboxChange, ChangedInbox>((changes) =>
+    this.#change(changes, 0),
+  );
+  /** The changes that may wait at the leader. They have their own batches, to delay no others. */
+  readonly waitingChanges = new BatchedTask<WaitingChange, ChangedInbox>((waiting) => {
+    const changes = waiting.map(({ change }) => change);
+    const until = Math.min(...waiting.map((one) => one.until));
+    return this.#change(changes, Math.max(0, Math.floor(until - this.#runtime.steadyNow)));
   });
   readonly reads = new BatchedTask<InboxRead, InboxPage>((reads) => this.#read(reads));
   readonly #versions = new BatchedTask<number, undefined>(async (versions) => {
@@ -129,6 +137,12 @@ export class InboxPort {
         onArrival();
       }
     }
+  }
+
+  async #change(changes: InboxChange[], waitMs: number): Promise<readonly ChangedInbox[]> {
+    this.#refuseIfOutdated();
+    const reply = await this.#port.request({ type: 'changeInboxes', changes, waitMs });
+    return expectReply('inboxesChanged', reply).inboxes;
   }
 
   #refuseIfOutdated(): void {

@@ -1,3 +1,4 @@
+import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';
@@ -9,9 +10,13 @@ export type InboxSteps = Partial<
   Pick<InboxChange, 'sent' | 'acked' | 'completed' | 'released' | 'leaves'>
 >;
 
+/** Steps in a batch. With `until`, they may wait to share a commit until that monotonic time. */
+type QueuedSteps = InboxSteps & { readonly until?: number };
+
 interface InboxOwner {
   readonly id: number;
   readonly epoch: number;
+  readonly clock: { readonly steadyNow: number };
   retrying<T>(work: () => Promise<T>): Promise<T>;
   end(why: 'takenOver' | 'revived'): void;
 }
@@ -31,8 +36,14 @@ export class SessionInbox {
   readonly partition: number;
   readonly #port: InboxPort;
   readonly #connection: InboxOwner;
-  readonly #steps = new BatchedTask<InboxSteps, ChangedInbox>((steps) => this.#change(steps));
+  readonly #steps = new BatchedTask<QueuedSteps, ChangedInbox>((steps) => this.#change(steps));
   #sequence = 0;
+  /** The number of queued steps that must not wait. */
+  #urgent = 0;
+  /** Gives up the wait for a change that may be waiting at the leader. */
+  #overtake: (() => void) | undefined;
+  /** The acks of an overtaken change. The next change repeats them, so either may arrive first. */
+  #overtaken: InboxSteps[] = [];
 
   constructor(port: InboxPort, connection: InboxOwner) {
     this.partition = port.partition;
@@ -45,7 +56,15 @@ export class SessionInbox {
    * the session's older connections, and returns the packet ids that they left in flight.
    */
   record(steps: InboxSteps): Promise<ChangedInbox> {
+    this.#urgent += 1;
+    this.#overtake?.();
     return this.#steps.add(steps);
+  }
+
+  /** Stores acks that may wait to share a commit. A later `record` stores them at once. */
+  ackSoon(acked: number[]): Promise<unknown> {
+    const until = this.#connection.clock.steadyNow + limits.pubackWaitMs;
+    return this.#steps.add({ acked, until });
   }
 
   /** Reads up to `max` unacknowledged messages at or after offset `from`. */
@@ -59,7 +78,11 @@ export class SessionInbox {
     return this.#port.watch(this.#connection.id, onArrival);
   }
 
-  async #change(steps: InboxSteps[]): Promise<ChangedInbox[]> {
+  async #change(queued: QueuedSteps[]): Promise<ChangedInbox[]> {
+    const until = this.#urgent === 0 ? queued[0]!.until : undefined;
+    this.#urgent -= sumOf(queued, (step) => Number(step.until === undefined));
+    const steps = [...this.#overtaken.splice(0), ...queued];
+
     const { id: session, epoch } = this.#connection;
     const lists = {
       sent: steps.flatMap(({ sent = [] }) => sent),
@@ -72,8 +95,27 @@ export class SessionInbox {
     // A retry has the same number, so a late first try cannot touch a packet id that is in use
     // again.
     const change = { session, epoch, sequence: ++this.#sequence, ...lists, leaves };
-    const changed = await this.#call(() => this.#port.changes.add(change, bytes));
-    return steps.map(() => changed);
+
+    const changed = await (until === undefined
+      ? this.#call(() => this.#port.changes.add(change, bytes))
+      : this.#changeSoon(change, bytes, until));
+    return queued.map(() => changed);
+  }
+
+  /** Stores a change that has only acks. Resolves early if an urgent step overtakes it. */
+  async #changeSoon(change: InboxChange, bytes: number, until: number): Promise<ChangedInbox> {
+    const { promise, resolve, reject } = Promise.withResolvers<ChangedInbox>();
+    this.#overtake = () => {
+      this.#overtaken = [{ acked: change.acked }];
+      resolve({ isFenced: false });
+    };
+    this.#call(() => this.#port.waitingChanges.add({ change, until }, bytes)).then(resolve, reject);
+
+    try {
+      return await promise;
+    } finally {
+      this.#overtake = undefined;
+    }
   }
 
   async #call<T extends { readonly isFenced: boolean }>(work: () => Promise<T>): Promise<T> {

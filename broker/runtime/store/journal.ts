@@ -1,3 +1,4 @@
+import { BusyMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
@@ -57,6 +58,8 @@ export class Journal {
   inFlightBytes = 0;
   /** Bytes of log entries submitted for writing since the process started. */
   handedInBytes = 0;
+  /** Callbacks that submit the writes which only wait for a transaction to share, by owner. */
+  readonly beforeTransaction = new BusyMap<object, () => void>();
 
   /**
    * Creates the node's group-commit writer. `onWritten` receives the duration and size of each
@@ -92,6 +95,7 @@ export class Journal {
 
   /** Resolves when no write is pending. */
   async drained(): Promise<void> {
+    this.#collectHeldWrites();
     while (this.#writing !== undefined) {
       await this.#writing;
     }
@@ -99,6 +103,7 @@ export class Journal {
 
   async #write(): Promise<void> {
     while (this.#waiting.length > 0 && !this.#failed) {
+      this.#collectHeldWrites();
       const items = this.#takeTransaction();
       const size = sumOf(items, ({ bytes }) => bytes);
 
@@ -123,6 +128,12 @@ export class Journal {
     }
 
     this.#writing = undefined;
+  }
+
+  #collectHeldWrites(): void {
+    for (const submit of [...this.beforeTransaction.values()]) {
+      submit();
+    }
   }
 
   #perform(items: readonly Item[]): Promise<void> {

@@ -16,6 +16,8 @@ import type { ZooKeeperSession } from './zookeeper-session.ts';
 const test = testUnless(missingPackage(...zookeeperPackages));
 
 const shortTimeoutMs = 4_000;
+/** After this share of the timeout, a silent server would have suspended a session. */
+const stallShare = 0.35;
 const path = '/test';
 
 function set(
@@ -52,6 +54,16 @@ test('a change of version 0 is refused when the znode has another one', () =>
     assert.is(await session.change([{ type: 'remove', path, version: 0 }]), 'refused');
     assert.is(await session.change([{ type: 'check', path, version: 1 }]), 'done');
     assert.is(await textOf(session), 'one');
+  }));
+
+test('a stall of the process itself does not suspend its session', () =>
+  withSessionRig(async (rig) => {
+    const session = await rig.reachable();
+    const unanswered = textOf(session);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallShare * rig.timeoutMs);
+
+    assert.is(await fate(unanswered), 'answered');
+    assert.equal(rig.news, ['reachable']);
   }));
 
 test('changes happen together or not at all', () =>

@@ -25,8 +25,9 @@ export interface SessionOptions {
 /**
  * Fractions of the ZooKeeper session timeout. `heartbeat`: the ping interval. `suspended`: time
  * without an answer until the session is in doubt. `look`: how often the answers are checked.
+ * `stall`: a longer time between two checks means that this process stood still.
  */
-const shares = { heartbeat: 1 / 6, suspended: 1 / 3, look: 1 / 24 };
+const shares = { heartbeat: 1 / 6, suspended: 1 / 3, look: 1 / 24, stall: 1 / 8 };
 /**
  * The time without an answer until a reconnect, as fractions of the session timeout. A server of an
  * ensemble is left early: its machine may be lost, together with a node whose partitions now wait
@@ -55,6 +56,9 @@ export class ZooKeeperSession {
   #timeoutMs: number;
   #confirmedAt = 0;
   #askedAt = 0;
+  #lookedAt = 0;
+  /** The end of this process's last stall. The silence before it is not ZooKeeper's fault. */
+  #resumedAt = 0;
   #isReachable = false;
   #isOver = false;
   readonly #lookTimer: NodeJS.Timeout;
@@ -176,6 +180,11 @@ export class ZooKeeperSession {
     // Time is measured rather than counted in ticks, because timers can be late.
     const connection = this.#connection;
     const now = performance.now();
+    if (now - this.#lookedAt > this.#options.timeoutMs * shares.stall) {
+      this.#resumedAt = now;
+    }
+    this.#lookedAt = now;
+
     if (connection.isOpen) {
       this.#watchOver(connection, now);
     }
@@ -183,11 +192,12 @@ export class ZooKeeperSession {
       return;
     }
     const silentMs = now - this.#confirmedAt;
+    const doubtMs = this.#timeoutMs * shares.suspended;
     if (silentMs >= this.#timeoutMs) {
       this.#expire();
-    } else if (silentMs > this.#timeoutMs * shares.suspended) {
+    } else if (Math.min(silentMs, now - this.#resumedAt) > doubtMs) {
       this.#setReachable(false);
-    } else if (connection.isOpen) {
+    } else if (connection.isOpen && silentMs <= doubtMs) {
       this.#setReachable(true);
     }
   }
@@ -196,7 +206,8 @@ export class ZooKeeperSession {
     this.#confirmedAt = Math.max(this.#confirmedAt, connection.confirmedAt);
     const silentShare =
       this.#options.servers.length > 1 ? silentShares.ensemble : silentShares.onlyServer;
-    if (now - (connection.oldestSentAt ?? now) > this.#timeoutMs * silentShare) {
+    const waitsSince = Math.max(connection.oldestSentAt ?? now, this.#resumedAt);
+    if (now - waitsSince > this.#timeoutMs * silentShare) {
       connection.destroy();
       return;
     }

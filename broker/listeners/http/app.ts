@@ -1,4 +1,5 @@
 import type { ServerOptions } from 'node:http';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import Fastify, {
   type FastifyInstance,
@@ -123,6 +124,8 @@ export function createFastify(
       : ({ https: { ...server, ...tls, handshakeTimeout: handshakeMs } } as object)),
     routerOptions: { maxParamLength: paramLengthMax },
     return503OnClosing: false,
+    // A node that is short of CPU must not fail its start.
+    pluginTimeout: 0,
     frameworkErrors: (_error, request, reply) => {
       reply.header('x-request-id', request.id);
       sendFailure(reply, { code: 'invalid_request', detail: 'The path cannot be decoded.' });
@@ -231,7 +234,11 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
     }
     sockets.addRoute(scope);
     referencePages(scope);
+
+    // In one turn, all this work would hold up a small node's heartbeats for seconds.
+    await nextTurn();
     refuseOthers(scope);
+    await nextTurn();
   });
   return app;
 }

@@ -73,7 +73,7 @@ export interface RuntimeOptions extends NodeBasics {
    */
   readonly busyMs?: () => number;
   /** Returns the CPU time of the process. Without it, background work counts as free. */
-  readonly cpuMs?: () => number;
+  readonly cpuMs?: (() => number) | undefined;
   /** Reports the duration and size of each group commit to the store, for metrics. */
   readonly onJournalWritten?: ((seconds: number, bytes: number) => void) | undefined;
 }
@@ -501,8 +501,8 @@ export class NodeRuntime {
     this.membership.retired?.tick(steadyNow);
     this.lostRights.tick(this.#hosted.data);
     this.#maintenance
-      .run()
-      .catch(ignoreFullDisk)
+      .tick(steadyNow)
+      ?.catch(ignoreFullDisk)
       .catch((error) => this.#fail(error));
     this.#checkDiskSpace().catch((error) => {
       if (this.#state === 'serving') {

@@ -40,6 +40,8 @@ export const maintenanceDefaults: MaintenanceSettings = {
   sweepOffsets: 1_000,
 };
 
+/** The longest pause between two looks for due checkpoints and trims. */
+const passMsMax = 500;
 /** When disk space is low, the history keeps at most its default size divided by this. */
 const shortHistory = 32;
 /**
@@ -175,6 +177,7 @@ export class Maintenance {
   readonly #progress = new Map<MaintainedPartition, Progress>();
   /** The pass of checkpointing and log pruning that is running or queued. */
   #running: Promise<void> | undefined;
+  #passAt = 0;
   /** Resolves when all queued work has ended. */
   #last: Promise<unknown> = Promise.resolve();
 
@@ -245,6 +248,15 @@ export class Maintenance {
   async remove(partition: MaintainedPartition): Promise<void> {
     this.#progress.delete(partition);
     await this.#last;
+  }
+
+  /** Calls `run` when the next pass is due. Not at each tick, because it visits every partition. */
+  tick(now: number): Promise<void> | undefined {
+    if (now < this.#passAt && !this.isLowOnSpace) {
+      return undefined;
+    }
+    this.#passAt = now + Math.min(this.#settings.checkpointMs / 2, passMsMax);
+    return this.run();
   }
 
   /**

@@ -23,6 +23,7 @@ import type { Answer, Question, Scale } from './question.ts';
 import { reportAnswer, reportConditions } from './report.ts';
 import { starterIn } from './rivals/chasqui.ts';
 import { screen } from './screen.bench.ts';
+import { smallCluster } from './small-cluster.bench.ts';
 import { clusterSteady, steady } from './steady.bench.ts';
 import { timings } from './timings.bench.ts';
 import { clusterTopics, topics } from './topics.bench.ts';
@@ -49,6 +50,7 @@ const longQuestions: readonly Question[] = [
   matches,
   atTheLimits,
   growth,
+  smallCluster,
 ];
 /** The benches for `--cluster`. */
 const clusterQuestions: readonly Question[] = [

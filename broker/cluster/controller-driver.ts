@@ -316,7 +316,8 @@ export class ControllerDriver {
   }
 }
 
-function reportsTrouble({
+/** Whether a report may give the controller a reason to act. */
+export function reportsTrouble({
   unreachable,
   cannotCommit,
   mustNotLead,

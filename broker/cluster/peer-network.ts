@@ -177,6 +177,8 @@ export interface PeerNetwork {
    * Stops all traffic with other nodes. Resolves when the answers to finished calls have been sent.
    */
   close(): Promise<void>;
+  /** Makes this node wait `factor` times as long as usual before it gives up on a peer. */
+  setTimerFactor(factor: number): void;
   /** Sets the peers, as a map from node name to address. */
   know(nodes: ReadonlyMap<string, string>): void;
   /**

@@ -1,5 +1,13 @@
-import { type ReplicaSettings, replicaSettings } from '../core/replica/replica-settings.ts';
-import { type PeerSettings, peerSettings } from '../replication/peer-settings.ts';
+import {
+  type ReplicaSettings,
+  replicaSettings,
+  withLongerReplicaTimers,
+} from '../core/replica/replica-settings.ts';
+import {
+  type PeerSettings,
+  peerSettings,
+  withLongerPeerTimers,
+} from '../replication/peer-settings.ts';
 
 /**
  * The variable by which a test makes a node wait longer before it gives up on a silent peer. With
@@ -22,19 +30,7 @@ export function failureTimers(env: NodeJS.ProcessEnv): FailureTimers {
   const factor = Number.isInteger(given) && given > 1 ? given : 1;
 
   return {
-    peer: {
-      ...peerSettings,
-      missedHeartbeatsMax: factor * peerSettings.missedHeartbeatsMax,
-      missedProbesMax: factor * peerSettings.missedProbesMax,
-      keepaliveAnswerMs: factor * peerSettings.keepaliveAnswerMs,
-      connectMs: factor * peerSettings.connectMs,
-      introductionMs: factor * peerSettings.introductionMs,
-    },
-    replica: {
-      ...replicaSettings,
-      suspectMs: factor * replicaSettings.suspectMs,
-      lagMaxMs: factor * replicaSettings.lagMaxMs,
-      stuckMs: factor * replicaSettings.stuckMs,
-    },
+    peer: withLongerPeerTimers(peerSettings, factor),
+    replica: withLongerReplicaTimers(replicaSettings, factor),
   };
 }

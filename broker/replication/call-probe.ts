@@ -13,7 +13,7 @@ export class CallProbe {
    * link.
    */
   readonly #pings: OutgoingCalls;
-  readonly #missedMax: number;
+  readonly #settings: LinkTools['settings'];
   readonly #stopTimer: () => void;
   /**
    * Intervals since the last answer. Counting ticks keeps a pause of this process from looking like
@@ -30,7 +30,7 @@ export class CallProbe {
   constructor(target: PeerTarget, tools: LinkTools, calls: OutgoingCalls) {
     this.#calls = calls;
     this.#pings = new OutgoingCalls(target, tools, () => {});
-    this.#missedMax = tools.settings.missedProbesMax;
+    this.#settings = tools.settings;
     this.#stopTimer = tools.clock.every(tools.settings.probeMs, () => this.#tick());
   }
 
@@ -41,12 +41,13 @@ export class CallProbe {
   }
 
   #tick(): void {
+    const { missedProbesMax } = this.#settings;
     this.#missed += 1;
     // A connection that drops all packets would notice the link's return only much later.
-    if (this.#missed % this.#missedMax === 0) {
+    if (this.#missed % missedProbesMax === 0) {
       this.#pings.abandon();
     }
-    if (this.#missed === this.#missedMax) {
+    if (this.isCallable && this.#missed >= missedProbesMax) {
       this.isCallable = false;
       this.#calls.abandon(true);
     }

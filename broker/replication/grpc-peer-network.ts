@@ -20,7 +20,7 @@ import { PeerCredentials, type PeerTls } from './peer-credentials.ts';
 import { PeerRefusal } from './peer-identity.ts';
 import { PeerLink } from './peer-link.ts';
 import { PeerServer } from './peer-server.ts';
-import { type PeerSettings, peerSettings } from './peer-settings.ts';
+import { type PeerSettings, peerSettings, withLongerPeerTimers } from './peer-settings.ts';
 import type { BeginStream } from './peer-stream.ts';
 
 export interface GrpcPeerOptions {
@@ -74,6 +74,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
    */
   readonly listening: string;
   readonly #tools: LinkTools;
+  readonly #usualSettings: PeerSettings;
   readonly #log: GrpcPeerOptions['log'];
   readonly #server: PeerServer;
   readonly #links = new Map<string, PeerLink>();
@@ -124,6 +125,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
   ) {
     this.listening = listening;
     this.#tools = tools;
+    this.#usualSettings = { ...tools.settings };
     this.address = tools.identity.address;
     this.#server = server;
     this.#log = log;
@@ -165,6 +167,17 @@ export class GrpcPeerNetwork implements PeerNetwork {
     }
     this.#links.clear();
     await this.#server.close();
+  }
+
+  setTimerFactor(factor: number): void {
+    // The server and all links share this object.
+    Object.assign(this.#tools.settings, withLongerPeerTimers(this.#usualSettings, factor));
+
+    const text =
+      factor > 1
+        ? 'this node is short of CPU, and waits longer for its peers'
+        : 'this node has enough CPU again';
+    this.#log.info({ factor }, text);
   }
 
   know(nodes: ReadonlyMap<string, string>): void {

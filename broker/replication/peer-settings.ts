@@ -96,3 +96,15 @@ export const peerSettings = {
    */
   introductionMs: 5_000,
 };
+
+/** Multiplies the timeouts after which a peer or a connection counts as failed. */
+export function withLongerPeerTimers(settings: PeerSettings, factor: number): PeerSettings {
+  return {
+    ...settings,
+    missedHeartbeatsMax: factor * settings.missedHeartbeatsMax,
+    missedProbesMax: factor * settings.missedProbesMax,
+    keepaliveAnswerMs: factor * settings.keepaliveAnswerMs,
+    connectMs: factor * settings.connectMs,
+    introductionMs: factor * settings.introductionMs,
+  };
+}

@@ -81,4 +81,14 @@ test('a node that was frozen is cut off at once, and does not believe the heartb
   assert.is(watch.isCutOff(21_000), false);
 });
 
+test('a starved node is cut off as soon as any other when the leader of the catalog is silent', () => {
+  const catalog = { leader: 'n3', replicas: ['n3'], inSync: [], minInSync: 1 } as never;
+  const waitingForLeader = (now: number) => {
+    const { peers } = around(now, 10);
+    const withLeader = new Map(peers).set('n3', { ...peers.get('n2')!, heardAt: 0 });
+    return around(now, 10, { catalog, peers: withLeader, overdue: ['n3'] });
+  };
+  assert.is(cutOffAt(waitingForLeader), 8_100);
+});
+
 test.run();

@@ -159,7 +159,7 @@ function obstacleIn(around: Surroundings): Obstacle | undefined {
  * its peers hear.
  */
 function mayCommitUnheard(around: Surroundings): boolean {
-  const { catalog, others, peers } = around;
+  const { catalog, others, peers, overdue } = around;
   // An older peer does not say which nodes it hears.
   if (
     catalog?.leader === undefined ||
@@ -167,8 +167,9 @@ function mayCommitUnheard(around: Surroundings): boolean {
   ) {
     return false;
   }
+  const isHeard = (node: string) => peers.has(node) && !overdue?.includes(node);
   const isUnheard = (node: string) =>
-    others.includes(node) && !peers.has(node) && !isHeardByPeer(around, node);
+    others.includes(node) && !isHeard(node) && !isHeardByPeer(around, node);
   return (
     isUnheard(catalog.leader) && catalog.replicas.filter(isUnheard).length >= catalog.minInSync
   );

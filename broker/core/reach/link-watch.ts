@@ -30,13 +30,16 @@ export class LinkWatch {
   #bridgedSince = new Map<string, number>();
   #hadPeerAt = Number.NEGATIVE_INFINITY;
 
-  look(around: Surroundings, now: number): void {
+  /** `timerFactor` lengthens the waits for other nodes. */
+  look(around: Surroundings, now: number, timerFactor = 1): void {
     const { self, others, peers } = around;
     const bridged = others.filter((node) => !peers.has(node) && isHeardByPeer(around, node));
     this.#bridgedSince = new Map(
       bridged.map((node) => [node, this.#bridgedSince.get(node) ?? now]),
     );
-    const unheard = bridged.filter((node) => now - this.#bridgedSince.get(node)! >= brokenAfterMs);
+    const unheard = bridged.filter(
+      (node) => now - this.#bridgedSince.get(node)! >= brokenAfterMs * timerFactor,
+    );
     const uncallable = [...peers].filter(([, { isCallable }]) => !isCallable).map(([node]) => node);
     // A node that cannot call the controller gets its complaint there through its peers.
     const uncallableForPeers = [...peers.values()].flatMap(({ reach }) => reach?.uncallable ?? []);
@@ -46,7 +49,7 @@ export class LinkWatch {
       ...uncallableForPeers,
       ...(unheard.length > 0 ? [self] : []),
     ]);
-    this.mayShrink = this.#mayShrink(around, now);
+    this.mayShrink = this.#mayShrink(around, now, timerFactor);
   }
 
   /**
@@ -54,7 +57,7 @@ export class LinkWatch {
    * only in-sync replica of other partitions, no node could serve them. So it must first make sure
    * of the catalog.
    */
-  #mayShrink(around: Surroundings, now: number): MayShrink {
+  #mayShrink(around: Surroundings, now: number, timerFactor: number): MayShrink {
     const { others } = around;
     const hasPeer = outsidePeers(around).some(({ heardAt }) => now - heardAt < presentMs);
     if (hasPeer) {
@@ -63,6 +66,7 @@ export class LinkWatch {
     if (hasPeer || others.length === 0 || ownsCatalog(around)) {
       return 'all';
     }
-    return others.length === 1 || now - this.#hadPeerAt > othersFirstMs ? 'catalog' : 'none';
+    const hasWaited = now - this.#hadPeerAt > othersFirstMs * timerFactor;
+    return others.length === 1 || hasWaited ? 'catalog' : 'none';
   }
 }

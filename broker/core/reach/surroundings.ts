@@ -31,6 +31,8 @@ export interface Surroundings {
    */
   readonly zoneMates?: readonly string[];
   readonly peers: ReadonlyMap<string, HeardPeer>;
+  /** The silent peers that are still connected only because this node is starved of CPU. */
+  readonly overdue?: readonly string[];
   /** The last known leader and replicas of the catalog. */
   readonly catalog: PartitionRecord | undefined;
   /** The offset up to which this node has applied the catalog. */

@@ -40,7 +40,7 @@ export class ReplicaContext {
    * replaces the log.
    */
   log: PartitionLog;
-  readonly settings: ReplicaSettings;
+  settings: ReplicaSettings;
   now = 0;
   /** Whether a leader may remove failed replicas from the in-sync set. */
   mayShrink = true;

@@ -2,6 +2,7 @@ import type { PartitionLog, Write } from '../log/partition-log.ts';
 import type { RowBatch } from '../log/row-batch.ts';
 import type { Liveness, PartitionRecord, VersionedRecord } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
+import type { ReplicaSettings } from './replica-settings.ts';
 
 /**
  * A compare-and-set of a partition's leader or replicas. It succeeds only if the coordinator still
@@ -72,6 +73,8 @@ export type ReplicaInput =
       readonly nodes: ReadonlySet<string>;
       readonly slowest: ReadonlySet<string>;
     }
+  /** New timeouts (docs/internals/replication.md, rule 62). */
+  | { readonly type: 'settings'; readonly settings: ReplicaSettings }
   /** New log entries to store and replicate. Ignored if this replica no longer leads. */
   | { readonly type: 'append'; readonly batch: RowBatch }
   /** The oldest pending write is synced. */

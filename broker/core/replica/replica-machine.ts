@@ -115,6 +115,9 @@ export class ReplicaMachine {
       case 'mayShrink':
         this.#context.mayShrink = input.mayShrink;
         return;
+      case 'settings':
+        this.#context.settings = input.settings;
+        return;
       case 'slowNodes':
         this.#context.slowNodes = input.nodes;
         this.#context.slowestNodes = input.slowest;

@@ -37,6 +37,31 @@ export const replicaSettings = {
   firstWindowBytes: 256 * 1024,
 };
 
+/** Multiplies the timeouts after which a follower or a leader counts as failed. */
+export function withLongerReplicaTimers(
+  settings: ReplicaSettings,
+  factor: number,
+): ReplicaSettings {
+  return {
+    ...settings,
+    suspectMs: factor * settings.suspectMs,
+    lagMaxMs: factor * settings.lagMaxMs,
+    stuckMs: factor * settings.stuckMs,
+  };
+}
+
+/**
+ * Multiplies those timeouts, and the pauses before a question is repeated. A repeated handshake
+ * voids the answer to the last one, so slow nodes would never finish any.
+ */
+export function forSlowAnswers(settings: ReplicaSettings, factor: number): ReplicaSettings {
+  return {
+    ...withLongerReplicaTimers(settings, factor),
+    helloMs: factor * settings.helloMs,
+    confirmMs: factor * settings.confirmMs,
+  };
+}
+
 /**
  * How long a request waits to learn whether it committed after its leader stepped down. Short,
  * because clients have their own timeouts and can look up the outcome.

@@ -1,6 +1,6 @@
 import { relayedReportsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
-import { ControllerDriver, type Propose } from '../../cluster/controller-driver.ts';
+import { ControllerDriver, type Propose, reportsTrouble } from '../../cluster/controller-driver.ts';
 import type {
   AbsentNodes,
   ClusterRecord,
@@ -50,6 +50,7 @@ import { prepareToRunAlone } from './start-alone.ts';
 export interface MembershipOptions extends NodeBasics {
   readonly hosted: HostedPartitions;
   readonly syncs: SyncTimer;
+  readonly cpuMs?: (() => number) | undefined;
   /** Answers a call that this node makes to itself. */
   answer(call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
   readonly after: After;
@@ -60,8 +61,14 @@ export interface MembershipOptions extends NodeBasics {
 }
 
 const reportMs = 300;
+/** The pause between reports without news. The controller forgets a report after 2 s. */
+const calmReportMs = 900;
+/** For this long after trouble or a change in the cluster, every report counts as news. */
+const newsMs = 3_000;
 /** A lost peer is reported to the controller after this time. */
 const reconnectMs = 100;
+/** The time after joining in which a starved node opens its first connections. */
+const firstConnectMs = 15_000;
 /** How long a request waits for the records of all partitions. The read itself continues. */
 const readAllMs = 1_000;
 const decideMs = 100;
@@ -102,6 +109,9 @@ export class Membership {
   #isClosed = false;
   readonly #options: MembershipOptions;
   readonly #connected = new Set<string>();
+  readonly #wereConnected = new Set<string>();
+  /** The time by which even a starved node should have reached all its peers. */
+  #connectedBy = Number.POSITIVE_INFINITY;
   #coordinator: Coordinator | undefined;
   #incarnation = '';
   #storageId = '';
@@ -112,6 +122,8 @@ export class Membership {
   /** Counts the proposals that operators have caused at this node, to give each a unique id. */
   #proposals = 0;
   #reportedAt = Number.NEGATIVE_INFINITY;
+  #reportSentAt = Number.NEGATIVE_INFINITY;
+  #newsAt = Number.NEGATIVE_INFINITY;
   #decidedAt = Number.NEGATIVE_INFINITY;
   /** Callbacks that wait for the next event of the coordinator. */
   readonly #waiting = new Set<() => void>();
@@ -145,6 +157,7 @@ export class Membership {
     this.clocks = new ClusterClocks({
       ...options,
       cluster,
+      timerFactor: () => this.pace.cpu.timerFactor,
       members: () => this.#members,
       canCommitAlone: () => hosted.all.some((runner) => runner.commitsAlone),
     });
@@ -300,6 +313,7 @@ export class Membership {
     this.copies.joined(record);
     const isStamped = await admission.joined();
     this.#cluster = record;
+    this.#connectedBy = this.#options.clock.steady() + firstConnectMs;
     this.#startController({ ...record, ...this.copies.settings });
     return isStamped;
   }
@@ -335,6 +349,7 @@ export class Membership {
 
   connected(node: string): void {
     this.#connected.add(node);
+    this.#wereConnected.add(node);
     this.peerNotes.connected(node);
     this.#controller?.connected(node);
     this.#options.hosted.tell({ type: 'connected', node });
@@ -475,32 +490,52 @@ export class Membership {
    * means that this node's disk takes no more messages.
    */
   tick(now: number, isFull: boolean): void {
+    this.pace.lookAtCpu(now);
     this.admission?.tick(now);
     this.peerNotes.tick(now);
-    if (now - this.#decidedAt >= decideMs) {
+    if (now - this.#decidedAt >= decideMs * this.pace.cpu.timerFactor) {
       this.#decidedAt = now;
       this.pace.look(now);
       this.#controller?.tick(now, this.pace.slowNodes);
     }
-    if (this.isAlone || now - this.#reportedAt < reportMs) {
-      return;
+    if (!this.isAlone && now - this.#reportedAt >= reportMs) {
+      this.#reportedAt = now;
+      this.#report(now, isFull);
     }
-    this.#reportedAt = now;
+  }
+
+  #report(now: number, isFull: boolean): void {
     const seat = this.#seat;
     if (seat === undefined) {
       return;
     }
     const others = [...this.#nodes.keys()].filter((node) => node !== this.#options.name);
-    const unreachable = new Set(others.filter((node) => !this.#connected.has(node)));
+    const unreachable = new Set(others.filter((node) => this.#isUnreachable(node, now)));
     const mustNotLead = new Set([...this.reach.mustNotLead, ...this.pace.mustNotLead]);
     const health = { at: now, unreachable, isFull, mustNotLead };
     const report = nodeReport(this.#options.hosted, health);
+
+    if (reportsTrouble(report)) {
+      this.#newsAt = now;
+    }
+    if (now - this.#newsAt > newsMs && now - this.#reportSentAt < calmReportMs) {
+      return;
+    }
+
+    this.#reportSentAt = now;
     const relay = this.#relayTo(seat.node);
     if (relay === undefined) {
       this.#sendReport(seat.node, report);
     } else {
       this.#sendReport(relay, { ...report, origin: this.#incarnation });
     }
+  }
+
+  /** Whether to complain of a peer. A starved node first gives its handshakes time to finish. */
+  #isUnreachable(node: string, now: number): boolean {
+    const isConnecting =
+      this.pace.cpu.isStarved && !this.#wereConnected.has(node) && now < this.#connectedBy;
+    return !this.#connected.has(node) && !isConnecting;
   }
 
   /**
@@ -586,7 +621,9 @@ export class Membership {
 
   #onEvent(event: CoordinatorEvent): void {
     const { hosted, onFailure } = this.#options;
-    this.#controller?.hear(event, this.#options.clock.steady());
+    const now = this.#options.clock.steady();
+    this.#newsAt = now;
+    this.#controller?.hear(event, now);
     this.admission?.hear(event);
     switch (event.type) {
       case 'record': {

@@ -1,22 +1,29 @@
+import { StarvationWatch } from '../../core/node-health/starvation-watch.ts';
 import {
   needsFreshTimes,
   type SlowStore,
   SlowStoreWatch,
   type StorePace,
+  type Sync,
   slowestOf,
 } from '../../core/replica/store-pace.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
+import { tickMs } from '../time/ticker.ts';
 import type { NodeBasics } from './enter-cluster.ts';
 
 /** The pause between the test writes to an idle store. */
 const testWriteMs = 500;
+/** The time that a write to a healthy store may take on a starved node. */
+const starvedSyncMs = 1_000;
 
 const isSameSet = (one: ReadonlySet<string>, other: ReadonlySet<string>): boolean =>
   one.size === other.size && [...one].every((node) => other.has(node));
 
 interface PaceTools extends Pick<NodeBasics, 'name' | 'cluster'> {
-  readonly hosted: Pick<HostedPartitions, 'fetching' | 'tellSlowNodes'>;
+  readonly hosted: Pick<HostedPartitions, 'fetching' | 'tellSlowNodes' | 'setTimerFactor'>;
+  /** Returns the CPU time of the process. Without it, the node never counts as starved. */
+  readonly cpuMs?: (() => number) | undefined;
   readonly syncs: SyncTimer;
   /** The registered nodes. */
   nodes(): ReadonlyMap<string, unknown>;
@@ -28,8 +35,8 @@ interface PaceTools extends Pick<NodeBasics, 'name' | 'cluster'> {
 }
 
 /**
- * The speed of the stores of all nodes, and the nodes that are slow (docs/internals/replication.md,
- * rules 48 to 51).
+ * The speed of this node's CPU and of the stores of all nodes, and the nodes that are slow
+ * (docs/internals/replication.md, rules 48 to 51, and 62).
  */
 export class Pace {
   /**
@@ -37,6 +44,7 @@ export class Pace {
    * link changes nothing.
    */
   slowNodes: ReadonlySet<string> = new Set();
+  readonly cpu = new StarvationWatch(tickMs);
   #slowest: ReadonlySet<string> = new Set();
   readonly #tools: PaceTools;
   readonly #watch = new SlowStoreWatch();
@@ -74,6 +82,23 @@ export class Pace {
     return told === undefined ? all : all.set(name, told);
   }
 
+  /** Judges this node's CPU anew, and adapts the failure timers. Call it at each tick. */
+  lookAtCpu(now: number): void {
+    const { cluster, hosted, cpuMs } = this.#tools;
+    if (cluster === undefined || cpuMs === undefined) {
+      return;
+    }
+
+    const before = this.cpu.timerFactor;
+    this.cpu.tick(cpuMs(), now);
+
+    const { timerFactor } = this.cpu;
+    if (timerFactor !== before) {
+      cluster.network.setTimerFactor(timerFactor);
+      hosted.setTimerFactor(timerFactor);
+    }
+  }
+
   /** Judges this node's store anew, and tells the replicas when the slow nodes have changed. */
   look(now: number): void {
     const { name, cluster, syncs, hosted } = this.#tools;
@@ -82,15 +107,27 @@ export class Pace {
     }
     const { all } = this;
     const peersMs = [...all].filter(([node]) => node !== name).map(([, { syncMs }]) => syncMs);
-    const own = syncs.typical;
+    const own = this.#typicalSync;
     // The timed writes wait behind those of a snapshot, whose bytes are not counted.
     if (own !== undefined && hosted.fetching === 0) {
       this.#watch.look(own, peersMs, now);
     }
     this.#updateSlowNodes(all, cluster.network.vitals);
-    if (syncs.restedMs >= testWriteMs && needsFreshTimes([...all.values()])) {
+    const isRested = syncs.restedMs >= testWriteMs * this.cpu.timerFactor;
+    if (isRested && needsFreshTimes([...all.values()])) {
       this.#testWrite();
     }
+  }
+
+  /** A typical write to this node's store, without the time that it may have waited for the CPU. */
+  get #typicalSync(): Sync | undefined {
+    const sync = this.#tools.syncs.typical;
+    if (sync === undefined || !this.cpu.isStarved) {
+      return sync;
+    }
+
+    const ms = Math.max(sync.ms - starvedSyncMs, 0);
+    return { ...sync, ms, idleMs: sync.idleMs - starvedSyncMs };
   }
 
   #updateSlowNodes(all: ReadonlyMap<string, StorePace>, heard: ReadonlyMap<string, unknown>): void {

@@ -16,15 +16,19 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { type After, pause } from '../time/clock.ts';
 import type { NodeBasics } from './enter-cluster.ts';
 import type { Leaders } from './leaders.ts';
+import type { Pace } from './pace.ts';
 
 /** The shortest time between two requests to the coordinator for a proof of contact. */
 const askMs = 1_000;
 const startLookMs = 10;
+/** The silence after which a node with enough CPU has given up on a peer. */
+const overdueMs = 1_800;
 
 interface ReachTools extends Pick<NodeBasics, 'name' | 'clock' | 'cluster'> {
   readonly membership: {
     readonly nodes: ReadonlyMap<string, { readonly zone?: string }>;
     readonly leaders: Leaders;
+    readonly pace: Pick<Pace, 'cpu'>;
     readonly coordinator: Coordinator;
     readonly isReachable: boolean;
     readonly isSessionOver: boolean;
@@ -69,7 +73,8 @@ export class Reach {
 
   /** The facts for this node's next heartbeat. */
   get told(): PeerReach {
-    const heard = [...this.#peers.keys()];
+    const overdue = this.#overdue;
+    const heard = [...this.#peers.keys()].filter((node) => !overdue.includes(node));
     const uncallable = heard.filter((node) => !this.#peers.get(node)!.isCallable);
     return { catalogEnd: this.#tools.hosted.catalog.log.highWatermark, heard, uncallable };
   }
@@ -77,7 +82,11 @@ export class Reach {
   /** The nodes that the controller should not let lead, as far as this node knows. */
   get mustNotLead(): ReadonlySet<string> {
     const { mustNotLead } = this.#links;
-    return this.isCutOff ? new Set([...mustNotLead, this.#tools.name]) : mustNotLead;
+    const { name, membership, clock } = this.#tools;
+    const now = clock.steady();
+    // One long stall can cut a starved node off. It is back before its leaders could have moved.
+    const maySoonReturn = membership.pace.cpu.isStarved && now - (this.#cutAt ?? now) < cutOffMs;
+    return this.isCutOff && !maySoonReturn ? new Set([...mustNotLead, name]) : mustNotLead;
   }
 
   /** The peers that are known to run, and that this node cannot reach. */
@@ -148,14 +157,14 @@ export class Reach {
    * Judges the node's contact anew. Call it at each tick, and before replicas learn of a lost peer.
    */
   look(): void {
-    const { cluster, clock, hosted } = this.#tools;
+    const { cluster, clock, hosted, membership } = this.#tools;
     if (cluster === undefined) {
       return;
     }
     const now = clock.steady();
     this.#peers = cluster.network.vitals;
     const around = this.#around;
-    this.#links.look(around, now);
+    this.#links.look(around, now, membership.pace.cpu.timerFactor);
     hosted.limitShrinking(this.#links.mayShrink);
     if (this.#stage === 'idle') {
       return;
@@ -178,10 +187,24 @@ export class Reach {
       others: [...membership.nodes.keys()].filter((node) => node !== name),
       zoneMates: zoneMatesOf(name, [...membership.nodes.keys()], zonesOf(membership.nodes)),
       peers: this.#peers,
+      overdue: this.#overdue,
       catalog: membership.leaders.record(catalogPartition)?.record,
       catalogEnd: hosted.catalog.log.highWatermark,
       isSessionOver: membership.isSessionOver,
     };
+  }
+
+  /** The peers for which a starved node still waits, but which it must not claim to hear. */
+  get #overdue(): string[] {
+    const { membership, clock } = this.#tools;
+    if (!membership.pace.cpu.isStarved) {
+      return [];
+    }
+
+    const silent = [...this.#peers].filter(
+      ([, { heardAt }]) => clock.steady() - heardAt > overdueMs,
+    );
+    return silent.map(([node]) => node);
   }
 
   get #cause(): string {

@@ -23,6 +23,7 @@ import { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { MayShrink } from '../../core/reach/link-watch.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
+import { forSlowAnswers } from '../../core/replica/replica-settings.ts';
 import { RecordingFold } from '../charts/partition-charts.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
@@ -68,6 +69,7 @@ export class HostedPartitions {
   readonly #maintenance: Maintenance;
   readonly #network: PeerNetwork | undefined;
   #mayShrink: MayShrink = 'all';
+  #settings: ReplicaInput;
   #slowNodes: ReplicaInput = { type: 'slowNodes', nodes: new Set(), slowest: new Set() };
 
   constructor({
@@ -90,6 +92,7 @@ export class HostedPartitions {
     };
     this.#maintenance = maintenance;
     this.#network = network;
+    this.#settings = { type: 'settings', settings: tools.replicaSettings };
 
     const factory = {
       newLog: (stored: StoredLog) => this.#newLog(new CatalogFold(), stored),
@@ -131,6 +134,7 @@ export class HostedPartitions {
 
     this.#tellMayShrink(runner);
     runner.tellReplica(this.#slowNodes);
+    runner.tellReplica(this.#settings);
 
     if (partition !== catalogPartition) {
       this.data.push(runner as QueueRunner);
@@ -159,6 +163,13 @@ export class HostedPartitions {
     for (const runner of this.all) {
       runner.tellReplica(input);
     }
+  }
+
+  /** Makes all replicas wait `factor` times as long as usual for each other. */
+  setTimerFactor(factor: number): void {
+    const settings = forSlowAnswers(this.#tools.replicaSettings, factor);
+    this.#settings = { type: 'settings', settings };
+    this.tell(this.#settings);
   }
 
   /** Sets the nodes that leaders should not wait for. */

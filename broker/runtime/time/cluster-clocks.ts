@@ -33,6 +33,7 @@ export interface ClockTools {
   /** Returns the nodes of the cluster, running or not. Undefined until this node has joined. */
   members(): ReadonlySet<string> | undefined;
   canCommitAlone(): boolean;
+  timerFactor?(): number;
 }
 
 /** Nodes whose clocks differ, while no majority decides between them. */
@@ -74,12 +75,13 @@ export class ClusterClocks {
     const peers = network.vitals;
     const members = readMembers();
     const nodeCount = members?.size ?? Number.POSITIVE_INFINITY;
-    clock.compare({ peers, nodeCount, canCommitAlone: canCommitAlone() });
+    const timerFactor = this.#tools.timerFactor?.() ?? 1;
+    clock.compare({ peers, nodeCount, canCommitAlone: canCommitAlone(), timerFactor });
     if (members === undefined) {
       return;
     }
     this.#findWrong(clock, peers, members);
-    this.#findDispute(clock, peers);
+    this.#findDispute(clock, peers, timerFactor);
   }
 
   /**
@@ -149,7 +151,7 @@ export class ClusterClocks {
     return measured;
   }
 
-  #findDispute(clock: NodeClock, peers: ReadonlyMap<string, PeerClock>): void {
+  #findDispute(clock: NodeClock, peers: ReadonlyMap<string, PeerClock>, timerFactor: number): void {
     const { name, events } = this.#tools;
     const now = clock.steady();
     const { doubtMs } = clock;
@@ -167,7 +169,7 @@ export class ClusterClocks {
     const differing = [...peers]
       .filter(([, peer]) => !agree(offsetOf(peer), own))
       .map(([node]) => node);
-    if (now - this.#disputedSince < reportAfterMs || differing.length === 0) {
+    if (now - this.#disputedSince < reportAfterMs * timerFactor || differing.length === 0) {
       return;
     }
     const nodes = [name, ...differing].sort();

@@ -47,6 +47,8 @@ export interface ClockSurroundings {
   /** The number of nodes in the cluster, running or not. Infinite while that is unknown. */
   readonly nodeCount: number;
   readonly canCommitAlone: boolean;
+  /** Above 1 on a starved node, which may read its heartbeats late for a long time. */
+  readonly timerFactor?: number | undefined;
 }
 
 /**
@@ -166,7 +168,7 @@ export class NodeClock implements Clock {
   }
 
   /** Judges the node's time by the clocks of its cluster. A member calls it at each tick. */
-  compare({ peers: byName, nodeCount, canCommitAlone }: ClockSurroundings): void {
+  compare({ peers: byName, nodeCount, canCommitAlone, timerFactor = 1 }: ClockSurroundings): void {
     const peers = [...byName.values()];
     this.#peers = peers;
     if (peers.length > 0) {
@@ -185,7 +187,7 @@ export class NodeClock implements Clock {
     if (this.#isConfirmed) {
       this.#offer = undefined;
     } else {
-      this.#takeTimeOf(peerOfMajority(peers, nodeCount) ?? trustedPeer);
+      this.#takeTimeOf(peerOfMajority(peers, nodeCount) ?? trustedPeer, timerFactor);
     }
 
     this.#updateDoubt(nodeCount, canCommitAlone);
@@ -260,7 +262,7 @@ export class NodeClock implements Clock {
    * Takes the time of a peer that is known to be right, once its heartbeats have shown it for a
    * while.
    */
-  #takeTimeOf(peer: PeerClock | undefined): void {
+  #takeTimeOf(peer: PeerClock | undefined, timerFactor: number): void {
     const before = this.#offer;
     this.#offer = undefined;
     if (peer === undefined) {
@@ -277,7 +279,7 @@ export class NodeClock implements Clock {
     const { offset, since } = isSameOffer ? before : heard;
     // The latest reading is the one with the least delay.
     this.#offer = { offset: Math.max(offset, heard.offset), since };
-    if (peer.heardAt - since < steadyOfferMs) {
+    if (peer.heardAt - since < steadyOfferMs * timerFactor) {
       return;
     }
 

@@ -1,6 +1,6 @@
 import type { Clock } from './clock.ts';
 
-const tickMs = 50;
+export const tickMs = 50;
 /**
  * The interval between the ticks of a resting node. No periodic check that goes on at rest needs a
  * shorter one.

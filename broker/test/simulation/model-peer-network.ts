@@ -11,7 +11,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { bytesOf } from '../../core/log/row-batch.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { Vitals } from '../../replication/frame-codec.ts';
-import { peerSettings } from '../../replication/peer-settings.ts';
+import { peerSettings, withLongerPeerTimers } from '../../replication/peer-settings.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
 import { copyOf } from '../rig/copy-of.ts';
@@ -45,6 +45,7 @@ interface Socket {
   readonly history: () => string;
   /** The peers that the process knows. */
   known: ReadonlySet<string>;
+  timerFactor?: number;
   /** Unanswered incoming calls: the caller, and a function that fails the call. */
   readonly asked: Map<AbortController, { readonly from: string; readonly gone: () => void }>;
 }
@@ -100,6 +101,12 @@ export class ModelPeerNetwork {
       close: async () => {
         if (mine() !== undefined) {
           this.leave(node, true);
+        }
+      },
+      setTimerFactor: (factor) => {
+        const socket = mine();
+        if (socket !== undefined) {
+          socket.timerFactor = factor;
         }
       },
       know: (nodes) => {
@@ -170,7 +177,10 @@ export class ModelPeerNetwork {
    * is back.
    */
   #missHeartbeats(socket: Socket, missed: Map<string, number>): void {
-    const { heartbeatMs, missedHeartbeatsMax } = peerSettings;
+    const { heartbeatMs, missedHeartbeatsMax } = withLongerPeerTimers(
+      peerSettings,
+      socket.timerFactor ?? 1,
+    );
     if (this.#sockets.get(socket.node) !== socket) {
       return;
     }
@@ -197,7 +207,7 @@ export class ModelPeerNetwork {
    */
   #hears({ node, known }: Socket, other: string): boolean {
     const peer = this.#sockets.get(other);
-    if (peer === undefined || other === node || peer.process.isPaused) {
+    if (peer === undefined || other === node || peer.process.isSilent) {
       return false;
     }
     return known.has(other) && peer.known.has(node) && this.streams.isReachable(other, node);

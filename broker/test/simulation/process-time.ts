@@ -7,6 +7,7 @@ import { instantMs, type VirtualTime } from './virtual-time.ts';
 export class ProcessTime {
   readonly #time: VirtualTime;
   #isDead = false;
+  #silentFrom = 0;
   /** Events that became due during a pause. */
   #held: (() => void)[] | undefined;
 
@@ -24,6 +25,10 @@ export class ProcessTime {
 
   get isPaused(): boolean {
     return this.#held !== undefined;
+  }
+
+  get isSilent(): boolean {
+    return this.isPaused && this.now >= this.#silentFrom;
   }
 
   /** Schedules an event. Returns a function that cancels it. */
@@ -53,7 +58,9 @@ export class ProcessTime {
     }
   }
 
-  pause(): void {
+  /** Holds all events. Peers miss no heartbeat in the first `unnoticedMs`. */
+  pause(unnoticedMs = 0): void {
+    this.#silentFrom = this.now + unnoticedMs;
     this.#held ??= [];
   }
 

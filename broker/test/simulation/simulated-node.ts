@@ -68,6 +68,8 @@ export class SimulatedNode {
   keepMovedReplicasMs = 3_000;
   /** The highest feature level that the node offers, from its next start on. */
   maxFeatureLevel: number | undefined;
+  /** Returns the CPU time of the process, from its next start on. */
+  cpuMs: (() => number) | undefined;
   /** Whether the last process recorded a failure of its store. */
   hasFailed = false;
   /**
@@ -203,6 +205,14 @@ export class SimulatedNode {
     this.#boot?.session.cut();
   }
 
+  /** Stops the process for a moment. Its connection to the coordinator stays open. */
+  async stall(ended: Promise<unknown>): Promise<void> {
+    const process = this.#boot?.process;
+    process?.pause(100);
+    await ended;
+    process?.resume();
+  }
+
   resume(): void {
     const boot = this.#boot;
     if (boot === undefined || !boot.process.isPaused) {
@@ -332,6 +342,7 @@ export class SimulatedNode {
         sweepOffsets: profile.topics?.sweepOffsets ?? 50,
       },
       rowCacheBytes,
+      cpuMs: this.cpuMs,
       maxFeatureLevel: this.maxFeatureLevel,
       newCluster: () => ({ id: 'simulated', partitions, leaseSecret: new Uint8Array(16).fill(7) }),
       onFailure,

@@ -2,7 +2,6 @@ import { addAbortListener } from 'node:events';
 import {
   Client,
   type ClientReadableStream,
-  type ClientUnaryCall,
   connectivityState,
   type ServiceError,
   status,
@@ -13,13 +12,21 @@ import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
 import { decodeAnswer, encodeCall } from './call-codec.ts';
+import { CallerStream, type OpenCall } from './caller-stream.ts';
 import { PartJoiner } from './frame-codec.ts';
 import { decoded, Malformed } from './malformed-input.ts';
 import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
-import { introduce, type PeerIdentity, type PeerRefusal, refusalIn } from './peer-identity.ts';
+import {
+  introduce,
+  type PeerIdentity,
+  type PeerRefusal,
+  refusalIn,
+  tooManyCalls,
+} from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
 import { asBuffer, clientOptions, forSnapshots, peerService, raw } from './peer-service.ts';
+import type { PeerSettings } from './peer-settings.ts';
 import type { StreamTools } from './peer-stream.ts';
 import { ChunkDecoder } from './snapshot-codec.ts';
 
@@ -55,6 +62,7 @@ class PeerChannel {
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;
   #client: Client | undefined;
+  #stream: CallerStream | undefined;
   #connecting: Promise<Client> | undefined;
   #failedAt = Number.NEGATIVE_INFINITY;
   #isClosed = false;
@@ -78,8 +86,27 @@ class PeerChannel {
     return this.#connecting;
   }
 
-  /** Closes the gRPC connection to the peer. The next remote call opens a new one. */
+  /**
+   * Returns the connection's call stream if the peer has accepted it, and opens one if there is none.
+   * Each connection asks anew, because the peer may have restarted as another release.
+   */
+  callStream(): CallerStream | undefined {
+    const client = this.connected;
+    if (client === undefined) {
+      return undefined;
+    }
+
+    if (this.#stream === undefined || this.#stream.isOutdated) {
+      this.#stream?.retire();
+      this.#stream = new CallerStream(client, this.#target.node, this.#tools);
+    }
+    return this.#stream.isOpen ? this.#stream : undefined;
+  }
+
+  /** Closes the gRPC connection after its last answer. The next remote call opens a new one. */
   discard(): void {
+    this.#stream?.retire();
+    this.#stream = undefined;
     this.#client?.close();
     this.#client = undefined;
   }
@@ -103,7 +130,11 @@ class PeerChannel {
     }
 
     this.discard();
-    const client = new Client(address, credentials.channelTo(node), clientOptions(settings));
+    const client = new Client(address, credentials.channelTo(node), {
+      ...clientOptions(settings),
+      // gRPC would accept a megabyte ahead of the connection, and no small call could overtake that.
+      'grpc.per_rpc_retry_buffer_size': 0,
+    });
     this.#client = client;
     const isConnected = await isReady(client, clock.machineNow() + settings.connectMs);
     if (isConnected && this.#client === client) {
@@ -148,8 +179,10 @@ export class OutgoingCalls {
   readonly #tools: LinkTools;
   readonly #refused: (refusal: PeerRefusal) => void;
   readonly #channel: PeerChannel;
-  readonly #underWay = new Set<ClientUnaryCall>();
+  readonly #underWay = new Set<OpenCall>();
   #count = 0;
+  /** The size of the unanswered requests. */
+  #bytes = 0;
   /**
    * Whether the peer's heartbeats or answers have stopped, so calls must fail fast. A frozen node
    * still accepts connections, so each call would wait for its timeout.
@@ -165,22 +198,37 @@ export class OutgoingCalls {
 
   /** Calls the peer and returns its answer. Rejects at once if too many calls to it are open. */
   async call(call: PeerCall, signal: AbortSignal | undefined): Promise<PeerAnswer> {
-    const { callsPerPeerMax } = this.#tools.settings;
-    if (this.#count >= callsPerPeerMax) {
-      throw tooMany(this.#target.node, callsPerPeerMax);
+    const request = asBuffer(encodeCall(call));
+    const { length } = request;
+    this.#checkLimits(length);
+
+    // Calls for clients fail at once. The client retries, and another node may lead by then.
+    if (this.#isSilent && callsForClients.has(call.type)) {
+      throw new PeerUnreachable(this.#target.node, false);
     }
 
     this.#count += 1;
+    this.#bytes += length;
     try {
-      return await this.#call(call, signal);
+      const client = this.#channel.connected ?? (await this.#channel.connect());
+      const isCancellable = signal !== undefined;
+      const timeoutMs = timeoutOf(call, this.#tools.settings, isCancellable);
+      const open =
+        this.#channel.callStream()?.call(request, timeoutMs) ??
+        this.#askAlone(client, request, timeoutMs, isCancellable);
+      return this.#valueOf(await this.#answerOf(open, signal));
     } finally {
       this.#count -= 1;
+      this.#bytes -= length;
     }
   }
 
-  /** Opens the connection for calls, unless it is open. Rejects with `PeerUnreachable`. */
-  async connect(): Promise<Client> {
-    return this.#channel.connected ?? this.#channel.connect();
+  /** Opens the connection and the stream for calls, if needed. Rejects with `PeerUnreachable`. */
+  async connect(): Promise<void> {
+    if (this.#channel.connected === undefined) {
+      await this.#channel.connect();
+    }
+    this.#channel.callStream();
   }
 
   /**
@@ -217,89 +265,78 @@ export class OutgoingCalls {
     this.abandon(this.#isSilent);
   }
 
-  async #call(call: PeerCall, signal: AbortSignal | undefined): Promise<PeerAnswer> {
-    const bytes = asBuffer(encodeCall(call));
-    const { callBytesMax } = this.#tools.settings;
-    if (bytes.length > callBytesMax) {
+  /** Throws `BrokerError` unless another request of this size may be sent. */
+  #checkLimits(bytes: number): void {
+    const { node } = this.#target;
+    const { callsPerPeerMax, callBytesMax, openCallBytesMax, smallCallBytesMax } =
+      this.#tools.settings;
+
+    if (this.#count >= callsPerPeerMax) {
+      throw tooManyCalls(node, `${callsPerPeerMax} open calls`);
+    }
+    if (bytes > callBytesMax) {
       throw new BrokerError('body_too_large', {
         detail: `A call between nodes has at most ${callBytesMax} bytes.`,
       });
     }
-
-    // Calls for clients fail at once. The client retries, and another node may lead by then.
-    if (this.#isSilent && callsForClients.has(call.type)) {
-      throw new PeerUnreachable(this.#target.node, false);
+    if (bytes > smallCallBytesMax && this.#bytes >= openCallBytesMax) {
+      throw tooManyCalls(node, `${openCallBytesMax} bytes of open calls`);
     }
-
-    const client = this.#channel.connected ?? (await this.#channel.connect());
-    const deadline = deadlineOf(call, this.#tools, signal !== undefined);
-    const answer = await this.#ask(client, bytes, deadline, signal);
-    return this.#valueOf(answer);
   }
 
-  #ask(
-    client: Client,
-    bytes: Buffer,
-    deadline: number,
-    signal: AbortSignal | undefined,
-  ): Promise<Buffer> {
-    const { identity, after, settings } = this.#tools;
-    const { ask, askWhileWanted } = peerService;
+  /**
+   * Sends a request as a gRPC call of its own, which costs several times as much CPU time. Older
+   * peers get all calls in this way, and the others until they have accepted the call stream.
+   */
+  #askAlone(client: Client, request: Buffer, timeoutMs: number, isCancellable: boolean): OpenCall {
+    const { identity, clock } = this.#tools;
     const introduction = introduce(identity, this.#target.node);
-    const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
-    const settle: Settle = (error, answer) =>
-      error === null ? resolve(answer!) : reject(this.#errorOf(error));
+    const options = { deadline: clock.machineNow() + timeoutMs };
+    const { promise: answer, resolve, reject } = Promise.withResolvers<Buffer>();
+    const settle: Settle = (error, bytes) =>
+      error === null ? resolve(bytes!) : reject(this.#errorOf(error));
 
-    if (signal === undefined) {
-      const call = client.makeUnaryRequest(
-        ask.path,
-        raw,
-        raw,
-        bytes,
-        introduction,
-        { deadline },
-        settle,
-      );
-      return this.#track(call, promise);
+    if (!isCancellable) {
+      const { path } = peerService.ask;
+      const call = client.makeUnaryRequest(path, raw, raw, request, introduction, options, settle);
+      return { answer, withdraw: () => {}, cancel: () => call.cancel() };
     }
 
-    const call = client.makeClientStreamRequest(
-      askWhileWanted.path,
-      raw,
-      raw,
-      introduction,
-      { deadline },
-      settle,
-    );
-    let stopTimer = () => {};
-    // Only this side of the call is closed. Cancelling it would lose the messages that the peer has
-    // leased meanwhile.
-    const withdraw = () => {
-      call.end();
-      stopTimer = after(settings.lateAnswerMs, () => call.cancel());
-    };
-
+    const { path } = peerService.askWhileWanted;
+    const call = client.makeClientStreamRequest(path, raw, raw, introduction, options, settle);
     // `settle` gets the same error.
     call.on('error', () => {});
-    call.write(bytes);
-    if (signal.aborted) {
+    call.write(request);
+    return { answer, withdraw: () => call.end(), cancel: () => call.cancel() };
+  }
+
+  /** Waits for the answer to a call. After `signal` has aborted, it waits only briefly. */
+  async #answerOf(call: OpenCall, signal: AbortSignal | undefined): Promise<Uint8Array> {
+    const { after, settings } = this.#tools;
+    let stopTimer = () => {};
+    // Cancelling at once would lose the messages that the peer has leased meanwhile.
+    const withdraw = () => {
+      call.withdraw();
+      stopTimer = after(settings.lateAnswerMs, call.cancel);
+    };
+
+    if (signal?.aborted) {
       withdraw();
     } else {
-      signal.addEventListener('abort', withdraw, { once: true });
+      signal?.addEventListener('abort', withdraw, { once: true });
     }
 
-    return this.#track(call, promise).finally(() => {
-      stopTimer();
-      signal.removeEventListener('abort', withdraw);
-    });
-  }
-
-  #track(call: ClientUnaryCall, answer: Promise<Buffer>): Promise<Buffer> {
     this.#underWay.add(call);
-    return answer.finally(() => this.#underWay.delete(call));
+    try {
+      return await call.answer;
+    } finally {
+      this.#underWay.delete(call);
+      stopTimer();
+      signal?.removeEventListener('abort', withdraw);
+    }
   }
 
-  #valueOf(bytes: Buffer): PeerAnswer {
+  #valueOf(bytes: Uint8Array): PeerAnswer {
     try {
       const answer = decodeAnswer(bytes);
       if ('error' in answer) {
@@ -321,7 +358,7 @@ export class OutgoingCalls {
       return new PeerUnreachable(node, !isTurnedAway(error), error);
     }
     if (refusal.reason === 'too_many_calls') {
-      return tooMany(node, this.#tools.settings.callsPerPeerMax);
+      return tooManyCalls(node, `${this.#tools.settings.callsPerPeerMax} open calls`);
     }
     this.#refused(refusal);
     return new PeerUnreachable(node, false, refusal);
@@ -338,31 +375,25 @@ function isTurnedAway({ code, details }: ServiceError): boolean {
   );
 }
 
-function tooMany(node: string, max: number): BrokerError {
-  const detail = `Node ${node} already has ${max} open calls from this node.`;
-  return new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
-}
-
 /**
- * Returns the gRPC deadline for a call to another node, by the system clock. A long-poll's includes
- * its wait time. A read that ends when its client leaves (`isCancellable`) gets as much time as
- * that client may wait.
+ * Returns the timeout of a call to another node. A long-poll's includes its wait time. A read that
+ * ends when its client leaves (`isCancellable`) gets as much time as that client may wait.
  */
-function deadlineOf(
+function timeoutOf(
   call: PeerCall,
-  { settings: { callMs, readMs, receiveMarginMs }, clock }: LinkTools,
+  { callMs, readMs, receiveMarginMs }: PeerSettings,
   isCancellable: boolean,
 ): number {
   if (call.type === 'query' && call.query.type === 'ends') {
-    return clock.machineNow() + call.query.waitMs + callMs;
+    return call.query.waitMs + callMs;
   }
   if (call.type === 'query' && isCancellable) {
-    return clock.machineNow() + readMs;
+    return readMs;
   }
   if (call.type === 'request' && call.input.type === 'receive') {
-    return clock.machineNow() + call.input.waitMs + receiveMarginMs;
+    return call.input.waitMs + receiveMarginMs;
   }
-  return clock.machineNow() + callMs;
+  return callMs;
 }
 
 /**

@@ -5,6 +5,7 @@ import {
   type StatusObject,
   status,
 } from '@grpc/grpc-js';
+import { BrokerError } from '../core/broker-error.ts';
 import { isCertificateOf } from './peer-credentials.ts';
 
 /**
@@ -88,6 +89,16 @@ export function checkWelcome(metadata: Metadata, me: PeerIdentity, expected: str
   if (from !== expected) {
     throw new PeerRefusal('wrong_node', `Node ${from} answers at the address of node ${expected}.`);
   }
+}
+
+/**
+ * Returns a test of whether this node still has its present cluster and timeline. An introduction
+ * holds only so long.
+ */
+export function watchCluster({ clusterId, timelineId }: PeerIdentity): () => boolean {
+  const cluster = clusterId();
+  const timeline = timelineId?.();
+  return () => clusterId() === cluster && timelineId?.() === timeline;
 }
 
 function checkTerms(
@@ -175,6 +186,12 @@ export class PeerRefusal extends Error {
   get isTemporary(): boolean {
     return this.reason === 'not_ready' || this.reason === 'unknown_peer';
   }
+}
+
+/** The error for a client whose request would exceed a limit of the open calls to `node`. */
+export function tooManyCalls(node: string, limit: string): BrokerError {
+  const detail = `Node ${node} already has ${limit} from this node.`;
+  return new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
 }
 
 export function toStatus({ reason, message }: PeerRefusal): StatusObject {

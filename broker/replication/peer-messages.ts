@@ -1,9 +1,10 @@
 import '../../proto/log/protobuf-setup.ts';
 import { chasqui } from '../../proto/generated/peer.js';
 
-export const { Frame, CallRequest, CallAnswer, SnapshotRequest, SnapshotPiece, Part } =
+export const { Frame, CallFrame, CallRequest, CallAnswer, SnapshotRequest, SnapshotPiece, Part } =
   chasqui.peer.v1;
 export type Frame = chasqui.peer.v1.Frame;
+export type CallFrame = chasqui.peer.v1.CallFrame;
 export type IHeartbeat = chasqui.peer.v1.IHeartbeat;
 export type IPartitionMessage = chasqui.peer.v1.IPartitionMessage;
 export type IRowBatch = chasqui.peer.v1.IRowBatch;

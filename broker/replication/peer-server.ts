@@ -13,6 +13,7 @@ import type { PeerEnd } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { decodeCall, encodeAnswer, encodeError } from './call-codec.ts';
+import { CalleeStream } from './callee-stream.ts';
 import { partsOf } from './frame-codec.ts';
 import { Malformed } from './malformed-input.ts';
 import { formatPeerAddress, type PeerAddress, PeerNetworkError } from './peer-address.ts';
@@ -23,7 +24,9 @@ import {
   introduce,
   type PeerIdentity,
   PeerRefusal,
+  tooManyCalls,
   toStatus,
+  watchCluster,
 } from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
 import { asBuffer, peerService, raiseWindow, serverOptions } from './peer-service.ts';
@@ -55,6 +58,7 @@ export class PeerServer {
   readonly #tools: PeerServerTools;
   /** The unanswered incoming calls of each peer, kept to limit their number and to abort them. */
   readonly #calls = new Map<string, Set<AbortController>>();
+  readonly #callStreams = new Set<CalleeStream>();
   /** The running snapshot transfers, each with the name of the node that receives it. */
   readonly #snapshots = new Map<SnapshotCall, string>();
   /**
@@ -77,6 +81,7 @@ export class PeerServer {
 
     this.#server.addService(peerService, {
       exchange: (call: ServerDuplexStream<Buffer, Buffer>) => this.#exchange(call),
+      calls: (call: ServerDuplexStream<Buffer, Buffer>) => this.#serveCalls(call),
       ask: (call: ServerUnaryCall<Buffer, Buffer>, answer: sendUnaryData<Buffer>) =>
         this.#answer(call, call.request, answer, (abort) => call.on('cancelled', abort)),
       askWhileWanted: (
@@ -148,6 +153,10 @@ export class PeerServer {
     }
 
     this.#isClosed = true;
+    for (const stream of this.#callStreams) {
+      stream.finish();
+    }
+
     this.#tcp.close();
     for (const { socket } of this.#unused.values()) {
       socket.destroy();
@@ -219,6 +228,44 @@ export class PeerServer {
     }
   }
 
+  #serveCalls(call: ServerDuplexStream<Buffer, Buffer>): void {
+    call.on('error', () => {});
+    try {
+      const { from } = this.#admit(call);
+      const { identity } = this.#owner!;
+      call.sendMetadata(introduce(identity, from));
+
+      const stream = new CalleeStream(
+        call,
+        {
+          isAdmitted: watchCluster(identity),
+          answer: (request, controller) => this.#answerOnStream(from, request, controller),
+        },
+        this.#tools.settings,
+      );
+      this.#callStreams.add(stream);
+      call.on('cancelled', () => this.#callStreams.delete(stream));
+    } catch (error) {
+      call.emit('error', this.#refuse(error));
+    }
+  }
+
+  /** Runs a call of a call stream. A refusal is its answer, because the other calls go on. */
+  #answerOnStream(
+    from: string,
+    bytes: Uint8Array,
+    controller: AbortController,
+  ): Promise<Uint8Array> {
+    try {
+      return this.#run(from, bytes, controller);
+    } catch (refusal) {
+      this.#refuse(refusal);
+      const limit = `${this.#tools.settings.callsPerPeerMax} open calls`;
+      return Promise.resolve(encodeError(tooManyCalls(this.#owner!.identity.node, limit)));
+    }
+  }
+
+  /** Answers a call that has a gRPC call of its own. */
   #answer(
     caller: Caller,
     bytes: Buffer,
@@ -228,19 +275,23 @@ export class PeerServer {
     try {
       const { from } = this.#admit(caller);
       const controller = new AbortController();
-      const open = this.#openCallsOf(from).add(controller);
 
-      this.#encodedAnswer(from, bytes, controller.signal)
-        .finally(() => open.delete(controller))
-        .then((encoded) => answer(null, asBuffer(encoded)));
+      this.#run(from, bytes, controller).then((encoded) => answer(null, asBuffer(encoded)));
       onEnd(() => {
-        if (open.has(controller)) {
+        if (this.#calls.get(from)?.has(controller)) {
           controller.abort();
         }
       });
     } catch (error) {
       answer(this.#refuse(error));
     }
+  }
+
+  /** Runs a call, and counts it as open meanwhile. Throws `PeerRefusal` if too many are open. */
+  #run(from: string, bytes: Uint8Array, controller: AbortController): Promise<Uint8Array> {
+    const open = this.#openCallsOf(from).add(controller);
+    const answer = this.#encodedAnswer(from, bytes, controller.signal);
+    return answer.finally(() => open.delete(controller));
   }
 
   /**

@@ -41,6 +41,7 @@ test('the methods keep the paths and messages that earlier releases use', () => 
 
   assert.equal(declared, [
     ['/chasqui.peer.v1.Peer/Exchange', 'stream Frame', 'stream Frame'],
+    ['/chasqui.peer.v1.Peer/Calls', 'stream CallFrame', 'stream CallFrame'],
     ['/chasqui.peer.v1.Peer/Ask', 'CallRequest', 'CallAnswer'],
     ['/chasqui.peer.v1.Peer/AskWhileWanted', 'stream CallRequest', 'CallAnswer'],
     ['/chasqui.peer.v1.Peer/Snapshot', 'SnapshotRequest', 'stream Part'],

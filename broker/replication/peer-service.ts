@@ -38,6 +38,7 @@ const method = (
  */
 export const peerService = {
   exchange: method('Exchange', { requestStream: true, responseStream: true }),
+  calls: method('Calls', { requestStream: true, responseStream: true }),
   ask: method('Ask'),
   askWhileWanted: method('AskWhileWanted', { requestStream: true }),
   snapshot: method('Snapshot', { responseStream: true }),

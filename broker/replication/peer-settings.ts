@@ -34,6 +34,7 @@ export const peerSettings = {
    * Limit of the bytes that wait to be sent to one peer. Above it the replication stream is
    * restarted. It equals the most that a node may have appended and not yet synced. With less, a
    * follower that catches up (8 MiB per partition at once) would cause restart after restart.
+   * A call stream with so many bytes of unsent answers reads no further requests.
    */
   bufferedBytesMax: limits.inFlightBytesMax,
   /**
@@ -64,6 +65,16 @@ export const peerSettings = {
    * headers.
    */
   callBytesMax: 16 * 1024 * 1024,
+  /** A longer request or response travels in parts of this size, which shorter ones overtake. */
+  callPartBytes: 64 * 1024,
+  /** The most frames with such parts that may be on their way on a fast link. */
+  unconfirmedFramesMax: 16,
+  /** Fewer such frames are sent ahead if the peer confirms one later than this. */
+  slowConfirmationMs: 500,
+  /** Limit of the bytes of the unanswered requests to one peer: twice what a leader may accept. */
+  openCallBytesMax: 2 * limits.inFlightBytesMax,
+  /** Requests up to this size, such as acks and receives, are limited only by their number. */
+  smallCallBytesMax: 4 * 1024,
   callMs: 30_000,
   /** Timeout of a search or a comparison, which also ends when its client leaves. */
   readMs: limits.connectionIdleMs,
@@ -97,13 +108,14 @@ export const peerSettings = {
   introductionMs: 5_000,
 };
 
-/** Multiplies the timeouts after which a peer or a connection counts as failed. */
+/** Multiplies the timeouts after which a peer or a connection counts as failed or slow. */
 export function withLongerPeerTimers(settings: PeerSettings, factor: number): PeerSettings {
   return {
     ...settings,
     missedHeartbeatsMax: factor * settings.missedHeartbeatsMax,
     missedProbesMax: factor * settings.missedProbesMax,
     keepaliveAnswerMs: factor * settings.keepaliveAnswerMs,
+    slowConfirmationMs: factor * settings.slowConfirmationMs,
     connectMs: factor * settings.connectMs,
     introductionMs: factor * settings.introductionMs,
   };

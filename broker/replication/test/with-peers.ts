@@ -26,10 +26,11 @@ export const after: After = (delayMs, callback) => {
   return () => clearTimeout(timer);
 };
 
-/** Starts a node behind a proxy. It knows no peers yet. */
+/** Starts a node behind a proxy. It knows no peers yet. `Network` may be an older release's. */
 export async function startPeer(
   node: string,
   options: Partial<GrpcPeerOptions> = {},
+  Network = GrpcPeerNetwork,
 ): Promise<TestPeer> {
   const proxy = new FaultProxy('http://127.0.0.1:1');
   await proxy.listen();
@@ -37,7 +38,7 @@ export async function startPeer(
   const logAs = (level: string) => (fields: unknown, message?: string) => {
     logged.push({ level, message: message ?? '', fields: fields as Record<string, unknown> });
   };
-  const network = await GrpcPeerNetwork.listen({
+  const network = await Network.listen({
     node,
     listen: '127.0.0.1:0',
     advertise: new URL(proxy.address).host,

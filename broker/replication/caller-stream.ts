@@ -1,0 +1,157 @@
+import {
+  type Client,
+  type ClientDuplexStream,
+  type Metadata,
+  type ServiceError,
+  status,
+} from '@grpc/grpc-js';
+import { BusyMap } from '../../proto/busy-map.ts';
+import { PeerUnreachable } from '../cluster/peer-network.ts';
+import type { After } from '../runtime/time/clock.ts';
+import { CallWire } from './call-wire.ts';
+import { checkWelcome, introduce, type PeerIdentity, watchCluster } from './peer-identity.ts';
+import { peerService, raw } from './peer-service.ts';
+import type { PeerSettings } from './peer-settings.ts';
+
+/** A call to another node that waits for its answer. */
+export interface OpenCall {
+  readonly answer: Promise<Uint8Array>;
+  /** Asks the peer to answer now. The answer may hold messages that it has leased meanwhile. */
+  withdraw(): void;
+  /** Gives up the answer, which then rejects with `PeerUnreachable`. */
+  cancel(): void;
+}
+
+interface CallerTools {
+  readonly identity: PeerIdentity;
+  readonly settings: PeerSettings;
+  readonly after: After;
+}
+
+interface Waiter {
+  resolve(answer: Uint8Array): void;
+  reject(error: PeerUnreachable): void;
+  stopTimer(): void;
+}
+
+/** The caller's side of a call stream (docs/internals/replication.md, rule 64). */
+export class CallerStream {
+  readonly #node: string;
+  readonly #after: After;
+  readonly #stream: ClientDuplexStream<Buffer, Buffer>;
+  readonly #wire: CallWire;
+  readonly #waiters = new BusyMap<number, Waiter>();
+  readonly #isSameCluster: () => boolean;
+  /** `unsupported`: the peer runs a release before 0.7.0. `retired`: only answers still come. */
+  #state: 'opening' | 'open' | 'unsupported' | 'retired' = 'opening';
+  #lastId = 0;
+
+  constructor(client: Client, node: string, { identity, settings, after }: CallerTools) {
+    this.#node = node;
+    this.#after = after;
+    this.#isSameCluster = watchCluster(identity);
+
+    const introduction = introduce(identity, node);
+    this.#stream = client.makeBidiStreamRequest(peerService.calls.path, raw, raw, introduction);
+    this.#wire = new CallWire(
+      this.#stream,
+      {
+        received: (id, answer) => this.#remove(id)?.resolve(answer),
+        finishing: (ids) => this.#keepOnly(new Set(ids)),
+        malformed: (error) => this.#end(error),
+      },
+      settings,
+    );
+
+    this.#stream.on('metadata', (welcome: Metadata) => this.#open(welcome, identity));
+    this.#stream.on('data', (bytes: Buffer) => this.#wire.take(bytes));
+    this.#stream.on('end', () => this.#end());
+    this.#stream.on('error', (error: ServiceError) => {
+      if (error.code === status.UNIMPLEMENTED) {
+        this.#state = 'unsupported';
+      }
+      this.#end(error);
+    });
+  }
+
+  /** Whether the peer has accepted the stream, and still takes calls on it. */
+  get isOpen(): boolean {
+    return this.#state === 'open';
+  }
+
+  /** Whether a new stream must take this one's place. */
+  get isOutdated(): boolean {
+    return this.#state === 'retired' || !this.#isSameCluster();
+  }
+
+  /** Sends an encoded request. The stream must be open. */
+  call(request: Uint8Array, timeoutMs: number): OpenCall {
+    const id = ++this.#lastId;
+    const cancel = () => this.#fail(id, !this.#wire.isUnsent(id));
+    const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
+
+    this.#waiters.set(id, { resolve, reject, stopTimer: this.#after(timeoutMs, cancel) });
+    this.#wire.send(id, request);
+    return { answer: promise, withdraw: () => this.#wire.withdraw(id), cancel };
+  }
+
+  /** Takes no more calls, and closes the stream after its last answer. */
+  retire(): void {
+    if (this.#state !== 'unsupported') {
+      this.#state = 'retired';
+    }
+
+    if (this.#waiters.size === 0) {
+      this.#wire.close();
+      this.#stream.cancel();
+    }
+  }
+
+  #open(welcome: Metadata, identity: PeerIdentity): void {
+    if (this.#state !== 'opening') {
+      return;
+    }
+
+    try {
+      checkWelcome(welcome, identity, this.#node);
+      this.#state = 'open';
+    } catch (refusal) {
+      this.#end(refusal);
+    }
+  }
+
+  /** Fails all calls that the peer has not started, because it never will. */
+  #keepOnly(started: ReadonlySet<number>): void {
+    for (const id of this.#waiters.keys()) {
+      if (!started.has(id)) {
+        this.#fail(id, false);
+      }
+    }
+    this.retire();
+  }
+
+  #end(cause?: unknown): void {
+    for (const id of this.#waiters.keys()) {
+      this.#fail(id, !this.#wire.isUnsent(id), cause);
+    }
+    this.retire();
+  }
+
+  #fail(id: number, wasHeard: boolean, cause?: unknown): void {
+    if (this.#waiters.has(id)) {
+      this.#wire.drop(id);
+      this.#remove(id)!.reject(new PeerUnreachable(this.#node, wasHeard, cause));
+    }
+  }
+
+  #remove(id: number): Waiter | undefined {
+    const waiter = this.#waiters.get(id);
+    waiter?.stopTimer();
+    this.#waiters.delete(id);
+
+    if (this.#state === 'retired') {
+      this.retire();
+    }
+    return waiter;
+  }
+}

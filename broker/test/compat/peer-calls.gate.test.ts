@@ -1,0 +1,76 @@
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import protobuf from 'protobufjs/minimal.js';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { GrpcPeerNetwork } from '../../replication/grpc-peer-network.ts';
+import { streamsOpenedBy } from '../../replication/test/opened-streams.ts';
+import {
+  introduceAll,
+  startPeer,
+  stopPeer,
+  type TestPeer,
+} from '../../replication/test/with-peers.ts';
+import { waitUntil } from '../rig/wait-until.ts';
+import { unpackRelease } from './releases.ts';
+
+const settings = { heartbeatMs: 60_000, connectMs: 60_000, lateAnswerMs: 60_000 };
+
+/** Loads the network of 0.6.0, the last release without call streams. */
+async function loadOldNetwork(): Promise<typeof GrpcPeerNetwork> {
+  // Its generated messages would otherwise replace those of this release.
+  for (const name of Object.keys(protobuf.roots)) {
+    delete protobuf.roots[name];
+  }
+
+  const path = join(unpackRelease('3654ef45').dist, 'broker/replication/grpc-peer-network.js');
+  return (await import(pathToFileURL(path).href)).GrpcPeerNetwork;
+}
+
+/** Makes a plain call and a cancelled one, and checks both answers. */
+async function callTwice(caller: TestPeer, callee: TestPeer, to: string): Promise<void> {
+  const controller = new AbortController();
+  callee.answer = async (_from, { type }, signal) => {
+    if (type === 'catalogEnd') {
+      controller.abort();
+      await once(signal, 'abort');
+    }
+    return 7;
+  };
+
+  assert.is(await caller.network.call(to, { type: 'ping' }), 7);
+  assert.is(await caller.network.call(to, { type: 'catalogEnd' }, controller.signal), 7);
+}
+
+test('calls work in both directions while a peer changes between 0.6.0 and this release', async () => {
+  const OldNetwork = await loadOldNetwork();
+  const a = await startPeer('a', { settings });
+  let b = await startPeer('b', { settings });
+  // The first proxy keeps the address of b across its restarts.
+  const { proxy } = b;
+  const advertise = b.network.address;
+
+  try {
+    for (const Network of [OldNetwork, undefined, OldNetwork]) {
+      await b.network.close();
+      a.heard.length = 0;
+      b = await startPeer('b', { settings, advertise }, Network);
+      await b.proxy.close();
+      proxy.target = b.proxy.target;
+      introduceAll({ a, b });
+      await waitUntil('b is connected', () => a.heard.includes('connected b'), { everyMs: 5 });
+
+      await callTwice(a, b, 'b');
+      await callTwice(b, a, 'a');
+      const opened = await streamsOpenedBy(() => callTwice(a, b, 'b'));
+      assert.equal(opened, Network === OldNetwork ? ['Ask', 'AskWhileWanted'] : []);
+      assert.not(b.logged.some(({ level }) => level === 'error'));
+    }
+  } finally {
+    await stopPeer(a);
+    await stopPeer({ ...b, proxy });
+  }
+});
+
+test.run();

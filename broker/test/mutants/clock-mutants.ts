@@ -16,7 +16,7 @@ export const clockMutants: readonly Mutant[] = [
   },
   {
     name: "clocks: one old heartbeat moves a node's time",
-    find: 'if (peer.heardAt - since < steadyOfferMs) { return; }',
+    find: 'if (peer.heardAt - since < steadyOfferMs * timerFactor) { return; }',
     replace: '',
     killer: { test: 'time/node-clock.test' },
   },

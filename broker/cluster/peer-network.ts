@@ -12,6 +12,7 @@ import type { Requests } from '../runtime/partition/partition-runner.ts';
 import type { PartitionQuery, TrafficSpan } from '../runtime/queries/partition-query.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { PeerClock } from '../runtime/time/compare-clocks.ts';
+import type { WatchRequest } from '../runtime/waiting/watch-calls.ts';
 
 /**
  * Asks another node for newly published messages, without consuming them. Exactly one of `queue`,
@@ -93,6 +94,10 @@ export type PeerCall =
    * of the partition's record, confirmed after the call arrived.
    */
   | { readonly type: 'releaseReplica'; readonly partition: number }
+  /** Waits for notices of backlogs in the partitions that a node leads. */
+  | { readonly type: 'watch'; readonly request: WatchRequest }
+  /** Asks a node for the partitions that it leads, and in which a group has no backlog. */
+  | { readonly type: 'emptyPartitions'; readonly group: number }
   /** Tests whether calls to a node work. */
   | { readonly type: 'ping' }
   /** Waits until a partition's leader has applied the catalog up to this offset. */

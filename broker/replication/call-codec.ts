@@ -62,6 +62,10 @@ function toCallRequest(call: PeerCall): ICallRequest {
       return { catalogEnd: {} };
     case 'releaseReplica':
       return { releaseReplica: call };
+    case 'watch':
+      return { watch: encodePlain(call.request) };
+    case 'emptyPartitions':
+      return { emptyPartitions: encodePlain(call.group) };
     case 'ping':
       return { ping: {} };
     case 'obey':
@@ -194,6 +198,18 @@ function toCall(call: ICallRequest): PeerCall {
       type: 'feed',
       ...recordOf<Omit<Extract<PeerCall, { type: 'feed' }>, 'type'>>(decodePlain(feed)),
     };
+  }
+  return toBacklogCall(call);
+}
+
+function toBacklogCall(call: ICallRequest): PeerCall {
+  const { watch, emptyPartitions } = call;
+  if (watch) {
+    return checked({ type: 'watch', request: decodePlain(watch) }, { request: isWatchRequest });
+  }
+  if (emptyPartitions) {
+    const group = decodePlain(emptyPartitions);
+    return checked({ type: 'emptyPartitions', group }, { group: isNatural });
   }
   return toSessionCall(call);
 }
@@ -416,6 +432,20 @@ const isInboxChange = having({
   leaves: (value) => typeof value === 'boolean',
 });
 
+const isWorker = having({
+  user: isText,
+  consumer: isText,
+  process: (value) => value === undefined || isText(value),
+});
+
+const isWatchRequest = having({
+  serial: isNatural,
+  follows: isNatural,
+  groups: listOf(
+    having({ group: isNatural, partitions: listOf(isNatural), workers: listOf(isWorker) }),
+  ),
+});
+
 type Fields<T> = { readonly [K in Exclude<keyof T, 'type'>]-?: Check };
 
 const isAbsent: Check = (value) => value === undefined;
@@ -556,7 +586,11 @@ function toReply(reply: PeerReply): ICallAnswer {
       return { published: { outcomes: reply.outcomes.map(unlessRefused), copies: reply.copies } };
     case 'received':
       return {
-        received: { grants: reply.grants.map(toGrant), neededBytes: reply.neededBytes ?? null },
+        received: {
+          grants: reply.grants.map(toGrant),
+          neededBytes: reply.neededBytes ?? null,
+          backlog: reply.backlog ?? null,
+        },
       };
     case 'settled':
       return { settled: { outcomes: reply.outcomes.map(unlessRefused) } };
@@ -617,7 +651,12 @@ function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnsw
     return { type: 'received', grants: [], neededBytes: numberOf(received.neededBytes) };
   }
   if (received) {
-    return { type: 'received', grants: (received.grants ?? []).map(fromGrant) };
+    const { grants, backlog } = received;
+    return {
+      type: 'received',
+      grants: (grants ?? []).map(fromGrant),
+      ...(typeof backlog === 'number' && { backlog }),
+    };
   }
   if (settled) {
     return { type: 'settled', outcomes: (settled.outcomes ?? []).map(fromSettled) };

@@ -52,6 +52,8 @@ const callsForClients: ReadonlySet<PeerCall['type']> = new Set([
   'appendClientEntries',
   'takeOver',
   'clients',
+  'watch',
+  'emptyPartitions',
 ]);
 
 /**

@@ -87,6 +87,11 @@ export class PartitionPort {
     return found !== undefined && found.live === found.scheduled.count;
   }
 
+  /** The due messages of a group without a lease. Undefined if another node leads. */
+  backlogOf(group: number): number | undefined {
+    return this.isLedHere ? this.#runtime.notices.count(group, this.partition) : undefined;
+  }
+
   /**
    * Waits until the partition has applied the catalog up to this offset. If this fails, it catches
    * up later.

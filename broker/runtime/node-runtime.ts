@@ -52,6 +52,8 @@ import { ignoreUnavailable, isLossOfStore, ReplicaTrouble } from './store/store-
 import { SyncTimer } from './store/sync-timer.ts';
 import { type After, afterOn } from './time/clock.ts';
 import { restMs, Ticker } from './time/ticker.ts';
+import { BacklogNotices } from './waiting/backlog-notices.ts';
+import { BacklogWatch } from './waiting/backlog-watch.ts';
 
 export interface RuntimeOptions extends NodeBasics {
   /** Returns the facts that this node reports about itself. */
@@ -92,6 +94,8 @@ export class NodeRuntime {
     () => this.catalog.log.fold,
     (delayMs, callback) => this.after(delayMs, callback),
   );
+  readonly backlogs: BacklogWatch = new BacklogWatch(this);
+  readonly notices: BacklogNotices = new BacklogNotices(this);
   readonly feeds: FeedHub;
   readonly hooks: Readonly<NodeHooks> = {};
   readonly membership: Membership;
@@ -155,6 +159,7 @@ export class NodeRuntime {
       journal: this.#journal,
       maintenance: this.#maintenance,
       feeds: this.feeds,
+      notices: this.notices,
       coordinator: () => this.membership.coordinator,
       outage: () => this.outage,
       onChange: (partition) => this.#changed(partition),
@@ -442,7 +447,7 @@ export class NodeRuntime {
         runner.retire('shutting_down');
       }
       this.#changed();
-      this.feeds.closeAll();
+      this.#endWaits();
       // Leave the cluster first, so that other nodes lead while the last checkpoint is written.
       const noted = this.membership.admission?.flush();
       const left = this.membership.close();
@@ -489,6 +494,8 @@ export class NodeRuntime {
       runner.tick(steadyNow);
     }
     this.membership.tick(steadyNow, this.#spaceWatch.isFull);
+    this.notices.tick(steadyNow);
+    this.backlogs.tick(steadyNow);
     this.#eventWatch.tick(
       steadyNow,
       () => this.ownState,
@@ -585,7 +592,13 @@ export class NodeRuntime {
       runner.close('outcome_unknown', later);
     }
     this.#changed();
+    this.#endWaits();
+  }
+
+  #endWaits(): void {
     this.feeds.closeAll();
+    this.notices.close();
+    this.backlogs.close();
   }
 
   /**

@@ -156,6 +156,8 @@ export const conditionsFeatureLevel = 9;
 export const ruleIdFeatureLevel = 10;
 /** The level from which a node deletes a replica that has moved away. */
 export const deletionFeatureLevel = 10;
+/** The level from which every leader tells other nodes where a subscription has a backlog. */
+export const noticesFeatureLevel = 10;
 /** The level at which every leader can sample its waiting and running messages. */
 export const waitSampleFeatureLevel = 8;
 /** The level at which every leader can sort its queues by severity. */

@@ -50,6 +50,7 @@ export interface DispatchHost extends LeaseHost, RoomHost {
     reader?: 'dispatcher',
     test?: RuleTest,
   ): void;
+  backlogChanged(group: number): void;
   granted(waiter: Waiter, grants: readonly Grant[]): void;
   /** Drops or dead-letters messages whose time to live is over. */
   expire(dispatcher: GroupDispatcher, messages: readonly EndingMessage[]): void;
@@ -60,6 +61,11 @@ export interface DispatchHost extends LeaseHost, RoomHost {
    * `deadline`.
    */
   headChecked(dispatcher: GroupDispatcher, deadline: number): void;
+}
+
+/** Counts the due messages without a lease. Unlike `ready`, this includes the postponed ones. */
+export function backlogOf(group: DeliveryGroup, leases: LeaseTable | undefined): number {
+  return Math.max(0, group.live - group.scheduled.unpostponed - (leases?.size ?? 0));
 }
 
 type PassesOver = (offset: number) => boolean;
@@ -158,13 +164,12 @@ export class GroupDispatcher {
    * at a time.
    */
   pump(host: DispatchHost): void {
+    host.backlogChanged(this.group.id);
     if (this.#reading !== undefined || host.locks.isLocked(this.group.id)) {
       return;
     }
 
-    // Unlike `ready`, this count has the postponed messages.
-    const unleased = this.group.live - this.group.scheduled.unpostponed - this.leases.size;
-    if (this.waiters.size > 0 && unleased > 0) {
+    if (this.waiters.size > 0 && backlogOf(this.group, this.leases) > 0) {
       if (this.group.definition.routes) {
         this.#pickInTurn(host);
       } else {

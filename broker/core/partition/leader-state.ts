@@ -1,3 +1,4 @@
+import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -32,6 +33,17 @@ import {
   settledEntry,
 } from './settle-entries.ts';
 
+/** The receives that wait at their own nodes until a partition has a backlog (backlog-watch.ts). */
+export interface Watchers {
+  /** The ids of the watched groups. */
+  groups(): Iterable<number>;
+  has(group: number): boolean;
+  /** The worker of each such receive. Some of them may wait in the partition too. */
+  workersOf(group: number): readonly WorkerIdentity[];
+}
+
+const noWatchers: Watchers = { groups: () => [], has: () => false, workersOf: () => [] };
+
 /**
  * A partition's limits on dead letters and on the batch size of background work. Tests lower them.
  */
@@ -63,6 +75,7 @@ export interface PartitionSizes {
    * writes.
    */
   readonly featureLevel?: () => number;
+  readonly watchers?: Watchers | undefined;
 }
 
 /**
@@ -90,6 +103,7 @@ export class LeaderState implements DispatchHost {
   readonly drawMark: () => number;
   readonly payloadBytesMax: PartitionSizes['payloadBytesMax'];
   readonly featureLevel: () => number;
+  readonly watchers: Watchers;
   readonly limited: LimitedGroups;
   readonly rowReads = new RowReads((group, offsets) => this.rows(group, offsets, false, 'leader'));
   readonly lastEnds = new LastEnds();
@@ -139,6 +153,7 @@ export class LeaderState implements DispatchHost {
       payloadBytesMax,
     } = sizes;
     this.featureLevel = sizes.featureLevel ?? (() => supportedFeatureLevel);
+    this.watchers = sizes.watchers ?? noWatchers;
     this.log = log;
     this.leaderEpoch = log.leaderEpoch;
     this.limited = new LimitedGroups(log);
@@ -231,6 +246,26 @@ export class LeaderState implements DispatchHost {
   lacksRoom(waiter: Waiter, neededBytes: number): void {
     this.waiterDeadlines.remove(waiter, waiter.deadline);
     this.reply(waiter.id, { type: 'received', grants: [], neededBytes });
+  }
+
+  backlogChanged(group: number): void {
+    if (this.watchers.has(group)) {
+      this.emit({ type: 'backlogChanged', group });
+    }
+  }
+
+  /** The worker of each receive that waits for a group, in this partition or at its node. */
+  waitingFor(group: number): readonly WorkerIdentity[] {
+    const here = [...(this.dispatchers.get(group)?.waiters.values() ?? [])];
+    const atNodes = this.watchers.workersOf(group);
+    if (here.length === 0 || atNodes.length === 0) {
+      return [...here, ...atNodes];
+    }
+
+    // A receive that is in both lists counts once.
+    const unmatched = Map.groupBy(here, workerKey);
+    const absent = atNodes.filter((worker) => !unmatched.get(workerKey(worker))?.pop());
+    return [...here, ...absent];
   }
 
   pumpAt(group: number, at: number): void {

@@ -98,11 +98,11 @@ interface Pace {
 function paceOf(leader: LeaderState, group: DeliveryGroup, expiring: number): Pace {
   const { now } = leader;
   const { pace } = leader.gates.get(group.id)!;
-  const { leases, waiters } = leader.dispatchers.get(group.id) ?? {};
+  const leases = leader.dispatchers.get(group.id)?.leases;
   const { meanRunMs = assumedRunMs, workedAt = 0 } = leader.timings.of(group.id) ?? {};
 
   const leased = leases?.size ?? 0;
-  const offered = Math.max(1, leased + (waiters?.size ?? 0));
+  const offered = Math.max(1, leased + leader.waitingFor(group.id).length);
   const slots = Math.min(offered, group.definition.maxLeased ?? offered);
   const runMs = Math.max(meanRunMs, pace.matchRunMs.value, meanAgeOfMatches(leases, now), 1);
   const jobMs = Math.max(runMs / slots, pace.askMs);

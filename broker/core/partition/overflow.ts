@@ -49,7 +49,8 @@ export class Overflow extends PartitionPart {
   applyQuotas(full: OverQuota): void {
     for (const limited of this.leader.limited.values()) {
       const dispatcher = this.leader.dispatchers.get(limited.group.id);
-      const leastBytes = dispatcher?.waiters.size || dispatcher?.leases.size ? passingBytes : 0;
+      const waiting = this.leader.waitingFor(limited.group.id);
+      const leastBytes = waiting.length || dispatcher?.leases.size ? passingBytes : 0;
       limited.stopGrowing(full.has(limited.group.id) ? leastBytes : undefined);
     }
   }

@@ -379,7 +379,13 @@ export type ReplyValue =
    * The leased messages. If `neededBytes` is set there are none, because the consumer must reserve
    * that room first.
    */
-  | { readonly type: 'received'; readonly grants: readonly Grant[]; readonly neededBytes?: number }
+  | {
+      readonly type: 'received';
+      readonly grants: readonly Grant[];
+      readonly neededBytes?: number;
+      /** The due messages that are left without a lease. Only for a watched group of another node. */
+      readonly backlog?: number;
+    }
   | { readonly type: 'settled'; readonly outcomes: readonly SettleOutcome[] }
   | { readonly type: 'inboxesChanged'; readonly inboxes: readonly ChangedInbox[] }
   | { readonly type: 'arrivals'; readonly sessions: readonly number[]; readonly end: number }
@@ -400,6 +406,8 @@ export type ReplyValue =
 export type PartitionEffect = Variants<{
   /** Stores and replicates entries. They may wait `waitMs` to share a commit with later ones. */
   append: { batch: AppendedEntries; waitMs?: number };
+  /** Reports that the backlog of a group with `Watchers` may have changed. */
+  backlogChanged: { group: number };
   /** Reads up to `limit` message offsets of a group from its stored index. */
   scan: { group: number; from: number; limit: number; reader: Reader };
   /**

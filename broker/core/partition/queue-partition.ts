@@ -9,7 +9,7 @@ import {
   Outcome,
 } from '../../../proto/log/log-messages.ts';
 import type { AttemptRecord, WorkerReport } from '../diagnosis/attempt-record.ts';
-import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import { backlogOf, type GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -111,6 +111,7 @@ export class QueuePartition {
     this.#parts.postponing.progress(group);
   readonly runnablePostponed: Staging['runnable'] = (group, now) =>
     this.#parts.staging.runnable(group, now);
+  readonly waitingFor: LeaderState['waitingFor'] = (group) => this.#leader.waitingFor(group);
   readonly #leader: LeaderState;
   readonly #parts: ReturnType<typeof createParts>;
   readonly #allParts: readonly PartitionPart[];
@@ -254,6 +255,18 @@ export class QueuePartition {
     return this.#leader.dispatchers.get(group);
   }
 
+  /** The backlog of a group. Undefined if this partition does not know the group. */
+  backlogOf(id: number): number | undefined {
+    const group = this.#leader.liveGroup(id);
+    return group && backlogOf(group, this.dispatcher(id)?.leases);
+  }
+
+  /** Whether a group has waiting consumers, leases or other work in progress. */
+  isInUse(group: number): boolean {
+    const { dispatchers, watchers } = this.#leader;
+    return dispatchers.has(group) || (watchers.has(group) && watchers.workersOf(group).length > 0);
+  }
+
   isLocked(group: number): boolean {
     return this.#leader.locks.isLocked(group);
   }
@@ -272,10 +285,8 @@ export class QueuePartition {
    * recent attempts.
    */
   workers(group: number, now: number, share: number): WorkerReport {
-    const dispatcher = this.dispatcher(group);
-    const connected = dispatcher
-      ? [...dispatcher.waiters.values(), ...dispatcher.leases.values()]
-      : [];
+    const leases = this.dispatcher(group)?.leases.values() ?? [];
+    const connected = [...this.waitingFor(group), ...leases];
     return this.#leader.attempts.report(group, connected, now, share);
   }
 
@@ -617,6 +628,8 @@ export class QueuePartition {
     const dispatcher = this.#leader.dispatchers.get(group);
     if (dispatcher) {
       this.#leader.wake(dispatcher);
+    } else {
+      this.#leader.backlogChanged(group);
     }
   }
 
@@ -667,6 +680,7 @@ export class QueuePartition {
     this.#leader.attempts.remove(group);
     this.#leader.timings.remove(group);
     this.#leader.limited.removed(group);
+    this.#leader.backlogChanged(group);
 
     const dispatcher = this.#leader.dispatchers.get(group);
     if (dispatcher === undefined) {

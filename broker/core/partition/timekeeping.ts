@@ -15,16 +15,17 @@ export class Timekeeping extends PartitionPart {
 
   /** The ready messages, waiting consumers and leases of a group. */
   stateOf(id: number): GroupState {
-    const dispatcher = this.leader.dispatchers.get(id);
-    if (dispatcher !== undefined) {
-      return dispatcher;
-    }
-    const group = this.leader.fold.groups.get(id);
+    const waiting = this.leader.waitingFor(id);
     return {
-      ready: group ? readyCount(group, undefined) : 0,
-      waiters: nobody,
-      leases: nobody,
+      ready: this.#readyIn(id),
+      waiters: { size: waiting.length, values: () => waiting },
+      leases: this.leader.dispatchers.get(id)?.leases ?? nobody,
     };
+  }
+
+  #readyIn(id: number): number {
+    const group = this.leader.fold.groups.get(id);
+    return group ? readyCount(group, this.leader.dispatchers.get(id)?.leases) : 0;
   }
 
   /**
@@ -32,12 +33,22 @@ export class Timekeeping extends PartitionPart {
    * partition needs no timer.
    */
   record(now: number): void {
+    // These workers renew their long polls without a call to this partition.
+    const { watchers } = this.leader;
+    for (const id of watchers.groups()) {
+      const timings = this.of(id);
+      const worker = timings && watchers.workersOf(id)[0];
+      if (worker) {
+        timings.heard(worker, now);
+      }
+    }
+
     this.leader.timings.record((id) => this.stateOf(id), now);
   }
 
   /** Counts a new message without a delay. */
   sent({ id }: DeliveryGroup): void {
-    this.of(id)?.arrived(1, this.stateOf(id).ready > 1, this.leader.now);
+    this.of(id)?.arrived(1, this.#readyIn(id) > 1, this.leader.now);
   }
 
   /**
@@ -52,7 +63,7 @@ export class Timekeeping extends PartitionPart {
     timings.returned(offsets.length, this.leader.now);
     const arrivals = offsets.filter((offset) => returned.get(offset)?.attempts === 0).length;
     if (arrivals > 0) {
-      timings.arrived(arrivals, this.stateOf(id).ready > offsets.length, this.leader.now);
+      timings.arrived(arrivals, this.#readyIn(id) > offsets.length, this.leader.now);
     }
   }
 

@@ -295,6 +295,21 @@ export const peerCall = fc.oneof(
   partitionRequest,
   record({ type: of('query'), partition, query }),
   record({ type: of('catalogEnd') }),
+  record({ type: of('emptyPartitions'), group: natural }),
+  record({
+    type: of('watch'),
+    request: record({
+      serial: natural,
+      follows: natural,
+      groups: fc.array(
+        record({
+          group: natural,
+          partitions: fc.array(partition),
+          workers: fc.array(record({ user: text, consumer: text })),
+        }),
+      ),
+    }),
+  }),
   record({ type: of('releaseReplica'), partition }),
   record({
     type: of('takeOver'),
@@ -348,6 +363,7 @@ export const reply: fc.Arbitrary<PeerReply> = fc.oneof(
       ),
     ),
   }),
+  record({ type: of('received'), grants: fc.constant([]), backlog: fc.nat(2) }),
   record({
     type: of('received'),
     grants: fc.array(

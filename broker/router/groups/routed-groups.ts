@@ -108,7 +108,7 @@ export class RoutedGroups implements GroupCalls {
 
     this.#turn += 1;
     const turn = this.#turn;
-    const { after, memory } = this.#directory.runtime;
+    const { after, memory, backlogs } = this.#directory.runtime;
     memory.mustHaveRoom(actor.user, 'receive');
     using own = given ? undefined : memory.answers.open(actor.user);
     const room = given ?? own!;
@@ -122,6 +122,7 @@ export class RoutedGroups implements GroupCalls {
         after,
         steady,
         room,
+        backlogs,
         giveBack,
       });
 

@@ -295,7 +295,7 @@ function isPending(
 
 /** Merges the consumer lists of all partitions into one entry per consumer. */
 export function consumerViews(parts: readonly (readonly ConsumerView[])[]): ConsumerView[] {
-  // One receive call waits in every partition, but counts once.
+  // Every partition knows of a waiting receive, but it counts once.
   const byName = Map.groupBy(parts.flat(), ({ user, consumer }) => `${user}/${consumer}`);
   return Array.from(byName.values(), (same) => {
     const waiting = Math.max(...same.map((part) => part.waiting));

@@ -6,12 +6,14 @@ import type { ReplyValue } from '../../core/partition/partition-input.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { TestClock } from '../../runtime/test/with-runtime.ts';
 import type { After } from '../../runtime/time/clock.ts';
+import { WaitingLine } from '../../runtime/waiting/waiting-line.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import { Target } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { type Granted, receiveMessages } from './receive-messages.ts';
 
 const never = new AbortController().signal;
+const backlogOf = () => undefined;
 const request = { max: 5, leaseMs: undefined, consumer: 'c', user: 'u' };
 
 /** A fake partition that answers at once with a message, a refusal or nothing. */
@@ -25,7 +27,12 @@ function portTo(
     refusal: { type: 'refused', refused: 'queue_not_found' },
     nothing: { type: 'received', grants: [] },
   };
-  const port = { partition, request: async () => values[answer], isEmpty: () => !isReady };
+  const port = {
+    partition,
+    request: async () => values[answer],
+    isEmpty: () => !isReady,
+    backlogOf,
+  };
   return port as never;
 }
 
@@ -35,7 +42,12 @@ function silentPort(partition: number, isReady: boolean) {
   const answer = () =>
     resolve({ type: 'received', grants: [{ lease: { offset: partition } }] as never });
   return {
-    port: { partition, request: () => promise, isEmpty: () => !isReady } as never as PartitionPort,
+    port: {
+      partition,
+      request: () => promise,
+      isEmpty: () => !isReady,
+      backlogOf,
+    } as never as PartitionPort,
     answer,
   };
 }
@@ -52,7 +64,24 @@ const givenBack: number[] = [];
 const giveBack = (granted: readonly Granted[]) =>
   givenBack.push(...granted.map(({ partition }) => partition));
 
+/** A watch of leaders that send no notices. */
+const backlogs = {
+  survey: () => async () => false,
+  lineOf(_group: number, partitions: readonly number[]) {
+    const line: WaitingLine = new WaitingLine({
+      steady: () => clock.steady(),
+      polled: () => line.partitions,
+      workersChanged: () => {},
+    });
+    for (const partition of partitions) {
+      line.partitions.add(partition);
+    }
+    return line;
+  },
+};
+
 const tools = () => ({
+  backlogs,
   signal: never,
   steady: () => clock.steady(),
   room: new NodeMemory().answers.open('u'),

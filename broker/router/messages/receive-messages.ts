@@ -5,6 +5,8 @@ import { roomFor } from '../../core/dispatch/waiter-rooms.ts';
 import type { InputOf } from '../../core/partition/partition-input.ts';
 import type { Requests } from '../../runtime/partition/partition-runner.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
+import type { BacklogWatch } from '../../runtime/waiting/backlog-watch.ts';
+import type { WaitingLine, WaitingReceive } from '../../runtime/waiting/waiting-line.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import type { Target } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
@@ -31,6 +33,9 @@ interface RunningReceive {
   readonly steady: () => number;
   /** The room of the answer. It grows by each message that is leased. */
   readonly room: Reservation;
+  readonly backlogs: Pick<BacklogWatch, 'lineOf' | 'survey'>;
+  /** The subscription's line at this node, if the receive may wait for several partitions. */
+  readonly line?: WaitingLine;
   /**
    * Releases messages for redelivery if a partition leased them after the receive request had
    * stopped waiting.
@@ -62,10 +67,12 @@ const graceMs = 200;
  * first.
  */
 const turnsAfterDeadline = 4;
+/** The time that a notice may take. A shorter wait, or a younger line, does not rely on notices. */
+const noticeMs = 1_000;
 
 /**
  * Leases messages from the partitions of a queue or subscription in turn. If none is ready, waits
- * in all partitions until one delivers. Several may deliver at once, so the caller must release
+ * until a partition delivers. Several may deliver at once, so the caller must release
  * messages beyond `consumer.max`. If the node has no room for the messages in time, a long poll
  * ends empty, and any other receive rejects.
  */
@@ -143,35 +150,42 @@ async function receiveInAny(
   consumer: Consumer,
   call: RunningReceive,
 ): Promise<Granted[]> {
-  const first = call.turn % target.ports.length;
-  const ready = await takeReady(target, consumer, call, first);
-  if (ready.length > 0 || consumer.waitMs === 0) {
+  if (consumer.waitMs === 0) {
+    return takeReady(target, consumer, call);
+  }
+
+  const partitions = target.ports.map(({ partition }) => partition);
+  const lineOf = () => call.backlogs.lineOf(target.record.id, partitions);
+  const line = lineOf();
+  const ready = await takeReady(target, consumer, { ...call, line });
+  if (ready.length > 0 || call.signal.aborted) {
+    // The answers may have shown more messages than the last notice.
+    line.offerAll();
     return ready;
   }
-  return waitEverywhere(target, consumer, call);
+  return new LongPoll(target, consumer, call, lineOf()).run();
 }
 
 async function takeReady(
   target: Target,
   consumer: Consumer,
   call: RunningReceive,
-  first: number,
 ): Promise<Granted[]> {
+  const { isEmpty, ask } = askerOf(target, consumer, call);
   const granted: Granted[] = [];
   let isKnown = false;
-  for (const port of portsInTurn(target, first, granted)) {
+  for (const port of portsInTurn(target, call.turn % target.ports.length, granted)) {
     if (granted.length >= consumer.max) {
       break;
     }
-    if (port.isEmpty(target.record.id)) {
+    if (isEmpty(port)) {
       isKnown = true;
       continue;
     }
 
     const max = consumer.max - granted.length;
     try {
-      const asked = { ...consumer, max, waitMs: 0 };
-      const answer = target.skipUnknown(receiveIn(target, port, asked, call));
+      const answer = target.skipUnknown(ask(port, max));
       const more = await (granted.length === 0 ? answer : withinGrace(answer, call));
       isKnown ||= more !== undefined;
       granted.push(...(more ?? []));
@@ -187,6 +201,23 @@ async function takeReady(
     throw new BrokerError(`${target.record.kind}_not_found`);
   }
   return granted;
+}
+
+/** Returns functions that take the ready messages of a partition, and spare empty ones the call. */
+function askerOf(target: Target, consumer: Consumer, call: RunningReceive) {
+  const { line } = call;
+  const hasNotices = line && Math.min(consumer.waitMs, call.steady() - line.createdAt) >= noticeMs;
+  const isSurveyedEmpty = hasNotices ? undefined : call.backlogs.survey(target.record.id);
+
+  const isEmpty = (port: PartitionPort) =>
+    (hasNotices && line.backlogIn(port.partition) === 0) || port.isEmpty(target.record.id);
+  const ask = async (port: PartitionPort, max: number) => {
+    if (!port.isLedHere && (await isSurveyedEmpty?.(port.partition))) {
+      return [];
+    }
+    return receiveIn(target, port, { ...consumer, max, waitMs: 0 }, call);
+  };
+  return { isEmpty, ask };
 }
 
 /**
@@ -211,51 +242,111 @@ function* portsInTurn(
   }
 }
 
-async function waitEverywhere(
-  target: Target,
-  consumer: Consumer,
-  call: RunningReceive,
-): Promise<Granted[]> {
+/** A receive that waits in its node's line, and in the partitions to which the line sends it. */
+class LongPoll implements WaitingReceive {
+  readonly worker: WaitingReceive['worker'];
+  readonly kind: string;
+  readonly #target: Target;
+  readonly #consumer: Consumer;
+  readonly #call: RunningReceive;
+  readonly #line: WaitingLine;
+  readonly #until: number;
+  /** The unanswered waits by partition. */
+  readonly #open = new Map<number, Promise<void>>();
+  readonly #answered = new Set<number>();
   // `AbortSignal.any` would leak: a combined signal keeps its listeners and their closures in
   // memory.
-  const enough = new AbortController();
-  const cancelled = new Promise((resolve) => enough.signal.addEventListener('abort', resolve));
-  const cancelAll = () => enough.abort();
-  call.signal.addEventListener('abort', cancelAll, { once: true });
-  if (call.signal.aborted) {
-    cancelAll();
+  readonly #enough = new AbortController();
+  readonly #ended = Promise.withResolvers<void>();
+  readonly #granted: Granted[] = [];
+  readonly #refusals: unknown[] = [];
+  #isOver = false;
+
+  constructor(target: Target, consumer: Consumer, call: RunningReceive, line: WaitingLine) {
+    const { user, process, retries, readyOnly, hiddenRoutes } = consumer;
+    this.worker = { user, consumer: consumer.consumer, process };
+    this.kind = [retries, readyOnly, hiddenRoutes].join(' ');
+    this.#target = target;
+    this.#consumer = consumer;
+    this.#call = call;
+    this.#line = line;
+    this.#until = call.steady() + consumer.waitMs;
   }
 
-  const untilEnough = { signal: enough.signal, room: call.room };
-  const granted: Granted[] = [];
-  const refusals: unknown[] = [];
-  let isOver = false;
-  const waits = target.ports.map(async (port) => {
+  async run(): Promise<Granted[]> {
+    const { signal, after } = this.#call;
+    this.#line.join(this);
+
+    const stopTimer = after(this.#consumer.waitMs, this.#timeOut);
+    signal.addEventListener('abort', this.#end);
+    await this.#ended.promise;
+    signal.removeEventListener('abort', this.#end);
+    stopTimer();
+
+    if (this.#open.size > 0) {
+      await withinTime(after, graceMs, Promise.all(this.#open.values()));
+    }
+    this.#isOver = true;
+
+    if (this.#refusals.length > 0 && this.#granted.length === 0) {
+      throw this.#refusals[0];
+    }
+    return this.#granted;
+  }
+
+  waitsIn(partition: number): boolean {
+    return this.#open.has(partition);
+  }
+
+  waitIn(partition: number, share: number): boolean {
+    const port = this.#target.port(partition);
+    if (port === undefined || this.#answered.has(partition)) {
+      return false;
+    }
+    this.#open.set(partition, this.#wait(port, Math.min(share, this.#consumer.max)));
+    return true;
+  }
+
+  async #wait(port: PartitionPort, max: number): Promise<void> {
+    const target = this.#target;
+    const { room, steady, giveBack } = this.#call;
+    const waitMs = Math.max(0, Math.ceil(this.#until - steady()));
+    const untilEnough = { signal: this.#enough.signal, room, line: this.#line };
     try {
-      const more = (await target.skipUnknown(receiveIn(target, port, consumer, untilEnough))) ?? [];
-      if (isOver) {
-        call.giveBack(more);
+      const answer = receiveIn(target, port, { ...this.#consumer, max, waitMs }, untilEnough);
+      const more = (await target.skipUnknown(answer)) ?? [];
+      if (this.#isOver) {
+        giveBack(more);
       } else {
-        granted.push(...more);
+        this.#granted.push(...more);
       }
     } catch (error) {
-      refusals.push(error);
+      this.#refusals.push(error);
     }
-    if (granted.length > 0 || refusals.length > 0) {
-      cancelAll();
+
+    this.#open.delete(port.partition);
+    this.#answered.add(port.partition);
+    const hasResult = this.#granted.length > 0 || this.#refusals.length > 0;
+    if (hasResult || this.#answered.size === target.ports.length) {
+      this.#end();
+    } else {
+      this.#line.offer(port.partition);
     }
-  });
-
-  const replies = Promise.all(waits);
-  await Promise.race([replies, cancelled]);
-  await withinTime(call.after, graceMs, replies);
-  call.signal.removeEventListener('abort', cancelAll);
-  isOver = true;
-
-  if (refusals.length > 0 && granted.length === 0) {
-    throw refusals[0];
   }
-  return granted;
+
+  /** Lets the open waits end by themselves, because a running read may still bring messages. */
+  readonly #timeOut = (): void => {
+    this.#line.leave(this);
+    void Promise.all(this.#open.values()).then(this.#end);
+  };
+
+  readonly #end = (): void => {
+    if (this.#open.size > 0) {
+      this.#enough.abort();
+    }
+    this.#line.leave(this);
+    this.#ended.resolve();
+  };
 }
 
 /**
@@ -281,13 +372,14 @@ async function receiveIn(
   { record }: Target,
   port: PartitionPort,
   consumer: Consumer,
-  { signal, room }: Pick<RunningReceive, 'signal' | 'room'>,
+  { signal, room, line }: Pick<RunningReceive, 'signal' | 'room' | 'line'>,
   reserved = room.another(),
 ): Promise<Granted[]> {
   const input: Requests<InputOf<'receive'>> = port.isLedHere
     ? { type: 'receive', group: record.id, room: reserved, ...consumer }
     : { type: 'receive', group: record.id, bytesMax: reserved.offer(), ...consumer };
 
+  const noteBacklog = line?.asking(port.partition);
   let cancel = () => {};
   const value = await port.request(input, (cancelReceive) => {
     cancel = cancelReceive;
@@ -301,6 +393,7 @@ async function receiveIn(
 
   if (value.type === 'received') {
     room.resize(room.bytes + roomOfGrants(value.grants));
+    noteBacklog?.(value.backlog ?? port.backlogOf(record.id));
   }
   reserved[Symbol.dispose]();
 

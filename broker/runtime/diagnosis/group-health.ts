@@ -117,7 +117,7 @@ function fullKey(
   if (offset === undefined) {
     return undefined;
   }
-  const hasIdleConsumers = dispatcher!.waiters.size > 0;
+  const hasIdleConsumers = leader!.waitingFor(id).length > 0;
   return {
     message: formatMessageId(partition, offset),
     max: definition.maxLeasedPerKey!,

@@ -158,7 +158,7 @@ export function timingSymptoms(
   const observed = observe(leader, group.id, now);
   const since = readySince(source, group);
   const sentAt = leader.activity.meters.get(group.id)?.in.lastAt ?? 0;
-  const hasContact = observed.timings !== undefined || leader.dispatcher(group.id) !== undefined;
+  const hasContact = observed.timings !== undefined || leader.isInUse(group.id);
   return {
     ...(since !== undefined && {
       waiting: waitingOf(observed, since, sentAt, !group.index?.order.live),

@@ -44,9 +44,7 @@ export async function groupParts(
   const isActive = (group: DeliveryGroup) => {
     const { inPerSecond = 0, outPerSecond = 0 } = leader?.rates(group.id, now) ?? {};
     return (
-      !isCalm(source, group) ||
-      leader?.dispatcher(group.id) !== undefined ||
-      inPerSecond + outPerSecond > 0.001
+      !isCalm(source, group) || leader?.isInUse(group.id) || inPerSecond + outPerSecond > 0.001
     );
   };
   return (skipIdle ? groups.filter(isActive) : groups).map((group) => ({
@@ -235,10 +233,11 @@ export function consumersOf(
   source: QuerySource,
   { group }: QueryOf<'consumers'>,
 ): readonly ConsumerPart[] {
-  const dispatcher = source.leader?.dispatcher(groupIn(source, group).id);
-  if (dispatcher === undefined) {
+  const { leader } = source;
+  if (leader === undefined) {
     return [];
   }
+  const { id } = groupIn(source, group);
   const consumers = new Map<string, Consumer>();
   const of = ({ consumer, user }: Pick<Consumer, 'consumer' | 'user'>) => {
     const key = nameOf({ consumer, user });
@@ -252,10 +251,10 @@ export function consumersOf(
     consumers.set(key, known);
     return known;
   };
-  for (const waiter of dispatcher.waiters.values()) {
+  for (const waiter of leader.waitingFor(id)) {
     of(waiter).waiting += 1;
   }
-  for (const lease of dispatcher.leases.values()) {
+  for (const lease of leader.dispatcher(id)?.leases.values() ?? []) {
     const holder = of(lease);
     holder.leased += 1;
     holder.leaseUntil = Math.min(holder.leaseUntil ?? Number.POSITIVE_INFINITY, lease.deadline);
@@ -277,15 +276,14 @@ export const workersOf = (
  * long do not count.
  */
 export function consumerNames(leader: QuerySource['leader'], id: number, now: number): string[] {
-  const dispatcher = leader?.dispatcher(id);
-  if (dispatcher === undefined || areHoldersSilent(leader!, id, now)) {
+  if (!leader?.isInUse(id) || areHoldersSilent(leader, id, now)) {
     return [];
   }
   const names = new Set<string>();
-  for (const waiter of dispatcher.waiters.values()) {
+  for (const waiter of leader.waitingFor(id)) {
     names.add(nameOf(waiter));
   }
-  for (const lease of dispatcher.leases.values()) {
+  for (const lease of leader.dispatcher(id)?.leases.values() ?? []) {
     names.add(nameOf(lease));
   }
   return [...names];

@@ -11,6 +11,7 @@ import { cancelHandOver, handOverLeases, type LeadingNode } from '../partition/s
 import type { PartitionQuery } from '../queries/partition-query.ts';
 import { countOf } from '../reply-count.ts';
 import { requireJournalCapacity } from '../store/journal.ts';
+import type { BacklogNotices } from '../waiting/backlog-notices.ts';
 import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';
 import { type PeerReply, packReply } from './peer-reply.ts';
@@ -21,6 +22,7 @@ interface AnsweringNode extends LeadingNode {
   readonly sharedCatalog: SharedCatalog;
   readonly definitions: Definitions;
   readonly membership: Membership;
+  readonly notices: BacklogNotices;
   readonly events: EventLog;
   readonly description: NodeDescription;
   readonly inFlightBytes: number;
@@ -44,7 +46,7 @@ export async function answerPeer(
       if (call.input.type === 'publish') {
         requireJournalCapacity(runtime);
       }
-      return request(ledHere(runtime, call.partition), call.input, signal);
+      return request(runtime, ledHere(runtime, call.partition), call.input, signal);
     case 'query':
       return runtime.query(ledHere(runtime, call.partition), call.query, signal);
     case 'appendToCatalog':
@@ -59,6 +61,10 @@ export async function answerPeer(
       return runtime.sharedCatalog.confirmedEnd();
     case 'releaseReplica':
       return releaseReplica(ledHere(runtime, call.partition), from);
+    case 'watch':
+      return runtime.notices.answer(from, call.request, signal);
+    case 'emptyPartitions':
+      return runtime.notices.emptyPartitions(call.group);
     case 'ping':
       return undefined;
     case 'obey':
@@ -134,6 +140,7 @@ function ledHere(runtime: AnsweringNode, partition: number): QueueRunner {
 }
 
 async function request(
+  { notices }: AnsweringNode,
   runner: QueueRunner,
   input: Extract<PeerCall, { type: 'request' }>['input'],
   signal: AbortSignal,
@@ -151,5 +158,9 @@ async function request(
     signal.addEventListener('abort', cancel, { once: true });
   });
   signal.removeEventListener('abort', cancel);
+
+  if (value.type === 'received' && notices.has(group)) {
+    return packReply({ ...value, backlog: notices.count(group, runner.partition) });
+  }
   return packReply(value);
 }

@@ -18,6 +18,7 @@ export type PeerReply =
       readonly type: 'received';
       readonly grants: readonly EncodedGrant[];
       readonly neededBytes?: number;
+      readonly backlog?: number;
     };
 
 export function packReply(value: ReplyValue): PeerReply {

@@ -285,6 +285,7 @@ export class HostedPartitions {
           drawMark,
           payloadBytesMax,
           featureLevel,
+          watchers: this.#tools.notices,
         });
         this.totals.push(machine.totals);
         return machine;

@@ -458,6 +458,8 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
         this.#requests.addUndecided(effect, clock.steady());
       } else if (effect.type === 'accepted') {
         feeds.accepted(this.partition, effect);
+      } else if (effect.type === 'backlogChanged') {
+        this.#tools.notices?.changed(effect.group, this.partition);
       } else if (effect.type === 'watchEnded') {
         feeds.groupRemoved(effect.group);
       } else {

@@ -7,6 +7,7 @@ import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { ReplicaSettings } from '../../core/replica/replica-settings.ts';
 import type { FeedHub } from '../feed/feed-hub.ts';
 import type { Clock } from '../time/clock.ts';
+import type { BacklogNotices } from '../waiting/backlog-notices.ts';
 import type { ReadTools } from './leader-reads.ts';
 import type { StoreTools } from './log-store.ts';
 
@@ -58,6 +59,7 @@ export interface PartitionFactory<F extends Fold, I, M> {
 /** The node's services, such as store, clock and network, shared by all its partition replicas. */
 export interface RunnerTools extends StoreTools, ReadTools {
   readonly clock: Clock;
+  readonly notices?: BacklogNotices;
   readonly feeds: FeedHub;
   readonly replicaSettings: ReplicaSettings;
   coordinator(): Pick<Coordinator, 'propose' | 'read' | 'checkVersion'>;

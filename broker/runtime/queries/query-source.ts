@@ -36,6 +36,8 @@ export interface QuerySource {
         | 'activity'
         | 'attempts'
         | 'dispatcher'
+        | 'isInUse'
+        | 'waitingFor'
         | 'isRateUsedUp'
         | 'postponeProgress'
         | 'runnablePostponed'

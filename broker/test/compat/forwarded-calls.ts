@@ -84,6 +84,7 @@ export async function useTopic(call: Call, name: string): Promise<void> {
   await call('DELETE', subscription);
   await call('POST', `${topic}/purge`);
   assert.equal(await payloadsAt(`${topic}/messages`), []);
+  await useWildcard(call, name);
   // A slow leader may open its part of the feed after the first message.
   const feed = `/v1/feed?topic=${name}&waitMs=1000`;
   let page = await call('GET', feed);
@@ -93,6 +94,29 @@ export async function useTopic(call: Call, name: string): Promise<void> {
     return page.messages[0]?.payload === 1;
   });
   await call('DELETE', topic);
+}
+
+/** Receives from all partitions, with and without a wait. */
+async function useWildcard(call: Call, topic: string): Promise<void> {
+  const subscription = `/v1/subscriptions/${topic}-any`;
+  const publish = (payload: number) =>
+    call('POST', '/v1/messages', { messages: [{ topic, path: topic, payload }] });
+  const receive = async (waitMs: number) =>
+    pluck((await call('POST', `${subscription}/receive`, { waitMs })).messages, 'payload');
+  await call('PUT', subscription, { filter: `+/${topic}`, leaseMs: 600_000 });
+
+  const waiting = receive(20_000);
+  await waitUntil('the consumer waits', async () => {
+    const { consumers } = await call('GET', `${subscription}/consumers`);
+    return consumers[0]?.waiting === 1;
+  });
+  await publish(2);
+  assert.equal(await waiting, [2]);
+
+  // A leader that is handing over grants no lease.
+  await publish(3);
+  await waitUntil('the message is received', async () => (await receive(0)).includes(3));
+  await call('DELETE', subscription);
 }
 
 /**

@@ -5,6 +5,7 @@ import { diagnosisMutants } from './diagnosis-mutants.ts';
 import { featureMutants } from './feature-mutants.ts';
 import { goingBackMutants } from './going-back-mutants.ts';
 import type { Mutant } from './mutant.ts';
+import { noticeMutants } from './notice-mutants.ts';
 import { placementMutants } from './placement-mutants.ts';
 import { postponingMutants } from './postponing-mutants.ts';
 
@@ -286,4 +287,5 @@ export const mutants: readonly Mutant[] = [
   ...clockMutants,
   ...deletionMutants,
   ...catchUpMutants,
+  ...noticeMutants,
 ];

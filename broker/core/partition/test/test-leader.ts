@@ -255,7 +255,11 @@ export class TestLeader {
         this.#reply(effect.id, effect.value);
       } else if (effect.type === 'undecided') {
         this.#reply(effect.id, this.#decide(effect));
-      } else if (effect.type !== 'accepted' && effect.type !== 'watchEnded') {
+      } else if (
+        effect.type !== 'accepted' &&
+        effect.type !== 'watchEnded' &&
+        effect.type !== 'backlogChanged'
+      ) {
         this.reads.push(effect);
       }
     }

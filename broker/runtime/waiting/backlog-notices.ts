@@ -1,0 +1,295 @@
+import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
+import { sumOf } from '../../../proto/sum.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { Watchers } from '../../core/partition/leader-state.ts';
+import type { QueuePartition } from '../../core/partition/queue-partition.ts';
+import type { After } from '../time/clock.ts';
+import {
+  type Notice,
+  repeatMs,
+  unknownBacklog,
+  type WatchAnswer,
+  type WatchedGroup,
+  type WatchRequest,
+} from './watch-calls.ts';
+
+/** How long the nodes whose turn it is can take a backlog before the others hear of it. */
+const headStartMs = 25;
+/** A node is forgotten if it has had no open watch call for this long. */
+const absentMs = 5_000;
+
+interface LeadingNode {
+  readonly name: string;
+  readonly steadyNow: number;
+  readonly after: After;
+  readonly outage: string | undefined;
+  readonly queueRunners: readonly { readonly partition: number }[];
+  readonly backlogs: { workersOf(group: number): readonly WorkerIdentity[] };
+  runner(partition: number): { readonly machine: QueuePartition | undefined } | undefined;
+}
+
+/** A node that watches, which may be this one. */
+interface Watcher {
+  readonly node: string;
+  /** The unsent notices, at most one for each subscription and partition. */
+  notices: Map<string, Notice>;
+  /** Whether the open or next call is answered at once. */
+  hasNews: boolean;
+  serial: number;
+  answeredAt: number;
+  /** Ends the open call. */
+  wake: (() => void) | undefined;
+}
+
+interface Subscription {
+  readonly watchers: Map<Watcher, WatchedGroup>;
+  /** The partitions whose backlog is announced, each with a function that stops its timer. */
+  readonly announced: Map<number, () => void>;
+  /** The position of the next worker in the round robin over all nodes. */
+  turn: number;
+}
+
+/** Tells the watching nodes where a backlog begins: the leader's side of `backlog-watch.ts`. */
+export class BacklogNotices implements Watchers {
+  readonly #node: LeadingNode;
+  readonly #watchers = new Map<string, Watcher>();
+  readonly #subscriptions = new Map<number, Subscription>();
+  /** The partitions that this node led at the last look. Each term has its own machine. */
+  #led = new Map<number, QueuePartition>();
+  #repeatAt = 0;
+  #isClosed = false;
+
+  constructor(node: LeadingNode) {
+    this.#node = node;
+  }
+
+  groups(): Iterable<number> {
+    return this.#subscriptions.keys();
+  }
+
+  has(group: number): boolean {
+    return this.#subscriptions.has(group);
+  }
+
+  workersOf(group: number): readonly WorkerIdentity[] {
+    const watchers = this.#subscriptions.get(group)?.watchers.keys() ?? [];
+    return [...watchers].flatMap((watcher) => this.#workersAt(watcher, group));
+  }
+
+  /** Answers a watch call when there is news, or when its caller withdraws it. */
+  async answer(from: string, request: WatchRequest, signal: AbortSignal): Promise<WatchAnswer> {
+    const watcher = this.#watcherOf(from, request);
+    watcher.serial = request.serial;
+    for (const watched of request.groups) {
+      this.#watch(watcher, watched);
+    }
+
+    if (!watcher.hasNews && !signal.aborted) {
+      const { promise, resolve } = Promise.withResolvers<unknown>();
+      watcher.wake = () => resolve(undefined);
+      signal.addEventListener('abort', resolve);
+      await promise;
+      signal.removeEventListener('abort', resolve);
+    }
+
+    const notices = [...watcher.notices.values()];
+    watcher.notices = new Map();
+    watcher.hasNews = false;
+    watcher.wake = undefined;
+    watcher.answeredAt = this.#node.steadyNow;
+    return { led: [...this.#led.keys()], notices };
+  }
+
+  /** Counts a backlog. A node that hears of 0 stops asking, so the next message is announced. */
+  count(group: number, partition: number): number {
+    const backlog = this.#leaderOf(partition)?.backlogOf(group) ?? unknownBacklog;
+    if (backlog === 0 || backlog === unknownBacklog) {
+      const announced = this.#subscriptions.get(group)?.announced;
+      announced?.get(partition)?.();
+      announced?.delete(partition);
+    }
+    return backlog;
+  }
+
+  /** The partitions that this node leads, and in which the group has no backlog. */
+  emptyPartitions(group: number): number[] {
+    const hosted = this.#node.queueRunners.map(({ partition }) => partition);
+    return hosted.filter((partition) => this.count(group, partition) === 0);
+  }
+
+  /** Announces a new backlog, unless the receives that wait in the partition take it at once. */
+  changed(group: number, partition: number): void {
+    void Promise.resolve().then(() => this.#announce(group, partition));
+  }
+
+  tick(now: number): void {
+    for (const watcher of this.#watchers.values()) {
+      if (watcher.wake === undefined && now - watcher.answeredAt > absentMs) {
+        this.#forget(watcher);
+      }
+    }
+    if (this.#watchers.size > 0) {
+      this.#repeatIfDue(now);
+    }
+  }
+
+  /** Ends all watches, because the node stops. */
+  close(): void {
+    this.#isClosed = true;
+    this.#led.clear();
+    for (const watcher of this.#watchers.values()) {
+      this.#forget(watcher);
+    }
+  }
+
+  #leaderOf(partition: number): QueuePartition | undefined {
+    return this.#node.outage === undefined ? this.#node.runner(partition)?.machine : undefined;
+  }
+
+  #workersAt(watcher: Watcher, group: number): readonly WorkerIdentity[] {
+    if (watcher.node === this.#node.name) {
+      return this.#node.backlogs.workersOf(group);
+    }
+    return this.#subscriptions.get(group)!.watchers.get(watcher)!.workers;
+  }
+
+  /** Finds or starts a node's watch. Throws if the call does not follow the last one. */
+  #watcherOf(node: string, { follows }: WatchRequest): Watcher {
+    const known = this.#watchers.get(node);
+    if (known?.serial === follows) {
+      return known;
+    }
+    if (follows !== 0 || this.#isClosed) {
+      throw new BrokerError('partition_unavailable');
+    }
+
+    if (known !== undefined) {
+      this.#forget(known);
+    }
+    this.#repeatIfDue(this.#node.steadyNow);
+
+    const notices = new Map<string, Notice>();
+    const watcher = { node, notices, hasNews: true, serial: 0, answeredAt: 0, wake: undefined };
+    this.#watchers.set(node, watcher);
+    return watcher;
+  }
+
+  #forget(watcher: Watcher): void {
+    this.#watchers.delete(watcher.node);
+    for (const group of this.#subscriptions.keys()) {
+      this.#unwatch(watcher, group);
+    }
+    watcher.wake?.();
+  }
+
+  #watch(watcher: Watcher, watched: WatchedGroup): void {
+    const { group, partitions } = watched;
+    if (partitions.length === 0) {
+      this.#unwatch(watcher, group);
+      return;
+    }
+
+    if (!this.has(group)) {
+      this.#subscriptions.set(group, { watchers: new Map(), announced: new Map(), turn: 0 });
+    }
+    this.#subscriptions.get(group)!.watchers.set(watcher, watched);
+    this.#notifyOfAll(watcher, watched);
+  }
+
+  #unwatch(watcher: Watcher, group: number): void {
+    const watchers = this.#subscriptions.get(group)?.watchers;
+    watchers?.delete(watcher);
+    if (watchers?.size === 0) {
+      this.#subscriptions.delete(group);
+    }
+  }
+
+  /** Repeats all notices at intervals, and when this node gains or loses a partition. */
+  #repeatIfDue(now: number): void {
+    const led = new Map<number, QueuePartition>();
+    let hasNewTerm = false;
+    for (const { partition } of this.#node.queueRunners) {
+      const machine = this.#leaderOf(partition);
+      if (machine !== undefined) {
+        led.set(partition, machine);
+        hasNewTerm ||= machine !== this.#led.get(partition);
+      }
+    }
+    if (!hasNewTerm && led.size === this.#led.size && now < this.#repeatAt) {
+      return;
+    }
+
+    this.#led = led;
+    this.#repeatAt = now + repeatMs;
+    for (const { watchers } of this.#subscriptions.values()) {
+      for (const [watcher, watched] of watchers) {
+        this.#notifyOfAll(watcher, watched);
+      }
+    }
+    for (const watcher of this.#watchers.values()) {
+      answerSoon(watcher);
+    }
+  }
+
+  #announce(group: number, partition: number): void {
+    const backlog = this.count(group, partition);
+    const subscription = this.#subscriptions.get(group);
+    if (backlog === 0 || subscription === undefined || subscription.announced.has(partition)) {
+      return;
+    }
+
+    const first = this.#takeTurns(group, subscription, backlog);
+    for (const watcher of first) {
+      this.#notify(watcher, group, partition);
+    }
+
+    const others = [...subscription.watchers.keys()].filter((watcher) => !first.has(watcher));
+    const notifyOthers = () => {
+      for (const watcher of others) {
+        this.#notify(watcher, group, partition);
+      }
+    };
+    const stopTimer = others.length > 0 ? this.#node.after(headStartMs, notifyOthers) : () => {};
+    subscription.announced.set(partition, stopTimer);
+  }
+
+  /** Chooses the nodes of the next `count` workers. In a race, the leader's own would always win. */
+  #takeTurns(group: number, subscription: Subscription, count: number): ReadonlySet<Watcher> {
+    const all = [...subscription.watchers.keys()];
+    const seats = all.flatMap((watcher) => this.#workersAt(watcher, group).map(() => watcher));
+    if (count >= seats.length) {
+      return new Set(all);
+    }
+
+    const from = subscription.turn % seats.length;
+    subscription.turn = from + count;
+    return new Set([...seats, ...seats].slice(from, from + count));
+  }
+
+  #notifyOfAll(watcher: Watcher, { group, partitions }: WatchedGroup): void {
+    for (const partition of partitions) {
+      if (this.#led.has(partition)) {
+        this.#notify(watcher, group, partition);
+      }
+    }
+  }
+
+  /** Sends a notice if there is a backlog. */
+  #notify(watcher: Watcher, group: number, partition: number): void {
+    const backlog = this.count(group, partition);
+    const watchers = this.#subscriptions.get(group)?.watchers;
+    if (backlog === 0 || !watchers?.has(watcher)) {
+      return;
+    }
+
+    const others = [...watchers.keys()].filter((other) => other !== watcher);
+    const rivals = sumOf(others, (other) => this.#workersAt(other, group).length);
+    watcher.notices.set(`${group} ${partition}`, { group, partition, backlog, rivals });
+    answerSoon(watcher);
+  }
+}
+
+function answerSoon(watcher: Watcher): void {
+  watcher.hasNews = true;
+  watcher.wake?.();
+}

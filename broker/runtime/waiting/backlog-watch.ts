@@ -1,0 +1,220 @@
+// How a receive waits for a subscription that has many partitions.
+//
+// A long poll in every partition costs dozens of calls for one delivery. So a receive waits at its
+// own node (`waiting-line.ts`), and opens long polls only where the subscription has a *backlog*:
+// due messages without a lease. A backlog may be undeliverable, so pauses, rates and order remain
+// the partition's decisions. To learn of backlogs, a node keeps one call open at each leading node,
+// itself included, for all its subscriptions (`watch-link.ts`). That call also names the waiting
+// workers, for `why` and the lists. The leader answers with a *notice* when a backlog begins, first
+// to the node whose worker is next (`backlog-notices.ts`). The node believes the notice until the
+// answer to a receive reports an empty partition. No message is stranded: a leader repeats all
+// notices after a failed call, in a new term and every ten seconds, and a partition that no call
+// covers is always asked. A receive that has no time for a notice asks each leading node once.
+import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
+import { noticesFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { Leaders } from '../membership/leaders.ts';
+import type { PeerCalls } from '../membership/peer-calls.ts';
+import type { After } from '../time/clock.ts';
+import { WaitingLine } from './waiting-line.ts';
+import type { Notice, WatchAnswer, WatchedGroup } from './watch-calls.ts';
+import { WatchLink } from './watch-link.ts';
+
+/** The interval at which leaders hear of changes among the waiting workers. */
+const reportMs = 1_000;
+/** A subscription is watched for this long after its last long poll. */
+const unusedMs = 60_000;
+
+interface WatchingNode {
+  readonly name: string;
+  readonly now: number;
+  readonly steadyNow: number;
+  readonly after: After;
+  readonly cluster: { readonly partitions: number };
+  readonly featureLevel: { readonly current: number };
+  readonly membership: { readonly leaders: Leaders; readonly calls: PeerCalls };
+  runner(partition: number): { readonly isServing: boolean } | undefined;
+}
+
+/** This node's knowledge of where subscriptions have a backlog. */
+export class BacklogWatch {
+  readonly #node: WatchingNode;
+  readonly #lines = new Map<number, WaitingLine>();
+  readonly #links = new Map<string, WatchLink>();
+  #polled = new Set<number>();
+  #serial = 0;
+  #reportAt = 0;
+  #isClosed = false;
+
+  constructor(node: WatchingNode) {
+    this.#node = node;
+  }
+
+  workersOf(group: number): readonly WorkerIdentity[] {
+    return this.#lines.get(group)?.workers ?? [];
+  }
+
+  /** Returns the line of a subscription, and watches these partitions from now on. */
+  lineOf(group: number, partitions: readonly number[]): WaitingLine {
+    const line = this.#lines.get(group) ?? this.#addLine(group);
+    line.usedAt = this.#node.steadyNow;
+    if (partitions.every((partition) => line.partitions.has(partition))) {
+      return line;
+    }
+
+    for (const partition of partitions) {
+      line.partitions.add(partition);
+    }
+    this.#change(group);
+    this.#flush();
+    this.#followLeaders();
+    return line;
+  }
+
+  /**
+   * Returns a test of whether a partition at another node is certain to have no backlog. It asks
+   * each leading node at most once, and so sees every publish that was confirmed before.
+   */
+  survey(group: number): (partition: number) => Promise<boolean> {
+    const { name, membership } = this.#node;
+    const answers = new Map<string, Promise<unknown>>();
+
+    return async (partition) => {
+      const leader = this.#notifierOf(partition);
+      if (leader === undefined || leader === name) {
+        return false;
+      }
+
+      if (!answers.has(leader)) {
+        answers.set(leader, membership.calls.ask(leader, { type: 'emptyPartitions', group }));
+      }
+      const empty = await answers.get(leader)!.catch(() => []);
+      return (empty as number[]).includes(partition);
+    };
+  }
+
+  tick(now: number): void {
+    if (this.#lines.size === 0) {
+      return;
+    }
+    if (now >= this.#reportAt) {
+      this.#reportAt = now + reportMs;
+      this.#sweep(now);
+      this.#flush();
+    }
+    this.#followLeaders();
+  }
+
+  /** Ends the watch. The waiting receives then ask their partitions, and hear why the node stops. */
+  close(): void {
+    this.#isClosed = true;
+    if (this.#lines.size > 0) {
+      this.#followLeaders();
+    }
+  }
+
+  #addLine(group: number): WaitingLine {
+    const line = new WaitingLine({
+      steady: () => this.#node.steadyNow,
+      polled: () => this.#polled,
+      workersChanged: () => this.#change(group),
+    });
+    this.#lines.set(group, line);
+    return line;
+  }
+
+  #sweep(now: number): void {
+    for (const [group, line] of this.#lines) {
+      line.sweep(now);
+      if (now - line.usedAt > unusedMs) {
+        this.#lines.delete(group);
+        this.#change(group);
+      }
+    }
+  }
+
+  #change(group: number): void {
+    for (const link of this.#links.values()) {
+      link.change(group);
+    }
+  }
+
+  #flush(): void {
+    for (const link of this.#links.values()) {
+      link.flush();
+    }
+  }
+
+  /** The leader of a partition, if it is known and can send notices. */
+  #notifierOf(partition: number): string | undefined {
+    const { name, featureLevel, membership } = this.#node;
+    if (this.#node.runner(partition)?.isServing) {
+      return name;
+    }
+    return featureLevel.current >= noticesFeatureLevel
+      ? membership.leaders.of(partition)
+      : undefined;
+  }
+
+  /** Keeps a link to each leading node, and polls the partitions that no link covers. */
+  #followLeaders(): void {
+    const isWatching = this.#lines.size > 0 && !this.#isClosed;
+    const leaders = new Set<string | undefined>();
+    const polled = new Set<number>();
+    for (let partition = 1; partition <= this.#node.cluster.partitions; partition++) {
+      const leader = isWatching ? this.#notifierOf(partition) : undefined;
+      leaders.add(leader);
+      if (leader === undefined || !this.#linkTo(leader).covers(partition)) {
+        polled.add(partition);
+      }
+    }
+
+    for (const [node, link] of this.#links) {
+      if (!leaders.has(node)) {
+        link.close();
+        this.#links.delete(node);
+      }
+    }
+
+    const uncovered = [...polled].filter((partition) => !this.#polled.has(partition));
+    this.#polled = polled;
+    for (const partition of uncovered) {
+      for (const line of this.#lines.values()) {
+        line.offer(partition);
+      }
+    }
+  }
+
+  #linkTo(leader: string): WatchLink {
+    const known = this.#links.get(leader);
+    if (known !== undefined) {
+      return known;
+    }
+
+    const { after, membership, now } = this.#node;
+    // The count starts from the time, so that a late call of an earlier process fits no watch.
+    this.#serial ||= Math.floor(now);
+    const link = new WatchLink({
+      after,
+      nextSerial: () => ++this.#serial,
+      ask: (request, signal) =>
+        membership.calls.ask(leader, { type: 'watch', request }, signal) as Promise<WatchAnswer>,
+      groups: () => this.#lines.keys(),
+      describe: (group) => this.#describe(group),
+      heard: (notices) => this.#heard(notices),
+    });
+    this.#links.set(leader, link);
+    return link;
+  }
+
+  #describe(group: number): WatchedGroup {
+    const { partitions = [], reportedWorkers = [] } = this.#lines.get(group) ?? {};
+    return { group, partitions: [...partitions], workers: reportedWorkers };
+  }
+
+  #heard(notices: readonly Notice[]): void {
+    for (const notice of notices) {
+      this.#lines.get(notice.group)?.notice(notice);
+    }
+    this.#followLeaders();
+  }
+}

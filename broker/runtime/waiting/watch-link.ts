@@ -1,0 +1,93 @@
+import { type After, pause, withinTime } from '../time/clock.ts';
+import {
+  type Notice,
+  repeatMs,
+  type WatchAnswer,
+  type WatchedGroup,
+  type WatchRequest,
+} from './watch-calls.ts';
+
+const timeoutMs = 2 * repeatMs;
+/** The pause after a watch could not be started. */
+const retryMs = 500;
+
+export interface LinkOwner {
+  readonly after: After;
+  nextSerial(): number;
+  ask(request: WatchRequest, signal: AbortSignal): Promise<WatchAnswer>;
+  groups(): Iterable<number>;
+  describe(group: number): WatchedGroup;
+  /** Called after each answer, and when the watch could not be started. */
+  heard(notices: readonly Notice[]): void;
+}
+
+/** Keeps one watch call open at one leading node. */
+export class WatchLink {
+  readonly #owner: LinkOwner;
+  /** The subscriptions that the next call must describe. */
+  readonly #changed = new Set<number>();
+  /** The partitions for which the node sends notices. Undefined until the first call ends. */
+  #led: readonly number[] | undefined;
+  #withdrawal = new AbortController();
+  readonly #closing = new AbortController();
+
+  constructor(owner: LinkOwner) {
+    this.#owner = owner;
+    void this.#run();
+  }
+
+  /** Whether a notice will come if this partition has a backlog. */
+  covers(partition: number): boolean {
+    return this.#led?.includes(partition) ?? true;
+  }
+
+  change(group: number): void {
+    this.#changed.add(group);
+  }
+
+  /** Makes the node answer the open call, so that the next one carries the changes. */
+  flush(): void {
+    if (this.#changed.size > 0) {
+      this.#withdrawal.abort();
+    }
+  }
+
+  close(): void {
+    this.#closing.abort();
+    this.#withdrawal.abort();
+  }
+
+  async #run(): Promise<void> {
+    const owner = this.#owner;
+    const closed = this.#closing.signal;
+    let follows = 0;
+
+    while (!closed.aborted) {
+      const serial = owner.nextSerial();
+      const answer = await this.#ask(serial, follows);
+      if (answer !== undefined) {
+        follows = serial;
+        this.#led = answer.led;
+        owner.heard(answer.notices);
+      } else if (follows !== 0) {
+        follows = 0; // Notices may be lost, and a new watch gets them all.
+      } else {
+        this.#led = [];
+        owner.heard([]);
+        await pause(owner.after, retryMs, closed);
+      }
+    }
+  }
+
+  /** Makes one call. Resolves with undefined after an error or a timeout. */
+  #ask(serial: number, follows: number): Promise<WatchAnswer | undefined> {
+    const owner = this.#owner;
+    const ids = follows === 0 ? owner.groups() : this.#changed;
+    const groups = Array.from(ids, (group) => owner.describe(group));
+    this.#changed.clear();
+
+    this.#withdrawal = new AbortController();
+    const asked = owner.ask({ serial, follows, groups }, this.#withdrawal.signal);
+    return withinTime(owner.after, timeoutMs, asked, this.#closing.signal).catch(() => undefined);
+  }
+}

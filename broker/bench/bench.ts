@@ -174,3 +174,5 @@ for (const question of asked) {
   durability ??= answer.durability;
 }
 console.log(reportConditions(durability!, fileSystems[statfsSync(tmpdir()).type] ?? 'unknown'));
+// A broker or client that was given up may still be running.
+process.exit();

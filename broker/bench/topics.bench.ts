@@ -6,7 +6,12 @@ import { short } from './report.ts';
 import { loadCheckout, thisCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
 import { startChasqui, startRabbit, type TopicBroker } from './topics/brokers.ts';
-import { measureRoute, type RouteCosts, type Workload } from './topics/measure-route.ts';
+import {
+  measureRoute,
+  type RouteCosts,
+  setUpInTime,
+  type Workload,
+} from './topics/measure-route.ts';
 
 /** The rows. The heaviest come last, because a broker keeps the subscriptions of earlier rows. */
 const workloads: readonly Workload[] = [
@@ -80,7 +85,7 @@ async function compare(
 
       const line = [title, `${workload.perSecond}`];
       try {
-        starting ??= start(stack);
+        starting ??= setUpInTime(start(stack));
         const broker = await starting;
         durability ??= broker.durability;
         line.push(...cellsOf(await measureRoute(broker, workload, title, scale.seconds)));

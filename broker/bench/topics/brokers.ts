@@ -48,7 +48,13 @@ export async function startChasqui(
   nodes: readonly Partial<NodeSettings>[],
 ): Promise<TopicBroker> {
   const settings = nodes.map((node) => ({ ...node, listen }));
-  const broker = stack.use(await startBroker(scale, settings));
+  const broker = await startBroker(scale, settings);
+  if (stack.disposed) {
+    await broker.disposeAsync();
+    throw new Error('The broker has started too late.');
+  }
+  stack.use(broker);
+
   const { client, processes, profileFolder, durability } = broker;
   const urls = processes.map(({ url }) => url);
   const mqttUrls = nodes.map(({ node }) => mqttUrlOf(broker, node));

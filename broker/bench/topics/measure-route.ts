@@ -18,8 +18,8 @@ export interface Workload extends Route {
 /** The costs of one delivery, and the syncs of a node for one published message. */
 export type RouteCosts = Row & { readonly syncs: number | undefined };
 
-/** The time for creating a route and warming it up. */
-const setUpSeconds = 60;
+/** The time for starting a broker, and for creating a route and warming it up. */
+const setUpSeconds = 90;
 /** The time for the last deliveries, and for closing the clients. */
 const graceSeconds = 5;
 
@@ -50,6 +50,17 @@ class Deliveries {
     }
   }
 }
+
+async function within<T>(seconds: number, problem: string, work: Promise<T>): Promise<T> {
+  const result = await withinTime(systemAfter, seconds * 1_000, work);
+  if (result === undefined) {
+    throw new Error(problem);
+  }
+  return result;
+}
+
+export const setUpInTime = <T>(work: Promise<T>): Promise<T> =>
+  within(setUpSeconds, `not set up in ${setUpSeconds} s`, work);
 
 /** Measures a workload. Rejects if a client fails, or the broker cannot set it up or keep up. */
 export async function measureRoute(
@@ -92,17 +103,10 @@ export async function measureRoute(
     return { ...row, syncs: syncsAfter && (syncsAfter - syncsBefore!) / sent };
   };
 
-  const within = async <T>(limit: number, problem: string, work: Promise<T>) => {
-    const result = await withinTime(systemAfter, limit * 1_000, Promise.race([work, failed]));
-    if (result === undefined) {
-      throw new Error(problem);
-    }
-    return result;
-  };
-
   try {
-    const send = await within(setUpSeconds, `not set up in ${setUpSeconds} s`, setUp());
-    return await within(seconds + 1 / perSecond + graceSeconds, fallsBehind, run(send));
+    const send = await setUpInTime(Promise.race([setUp(), failed]));
+    const runSeconds = seconds + 1 / perSecond + graceSeconds;
+    return await within(runSeconds, fallsBehind, Promise.race([run(send), failed]));
   } finally {
     await withinTime(systemAfter, graceSeconds * 1_000, stack.disposeAsync().catch(onError));
   }

@@ -45,6 +45,7 @@ const headBytes = 20;
 /** The byte positions of the fields in an entry's head. `step` is its offset − firstOffset. */
 const headFields = { step: 0, length: 4, crc: 8, stream: 12 } as const;
 const stepMax = 2 ** 32 - 1;
+const fillBytesMin = 1024;
 
 /** The checksum of a segment without its bodies. Each body has its own checksum. */
 export function headsChecksum(partition: number, segment: SegmentHeads): number {
@@ -231,7 +232,7 @@ function writeSegment(
     view.setUint32(head + headFields.length, bytes.length, true);
     view.setUint32(head + headFields.crc, columns.crcs[i]!, true);
     view.setFloat64(head + headFields.stream, columns.streams[i]!, true);
-    target.set(bytes, end);
+    copyInto(target, end, bytes);
     head += headBytes;
     end += bytes.length;
   }
@@ -243,6 +244,18 @@ function writeSegment(
     heads: target.subarray(position, bodiesStart),
     bodies: target.subarray(bodiesStart, end),
   };
+}
+
+/**
+ * Copies an entry's bytes. Into shared memory, `set` copies unaligned bytes one by one, and `fill`
+ * is eight times as fast. But each call of `fill` costs more.
+ */
+function copyInto(target: Uint8Array, position: number, bytes: Uint8Array): void {
+  if (bytes.length < fillBytesMin) {
+    target.set(bytes, position);
+  } else {
+    Buffer.from(target.buffer, target.byteOffset + position, bytes.length).fill(bytes);
+  }
 }
 
 /** The total size in bytes of the segments for these entries. */

@@ -1,13 +1,23 @@
 import protobuf from 'protobufjs/minimal.js';
 import { encodeReusing } from '../../proto/log/encode-entries.ts';
+import { encodeFields, field } from '../../proto/log/nested-bytes.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerHealth } from '../core/node-health/outage-watch.ts';
 import type { PeerReach } from '../core/reach/surroundings.ts';
-import type { PeerMessage } from '../core/replica/peer-message.ts';
+import type { Append, PeerMessage } from '../core/replica/peer-message.ts';
 import type { StorePace } from '../core/replica/store-pace.ts';
 import type { ToldClocks } from '../runtime/time/compare-clocks.ts';
 import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
-import { Frame, type IHeartbeat, type IPartitionMessage, type IRowBatch } from './peer-messages.ts';
+import {
+  AppendMessage,
+  Frame,
+  type IHeartbeat,
+  type IPartitionMessage,
+  type IRowBatch,
+  Part,
+  PartitionMessage,
+  RowBatchMessage,
+} from './peer-messages.ts';
 
 /** The content of a heartbeat between nodes: the sender's clocks, free disk space and reach. */
 export interface Vitals extends ToldClocks {
@@ -20,13 +30,38 @@ export interface Vitals extends ToldClocks {
   readonly isReceiving?: boolean | undefined;
 }
 
+/** The numbers in peer.proto of the fields that enclose log entries. */
+const fields = { messages: 1, append: 6, batches: 4, entries: 4, part: 3, partBytes: 1 } as const;
+
 /**
  * Encodes a replication message as a frame. Concatenated frames decode as one frame with all their
  * messages.
  */
 export function encodeMessage(partition: number, message: PeerMessage): Uint8Array {
+  if (message.type === 'append' && message.append.batches.length > 0) {
+    return encodeAppend(partition, message.append);
+  }
+
   const frame = { messages: [toPartitionMessage(partition, message)] };
   return encodeReusing((writer) => Frame.encode(frame, writer));
+}
+
+/** Encodes a frame with log entries, and copies each entry only once. */
+function encodeAppend(partition: number, { batches, ...positions }: Append): Uint8Array {
+  const positionBytes = encodeReusing((writer) => AppendMessage.encode(positions, writer));
+  const append = field(fields.append, [positionBytes, ...batches.map(toBatchField)]);
+
+  const partitionBytes = encodeReusing((writer) => PartitionMessage.encode({ partition }, writer));
+  return encodeFields([field(fields.messages, [partitionBytes, append])]);
+}
+
+function toBatchField({ entries, ...columns }: RowBatch) {
+  // The cast is safe: the encoder only reads the arrays.
+  const columnBytes = encodeReusing((writer) =>
+    RowBatchMessage.encode(columns as IRowBatch, writer),
+  );
+  const entryFields = entries.map((entry) => field(fields.entries, [entry]));
+  return field(fields.batches, [columnBytes, ...entryFields]);
 }
 
 export function encodeHeartbeat(vitals: Vitals): Uint8Array {
@@ -36,8 +71,9 @@ export function encodeHeartbeat(vitals: Vitals): Uint8Array {
 
 /** Splits a long frame into frames that carry at most `bytesMax` of it each. */
 export function* encodeParts(frame: Uint8Array, bytesMax: number): Generator<Uint8Array> {
-  for (const part of partsOf(frame, bytesMax)) {
-    yield Frame.encode({ part }).finish();
+  for (const { bytes, isLast } of partsOf(frame, bytesMax)) {
+    const flagBytes = encodeReusing((writer) => Part.encode({ isLast }, writer));
+    yield encodeFields([field(fields.part, [field(fields.partBytes, [bytes]), flagBytes])]);
   }
 }
 

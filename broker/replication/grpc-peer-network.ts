@@ -22,6 +22,7 @@ import { PeerLink } from './peer-link.ts';
 import { PeerServer } from './peer-server.ts';
 import { type PeerSettings, peerSettings, withLongerPeerTimers } from './peer-settings.ts';
 import type { BeginStream } from './peer-stream.ts';
+import { SharedFrames } from './shared-frames.ts';
 
 export interface GrpcPeerOptions {
   readonly node: string;
@@ -107,7 +108,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
       pace: options.pace?.(),
       health: options.health?.(),
     });
-    const tools = { settings, clock, vitals, after: options.after };
+    const tools = { settings, clock, vitals, after: options.after, frames: new SharedFrames() };
     const server = new PeerServer(tools, credentials);
     const port = await server.listen(wanted);
     const listening = formatPeerAddress({ ...wanted, port });

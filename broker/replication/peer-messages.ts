@@ -3,6 +3,11 @@ import { chasqui } from '../../proto/generated/peer.js';
 
 export const { Frame, CallFrame, CallRequest, CallAnswer, SnapshotRequest, SnapshotPiece, Part } =
   chasqui.peer.v1;
+export const {
+  PartitionMessage,
+  Append: AppendMessage,
+  RowBatch: RowBatchMessage,
+} = chasqui.peer.v1;
 export type Frame = chasqui.peer.v1.Frame;
 export type CallFrame = chasqui.peer.v1.CallFrame;
 export type IHeartbeat = chasqui.peer.v1.IHeartbeat;

@@ -3,7 +3,6 @@ import type { Clock } from '../runtime/time/clock.ts';
 import {
   decodeFrame,
   encodeHeartbeat,
-  encodeMessage,
   encodeParts,
   PartJoiner,
   type Vitals,
@@ -11,6 +10,7 @@ import {
 import { Malformed } from './malformed-input.ts';
 import { asBuffer } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
+import type { SharedFrames } from './shared-frames.ts';
 
 export type StreamEnd =
   /** The replication stream ended because the peer closed it, or the connection failed. */
@@ -55,6 +55,7 @@ export type BeginStream = (owner: StreamOwner) => PeerStream;
 export interface StreamTools {
   readonly settings: PeerSettings;
   readonly clock: Pick<Clock, 'now' | 'steady' | 'every'>;
+  readonly frames: SharedFrames;
   /** Returns the content of this node's next heartbeat. */
   readonly vitals: () => Vitals;
 }
@@ -124,7 +125,7 @@ export class PeerStream {
       return;
     }
 
-    const frame = encodeMessage(partition, message);
+    const frame = this.#tools.frames.encode(partition, message);
     if (this.#frames.length === 0) {
       queueMicrotask(() => this.#flush());
     }

@@ -33,11 +33,17 @@ test('entries have the bytes that the generated encoder writes', () => {
     { timestamp: 5, message: {} },
     { timestamp: 5, purged: {} },
   ];
-  const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
-  assert.equal(
-    encodeEntries(entries).map(hex),
-    entries.map((entry) => hex(Entry.encode(entry).finish())),
-  );
+  const large = [65_535, 65_536, 2 ** 21 - 1, 2 ** 21].map((size) => Buffer.alloc(size, 'abc'));
+  const largeEntries = large.flatMap((payload) => [
+    { timestamp: 5, message: { ...message, payload } },
+    { message: { payload } },
+  ]);
+
+  for (const batch of [entries, [...entries, ...largeEntries]]) {
+    for (const [index, bytes] of encodeEntries(batch).entries()) {
+      assert.is(Buffer.compare(bytes, Entry.encode(batch[index]!).finish()), 0, `entry ${index}`);
+    }
+  }
 });
 
 test.run();

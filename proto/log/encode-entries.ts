@@ -1,19 +1,47 @@
 import protobuf from 'protobufjs/minimal.js';
 import { Entry, type IEntry, Message } from './log-messages.ts';
+import { encodeFields, field } from './nested-bytes.ts';
 
+// The numbers of the field `message` of an entry, and of the field `payload` of a message.
+const messageField = 3;
+const payloadField = 2;
 // The protobuf tags of the fields `timestamp` and `message` of an entry.
 const timestampTag = 1 << 3;
-const messageTag = (3 << 3) | 2;
+const messageTag = (messageField << 3) | 2;
 const slabBytes = 64 * 1024;
+/** From this size on, the copies of a payload cost more than a buffer for each entry. */
+const largePayloadBytes = 64 * 1024;
 let slab = Buffer.alloc(0);
 let used = 0;
 
 /**
- * Encodes log entries as protobuf into one shared buffer. Keeping the results pins no unrelated
+ * Encodes log entries as protobuf. Small ones share a buffer. Keeping the results pins no unrelated
  * memory.
  */
 export function encodeEntries(entries: readonly IEntry[]): Uint8Array[] {
-  return encodeEach(entries, encodeEntry, allocate);
+  return entries.some(isLarge)
+    ? entries.map(encodeAlone)
+    : encodeEach(entries, encodeEntry, allocate);
+}
+
+function isLarge({ message }: IEntry): boolean {
+  return (message?.payload?.length ?? 0) >= largePayloadBytes;
+}
+
+/** Returns the same bytes as `Entry.encode`, but copies a large payload only once. */
+function encodeAlone(entry: IEntry): Uint8Array {
+  if (!isLarge(entry)) {
+    return encodeReusing((writer) => encodeEntry(entry, writer), allocate);
+  }
+
+  const { message, ...head } = entry;
+  const { stream = 0, payload, ...rest } = message!;
+  const messageFields = [
+    Message.encode({ stream }).finish(),
+    field(payloadField, [payload!]),
+    Message.encode(rest).finish(),
+  ];
+  return encodeFields([Entry.encode(head).finish(), field(messageField, messageFields)], allocate);
 }
 
 /**
@@ -106,7 +134,7 @@ export function streamOfEntry(bytes: Uint8Array): number {
   if (bytes[0] === timestampTag) {
     reader.skip(1).skip();
   }
-  if (reader.uint32() >>> 3 !== 3) {
+  if (reader.uint32() >>> 3 !== messageField) {
     return 0;
   }
   return Number(reader.skip().skip(1).uint64());

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import {
   existsSync,
   linkSync,
@@ -13,14 +12,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { compileLibrary } from '../rig/preloaded-library.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import type { Random } from '../simulation/random.ts';
 
-/** The C file is read from the source tree, because tsc does not copy it. */
-const source = fileURLToPath(
-  new URL('../../../../broker/test/power/unsynced-writes.c', import.meta.url),
-);
 /** Environment that makes SQLite confirm unsynced commits. See `weak-commits.ts`. */
 export const weakCommits = {
   NODE_OPTIONS: `--import=${new URL('weak-commits.js', import.meta.url)}`,
@@ -53,10 +48,7 @@ export class SyncedDisk {
   constructor(folder: string, disk: string) {
     this.#folder = realpathSync(folder);
     this.#disk = join(realpathSync(disk), 'synced');
-    const library = join(realpathSync(disk), 'unsynced-writes.so');
-    execFileSync('cc', ['-O2', '-shared', '-fPIC', '-o', library, source, '-ldl', '-lpthread'], {
-      stdio: 'inherit',
-    });
+    const library = compileLibrary('power/unsynced-writes.c', realpathSync(disk));
     this.environment = { LD_PRELOAD: library, POWER_FOLDER: this.#folder, POWER_DISK: this.#disk };
     mkdirSync(this.#disk);
     this.#keepAll(this.#folder);

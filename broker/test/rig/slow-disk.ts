@@ -1,11 +1,7 @@
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { lacksLinux, missingPackage } from './test-unless.ts';
+import { compileLibrary, missingPreload } from './preloaded-library.ts';
 
-/** The C file is read from the source tree, because tsc does not copy it. */
-const source = fileURLToPath(new URL('../../../../broker/test/rig/slow-syncs.c', import.meta.url));
 const dayMs = 86_400_000;
 
 /**
@@ -19,10 +15,7 @@ export class SlowDisk {
   /** `folder` is created for the rig's own files. It must be outside the node's data folder. */
   constructor(folder: string) {
     mkdirSync(folder, { recursive: true });
-    const library = join(folder, 'slow-syncs.so');
-    execFileSync('cc', ['-O2', '-shared', '-fPIC', '-o', library, source, '-ldl'], {
-      stdio: 'inherit',
-    });
+    const library = compileLibrary('rig/slow-syncs.c', folder);
     this.#delayFile = join(folder, 'delay');
     this.environment = { LD_PRELOAD: library, SLOW_SYNCS: this.#delayFile };
   }
@@ -45,5 +38,5 @@ export class SlowDisk {
 
 /** Why syncs cannot be slowed here; `undefined` when they can. */
 export function missingSlowDisks(): string | undefined {
-  return lacksLinux('LD_PRELOAD') ?? missingPackage('tcc', 'libc6-dev');
+  return missingPreload();
 }

@@ -18,6 +18,8 @@ export class ClusterRig {
   token = '';
   /** Further settings for the nodes that start from now on. */
   settings: Partial<NodeSettings> = {};
+  /** Extra environment variables, by node. Set them before the node's `start`. */
+  readonly environments = new Map<string, Readonly<Record<string, string>>>();
   readonly #slowDisks = new Map<string, SlowDisk>();
   readonly #folder: string;
   readonly #coordinator: string;
@@ -46,7 +48,7 @@ export class ClusterRig {
       { ...settings, cluster: cluster === 'alone' ? undefined : this.#clusterSettings(cluster) },
       0,
     );
-    node.environment = this.#slowDisks.get(name)?.environment ?? {};
+    node.environment = this.environments.get(name) ?? {};
     this.nodes.set(name, node);
     await node.start();
     return node;
@@ -56,6 +58,7 @@ export class ClusterRig {
   slowDiskOf(name: string): SlowDisk {
     const disk = this.#slowDisks.get(name) ?? new SlowDisk(join(this.#folder, `${name}.disk`));
     this.#slowDisks.set(name, disk);
+    this.environments.set(name, disk.environment);
     return disk;
   }
 

@@ -58,6 +58,15 @@ function bridgeTo(node: MqttNode, name: string, password: string, topic: string)
   return `max_queued_messages 0\nconnection ${name}\naddress ${new URL(node.url()).host}\n${login}\ntopic ${topic}\n`;
 }
 
+/** Takes messages until `count` payloads differ. A bridge may send a retained message twice. */
+async function distinctPayloads(client: PacketClient, count: number): Promise<string[]> {
+  const payloads = new Set<string>();
+  while (payloads.size < count) {
+    payloads.add((await client.take('publish')).payload.toString());
+  }
+  return [...payloads];
+}
+
 const withNodeAndFolder = (body: (node: MqttNode, folder: string) => Promise<void>) =>
   withTemporaryFolder((folder) => withMqttNode({}, (node) => body(node, folder)));
 
@@ -107,12 +116,12 @@ test('a bridge for # copies all retained messages', () =>
       folder,
       bridgeTo(node, 'all', ana.password.toString(), '# out 1'),
       async () => {
-        await watcher.payloads(names.length);
+        await distinctPayloads(watcher, names.length);
       },
     );
     const reader = await node.connect();
     await reader.subscribe('#', { qos: 0 });
-    assert.equal((await reader.payloads(names.length)).sort(), names.sort());
+    assert.equal((await distinctPayloads(reader, names.length)).sort(), names.sort());
   }));
 
 test.run();

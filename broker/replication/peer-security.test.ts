@@ -141,6 +141,24 @@ test('the certificate of one node cannot be used under another name', () =>
     }
   }));
 
+test("a call stream is accepted only with the caller's own certificate", () =>
+  withCertificates(['a', 'b', 'c'], async (tlsOf) => {
+    const b = await startPeer('b', { tls: tlsOf('b') });
+    const target = { node: 'b', address: b.network.address };
+    const claim = { node: 'a', address: '', method: 'calls' } as const;
+    try {
+      await withRawPeer(target, { ...claim, tls: tlsOf('c') }, async ({ ended }) => {
+        await until('the stream is refused', () => ended() !== undefined);
+        assert.equal(ended()!.metadata.get('chasqui-refused'), ['wrong_certificate']);
+      });
+      await withRawPeer(target, { ...claim, tls: tlsOf('a') }, async ({ isWelcome }) => {
+        await until('the stream is accepted', isWelcome);
+      });
+    } finally {
+      await stopPeer(b);
+    }
+  }));
+
 test("a peer without a certificate from the cluster's authority is refused", () =>
   withCertificates(['a', 'b'], (tlsOf) =>
     withCertificates(['a'], async (otherTlsOf) => {

@@ -19,6 +19,8 @@ interface RawPeerOptions {
   readonly address: string;
   readonly clusterId?: string;
   readonly tls?: PeerTls;
+  /** The kind of the stream; by default the replication stream. */
+  readonly method?: 'exchange' | 'calls';
   /** Changes the metadata with which the peer introduces itself. */
   readonly alter?: (introduction: Metadata) => void;
 }
@@ -26,7 +28,7 @@ interface RawPeerOptions {
 /** Opens a stream to `target` under the name `node`. */
 export async function withRawPeer(
   target: { readonly node: string; readonly address: string },
-  { node, address, clusterId = 'test', tls, alter = () => {} }: RawPeerOptions,
+  { node, address, clusterId = 'test', tls, method = 'exchange', alter = () => {} }: RawPeerOptions,
   body: (peer: RawPeer) => Promise<void>,
 ): Promise<void> {
   const channel =
@@ -41,7 +43,7 @@ export async function withRawPeer(
     target.node,
   );
   alter(introduction);
-  const { path, requestSerialize, responseDeserialize } = peerService.exchange;
+  const { path, requestSerialize, responseDeserialize } = peerService[method];
   const call = client.makeBidiStreamRequest(
     path,
     requestSerialize,

@@ -18,6 +18,7 @@ import { matches } from './matches.bench.ts';
 import { fleet, mqtt } from './mqtt.bench.ts';
 import { neighbour } from './neighbour.bench.ts';
 import { receive, send, stores } from './node.bench.ts';
+import { overload } from './overload.bench.ts';
 import { clusterPeers, peers } from './peers.bench.ts';
 import type { Answer, Question, Scale } from './question.ts';
 import { reportAnswer, reportConditions } from './report.ts';
@@ -50,6 +51,7 @@ const longQuestions: readonly Question[] = [
   matches,
   atTheLimits,
   growth,
+  overload,
   smallCluster,
 ];
 /** The benches for `--cluster`. */

@@ -21,19 +21,25 @@ export interface Entrant {
   readonly program?: string;
 }
 
+/** One node of this checkout, one of each checkout in `--against`, and one of RabbitMQ. */
+export async function singleNodes(scale: Scale): Promise<Entrant[]> {
+  const entrants: Entrant[] = [{ name: 'Chasqui', start: chasqui(scale, startBroker) }];
+  for (const folder of scale.against ?? []) {
+    const starter = await loadStarter(folder);
+    entrants.push({
+      name: nameOfCheckout(folder),
+      start: chasqui(scale, starter.startBroker, folder),
+    });
+  }
+  entrants.push({ name: 'RabbitMQ', start: rabbitMq(1), program: 'rabbitmq-server' });
+  return entrants;
+}
+
 export const steady: Question = {
   name: 'steady',
   asks: 'Latency at a fixed rate, on slow disks and beside a backlog, with memory and disk space, beside RabbitMQ and BullMQ',
   async answer(scale) {
-    const entrants: Entrant[] = [{ name: 'Chasqui', start: chasqui(scale, startBroker) }];
-    for (const folder of scale.against ?? []) {
-      const starter = await loadStarter(folder);
-      entrants.push({
-        name: nameOfCheckout(folder),
-        start: chasqui(scale, starter.startBroker, folder),
-      });
-    }
-    entrants.push({ name: 'RabbitMQ', start: rabbitMq(1), program: 'rabbitmq-server' });
+    const entrants = await singleNodes(scale);
     entrants.push({ name: 'BullMQ', start: bullMq, program: 'redis-server' });
     return compareSteady(entrants, scale, { hasBacklog: true });
   },

@@ -30,6 +30,14 @@ export function throttle(pid: number, share: number): Disposable {
   return { [Symbol.dispose]: end };
 }
 
+export function throttleAll(processes: readonly { pid: number }[], share: number): Disposable {
+  const stack = new DisposableStack();
+  for (const { pid } of processes) {
+    stack.use(throttle(pid, share));
+  }
+  return stack;
+}
+
 function stopAndContinue({ throttledPid, share, state }: Plan): void {
   const pause = (ms: number) => Atomics.wait(state, 0, phase.running, ms);
   try {

@@ -1,0 +1,81 @@
+import { crowd, reachSecondsMax } from './overload/crowd.ts';
+import { flood, recoverySecondsMax } from './overload/flood.ts';
+import type { Answer, Question, Scale } from './question.ts';
+import { short, whole } from './report.ts';
+import { findProgram } from './rivals/rival.ts';
+import type { Contender } from './steady/contenders.ts';
+import { singleNodes } from './steady.bench.ts';
+
+/** Runs one workload, and returns its figures by their titles. */
+type Workload = (broker: Contender, share: number, scale: Scale) => Promise<Record<string, string>>;
+
+const shares = { 'a tenth': 0.1, 'a quarter': 0.25 };
+
+const workloads: Readonly<Record<string, Workload>> = {
+  async flood(broker, share, { seconds }) {
+    const { capacity, flooded, failedShare, recoverySeconds } = await flood(broker, share, seconds);
+    return {
+      'capacity in jobs/s': whole(capacity),
+      'jobs done at twice the capacity': `${short(flooded / capacity)} ×`,
+      'failed sends': `${whole(100 * failedShare)} %`,
+      'sends succeed again after': secondsText(recoverySeconds, recoverySecondsMax),
+    };
+  },
+
+  async crowd(broker, share) {
+    const figures = await crowd(broker, share);
+    if (figures === undefined) {
+      return {};
+    }
+    return {
+      'all 100 workers are served after': secondsText(figures.startSeconds, reachSecondsMax),
+      'the same after a crash': secondsText(figures.restartSeconds, reachSecondsMax),
+      'workers that ended': whole(figures.endedWorkers),
+    };
+  },
+};
+
+const cases = Object.entries(workloads).flatMap(([work, run]) =>
+  Object.entries(shares).map(([size, share]) => ({ title: `${work} on ${size}`, run, share })),
+);
+
+export const overload: Question = {
+  name: 'overload',
+  asks: 'A node with a fraction of a core under too much work, beside RabbitMQ. Pass --seconds 60',
+  async answer(scale) {
+    const all = await singleNodes(scale);
+    const entrants = all.filter(({ program }) => program === undefined || findProgram(program));
+    const missing = all.filter((entrant) => !entrants.includes(entrant));
+    const rows = new Map<string, Record<string, string>>();
+    let durability: Answer['durability'] | undefined;
+
+    for (const { title, run, share } of cases) {
+      const chosen = entrants.filter(({ name }) => scale.only?.test(`${title}, ${name}`) !== false);
+      for (const { name, start } of chosen) {
+        scale.note(`${title}, ${name}`);
+        await using stack = new AsyncDisposableStack();
+        const broker = { name, ...(await start(stack)) };
+        durability ??= broker.durability;
+
+        for (const [figure, text] of Object.entries(await run(broker, share, scale))) {
+          const row = `${title}: ${figure}`;
+          rows.set(row, { ...rows.get(row), [name]: text });
+        }
+      }
+    }
+
+    const names = entrants.map(({ name }) => name);
+    const lines = [...rows].map(([row, texts]) => [row, ...names.map((name) => texts[name] ?? '')]);
+    return {
+      rows: [],
+      findings: [],
+      table: [['work', ...names], ...lines],
+      remarks: missing.map(({ name, program }) => `${name} needs ${program} in PATH.`),
+      durability: durability ?? {},
+    };
+  },
+};
+
+function secondsText(seconds: number | undefined, secondsMax: number): string {
+  return seconds === undefined ? `over ${secondsMax} s` : `${short(seconds)} s`;
+}

@@ -28,6 +28,12 @@ export const limits = {
   bodiesBytesMax: 256 * 1024 * 1024,
   /** Connections per listening address. Further ones are closed at once. */
   connectionsMax: 20_000,
+  /** The open REST requests of an SDK client at one node, without its long-polls. */
+  clientRequestsMax: 64,
+  /** The WebSockets of an SDK client to one node. */
+  clientSocketsMax: 64,
+  /** How long a send waits for an overloaded node's time, before the node refuses it. */
+  sendWaitMsMax: 3_000,
   /** An idle connection is closed after this time. It must be longer than any long poll. */
   connectionIdleMs: 120_000,
   /** After this many requests, a client must open a new connection. */

@@ -129,6 +129,7 @@ export class Chasqui implements AsyncDisposable {
       closing: this.#closing.signal,
       leaving: new Set(),
       extendMsMax: calls.extendMsMax,
+      wasServed: () => transport.wasServed,
       isUnreachable: () => transport.isUnreachable,
     };
     this.#queueParts = {
@@ -511,9 +512,9 @@ export class Chasqui implements AsyncDisposable {
 
   readonly #feed: OpenFeed = (of, given) => {
     const options = knownOptions(given, feedUsage);
-    const { backoff, timeoutMs } = this.#receiving;
+    const { backoff, timeoutMs, wasServed } = this.#receiving;
     const signal = eitherSignal(options.signal, this.#closing.signal);
-    return followFeed(this.#calls, of, { ...options, backoff, timeoutMs, signal });
+    return followFeed(this.#calls, of, { ...options, backoff, timeoutMs, wasServed, signal });
   };
 }
 

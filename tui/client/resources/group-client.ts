@@ -73,6 +73,8 @@ export interface ConsumerContext {
   readonly leaving: Set<() => Promise<void>>;
   /** Whether no node answers the client. */
   readonly isUnreachable: () => boolean;
+  /** Whether any call of the client has succeeded. */
+  readonly wasServed: () => boolean;
   readonly extendMsMax: number;
 }
 
@@ -459,7 +461,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
           break;
         }
         // The call has used up the client's timeout, unless another server answered it.
-        if (retryForMs === undefined && !doubtsAddress(error)) {
+        if (retryForMs === undefined && !doubtsAddress(error) && !retries.knowsNode(error)) {
           throw error;
         }
         await retries.pauseAfter(error);
@@ -484,7 +486,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     settler = this.#settlers.of(this.name),
     messages = this.#groups.messages,
   ): Prefetcher {
-    const { backoff, timeoutMs } = this.#receiving;
+    const { backoff, timeoutMs, wasServed } = this.#receiving;
     const check = this.#check;
     const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
     const guard = new OwnerGuard(group, () => this.#groups.info(this.name));
@@ -493,6 +495,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
       signal,
       backoff,
       timeoutMs,
+      wasServed,
       admit,
       guard,
     });

@@ -56,6 +56,8 @@ export class ScriptedNode {
   readonly askedWho: Asked[] = [];
   /** The number of requests for a socket. */
   upgrades = 0;
+  /** Whether such a request gets no answer, as from a proxy that cannot carry a socket. */
+  hangsAtUpgrades = false;
   script: Script;
   /** The identity in each response. Without one, the node acts as one of an older release. */
   identity: string | undefined;
@@ -66,6 +68,7 @@ export class ScriptedNode {
   readonly #told: () => ToldCluster | Scripted;
   /** Ends a poll that the script has not answered yet, by the path that asks for it. */
   readonly #polls = new Map<string, () => void>();
+  readonly #hanging: { destroy(): void }[] = [];
   #server: Server | undefined;
   #url = '';
 
@@ -112,7 +115,14 @@ export class ScriptedNode {
     const server = createServer((request, response) => void this.#answer(request, response));
     server.on('upgrade', (request, socket) => {
       this.upgrades++;
-      this.#sockets?.accept(request, socket);
+      socket.on('error', () => {});
+      if (this.#sockets !== undefined) {
+        this.#sockets.accept(request, socket);
+      } else if (this.hangsAtUpgrades) {
+        this.#hanging.push(socket);
+      } else {
+        socket.end('HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n', () => socket.destroy());
+      }
     });
     await once(server.listen(port, '127.0.0.1'), 'listening');
     this.#server = server;
@@ -125,6 +135,9 @@ export class ScriptedNode {
     this.#server = undefined;
     server?.closeAllConnections();
     this.#sockets?.cut();
+    for (const socket of this.#hanging.splice(0)) {
+      socket.destroy();
+    }
     await new Promise((resolve) => (server === undefined ? resolve(0) : server.close(resolve)));
   }
 

@@ -6,7 +6,7 @@ import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { isReceive, type MessageAnswer, type MessageCall, restCallOf } from './message-call.ts';
 import { isExpiryInDoubt } from './retry-rules.ts';
 import type { TokenSource } from './token-source.ts';
-import type { Answer, FirstTry, RestCall, Transport } from './transport.ts';
+import type { Answer, CarriedCall, FirstTry, RestCall, Transport } from './transport.ts';
 
 /**
  * Errors that a new token may fix: the token expired, or the user logged in again in another
@@ -57,8 +57,8 @@ export class AuthorizedCalls {
   carry(call: MessageCall): Promise<MessageAnswer> {
     const token = this.#tokens.fresh;
     return token === undefined
-      ? this.#overRest(call)
-      : this.#transport.tryOnSocket(call, token, this.#overRest);
+      ? this.#carryOn(call)
+      : this.#transport.tryOnSocket(call, token, this.#carryOn);
   }
 
   /** Records that the node at `url` refused a message that another node may take. */
@@ -66,13 +66,16 @@ export class AuthorizedCalls {
     this.#transport.refusedBy(url);
   }
 
-  readonly #overRest = async (call: MessageCall, first?: FirstTry): Promise<MessageAnswer> => {
+  readonly #carryOn = async (call: MessageCall, first?: FirstTry): Promise<MessageAnswer> => {
     if (!isReceive(call)) {
-      return this.call(restCallOf(call), first);
+      return this.call({ ...restCallOf(call), onSocket: call }, first);
     }
 
     const isEmpty = ({ messages }: Deliveries) => messages.length === 0;
-    const callFor = (waitMs: number) => restCallOf(call, waitMs);
+    const callFor = (waitMs: number) => ({
+      ...restCallOf(call, waitMs),
+      onSocket: waitMs === (call.waitMs ?? 0) ? call : undefined,
+    });
     const answer = await this.#poll(call.waitMs ?? 0, callFor, isEmpty, first);
     return { ...answer, requestId: undefined };
   };
@@ -81,7 +84,7 @@ export class AuthorizedCalls {
    * Makes a REST call with the access token. If the token is refused, renews it and retries once.
    * @throws ChasquiError, or the reason of the call's signal.
    */
-  async call(call: RestCall, first?: FirstTry): Promise<Answer> {
+  async call(call: CarriedCall, first?: FirstTry): Promise<Answer> {
     try {
       return await this.#callWithToken(call, first);
     } catch (error) {
@@ -174,7 +177,9 @@ export class AuthorizedCalls {
 }
 
 function withPayloadText<T>(body: unknown, bytes: Uint8Array): T {
-  keepPayloadText(bytes, body);
+  if (bytes.length > 0) {
+    keepPayloadText(bytes, body);
+  }
   return body as T;
 }
 

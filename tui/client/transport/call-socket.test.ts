@@ -142,18 +142,47 @@ test('an aborted send ends at once, and an aborted receive is cancelled and stil
   socket.destroy();
 });
 
-test('a call times out at its own time, however short, and that fails the socket', () =>
+test('a call times out at its own time, however short, and the socket stays', () =>
   withClock(async (pass) => {
     const { socket, call, written } = open();
     const short = call({}, { timeoutMs: 20 });
     const long = call(receive, { timeoutMs: 600 });
     await pass(20);
-    assert.equal([short.outcomes, socket.isUsable], [['timed out'], false]);
+    assert.equal([short.outcomes, socket.isUsable], [['timed out'], true]);
     await pass(575);
     assert.equal(long.outcomes, []);
     await pass(5);
-    assert.equal([long.outcomes, written.slice(-2)], [['timed out'], ['cancel 3', 'close 1000']]);
-    assert.ok(await socket.closed);
+    assert.equal([long.outcomes, written.at(-1)], [['timed out'], 'cancel 3']);
+    assert.ok(call().isTaken);
+    socket.destroy();
+    await socket.closed;
+  }));
+
+test('a socket with heartbeats outlasts a timeout, and a silent one takes no call until it hears the node', () =>
+  withClock(async (pass) => {
+    const { socket, call, arrive } = open();
+    const heartbeat = () => arrive(frameOf('node', opcodes.pong, '', ''));
+    const slow = call({}, { timeoutMs: 4_000 });
+    await pass(2_000);
+    heartbeat();
+    await pass(2_000);
+    assert.equal(slow.outcomes, ['timed out']);
+
+    assert.ok(call({}, { timeoutMs: 2_000 }).isTaken);
+    await pass(2_000);
+    assert.equal([call().isTaken, socket.isOpen], [false, true]);
+    heartbeat();
+    assert.ok(call().isTaken);
+    socket.destroy();
+    await socket.closed;
+  }));
+
+test('a socket that stays silent after a timeout is closed in the end', () =>
+  withClock(async (pass) => {
+    const { socket, call } = open();
+    call();
+    await pass(80_000);
+    assert.not(socket.isOpen);
   }));
 
 test('only a call that lasts is watched for a silent node', () =>
@@ -185,6 +214,7 @@ test('an idle socket stays open and does not keep the process alive', () =>
     assert.equal(written.slice(1), ['pong hi', 'pong', 'pong']);
     assert.ok(call().isTaken);
     socket.destroy();
+    await socket.closed;
   }));
 
 test('a socket takes no call after its process was suspended', () => {

@@ -32,6 +32,10 @@ const unusedMsMax = 15 * 60_000;
  * While an answer has this many parts, new calls use REST, so that they need not wait behind it.
  */
 const largeAnswerParts = 8;
+/** A shorter silence casts no doubt on a socket, whatever timeout a call has. */
+const doubtfulMs = 1_000;
+/** A socket is closed after this long in doubt. */
+const doubtMsMax = 60_000;
 const headLengthMax = 1_024;
 const frameBytesMax = callSocket.messageBytesMax + 8;
 const echoId = 1;
@@ -39,16 +43,18 @@ const normalClosure = new Uint8Array([0x03, 0xe8]);
 
 /**
  * The client's end of a WebSocket that carries calls. It keeps the process alive only while a try
- * waits.
+ * waits. A call without an answer does not close it: the node may just be slow, and new connections
+ * would slow it further. If the whole socket is silent, it takes no calls until it hears the node.
  */
 export class CallSocket {
-  /**
-   * Resolves with whether the socket failed: it lost its echo, broke with open calls, or left a
-   * call unanswered.
-   */
+  /** Resolves with whether the echo has come, so that the socket takes calls. */
+  readonly echoed: Promise<boolean>;
+  /** Resolves with whether the socket broke with open calls. */
   readonly closed: Promise<boolean>;
   /** The number of chunks received, heartbeats included. */
   heard = 0;
+  /** Called when a socket in doubt hears the node again. */
+  onDoubtEnd: (() => void) | undefined;
   readonly #socket: Socket;
   readonly #reader = new MessageReader('node', callSocket.messageBytesMax, (...message) =>
     this.#take(...message),
@@ -64,9 +70,12 @@ export class CallSocket {
   #token: string;
   #usedAt = performance.now();
   #keptAliveAt = this.#usedAt;
+  #heardAt = this.#usedAt;
+  /** When the socket's silence became suspicious. Undefined once the node is heard again. */
+  #doubtedAt: number | undefined;
   #hasEcho = false;
+  #onEcho!: (hasCome: boolean) => void;
   #isRetired = false;
-  #hasFailed = false;
   #isSweepDue = false;
   /** The answer whose parts are arriving. */
   #arriving: AnswerReader | undefined;
@@ -79,6 +88,10 @@ export class CallSocket {
     this.#token = token;
     const keepAlive = setInterval(() => this.#keepAlive(), callSocket.keepAliveMs).unref();
 
+    this.echoed = new Promise((resolve) => {
+      this.#onEcho = resolve;
+    });
+
     let cause = new Error('connection lost');
     socket.on('error', (error) => {
       cause = error;
@@ -87,8 +100,8 @@ export class CallSocket {
     this.closed = new Promise((resolve) => {
       socket.once('close', () => {
         clearInterval(keepAlive);
-        const brokeWithOpenCalls = !this.#isRetired && this.isWaiting;
-        resolve(this.#hasFailed || !this.#hasEcho || brokeWithOpenCalls);
+        this.#onEcho(false);
+        resolve(!this.#isRetired && this.isWaiting);
         for (const open of this.#calls.values()) {
           this.#end(open)?.onFailure(new ExchangeError('failed', true, cause));
         }
@@ -110,9 +123,17 @@ export class CallSocket {
     return this.#calls.size > 0;
   }
 
-  /** Whether the socket takes calls, or will after its echo. */
+  /** Whether the socket takes calls while it has room. */
   get isUsable(): boolean {
-    return !this.#isRetired && this.isOpen;
+    return this.#hasEcho && this.#doubtedAt === undefined && !this.#isRetired && this.isOpen;
+  }
+
+  /**
+   * Whether half of the node's limit of calls is open. The node counts a call until its answer is
+   * written, and may read the next call before.
+   */
+  get isFull(): boolean {
+    return this.#calls.size >= callSocket.openCallsMax / 2;
   }
 
   /** Writes a call. Returns false if the socket cannot carry it. */
@@ -121,10 +142,11 @@ export class CallSocket {
     this.#retireIfStale(begun);
 
     const parts = this.#arriving?.parts ?? 0;
-    const isFull = this.#calls.size >= callSocket.openCallsMax / 2 || parts >= largeAnswerParts;
+    if (!this.isUsable || this.isFull || parts >= largeAnswerParts) {
+      return false;
+    }
     const head = headOf(call);
-    const isLarge = head.length > headLengthMax || call.body.length > frameBytesMax;
-    if (!this.#hasEcho || !this.isUsable || isFull || isLarge) {
+    if (head.length > headLengthMax || call.body.length > frameBytesMax) {
       return false;
     }
 
@@ -174,10 +196,29 @@ export class CallSocket {
   /** Reads the next bytes from the node. It keeps no reference to `chunk`. */
   read(chunk: Buffer): void {
     this.heard += 1;
+    this.#heardAt = performance.now();
+    if (this.#doubtedAt !== undefined) {
+      this.#doubtedAt = undefined;
+      this.onDoubtEnd?.();
+    }
+
     try {
       this.#reader.read(chunk);
     } catch (error) {
       this.#socket.destroy(error as Error);
+    }
+  }
+
+  /** Takes no calls until the node is heard again, unless it was heard after `silentSince`. */
+  doubt(silentSince: number): void {
+    if (this.#heardAt > silentSince || !this.#hasEcho) {
+      return;
+    }
+
+    this.#doubtedAt ??= performance.now();
+    // Without an open call, the node sends nothing that could end the doubt.
+    if (!this.isWaiting) {
+      void this.retire();
     }
   }
 
@@ -200,7 +241,6 @@ export class CallSocket {
    * their messages.
    */
   giveUp(): void {
-    this.#hasFailed = true;
     for (const [id, { leases }] of this.#calls) {
       if (leases) {
         this.#cancel(id);
@@ -239,13 +279,14 @@ export class CallSocket {
   }
 
   /**
-   * Retires a socket that is long unused, or that a proxy or the node may have dropped while the
-   * process was suspended.
+   * Retires a socket that is long unused or in doubt, or that a proxy or the node may have dropped
+   * while the process was suspended.
    */
   #retireIfStale(now: number): void {
     const isUnused = now - this.#usedAt > unusedMsMax;
     const missedKeepAlive = now - this.#keptAliveAt > callSocket.keepAliveMs * 1.5;
-    if (isUnused || missedKeepAlive) {
+    const staysSilent = now - (this.#doubtedAt ?? now) > doubtMsMax;
+    if (isUnused || staysSilent || missedKeepAlive) {
       void this.retire();
     }
   }
@@ -298,9 +339,12 @@ export class CallSocket {
     if (open.leases) {
       this.#cancel(id);
     }
-    this.#hasFailed ||= reason === 'timed out';
-    // A call without an answer may mean that the connection is dead.
-    if (this.#isRetired || reason !== 'aborted') {
+    if (reason === 'does not answer') {
+      this.doubt(performance.now());
+    } else if (reason === 'timed out') {
+      this.doubt(Math.min(attempt.begun, performance.now() - doubtfulMs));
+    }
+    if (this.#isRetired) {
       void this.retire();
     }
 
@@ -350,6 +394,7 @@ export class CallSocket {
     } else if (id === echoId) {
       this.#arriving = undefined;
       this.#hasEcho = true;
+      this.#onEcho(true);
       this.#socket.setTimeout(0);
     } else {
       this.#takeAnswer(id, status, head.requestId, body);

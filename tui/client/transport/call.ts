@@ -62,7 +62,7 @@ export interface RestCall extends OwnCallOptions {
   readonly isAnswer?: ((body: unknown) => boolean) | undefined;
 }
 
-export const callFields: Record<keyof RestCall, true> = {
+export const callFields: Record<keyof RestCall | 'onSocket', true> = {
   ...callOptions,
   method: true,
   path: true,
@@ -80,6 +80,7 @@ export const callFields: Record<keyof RestCall, true> = {
   isOfWorker: true,
   resultField: true,
   isAnswer: true,
+  onSocket: true,
 };
 
 export interface Answer {
@@ -89,7 +90,7 @@ export interface Answer {
    * 504).
    */
   readonly body: unknown;
-  /** The response body before parsing. */
+  /** The response body before parsing. Empty if a socket has carried the call. */
   readonly bytes: Uint8Array;
   /**
    * Whether the call was retried after a lost response, so an earlier try may already have taken

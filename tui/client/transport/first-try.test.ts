@@ -54,12 +54,13 @@ test('a final refusal on the socket is not sent again', () =>
     );
   }));
 
-test('a temporary refusal on the socket counts as the first failure, and the retry has the same number', () => {
+test('a temporary refusal on the socket counts as the first failure, and the retry has the same number and socket', () => {
   const failures: number[] = [];
   return withSocket(
-    async (_rig, sendWith, tries) => {
+    async ({ node }, sendWith, tries) => {
       await sendWith(() => problem('too_many_requests'));
       assert.equal([failures, tries.length, tries[1]!.body], [[1], 2, tries[0]!.body]);
+      assert.equal([node.socketCalls, node.upgrades], [3, 1]);
     },
     { onRetry: (retry) => failures.push(retry.failures) },
   );
@@ -89,7 +90,7 @@ test('a token that expires on the socket is renewed, and the socket goes on with
     async ({ node }, sendWith, tries) => {
       await sendWith(() => problem('token_expired'));
       await sendWith();
-      assert.equal([tries[0]!.headers.authorization, node.socketCalls], ['Bearer t2', 3]);
+      assert.equal([tries[0]!.headers.authorization, node.socketCalls], ['Bearer t2', 4]);
     },
     { token: () => `t${++tokens}` },
   );

@@ -48,7 +48,7 @@ test('every confirmed job runs behind a gateway that goes silent, drops messages
         await untilOnSocket();
         gateway.dropsMessages = true;
         await pass(20);
-        assert.is(gateway.seen.upgrades, 1);
+        assert.is(gateway.seen.upgrades, 2);
       }),
       withLedger(node, { queue: queueOf('rest'), transport: 'rest' }, async (ledger) => {
         await ledger.pass(3);

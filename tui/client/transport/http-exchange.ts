@@ -1,15 +1,10 @@
 import type { Dispatcher } from 'undici/index.js';
 import { joinBytes } from '../../../proto/bytes.ts';
 import type { Signal } from './aborter.ts';
-import type { Pool } from './pool.ts';
+import type { Pool, PoolRequest } from './pool.ts';
 import { after, onAbort } from './timers.ts';
 
-export interface HttpRequest {
-  readonly method: string;
-  readonly path: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | Uint8Array | null;
-  readonly isPoll?: boolean | undefined;
+export interface HttpRequest extends PoolRequest {
   /** How long the answer may take, in ms. The timer keeps the process alive. */
   readonly timeoutMs?: number;
   readonly signal: Signal | undefined;
@@ -57,11 +52,11 @@ export function exchange(
   dispatcher: Pick<Pool, 'dispatch'>,
   request: HttpRequest,
 ): Promise<HttpAnswer> {
-  const { method, path, headers, body, isPoll } = request;
+  const { method, path, headers, body, isPoll, isProbe } = request;
   return new Promise((resolve, reject) => {
     const running = new Exchange(request, resolve, reject);
     if (!running.ended) {
-      dispatcher.dispatch({ method, path, headers, body, isPoll }, running);
+      dispatcher.dispatch({ method, path, headers, body, isPoll, isProbe }, running);
     }
   });
 }

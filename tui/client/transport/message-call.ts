@@ -8,10 +8,7 @@ import type { Pool } from './pool.ts';
 /** The queue or subscription of a receive or settle. */
 export type Group = { readonly queue: string } | { readonly subscription: string };
 
-/**
- * A send, receive or settle. Its first try takes the node's socket if one is open. REST carries all
- * other tries.
- */
+/** A send, receive or settle. Each try takes a socket of its node if it can, and otherwise REST. */
 export interface MessageCall
   extends OwnCallOptions,
     Pick<RestCall, 'repeatable' | 'waitMs' | 'place' | 'onSent' | 'onRetry' | 'isOfWorker'> {
@@ -33,8 +30,6 @@ export type MessageAnswer = Pick<Answer, 'body' | 'repeated' | 'requestId'> & {
 export interface SocketTry extends Pick<HttpRequest, 'onSilence'> {
   readonly call: MessageCall;
   readonly token: string;
-  /** Whether the pool may send the token on a new connection, to open a socket. */
-  readonly mayConnect?: boolean;
   /** When the try began, in `performance.now()` ms. */
   readonly begun: number;
   readonly timeoutMs: number;
@@ -43,12 +38,17 @@ export interface SocketTry extends Pick<HttpRequest, 'onSilence'> {
   onFailure(outcome: HttpAnswer | ExchangeError): void;
 }
 
-/** The connections to one node. In Node.js, they may include a socket. */
+/** The connections to one node. In Node.js, they may include sockets. */
 export interface NodePool extends Pool {
   /** Notes whether a REST answer announces a socket. */
   noteAnswer?(answer: HttpAnswer): void;
   /** Writes a call to the node's socket. Returns false if no socket can carry it. */
   callOnSocket?(attempt: SocketTry): boolean;
+  /**
+   * Opens a socket, if one is missing and may work. Returns a promise if a call should wait. It
+   * resolves with whether the call should then try the sockets again.
+   */
+  openSocket?(token: string): Promise<boolean> | undefined;
 }
 
 export const isReceive = ({ kind }: MessageCall): boolean =>

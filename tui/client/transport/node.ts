@@ -177,6 +177,7 @@ export class Node {
       path: this.address.prefix + path,
       headers: { 'user-agent': userAgent },
       body: null,
+      isProbe: true,
       timeoutMs: probeTimeoutMs,
       signal: undefined,
     });

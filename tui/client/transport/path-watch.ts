@@ -26,6 +26,7 @@ const steps = {
   heartbeat: 3,
   inFlight: 0.25,
   silentSocket: 4,
+  upgrade: 1,
 };
 
 /**
@@ -43,6 +44,10 @@ export class PathWatch {
   constructor(path: WatchedPath, stepMs = 1_000) {
     this.#path = path;
     this.#stepMs = stepMs;
+  }
+
+  get openPolls(): number {
+    return this.#polls.size;
   }
 
   get hasPolls(): boolean {
@@ -82,6 +87,25 @@ export class PathWatch {
       }
     }
     return false;
+  }
+
+  /**
+   * Resolves with whether an upgrade hangs, as in a proxy that cannot carry it. A node accepts its
+   * connections in their order, so even a slow one answers the upgrade before a later probe.
+   */
+  async findsStuck(opening: Promise<unknown>): Promise<boolean> {
+    const begun = performance.now();
+    const over = new AbortController();
+    void opening.then(() => over.abort());
+
+    await this.#wait(steps.upgrade);
+    if (over.signal.aborted || !(await this.#answersAnew(over.signal))) {
+      return false;
+    }
+
+    // The echo after the upgrade may take as long again.
+    await this.#wait((performance.now() - begun) / this.#stepMs);
+    return !over.signal.aborted;
   }
 
   /**
@@ -125,6 +149,7 @@ export class PathWatch {
    * after it.
    */
   async #isDead(isSilent: () => boolean): Promise<boolean> {
+    let pause = steps.inFlight;
     for (let answers = 0; isSilent(); ) {
       if (answers === 2) {
         return true;
@@ -137,14 +162,16 @@ export class PathWatch {
         if (isSilent()) {
           this.#path.onSilent();
         }
-        await this.#wait(steps.inFlight);
+        // An overloaded node must still accept each abandoned probe.
+        await this.#wait(pause);
+        pause = Math.min(2 * pause, steps.betweenProbes);
       }
     }
     return false;
   }
 
-  #answersAnew(): Promise<boolean> {
-    return this.#path.probeNew(AbortSignal.timeout(steps.answer * this.#stepMs)).then(
+  #answersAnew(signal = AbortSignal.timeout(steps.answer * this.#stepMs)): Promise<boolean> {
+    return this.#path.probeNew(signal).then(
       () => true,
       () => false,
     );

@@ -5,8 +5,11 @@ export interface Pool {
    */
   readonly proxy?: string | undefined;
   dispatch(request: PoolRequest, handler: ResponseHandler): boolean;
-  /** Makes the next requests on new connections. The running ones finish on theirs. */
-  renew?(): void;
+  /**
+   * Makes the next requests on new connections, because one has brought no answer since
+   * `silentSince`, in `performance.now()` ms. The running requests finish on theirs.
+   */
+  renew?(silentSince: number): void;
   /** Closes the connections after the running requests have finished. */
   close(): Promise<void>;
   /** Closes the connections at once. Running requests fail. */
@@ -37,6 +40,8 @@ export interface PoolRequest {
   readonly body: string | Uint8Array | null;
   /** Whether the node may hold the request for a while. */
   readonly isPoll?: boolean | undefined;
+  /** Whether the request tests the node, and so must not wait behind others. */
+  readonly isProbe?: boolean | undefined;
 }
 
 interface Abortable {

@@ -1,7 +1,9 @@
 import type { Dispatcher } from 'undici/index.js';
+import { limits } from '../../../proto/limits.ts';
 import { exchange, userAgent } from './http-exchange.ts';
 import { PathWatch } from './path-watch.ts';
 import type { NodePath, Pool, PoolRequest, ResponseHandler } from './pool.ts';
+import { RequestLimit } from './request-limit.ts';
 
 /**
  * Opens a set of connections to one node. With `pipelining: 0`, each request gets a new connection.
@@ -23,7 +25,9 @@ export class RestPool implements Pool {
   readonly #path: NodePath;
   readonly #open: OpenConnections;
   readonly #singleUse: Dispatcher;
+  readonly #limit = new RequestLimit(limits.clientRequestsMax);
   #reusing: Dispatcher;
+  #renewedAt = 0;
   #probing: Dispatcher;
   /** Replaced connections that still have open calls. */
   readonly #leaving = new Set<Dispatcher>();
@@ -53,20 +57,34 @@ export class RestPool implements Pool {
     });
   }
 
+  get openRequests(): number {
+    return this.#limit.open + this.watch.openPolls;
+  }
+
   dispatch(request: PoolRequest, handler: ResponseHandler): boolean {
     if (hasFakeTimers()) {
       return this.#dispatchOn(this.#singleUse, request, handler);
     }
+
+    const start = () => this.#dispatchOn(this.#reusing, request, handler);
     if (request.isPoll) {
       handler.onEnd = this.watch.addPoll();
     }
-    return this.#dispatchOn(this.#reusing, request, handler);
+    // Long-polls would hold their places for as long as nothing happens.
+    if (request.isPoll || request.isProbe) {
+      return start();
+    }
+    this.#limit.add(handler, start);
+    return true;
   }
 
-  renew(): void {
-    if (this.#isEnded) {
+  /** Many requests may time out together. The first of them renews the connections for all. */
+  renew(silentSince = performance.now()): void {
+    if (this.#isEnded || this.#renewedAt > silentSince) {
       return;
     }
+
+    this.#renewedAt = performance.now();
     this.#leave(this.#reusing);
     this.#reusing = this.#open();
     // The probed connection must be as old as the long-polls that it stands for.

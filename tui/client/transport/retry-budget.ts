@@ -7,16 +7,20 @@ import { sleep } from './timers.ts';
 export interface RetryBudgetOptions {
   readonly signal: AbortSignal;
   readonly backoff: Backoff;
-  /** How long a consumer or live feed retries if no node has answered it yet, in ms. */
+  /** How long a consumer or live feed retries if it knows of no node yet, in ms. */
   readonly timeoutMs: number;
   /**
    * How long to retry during an outage, in ms. By default there is no limit, provided that a node
    * has answered this client before.
    */
   readonly retryForMs?: number | undefined;
+  /** Whether any call of the client has succeeded. */
+  readonly wasServed?: (() => boolean) | undefined;
   /** Called before the first pause of an outage. */
   readonly onOutage?: ((error: ChasquiError) => void) | undefined;
 }
+
+const overloadCodes: readonly string[] = ['timed_out', 'too_many_requests'];
 
 /** Decides how long a consumer or a feed retries after temporary failures. */
 export class RetryBudget {
@@ -25,6 +29,7 @@ export class RetryBudget {
   #triedSince = performance.now();
   #askedSince = this.#triedSince;
   #answered = false;
+  #hasMetOverload = false;
 
   constructor(options: RetryBudgetOptions) {
     this.#options = options;
@@ -34,6 +39,12 @@ export class RetryBudget {
     this.#answered = true;
     this.#askedSince = performance.now();
     this.#failures = 0;
+  }
+
+  /** Whether a node is known to work, or to be only overloaded, so that waiting can help. */
+  knowsNode(error: unknown): boolean {
+    this.#hasMetOverload ||= error instanceof ChasquiError && overloadCodes.includes(error.code);
+    return this.#answered || this.#hasMetOverload || this.#options.wasServed?.() === true;
   }
 
   /**
@@ -54,7 +65,8 @@ export class RetryBudget {
       this.#triedSince = performance.now();
     }
     const delayMs = Math.max(backoffMs(backoff, this.#failures), error.retryAfterMs ?? 0);
-    const { retryForMs = this.#answered ? Number.POSITIVE_INFINITY : timeoutMs } = this.#options;
+    const defaultMs = this.knowsNode(error) ? Number.POSITIVE_INFINITY : timeoutMs;
+    const { retryForMs = defaultMs } = this.#options;
     if (performance.now() + delayMs > Math.min(until, this.#triedSince + retryForMs)) {
       throw error;
     }

@@ -1,30 +1,44 @@
 import { callSocket } from '../../../proto/calls/call-socket.ts';
+import { limits } from '../../../proto/limits.ts';
 import type { CallSocket } from './call-socket.ts';
 import type { HttpAnswer } from './http-exchange.ts';
 import type { NodePool, SocketTry } from './message-call.ts';
 import type { PoolRequest, ResponseHandler } from './pool.ts';
 import { hasFakeTimers, type RestPool } from './rest-pool.ts';
 
-/** How long the client stays with REST after a refused upgrade or a failed socket. */
+/** How long the client stays with REST after a refused upgrade, or when sockets keep breaking. */
 const refusedMs = 60_000;
+/** While this many REST requests are open, a further call rather waits for a socket. */
+const crowdSize = 8;
+/** An upgrade that fails only after this long has met silence, and not a refusal. */
+const silenceMs = 2_000;
 
 /**
- * The REST connections to one node, and a WebSocket for send, receive and settle once the node has
- * announced one.
+ * The REST connections to one node, and the WebSockets for send, receive and settle.
+ *
+ * A client's first calls use REST until the node has announced its socket, so that none waits for
+ * an upgrade that may fail. But each call on REST needs a connection, and an overloaded node accepts
+ * them more slowly than retries open them. So all calls wait for one upgrade if a socket has worked
+ * before, or if they are many.
  */
 export class SocketPool implements NodePool {
   readonly #rest: RestPool;
   readonly #upgrade: (token: string) => Promise<CallSocket>;
-  /** The open sockets. Only the last one takes new calls. */
+  /** The open sockets, oldest first. A call takes the first that has room. */
   readonly #sockets = new Set<CallSocket>();
-  #current: CallSocket | undefined;
+  #isUpgrading = false;
+  #hasHadSocket = false;
+  /** The promise for which calls wait during an upgrade. */
+  #news: Promise<boolean> | undefined;
+  #resolveNews: ((isWorthTrying: boolean) => void) | undefined;
   /**
-   * Whether the node has announced the protocol since the last socket ended. An ended socket may
-   * mean a stopped node.
+   * What the node has shown since the client last lost its sockets. A failed upgrade counts as
+   * refused only if the node answers otherwise.
    */
-  #isAnnounced = false;
-  /** The earliest time of the next upgrade, in `performance.now()` ms. */
+  #shown: 'nothing' | 'answers' | 'announcement' | 'socket' = 'nothing';
+  /** The earliest time of the next upgrade, in `performance.now()` ms. 0 while upgrades work. */
   #upgradeAt = 0;
+  #brokenAt = Number.NEGATIVE_INFINITY;
   #isEnded = false;
 
   constructor(rest: RestPool, upgrade: (token: string) => Promise<CallSocket>) {
@@ -36,74 +50,158 @@ export class SocketPool implements NodePool {
     return this.#rest.dispatch(request, handler);
   }
 
-  noteAnswer({ header }: HttpAnswer): void {
+  noteAnswer({ status, header }: HttpAnswer): void {
     const protocols = header(callSocket.protocolsHeader)?.split(',');
-    if (protocols?.some((one) => one.trim() === callSocket.framesProtocol)) {
-      this.#isAnnounced = true;
+    const announces = protocols?.some((one) => one.trim() === callSocket.framesProtocol);
+    if (announces && this.#shown !== 'socket') {
+      this.#shown = 'announcement';
+    } else if (status < 300 && this.#shown === 'nothing') {
+      this.#shown = 'answers';
     }
   }
 
-  /** The second call opens the socket. A script that makes only one never pays for it. */
   callOnSocket(attempt: SocketTry): boolean {
     if (hasFakeTimers()) {
       return false;
     }
-    if (this.#current?.isUsable) {
-      return this.#current.call(attempt);
-    }
 
-    if (this.#current !== undefined) {
-      this.#isAnnounced = false;
-    }
-    this.#current = undefined;
-    if (this.#isAnnounced && attempt.mayConnect && attempt.begun >= this.#upgradeAt) {
-      this.#open(attempt.token).catch(() => {});
+    for (const socket of this.#sockets) {
+      if (socket.call(attempt)) {
+        this.#shown = 'socket';
+        return true;
+      }
     }
     return false;
   }
 
-  renew(): void {
-    void this.#current?.retire();
-    this.#rest.renew();
+  /** The second call opens the socket. A script that makes only one never pays for it. */
+  openSocket(token: string): Promise<boolean> | undefined {
+    const usable = [...this.#sockets].filter(({ isUsable }) => isUsable);
+    if (usable.length === 0 && this.#shown === 'socket') {
+      this.#shown = 'nothing';
+    }
+    if (hasFakeTimers() || this.#isEnded || usable.some(({ isFull }) => !isFull)) {
+      return undefined;
+    }
+
+    const isCrowded = this.#rest.openRequests >= crowdSize;
+    const isWorthWaiting = (this.#hasHadSocket || isCrowded) && this.#upgradeAt === 0;
+    if (isWorthWaiting || this.#isUpgradeDue) {
+      void this.#open(token);
+    }
+    if (!isWorthWaiting || !this.#isUpgrading) {
+      return undefined;
+    }
+
+    this.#news ??= new Promise((resolve) => {
+      this.#resolveNews = resolve;
+    });
+    return this.#news;
+  }
+
+  renew(silentSince: number): void {
+    for (const socket of this.#sockets) {
+      socket.doubt(silentSince);
+    }
+    this.#rest.renew(silentSince);
   }
 
   async close(): Promise<void> {
-    this.#isEnded = true;
+    this.#end();
     await Promise.all([this.#rest.close(), ...[...this.#sockets].map((socket) => socket.retire())]);
   }
 
   destroy(): Promise<void> {
-    this.#isEnded = true;
+    this.#end();
     for (const socket of this.#sockets) {
       socket.destroy();
     }
     return this.#rest.destroy();
   }
 
+  get #isUpgradeDue(): boolean {
+    const isOffered = this.#shown === 'announcement' || this.#shown === 'socket';
+    return isOffered && performance.now() >= this.#upgradeAt;
+  }
+
+  /** Lets the waiting calls try the sockets again, or sends them to REST. */
+  #wakeCalls(isWorthTrying: boolean): void {
+    this.#resolveNews?.(isWorthTrying);
+    this.#news = undefined;
+  }
+
+  #end(): void {
+    this.#isEnded = true;
+    this.#wakeCalls(false);
+  }
+
   async #open(token: string): Promise<void> {
-    this.#upgradeAt = performance.now() + refusedMs;
-    const opened = await this.#upgrade(token);
-    if (this.#isEnded) {
-      return opened.destroy();
+    if (this.#isUpgrading || this.#sockets.size >= limits.clientSocketsMax) {
+      return;
     }
 
-    this.#sockets.add(opened);
-    this.#current = opened;
-    this.#upgradeAt = 0;
-    // The REST connections of the first calls would stay open for a minute, unused.
-    this.#rest.renew();
+    this.#isUpgrading = true;
+    const begun = performance.now();
+    const opening = this.#upgrade(token).then(
+      (socket) => this.#add(socket),
+      () => false,
+    );
+    void this.#rest.watch.findsStuck(opening).then((isStuck) => isStuck && this.#stayWithRest());
+    const works = await opening;
+    this.#isUpgrading = false;
 
-    void opened.closed.then((hasFailed) => {
-      this.#sockets.delete(opened);
-      if (hasFailed) {
-        this.#upgradeAt = performance.now() + refusedMs;
+    if (works) {
+      this.#hasHadSocket = true;
+      this.#upgradeAt = 0;
+      this.#shown = 'socket';
+      // The REST connections of the first calls would stay open for a minute, unused.
+      this.#rest.renew();
+    }
+
+    const isRefused = !works && performance.now() - begun < silenceMs;
+    if (isRefused && this.#shown !== 'nothing') {
+      this.#stayWithRest();
+    }
+    this.#wakeCalls(!isRefused);
+  }
+
+  #stayWithRest(): void {
+    this.#upgradeAt = performance.now() + refusedMs;
+    this.#wakeCalls(false);
+  }
+
+  /** Keeps a socket until it closes. Resolves with whether its echo has come. */
+  #add(socket: CallSocket): Promise<boolean> {
+    if (this.#isEnded) {
+      socket.destroy();
+    }
+
+    const openedAt = performance.now();
+    this.#sockets.add(socket);
+    socket.onDoubtEnd = () => this.#wakeCalls(true);
+    void socket.closed.then((hasBroken) => {
+      this.#sockets.delete(socket);
+      if (hasBroken && openedAt > this.#brokenAt) {
+        this.#noteBreak();
       }
     });
 
-    const isDead = await this.#rest.watch.findsDead(opened);
-    if (isDead) {
-      opened.giveUp();
-      this.#rest.renew();
+    void this.#rest.watch.findsDead(socket).then((isDead) => {
+      if (isDead) {
+        socket.giveUp();
+        this.#rest.renew();
+      }
+    });
+    return socket.echoed;
+  }
+
+  /** One break may be the node's crash. A second one soon after suggests a fault on the way. */
+  #noteBreak(): void {
+    const now = performance.now();
+    if (now - this.#brokenAt < refusedMs) {
+      this.#stayWithRest();
     }
+    this.#brokenAt = now;
+    this.#shown = 'nothing';
   }
 }

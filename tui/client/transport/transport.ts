@@ -8,6 +8,7 @@ import { warnOnce } from '../known-options.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
 import { type Answer, callFields, type RestCall } from './call.ts';
 import { awaitProbes, needsProbes } from './choose-node.ts';
+import { exchangeOnSocket } from './exchange-on-socket.ts';
 import { exchangePoll } from './exchange-poll.ts';
 import { foreignFailure } from './foreign-answer.ts';
 import {
@@ -51,6 +52,11 @@ export interface NodeWatcher {
   lost(): void;
 }
 
+export interface CarriedCall extends RestCall {
+  /** The same call in the form that a socket carries, if it has one. */
+  readonly onSocket?: MessageCall | undefined;
+}
+
 /** The first try of a call that the socket did not complete. */
 export interface FirstTry {
   readonly node: Node;
@@ -92,6 +98,8 @@ const noNodes: ReadonlySet<Node> = new Set();
 export class Transport {
   /** Whether a node has said that its cluster takes the field `process` in a receive. */
   takesProcess = false;
+  /** Whether any REST call of this client has succeeded. */
+  wasServed = false;
   readonly #nodes: NodeList;
   readonly #leaders = new Leaders();
   readonly #options: TransportOptions;
@@ -152,28 +160,27 @@ export class Transport {
   }
 
   /**
-   * Makes the first try of a call on the socket. If that brings no result, `overRest` goes on with
+   * Makes the first try of a call on the socket. If that brings no result, `carryOn` goes on with
    * the call.
    */
   tryOnSocket(
     call: MessageCall,
     token: string,
-    overRest: (call: MessageCall, first?: FirstTry) => Promise<MessageAnswer>,
+    carryOn: (call: MessageCall, first?: FirstTry) => Promise<MessageAnswer>,
   ): Promise<MessageAnswer> {
     if (this.#closed || call.signal?.aborted || needsProbes(this.#nodes.all, noNodes)) {
-      return overRest(call);
+      return carryOn(call);
     }
 
     return new Promise((resolve) => {
       const node = this.#nodes.next(noNodes, this.#leaders.nameOf(call.place));
       const begun = performance.now();
       const goOn = (outcome?: FirstTry['outcome']) =>
-        resolve(overRest(call, { node, token, begun, outcome }));
+        resolve(carryOn(call, { node, token, begun, outcome }));
 
       const attempt: SocketTry = {
         call,
         token,
-        mayConnect: node.takesToken,
         begun,
         timeoutMs: tryTimeoutMs(call, this.#timeoutMs(call)),
         onSilence: this.#onSilence(node, call),
@@ -196,7 +203,12 @@ export class Transport {
    * tried again.
    * @throws ChasquiError, or the reason of `signal`.
    */
-  async call(call: RestCall, token?: string, first?: FirstTry, canRenew = false): Promise<Answer> {
+  async call(
+    call: CarriedCall,
+    token?: string,
+    first?: FirstTry,
+    canRenew = false,
+  ): Promise<Answer> {
     warnOfUnknownOptions(call);
 
     const retry: RetryState = {
@@ -206,7 +218,6 @@ export class Transport {
       isRepeated: false,
       canRenew,
     };
-    const headers = headersOf(call, token);
     let repeated = false;
     let before: ChasquiError | undefined;
 
@@ -217,7 +228,7 @@ export class Transport {
 
       const given = failures === 1 ? first : undefined;
       const node = this.#nodeFor(call, retry, given);
-      const outcome = await this.#try(node, call, headers, retry.deadline, given);
+      const outcome = await this.#try(node, call, token, retry.deadline, given);
       if (!('error' in outcome)) {
         const { status, body, bytes, sentAt, requestId } = outcome;
         return { status, body, bytes, sentAt, requestId, repeated, node: node.url };
@@ -373,15 +384,15 @@ export class Transport {
 
   async #try(
     node: Node,
-    call: RestCall,
-    headers: HttpRequest['headers'],
+    call: CarriedCall,
+    token: string | undefined,
     deadline: number,
     given: FirstTry | undefined,
   ): Promise<Omit<Answer, 'repeated' | 'node'> | Failure> {
     const begun = given?.begun ?? performance.now();
     const timeoutMs = tryTimeoutMs(call, deadline - begun);
     if (given?.outcome instanceof ExchangeError) {
-      return this.#lost(node, given.outcome, timeoutMs);
+      return this.#lost(node, given.outcome, begun, timeoutMs);
     }
 
     try {
@@ -393,28 +404,57 @@ export class Transport {
         await node.admit(call, timeoutMs);
       }
 
-      const request = {
-        method: call.method,
-        path: node.address.prefix + call.path + queryText(call.query),
-        headers,
-        body: call.body ?? null,
-        isPoll: (call.waitMs ?? 0) > 0,
-        timeoutMs: tryTimeoutMs(call, deadline - performance.now()),
-        signal: call.signal,
-        onSent: call.onSent,
-        onSilence: this.#onSilence(node, call),
-      };
-      const answer = await (call.leases && call.signal
-        ? exchangePoll(node, request)
-        : exchange(node.pool, request));
+      const answer =
+        (await this.#onSocket(node, call, token, deadline)) ??
+        (await this.#overRest(node, call, token, deadline));
+      if (!('result' in answer)) {
+        return this.#classify(node, call, answer, performance.now() - begun);
+      }
 
-      node.noteAnswer(answer);
-      node.pool.noteAnswer?.(answer);
-      this.takesProcess ||= answer.header(takesProcessHeader.name) === takesProcessHeader.value;
-      return this.#classify(node, call, answer, performance.now() - begun);
+      this.#answered(node);
+      const { result: body, requestId } = answer;
+      return { status: 200, body, bytes: new Uint8Array(), sentAt: undefined, requestId };
     } catch (error) {
-      return this.#lost(node, error, timeoutMs);
+      return this.#lost(node, error, begun, timeoutMs);
     }
+  }
+
+  #onSocket(
+    node: Node,
+    { onSocket: call }: CarriedCall,
+    token: string | undefined,
+    deadline: number,
+  ) {
+    if (call === undefined || token === undefined) {
+      return undefined;
+    }
+
+    const begun = performance.now();
+    const timeoutMs = tryTimeoutMs(call, deadline - begun);
+    const onSilence = this.#onSilence(node, call);
+    return exchangeOnSocket(node.pool, { call, token, begun, timeoutMs, onSilence });
+  }
+
+  async #overRest(node: Node, call: RestCall, token: string | undefined, deadline: number) {
+    const request = {
+      method: call.method,
+      path: node.address.prefix + call.path + queryText(call.query),
+      headers: headersOf(call, token),
+      body: call.body ?? null,
+      isPoll: (call.waitMs ?? 0) > 0,
+      timeoutMs: tryTimeoutMs(call, deadline - performance.now()),
+      signal: call.signal,
+      onSent: call.onSent,
+      onSilence: this.#onSilence(node, call),
+    };
+    const answer = await (call.leases && call.signal
+      ? exchangePoll(node, request)
+      : exchange(node.pool, request));
+
+    node.noteAnswer(answer);
+    node.pool.noteAnswer?.(answer);
+    this.takesProcess ||= answer.header(takesProcessHeader.name) === takesProcessHeader.value;
+    return answer;
   }
 
   /**
@@ -441,6 +481,7 @@ export class Transport {
     const isResult = isSuccess(status, body, call);
     this.#hasMetNode ||= isResult || isProblem(body);
     if (isResult) {
+      this.wasServed = true;
       this.#answered(node);
       return { status, body, bytes, sentAt, requestId };
     }
@@ -464,7 +505,7 @@ export class Transport {
     return { error, rule };
   }
 
-  #lost(node: Node, cause: unknown, timeoutMs: number): Failure {
+  #lost(node: Node, cause: unknown, begun: number, timeoutMs: number): Failure {
     const lost =
       cause instanceof ExchangeError ? cause : new ExchangeError('failed', true, cause as Error);
     const options = { detail: `${node.route}: ${lost.message}`, cause };
@@ -484,7 +525,7 @@ export class Transport {
     }
     // The other connections may be as dead as this one, and each would cost another timeout.
     if (isConclusive && lost.reason !== 'failed') {
-      node.pool.renew?.();
+      node.pool.renew?.(begun);
     }
     return { error, rule: lostRule(lost.wasSent) };
   }

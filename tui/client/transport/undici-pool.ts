@@ -42,7 +42,7 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
             ...own,
             connect: connectorOf(path, connect, sockets),
           });
-    const rest = new RestPool(path, open, () => pool.renew());
+    const rest = new RestPool(path, open, () => pool.renew(performance.now()));
     rest.proxy = uri && new URL(uri).host;
     // undici goes on connecting after `destroy`. An address that drops packets would then keep the
     // process alive for seconds.

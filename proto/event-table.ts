@@ -103,6 +103,11 @@ export const eventTable = {
     level: 'info',
     text: 'Partitions that this node copied in full from other nodes, because it was too far behind: {partitions}.',
   },
+  node_overloaded: {
+    level: 'warn',
+    text: 'This node is overloaded, and refuses some sends. Acks and receives go on.',
+  },
+  overload_ended: { level: 'info', text: 'This node has time for all sends again.' },
   sends_refused: {
     level: 'error',
     text: 'Partitions that refuse sends: {partitions}. Too few of their copies answer. Messages in them can still be received.',
@@ -237,6 +242,7 @@ export type EventCode = keyof typeof eventTable;
 const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'node-down': ['node_joined', 'node_left', 'node_unregistered', 'node_down', 'node_back'],
   'a-node-keeps-pausing': ['node_paused'],
+  'a-node-is-overloaded': ['node_overloaded', 'overload_ended'],
   'a-node-is-cut-off': ['cut_off', 'cut_off_ended'],
   'a-link-is-broken': ['link_broken', 'link_works'],
   'zookeeper-is-unreachable': ['coordinator_away', 'coordinator_back'],

@@ -88,6 +88,7 @@ export class NodeRouter implements Router {
   readonly schedules: Router['schedules'];
   readonly overview: OverviewCalls;
   readonly memory: Router['memory'];
+  readonly lines: Router['lines'];
   readonly contact: Router['contact'];
   readonly quotas: UserQuotas;
   readonly examiner: Examiner;
@@ -99,6 +100,7 @@ export class NodeRouter implements Router {
   constructor(runtime: NodeRuntime, storageKind: string, webhookGuard?: AddressGuard) {
     this.#runtime = runtime;
     this.memory = runtime.memory;
+    this.lines = runtime.lines;
     this.contact = runtime.reach;
     this.#directory = new Directory(runtime);
     if (webhookGuard) {

@@ -5,6 +5,7 @@ import type { CancelResult } from '../../proto/http/jobs.ts';
 import type { UpdatePreview } from '../../proto/http/update-preview.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
+import type { CallLines } from '../runtime/call-line.ts';
 import type { Contact } from '../runtime/membership/reach.ts';
 import type { NodeMemory } from '../runtime/node-memory.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
@@ -50,6 +51,8 @@ export interface Router {
   readonly clients: ClientCalls;
   readonly overview: OverviewCalls;
   readonly memory: NodeMemory;
+  /** The lines in which sends and receives wait while the node is overloaded. */
+  readonly lines: CallLines;
   readonly contact: Contact;
   readonly quotas: QuotaCalls;
 

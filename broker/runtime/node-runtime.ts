@@ -9,6 +9,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
 import type { HistoryLimits } from '../core/log/history-span.ts';
 import { replicaSettings } from '../core/replica/replica-settings.ts';
+import { CallLines } from './call-line.ts';
 import { Definitions } from './catalog/definitions.ts';
 import { FeatureLevel } from './catalog/feature-level.ts';
 import { LostRights } from './catalog/lost-rights.ts';
@@ -90,6 +91,7 @@ export class NodeRuntime {
   readonly sharedCatalog: SharedCatalog = new SharedCatalog(this);
   readonly lostRights = new LostRights(this);
   readonly unusedTopics: UnusedTopics = new UnusedTopics(this);
+  readonly lines = new CallLines();
   readonly memory: NodeMemory = new NodeMemory(
     () => this.catalog.log.fold,
     (delayMs, callback) => this.after(delayMs, callback),
@@ -262,6 +264,7 @@ export class NodeRuntime {
     return {
       isCoordinatorReachable: this.membership.isReachable,
       isStoreAway: this.isStoreAway,
+      isOverloaded: this.lines.sends.hasJustRefused,
       isDiskFull: this.#spaceWatch.isFull,
       findLargestPart: () => largestPart(this.#hosted.data.map(({ log }) => log.fold)),
       freeBytes: this.freeBytes,

@@ -23,6 +23,7 @@ import {
 } from './outgoing-messages.ts';
 import { toRuns } from './packed-body.ts';
 import type { HttpEdge } from './request-handling.ts';
+import { sendInTurn } from './send-in-turn.ts';
 import { turnToBuild } from './unsent-answers.ts';
 
 interface CallWithBody<Body> {
@@ -78,7 +79,7 @@ export async function send(
 
   const context = { target, now: clock.now(), earliest: clock.earliest(), trace };
   const messages = toOutgoing(body.messages as readonly BodyMessage[], context);
-  const sent = await router.send(call.identity, messages, sender);
+  const sent = await sendInTurn(router, call.identity, messages, sender);
 
   const results = isPacked(body) ? toRuns(sent) : sent.map(toResultJson);
   const refusals = sent.filter((result) => 'error' in result);
@@ -138,7 +139,9 @@ export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<CallRe
   using poll = edge.waiting.open(identity, waitMs, call.pollId);
   call.onLeave = poll.leave;
   const request = { max, waitMs, leaseMs, consumer, process, readyOnly, outlivesNode: true };
-  const deliveries = await source.receive(request, poll.signal, call.room);
+  const deliveries = await edge.router.lines.receives.run(identity.user, () =>
+    source.receive(request, poll.signal, call.room),
+  );
   call.onLeave = deliveries.length === 0 ? undefined : releaser(source, deliveries);
 
   const turn = turnToBuild(call.room);

@@ -62,12 +62,8 @@ const receiveMessage: Operation = async (call) => {
     outlivesNode: true,
     ignoresMaxAttempts,
   };
-  const deliveries = await groupsOf(call).receive(
-    identity,
-    queue.name,
-    request,
-    waiting.signal,
-    call.room,
+  const deliveries = await call.router.lines.receives.run(identity.user, () =>
+    groupsOf(call).receive(identity, queue.name, request, waiting.signal, call.room),
   );
   if (deliveries.length === 0) {
     return {};

@@ -353,6 +353,8 @@ function leadersOf(records: Records): Map<number, string> {
 export interface OwnState {
   readonly isCoordinatorReachable: boolean;
   readonly isStoreAway: boolean;
+  /** Whether the node has just refused sends, because it had no time for them. */
+  readonly isOverloaded?: boolean;
   /** The disk is too full for new messages. */
   readonly isDiskFull: boolean;
   /**
@@ -387,6 +389,7 @@ export function warningsOf(state: OwnState): string[] {
     ...(isCoordinatorReachable ? [] : [eventText('coordinator_away', {})]),
     ...(isDiskFull ? [eventText('disk_full', { freeMiB: toMiB(freeBytes) })] : []),
     ...(clockAheadMs ? [eventText('clock_off', { gap: formatClockGap(clockAheadMs) })] : []),
+    ...(state.isOverloaded ? [eventText('node_overloaded', {})] : []),
     ...(refusing > 0 ? [eventText('sends_refused', { partitions: refusing })] : []),
   ];
 }
@@ -400,6 +403,7 @@ class OwnWatch {
   readonly #store = new Condition(0);
   readonly #disk = new Condition(0);
   readonly #clock = new Condition(0);
+  readonly #overload = new Condition(0);
   /**
    * A debounced flag for "sends are refused". The delay keeps an ordinary election from being
    * reported.
@@ -459,7 +463,12 @@ class OwnWatch {
     events.note('copies_fetched', { partitions });
   }
 
-  #lookAtSends({ refusing, isLeader }: OwnState, now: number): void {
+  #lookAtSends({ refusing, isLeader, isOverloaded = false }: OwnState, now: number): void {
+    const overload = this.#overload.look(isOverloaded, now);
+    if (overload !== undefined) {
+      this.#events.note(overload === 'began' ? 'node_overloaded' : 'overload_ended', {});
+    }
+
     const sends = this.#refusing.look(refusing > 0, now);
     if (sends === 'began') {
       this.#events.note('sends_refused', { partitions: refusing });

@@ -1,0 +1,74 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { CallLine } from './call-line.ts';
+
+/** A line whose calls take 1 ms each, and may wait for 100 ms. */
+function openLine() {
+  let now = 0;
+  const planned: (() => void)[] = [];
+  const line = new CallLine(100, { now: () => now, afterInput: (next) => planned.push(next) });
+  let started = '';
+
+  const call = (user: string, name = user, memory?: Disposable) => {
+    const work = async () => {
+      now += 1;
+      started += name;
+      return name;
+    };
+    return line.run(user, work, memory);
+  };
+  /** Ends a turn after other work. Returns all calls that have started so far. */
+  const turn = (otherWorkMs = 0) => {
+    now += otherWorkMs;
+    planned.shift()?.();
+    return started;
+  };
+  return { line, call, turn, started: () => started };
+}
+
+test('calls start at once until their time is used up, and the rest follow in order, turn by turn', async () => {
+  const { line, call, turn, started } = openLine();
+  const results = [...'1234567'].map((name) => call('ana', name));
+  assert.equal([started(), turn(), turn(), turn()], ['12', '1234', '123456', '1234567']);
+  assert.equal(await Promise.all(results), [...'1234567']);
+  assert.not(line.isPaused);
+});
+
+test('much other work does not starve the calls', () => {
+  const { call, turn } = openLine();
+  Array.from({ length: 50 }, () => call('a'));
+  assert.is(turn(100).length, 2 + 10);
+});
+
+test("one user's flood does not hold up another user", () => {
+  const { call, turn } = openLine();
+  Array.from({ length: 50 }, () => call('a'));
+  void call('b');
+  assert.is(turn(), 'aaab');
+});
+
+test('a call that waits too long never starts, is refused with a time to retry, and frees its memory', async () => {
+  const { line, call, turn } = openLine();
+  let freed = 0;
+  void call('a');
+  void call('a');
+  const late = call('a', 'late', { [Symbol.dispose]: () => void freed++ }).catch((error) => error);
+  assert.equal([turn(101), freed, line.hasJustRefused], ['aa', 1, true]);
+
+  const { code, retryAfterMs } = await late;
+  assert.equal([code, retryAfterMs, await call('a')], ['too_many_requests', 1_000, 'a']);
+  turn(15_000);
+  assert.not(line.hasJustRefused);
+});
+
+test('a waiting call that throws fails alone', async () => {
+  const { line, call, turn } = openLine();
+  void call('a');
+  void call('a');
+  const failing = line.run('a', () => JSON.parse('{')).catch(({ name }) => name);
+  const next = call('a');
+  turn();
+  assert.equal([await failing, await next], ['SyntaxError', 'a']);
+});
+
+test.run();

@@ -1,0 +1,163 @@
+// How a node stays useful when clients ask for more than it can do.
+//
+// The problem. Node.js reads every socket that has input, before it does anything else. Under a
+// flood, one turn of the event loop then lasts seconds. Each ack and each heartbeat waits for a
+// turn, and only one new connection is accepted in each. So workers slow down, clients take the
+// node for dead, and their retries add to the flood.
+//
+// A limit of calls per second would not help, because the right number depends on the machine and
+// on the messages. So the calls that begin new work get a share of each turn instead. When they
+// have used it up, further ones wait in line, while the node takes acks and finishes what it has
+// accepted. Each kind of call has a line, and the users in a line take turns.
+//
+// The wait is often cure enough: the SDK's next batch grows meanwhile, and a large batch costs
+// little more than a small one. A send that has waited too long is refused, well before its client
+// would give up.
+import { setImmediate } from 'node:timers';
+import { limits } from '../../proto/limits.ts';
+import { BrokerError } from '../core/broker-error.ts';
+
+/** The time that the calls of a line may always take in one turn of the event loop. */
+const sliceMsMin = 2;
+/**
+ * In a long turn, they may take this share of the time that all other work took. It is small,
+ * because reading, committing and answering the calls count as other work.
+ */
+const share = 0.1;
+/** The node counts as overloaded for this long after a refusal. */
+const overloadedMs = 15_000;
+
+interface WaitingCall {
+  readonly since: number;
+  readonly memory: Disposable | undefined;
+  start(): void;
+  refuse(error: BrokerError): void;
+}
+
+interface EventLoop {
+  /** A monotonic clock, in ms. */
+  now(): number;
+  /** Calls back when the event loop has read its input. */
+  afterInput(callback: () => void): void;
+}
+
+/** The real event loop, even if a test in this process replaces the timers later. */
+const realLoop: EventLoop = { now: performance.now.bind(performance), afterInput: setImmediate };
+
+/** The lines of a node. All its listeners share them. */
+export class CallLines {
+  readonly sends = new CallLine(limits.sendWaitMsMax);
+  readonly receives = new CallLine(Number.POSITIVE_INFINITY);
+}
+
+/** The calls of one kind that wait for the node's time. */
+export class CallLine {
+  readonly #waitMsMax: number;
+  readonly #loop: EventLoop;
+  /** The calls of each user, oldest first. The first user is next. */
+  readonly #waiting = new Map<string, Set<WaitingCall>>();
+  #leftMs = sliceMsMin;
+  /** When the calls had used up their time. Undefined while they have some. */
+  #pausedAt: number | undefined;
+  #refusedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(waitMsMax: number, loop = realLoop) {
+    this.#waitMsMax = waitMsMax;
+    this.#loop = loop;
+  }
+
+  /** Whether a new call would have to wait. */
+  get isPaused(): boolean {
+    return this.#pausedAt !== undefined;
+  }
+
+  get hasJustRefused(): boolean {
+    return this.#loop.now() - this.#refusedAt < overloadedMs;
+  }
+
+  /**
+   * Runs `call`, now or when it is the user's turn. Rejects with `too_many_requests` if the turn
+   * does not come in time. `memory` is disposed of when a wait ends.
+   */
+  run<T>(user: string, call: () => Promise<T>, memory?: Disposable): Promise<T> {
+    if (!this.isPaused) {
+      return this.#timed(call);
+    }
+
+    return new Promise((resolve, refuse) => {
+      const start = () => resolve(this.#timed(call));
+      const calls = this.#waiting.get(user) ?? new Set();
+      calls.add({ since: this.#loop.now(), memory, start, refuse });
+      this.#waiting.set(user, calls);
+    });
+  }
+
+  /** Starts a call, and counts the time until it first waits. */
+  #timed<T>(call: () => Promise<T>): Promise<T> {
+    const begun = this.#loop.now();
+    try {
+      return call();
+    } catch (error) {
+      return Promise.reject(error);
+    } finally {
+      this.#spendSince(begun);
+    }
+  }
+
+  #spendSince(begun: number): void {
+    const now = this.#loop.now();
+    this.#leftMs -= now - begun;
+    if (this.#leftMs <= 0) {
+      this.#pausedAt = now;
+      this.#loop.afterInput(this.#resume);
+    }
+  }
+
+  readonly #resume = (): void => {
+    const now = this.#loop.now();
+    this.#leftMs = Math.max(sliceMsMin, share * (now - this.#pausedAt!));
+    this.#pausedAt = undefined;
+    this.#refuseOverdue(now);
+
+    // A user who is set again goes to the end of the map, and the loop reaches that too.
+    for (const [user, calls] of this.#waiting) {
+      if (this.isPaused) {
+        return;
+      }
+
+      const [oldest] = calls;
+      this.#waiting.delete(user);
+      if (oldest !== undefined) {
+        this.#waiting.set(user, calls);
+        leave(calls, oldest);
+        oldest.start();
+      }
+    }
+  };
+
+  #refuseOverdue(now: number): void {
+    let error: BrokerError | undefined;
+    for (const calls of this.#waiting.values()) {
+      for (const call of calls) {
+        if (now - call.since <= this.#waitMsMax) {
+          break;
+        }
+
+        this.#refusedAt = now;
+        error ??= overloaded();
+        leave(calls, call);
+        call.refuse(error);
+      }
+    }
+  }
+}
+
+function leave(calls: Set<WaitingCall>, call: WaitingCall): void {
+  calls.delete(call);
+  call.memory?.[Symbol.dispose]();
+}
+
+function overloaded(): BrokerError {
+  const detail = 'The node is overloaded. Send less, send in batches, or give the node more CPU.';
+  return new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
+}

@@ -410,6 +410,24 @@ test('while answers are slow, a send waits 4 ms for its request, and eight reque
     }
   }));
 
+test('a few sends wait for the open request when answers have become much slower than they can be', () =>
+  withClock(async (pass) => {
+    const rig = new Rig();
+    for (const answerMs of [10, 200]) {
+      void rig.send('a', 'answered');
+      const request = await rig.next();
+      await pass(answerMs);
+      request.answer();
+      await rig.made();
+    }
+
+    void rig.send('a', 'open');
+    await rig.next();
+    void rig.send('a', 'waits');
+    await pass(100);
+    assert.equal(await rig.made(), []);
+  }));
+
 test('a few sends wait behind a request that takes far longer than the last one', () =>
   withClock(async (pass) => {
     for (const [answerMs, stalledMs] of [

@@ -46,7 +46,8 @@ async function countSharing(target: Target, searches: readonly string[]): Promis
 
 /** Whether a partition has ready or postponed matches, or too many messages to tell. */
 async function mayHaveMatches(port: PartitionPort, group: number, searches: readonly string[]) {
-  for (const state of ['postponed', 'ready'] as const) {
+  // In the other order, a match that a rule postpones between the two queries would be missed.
+  for (const state of ['ready', 'postponed'] as const) {
     for (const search of searches) {
       const query = { type: 'matches', group, state, search, from: 0 } as const;
       const page = await port.query({ ...query, until: firstMatches });

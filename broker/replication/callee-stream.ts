@@ -12,7 +12,7 @@ export interface CalleeOwner {
   answer(request: Uint8Array, controller: AbortController): Promise<Uint8Array>;
 }
 
-/** The callee's side of a call stream (docs/internals/replication.md, rule 64). */
+/** The callee's side of a call stream (docs/internals/replication.md, rule 63). */
 export class CalleeStream {
   readonly #stream: Readable & Writable;
   readonly #owner: CalleeOwner;

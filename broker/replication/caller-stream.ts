@@ -34,7 +34,7 @@ interface Waiter {
   stopTimer(): void;
 }
 
-/** The caller's side of a call stream (docs/internals/replication.md, rule 64). */
+/** The caller's side of a call stream (docs/internals/replication.md, rule 63). */
 export class CallerStream {
   readonly #node: string;
   readonly #after: After;

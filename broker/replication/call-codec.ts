@@ -441,6 +441,7 @@ const isWorker = having({
 const isWatchRequest = having({
   serial: isNatural,
   follows: isNatural,
+  declined: listOf(isNatural),
   groups: listOf(
     having({ group: isNatural, partitions: listOf(isNatural), workers: listOf(isWorker) }),
   ),

@@ -301,6 +301,7 @@ export const peerCall = fc.oneof(
     request: record({
       serial: natural,
       follows: natural,
+      declined: fc.array(natural),
       groups: fc.array(
         record({
           group: natural,

@@ -41,10 +41,17 @@ interface Watcher {
   wake: (() => void) | undefined;
 }
 
+/** The time in which only the nodes whose turn it is know of a backlog. */
+interface HeadStart {
+  /** Notifies the other nodes now, unless they were notified before. */
+  end(): void;
+  stopTimer(): void;
+}
+
 interface Subscription {
   readonly watchers: Map<Watcher, WatchedGroup>;
-  /** The partitions whose backlog is announced, each with a function that stops its timer. */
-  readonly announced: Map<number, () => void>;
+  /** The partitions whose backlog is announced. */
+  readonly announced: Map<number, HeadStart>;
   /** The position of the next worker in the round robin over all nodes. */
   turn: number;
 }
@@ -84,6 +91,13 @@ export class BacklogNotices implements Watchers {
       this.#watch(watcher, watched);
     }
 
+    // A worker whose polls go to changing nodes is still listed at those that it has left.
+    for (const group of request.declined) {
+      for (const headStart of this.#subscriptions.get(group)?.announced.values() ?? []) {
+        headStart.end();
+      }
+    }
+
     if (!watcher.hasNews && !signal.aborted) {
       const { promise, resolve } = Promise.withResolvers<unknown>();
       watcher.wake = () => resolve(undefined);
@@ -105,7 +119,7 @@ export class BacklogNotices implements Watchers {
     const backlog = this.#leaderOf(partition)?.backlogOf(group) ?? unknownBacklog;
     if (backlog === 0 || backlog === unknownBacklog) {
       const announced = this.#subscriptions.get(group)?.announced;
-      announced?.get(partition)?.();
+      announced?.get(partition)?.stopTimer();
       announced?.delete(partition);
     }
     return backlog;
@@ -245,12 +259,12 @@ export class BacklogNotices implements Watchers {
 
     const others = [...subscription.watchers.keys()].filter((watcher) => !first.has(watcher));
     const notifyOthers = () => {
-      for (const watcher of others) {
+      for (const watcher of others.splice(0)) {
         this.#notify(watcher, group, partition);
       }
     };
     const stopTimer = others.length > 0 ? this.#node.after(headStartMs, notifyOthers) : () => {};
-    subscription.announced.set(partition, stopTimer);
+    subscription.announced.set(partition, { end: notifyOthers, stopTimer });
   }
 
   /** Chooses the nodes of the next `count` workers. In a race, the leader's own would always win. */

@@ -200,6 +200,7 @@ export class BacklogWatch {
         membership.calls.ask(leader, { type: 'watch', request }, signal) as Promise<WatchAnswer>,
       groups: () => this.#lines.keys(),
       describe: (group) => this.#describe(group),
+      isAwaited: (group) => this.#lines.get(group)?.hasReceives === true,
       heard: (notices) => this.#heard(notices),
     });
     this.#links.set(leader, link);

@@ -46,6 +46,10 @@ export class WaitingLine {
     this.usedAt = this.createdAt;
   }
 
+  get hasReceives(): boolean {
+    return this.#size > 0;
+  }
+
   get workers(): WorkerIdentity[] {
     return [...this.#kinds.values()].flatMap((line) => Array.from(line, ({ worker }) => worker));
   }

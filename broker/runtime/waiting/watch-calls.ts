@@ -24,6 +24,8 @@ export interface WatchRequest {
   readonly follows: number;
   /** The subscriptions that have changed since that call. */
   readonly groups: readonly WatchedGroup[];
+  /** The subscriptions whose notices in that call's answer found no waiting receive. */
+  readonly declined: readonly number[];
 }
 
 /** The news that a subscription has messages in a partition. */

@@ -17,6 +17,8 @@ export interface LinkOwner {
   ask(request: WatchRequest, signal: AbortSignal): Promise<WatchAnswer>;
   groups(): Iterable<number>;
   describe(group: number): WatchedGroup;
+  /** Whether a receive waits for the subscription at this node. */
+  isAwaited(group: number): boolean;
   /** Called after each answer, and when the watch could not be started. */
   heard(notices: readonly Notice[]): void;
 }
@@ -28,6 +30,7 @@ export class WatchLink {
   readonly #changed = new Set<number>();
   /** The partitions for which the node sends notices. Undefined until the first call ends. */
   #led: readonly number[] | undefined;
+  #declined: number[] = [];
   #withdrawal = new AbortController();
   readonly #closing = new AbortController();
 
@@ -68,6 +71,8 @@ export class WatchLink {
       if (answer !== undefined) {
         follows = serial;
         this.#led = answer.led;
+        const noticed = answer.notices.map(({ group }) => group);
+        this.#declined = noticed.filter((group) => !owner.isAwaited(group));
         owner.heard(answer.notices);
       } else if (follows !== 0) {
         follows = 0; // Notices may be lost, and a new watch gets them all.
@@ -85,9 +90,10 @@ export class WatchLink {
     const ids = follows === 0 ? owner.groups() : this.#changed;
     const groups = Array.from(ids, (group) => owner.describe(group));
     this.#changed.clear();
+    const declined = this.#declined.splice(0);
 
     this.#withdrawal = new AbortController();
-    const asked = owner.ask({ serial, follows, groups }, this.#withdrawal.signal);
+    const asked = owner.ask({ serial, follows, groups, declined }, this.#withdrawal.signal);
     return withinTime(owner.after, timeoutMs, asked, this.#closing.signal).catch(() => undefined);
   }
 }

@@ -186,16 +186,21 @@ scenario('a notice that overtakes an older answer stays valid', async (cluster) 
 });
 
 scenario(
-  'a message goes to another node if the worker whose turn it is has left',
+  'a message goes to another node at once if the worker whose turn it is has left',
   async (cluster) => {
     const [stays, leaves] = cluster.followers;
     cluster.work(stays);
     await cluster.wait('an empty answer', cluster.receive(leaves, { waitMs: settleMs }));
 
+    const tookMs: number[] = [];
+    const runtime = cluster.nodes.get(stays)!.runtime!;
     for (const count of [1, 2]) {
       await cluster.publish('n1', 'one');
+      const begun = runtime.steadyNow;
       await cluster.expectDone(count);
+      tookMs.push(runtime.steadyNow - begun);
     }
+    assert.ok(Math.abs(tookMs[0]! - tookMs[1]!) < 15, String(tookMs));
   },
 );
 

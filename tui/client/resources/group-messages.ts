@@ -65,6 +65,8 @@ interface IdSelection {
  */
 export const releaseTimeoutMs = 2_000;
 
+const placesMax = 10_000;
+
 type SettleOptions = OwnCallOptions & Pick<RestCall, 'onSent'>;
 
 const receiveUsage: Usage<OwnCallOptions> = {
@@ -101,6 +103,11 @@ export class GroupMessages {
   /** Calls that count, delete and postpone the matches of a search. */
   readonly matches: GroupMatches;
   readonly #calls: AuthorizedCalls;
+  /**
+   * The partition of each subscription's last message. A subscription may have many leaders, but
+   * that one gets the ack, and most likely has the next message.
+   */
+  #lastPlaces = new Map<string, { readonly partition: number }>();
   readonly #paths: GroupPaths;
   #isOfWorker = false;
 
@@ -117,6 +124,7 @@ export class GroupMessages {
   static ofWorker(messages: GroupMessages): GroupMessages {
     const own = new GroupMessages(messages.#calls, messages.#paths);
     own.#isOfWorker = true;
+    own.#lastPlaces = messages.#lastPlaces;
     return own;
   }
 
@@ -168,6 +176,7 @@ export class GroupMessages {
   ) {
     const { body, repeated } = await this.#carry(kind, group, request, options, request.waitMs);
     const { messages } = body as Deliveries;
+    this.#notePlace(group, messages[0]?.id);
     if (!options.signal?.aborted) {
       return { messages, repeated };
     }
@@ -395,6 +404,16 @@ export class GroupMessages {
     };
   }
 
+  #notePlace(group: string, messageId: string | undefined): void {
+    if (messageId === undefined || this.#paths === queuePaths) {
+      return;
+    }
+    if (this.#lastPlaces.size >= placesMax) {
+      this.#lastPlaces.clear();
+    }
+    this.#lastPlaces.set(group, { partition: Number.parseInt(messageId, 10) });
+  }
+
   #carry(
     kind: MessageCall['kind'],
     name: string,
@@ -405,8 +424,7 @@ export class GroupMessages {
     const { signal, timeoutMs, requestId, onSent } = options;
     const group =
       this.#paths === queuePaths ? { queue: String(name) } : { subscription: String(name) };
-    // A subscription has no one leader, because its partitions depend on its topics.
-    const place = group.queue === undefined ? undefined : group;
+    const place = group.queue === undefined ? this.#lastPlaces.get(name) : group;
     const repeatable = kind === 'settle' ? true : 'once';
     const body = encodeJson(request);
     const isOfWorker = this.#isOfWorker;

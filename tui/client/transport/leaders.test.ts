@@ -38,7 +38,21 @@ test('calls on a queue go to the leader of its partition', () =>
     }
   }));
 
-test('a subscription, and a partition that nobody is known to lead, are asked for in turn', () =>
+test('calls on a subscription go to the leader of its last message', () => {
+  const deliver = () => ({ body: { messages: [{ id: `${other}-7` }], results: [] } });
+  return withCluster(3, deliver, async (rig) => {
+    rig.nodes[1]!.leads = [other];
+    const { messages } = (await connected(rig)).subscriptions;
+    for (let n = 0; n < 6; n++) {
+      await messages.receive('jobs', { waitMs: 0 });
+      await messages.settle('jobs', {});
+    }
+    assert.equal(countsOf(rig, subscriptionPaths.settle('jobs')), [0, 6, 0]);
+    assert.ok(countsOf(rig, subscriptionPaths.receive('jobs'))[1]! >= 5);
+  });
+});
+
+test('a subscription without messages, and a partition that nobody is known to lead, are asked for in turn', () =>
   withCluster(3, serve, async (rig) => {
     rig.nodes[2]!.leads = [partition];
     const client = await connected(rig);

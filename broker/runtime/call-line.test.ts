@@ -2,28 +2,36 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CallLine } from './call-line.ts';
 
-/** A line whose calls take 1 ms each, and may wait for 100 ms. */
-function openLine() {
+/** A line whose calls take `callMs` each, and may wait for 100 times as long. */
+function openLine(callMs = 1) {
   let now = 0;
+  let idle = 0;
+  const workers = { isActive: false };
   const planned: (() => void)[] = [];
-  const line = new CallLine(100, { now: () => now, afterInput: (next) => planned.push(next) });
+  const line = new CallLine(100 * callMs, workers, {
+    now: () => now,
+    afterInput: (next) => planned.push(next),
+    afterRest: (next) => planned.push(next),
+    idleMs: () => idle,
+  });
   let started = '';
 
   const call = (user: string, name = user, memory?: Disposable) => {
     const work = async () => {
-      now += 1;
+      now += callMs;
       started += name;
       return name;
     };
     return line.run(user, work, memory);
   };
   /** Ends a turn after other work. Returns all calls that have started so far. */
-  const turn = (otherWorkMs = 0) => {
-    now += otherWorkMs;
+  const turn = (otherWorkMs = 0, idleMs = 0) => {
+    now += otherWorkMs + idleMs;
+    idle += idleMs;
     planned.shift()?.();
     return started;
   };
-  return { line, call, turn, started: () => started };
+  return { workers, line, call, turn, started: () => started };
 }
 
 test('calls start at once until their time is used up, and the rest follow in order, turn by turn', async () => {
@@ -32,6 +40,17 @@ test('calls start at once until their time is used up, and the rest follow in or
   assert.equal([started(), turn(), turn(), turn()], ['12', '1234', '123456', '1234567']);
   assert.equal(await Promise.all(results), [...'1234567']);
   assert.not(line.isPaused);
+});
+
+test('late large calls wait for other work or idle time to pay their debt, but only while workers receive', () => {
+  const { workers, call, turn } = openLine(20);
+  Array.from({ length: 9 }, () => call('a'));
+  workers.isActive = true;
+  assert.equal([turn(100), turn(100)], ['a', 'aa']);
+  assert.equal([turn(0, 10), turn(0, 10)], ['aa', 'aaa']);
+
+  workers.isActive = false;
+  assert.equal([turn(), turn()], ['aaaa', 'aaaaa']);
 });
 
 test('much other work does not starve the calls', () => {

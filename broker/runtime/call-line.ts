@@ -11,9 +11,12 @@
 // accepted. Each kind of call has a line, and the users in a line take turns.
 //
 // The wait is often cure enough: the SDK's next batch grows meanwhile, and a large batch costs
-// little more than a small one. A send that has waited too long is refused, well before its client
-// would give up.
-import { setImmediate } from 'node:timers';
+// little more than a small one. But one large batch in each turn could still crowd out the workers.
+// So while sends are late and workers receive, a send that has overdrawn the time leaves a debt. The
+// next one waits until other work or idle time has paid it. A send that has waited too long is
+// refused, well before its client would give up.
+import { performance } from 'node:perf_hooks';
+import { setImmediate, setTimeout } from 'node:timers';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 
@@ -24,6 +27,12 @@ const sliceMsMin = 2;
  * because reading, committing and answering the calls count as other work.
  */
 const share = 0.1;
+/** Calls are late once the oldest has waited this long. A shorter wait is only a burst. */
+const lateMs = 50;
+/** The largest debt, so that one frozen moment does not stop the sends for seconds. */
+const debtMsMax = 100;
+/** A line counts as active for this long after a call. */
+const activeMs = 500;
 /** The node counts as overloaded for this long after a refusal. */
 const overloadedMs = 15_000;
 
@@ -39,29 +48,43 @@ interface EventLoop {
   now(): number;
   /** Calls back when the event loop has read its input. */
   afterInput(callback: () => void): void;
+  /** Calls back a little later, so that the event loop may be idle meanwhile. */
+  afterRest(callback: () => void): void;
+  /** The total time in which the event loop had nothing to do, in ms. */
+  idleMs(): number;
 }
 
 /** The real event loop, even if a test in this process replaces the timers later. */
-const realLoop: EventLoop = { now: performance.now.bind(performance), afterInput: setImmediate };
+const realLoop: EventLoop = {
+  now: performance.now.bind(performance),
+  afterInput: setImmediate,
+  afterRest: (callback) => setTimeout(callback, 1),
+  idleMs: () => performance.nodeTiming.idleTime,
+};
 
 /** The lines of a node. All its listeners share them. */
 export class CallLines {
-  readonly sends = new CallLine(limits.sendWaitMsMax);
   readonly receives = new CallLine(Number.POSITIVE_INFINITY);
+  readonly sends = new CallLine(limits.sendWaitMsMax, this.receives);
 }
 
 /** The calls of one kind that wait for the node's time. */
 export class CallLine {
   readonly #waitMsMax: number;
+  readonly #preferred: Pick<CallLine, 'isActive'> | undefined;
   readonly #loop: EventLoop;
   /** The calls of each user, oldest first. The first user is next. */
   readonly #waiting = new Map<string, Set<WaitingCall>>();
   #leftMs = sliceMsMin;
   /** When the calls had used up their time. Undefined while they have some. */
   #pausedAt: number | undefined;
+  #idleMsAtPause = 0;
+  #ranAt = Number.NEGATIVE_INFINITY;
   #refusedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(waitMsMax: number, loop = realLoop) {
+  /** Late calls give way to the line `preferred`. */
+  constructor(waitMsMax: number, preferred?: Pick<CallLine, 'isActive'>, loop = realLoop) {
+    this.#preferred = preferred;
     this.#waitMsMax = waitMsMax;
     this.#loop = loop;
   }
@@ -69,6 +92,10 @@ export class CallLine {
   /** Whether a new call would have to wait. */
   get isPaused(): boolean {
     return this.#pausedAt !== undefined;
+  }
+
+  get isActive(): boolean {
+    return this.#loop.now() - this.#ranAt < activeMs;
   }
 
   get hasJustRefused(): boolean {
@@ -106,19 +133,42 @@ export class CallLine {
 
   #spendSince(begun: number): void {
     const now = this.#loop.now();
-    this.#leftMs -= now - begun;
+    this.#ranAt = now;
+    this.#leftMs = Math.max(this.#leftMs - (now - begun), -debtMsMax);
     if (this.#leftMs <= 0) {
-      this.#pausedAt = now;
+      this.#pause(now);
       this.#loop.afterInput(this.#resume);
     }
   }
 
+  #pause(now: number): void {
+    this.#pausedAt = now;
+    this.#idleMsAtPause = this.#loop.idleMs();
+  }
+
   readonly #resume = (): void => {
     const now = this.#loop.now();
-    this.#leftMs = Math.max(sliceMsMin, share * (now - this.#pausedAt!));
-    this.#pausedAt = undefined;
     this.#refuseOverdue(now);
 
+    const idleMs = this.#loop.idleMs() - this.#idleMsAtPause;
+    const earnedMs = idleMs + share * (now - this.#pausedAt! - idleMs);
+    const givesWay = this.#preferred?.isActive && this.#hasLateCall(now);
+    this.#leftMs = givesWay ? this.#leftMs + earnedMs : Math.max(sliceMsMin, earnedMs);
+
+    if (this.#leftMs > 0) {
+      this.#pausedAt = undefined;
+      this.#startWaiting();
+    } else {
+      this.#pause(now);
+      this.#loop.afterRest(this.#resume);
+    }
+  };
+
+  #hasLateCall(now: number): boolean {
+    return [...this.#waiting.values()].some(([oldest]) => oldest && now - oldest.since > lateMs);
+  }
+
+  #startWaiting(): void {
     // A user who is set again goes to the end of the map, and the loop reaches that too.
     for (const [user, calls] of this.#waiting) {
       if (this.isPaused) {
@@ -133,7 +183,7 @@ export class CallLine {
         oldest.start();
       }
     }
-  };
+  }
 
   #refuseOverdue(now: number): void {
     let error: BrokerError | undefined;

@@ -7,6 +7,12 @@ import { after, onAbort } from './timers.ts';
 export interface HttpRequest extends PoolRequest {
   /** How long the answer may take, in ms. The timer keeps the process alive. */
   readonly timeoutMs?: number;
+  /**
+   * The end of the whole call, in `performance.now()` ms. Until then, the wait for a connection does
+   * not count towards `timeoutMs`. Otherwise each request of a long line would time out just after
+   * it was sent.
+   */
+  readonly deadline?: number;
   readonly signal: Signal | undefined;
   /** Called when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
@@ -70,7 +76,8 @@ class Exchange implements Dispatcher.DispatchHandler {
   readonly #onSent: HttpRequest['onSent'];
   readonly #resolve: (answer: HttpAnswer) => void;
   readonly #reject: (error: ExchangeError) => void;
-  readonly #cancelTimeout: (() => void) | undefined;
+  readonly #times: { timeoutMs: number | undefined; deadline: number | undefined };
+  #cancelTimeout: (() => void) | undefined;
   readonly #stopWatching: (() => void) | undefined;
   readonly #chunks: Uint8Array[] = [];
   #controller: Dispatcher.DispatchController | undefined;
@@ -80,7 +87,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   onEnd: (() => void) | undefined;
 
   constructor(
-    { signal, timeoutMs, onSent, onSilence }: HttpRequest,
+    { signal, timeoutMs, deadline, onSent, onSilence }: HttpRequest,
     resolve: (answer: HttpAnswer) => void,
     reject: (error: ExchangeError) => void,
   ) {
@@ -88,14 +95,30 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#onSent = onSent;
     this.#resolve = resolve;
     this.#reject = reject;
+    this.#times = { timeoutMs, deadline };
 
     if (timeoutMs !== undefined) {
-      this.#cancelTimeout = after(timeoutMs, () => this.#giveUp('timed out'));
+      this.#timeOutIn(timeoutMs);
     }
     this.#stopWatching = onSilence?.(() => this.#giveUp('does not answer'));
     if (signal?.aborted) {
       this.#giveUp('aborted');
     }
+  }
+
+  onWait(): () => void {
+    const { timeoutMs, deadline } = this.#times;
+    if (timeoutMs === undefined || deadline === undefined) {
+      return () => {};
+    }
+
+    this.#timeOutIn(deadline - performance.now());
+    return () => this.#timeOutIn(Math.min(timeoutMs, deadline - performance.now()));
+  }
+
+  #timeOutIn(ms: number): void {
+    this.#cancelTimeout?.();
+    this.#cancelTimeout = after(ms, () => this.#giveUp('timed out'));
   }
 
   readonly #onAbort = (): void => {

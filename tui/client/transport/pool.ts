@@ -54,6 +54,8 @@ export interface ResponseHandler {
   onResponseData(request: Abortable, chunk: Uint8Array): void;
   onResponseEnd(request: Abortable): void;
   onResponseError(request: Abortable, error: Error): void;
+  /** Called when the request must wait for a connection. The result is called when it has one. */
+  onWait?(): () => void;
   /** A callback that a pool may set. It is called when the request has ended in any way. */
   onEnd?: (() => void) | undefined;
 }

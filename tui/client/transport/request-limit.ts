@@ -1,3 +1,4 @@
+import type { ResponseHandler } from './pool.ts';
 import { soon } from './timers.ts';
 
 /** A limit of open requests, and so of their connections. Further requests wait in their order. */
@@ -11,15 +12,21 @@ export class RequestLimit {
   }
 
   /** Calls `start` when the request may open, unless it has ended before. Sets `request.onEnd`. */
-  add(request: { onEnd?: (() => void) | undefined }, start: () => void): void {
-    request.onEnd = () => this.#waiting.delete(start) || this.#end();
-
+  add(request: ResponseHandler, start: () => void): void {
     if (this.open < this.#max) {
+      request.onEnd = () => this.#end();
       this.open += 1;
       start();
-    } else {
-      this.#waiting.add(start);
+      return;
     }
+
+    const endWait = request.onWait?.();
+    const startLater = () => {
+      endWait?.();
+      start();
+    };
+    request.onEnd = () => this.#waiting.delete(startLater) || this.#end();
+    this.#waiting.add(startLater);
   }
 
   #end(): void {

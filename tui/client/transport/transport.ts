@@ -443,6 +443,7 @@ export class Transport {
       body: call.body ?? null,
       isPoll: (call.waitMs ?? 0) > 0,
       timeoutMs: tryTimeoutMs(call, deadline - performance.now()),
+      deadline,
       signal: call.signal,
       onSent: call.onSent,
       onSilence: this.#onSilence(node, call),

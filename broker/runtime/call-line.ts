@@ -12,9 +12,9 @@
 //
 // The wait is often cure enough: the SDK's next batch grows meanwhile, and a large batch costs
 // little more than a small one. But one large batch in each turn could still crowd out the workers.
-// So while sends are late and workers receive, a send that has overdrawn the time leaves a debt. The
-// next one waits until other work or idle time has paid it. A send that has waited too long is
-// refused, well before its client would give up.
+// Extra time that a send takes therefore counts as a debt, while sends are late and workers receive.
+// The next send waits until other work or idle time has paid that debt. A send that has waited too
+// long is refused, well before its client would give up.
 import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout } from 'node:timers';
 import { limits } from '../../proto/limits.ts';

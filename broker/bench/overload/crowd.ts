@@ -9,7 +9,7 @@ import { throttleAll } from './throttle.ts';
 export interface CrowdFigures {
   /** The time from the workers' start until a message had reached them all. */
   readonly startSeconds: number | undefined;
-  /** The same from the moment at which the restarted node listened. */
+  /** The time from the end of the node's restart until a message had reached all workers. */
   readonly restartSeconds: number | undefined;
   /** The workers that ended with an error. */
   readonly endedWorkers: number;

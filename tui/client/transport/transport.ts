@@ -53,7 +53,7 @@ export interface NodeWatcher {
 }
 
 export interface CarriedCall extends RestCall {
-  /** The same call in the form that a socket carries, if it has one. */
+  /** The call's form for a socket. Only sends, receives and settles have one. */
   readonly onSocket?: MessageCall | undefined;
 }
 

@@ -12,7 +12,8 @@ import {
 import type { PeerEnd } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/clock.ts';
-import { decodeCall, encodeAnswer, encodeError } from './call-codec.ts';
+import { encodeAnswer, encodeError } from './answer-codec.ts';
+import { decodeCall } from './call-codec.ts';
 import { CalleeStream } from './callee-stream.ts';
 import { partsOf } from './frame-codec.ts';
 import { Malformed } from './malformed-input.ts';

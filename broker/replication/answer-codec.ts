@@ -1,0 +1,218 @@
+// The answers to calls between nodes, as bytes.
+import { isErrorCode } from '../../proto/error-catalogue.ts';
+import { encodeReusing } from '../../proto/log/encode-entries.ts';
+import type { PeerAnswer } from '../cluster/peer-network.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import type { PublishOutcome, Refused, SettleOutcome } from '../core/partition/partition-input.ts';
+import type { PeerReply } from '../runtime/membership/peer-reply.ts';
+import { fromClaim } from './call-codec.ts';
+import { decoded, Malformed, numberOf } from './malformed-input.ts';
+import {
+  CallAnswer,
+  type ICallAnswer,
+  type ICallError,
+  type IGrant,
+  type IPublishOutcome,
+  type IRefused,
+  type ISettleOutcome,
+} from './peer-messages.ts';
+import { decodePlain, encodePlain } from './plain-data.ts';
+
+type Grants = Extract<PeerReply, { type: 'received' }>['grants'];
+
+/**
+ * Encodes the answer to another node's call. `isReply`: the call was a `request` forwarded to a
+ * partition's leader.
+ */
+export function encodeAnswer(answer: PeerAnswer, isReply: boolean): Uint8Array {
+  const message = isReply ? toReply(answer as PeerReply) : { plain: encodePlain(answer) };
+  return encodeReusing((writer) => CallAnswer.encode(message, writer));
+}
+
+export function encodeError(error: BrokerError): Uint8Array {
+  return CallAnswer.encode({ error: toCallError(error) }).finish();
+}
+
+export function toCallError({ code, detail, retryAfterMs }: BrokerError): ICallError {
+  return {
+    code,
+    ...(detail !== undefined && { detail }),
+    ...(retryAfterMs !== undefined && { retryAfterMs }),
+  };
+}
+
+function toReply(reply: PeerReply): ICallAnswer {
+  switch (reply.type) {
+    case 'published':
+      return { published: { outcomes: reply.outcomes.map(unlessRefused), copies: reply.copies } };
+    case 'received':
+      return {
+        received: {
+          grants: reply.grants.map(toGrant),
+          neededBytes: reply.neededBytes ?? null,
+          backlog: reply.backlog ?? null,
+        },
+      };
+    case 'settled':
+      return { settled: { outcomes: reply.outcomes.map(unlessRefused) } };
+    default:
+      return { plain: encodePlain(reply) };
+  }
+}
+
+function unlessRefused<T extends object>(outcome: T | Refused): T | { refused: IRefused } {
+  if (!('refused' in outcome)) {
+    return outcome;
+  }
+  const { refused: code, detail } = outcome;
+  return { refused: { code, ...(detail !== undefined && { detail }) } };
+}
+
+function toGrant({
+  lease,
+  message,
+  publishedAt,
+  isAlone,
+  revivedAt,
+  takenBack,
+}: Grants[number]): IGrant {
+  const { consumer, user, isReturned, deadline, settling } = lease;
+  return {
+    lease: {
+      claim: lease,
+      consumer,
+      user,
+      isReturned,
+      deadline,
+      ...(settling !== undefined && { settling }),
+    },
+    message,
+    publishedAt,
+    ...(isAlone && { isAlone }),
+    ...(revivedAt && { revivedAt }),
+    ...(takenBack && { takenBack }),
+  };
+}
+
+/**
+ * Decodes another node's answer to a call: a value or an error. Throws `Malformed` if the bytes are
+ * invalid.
+ */
+export function decodeAnswer(
+  bytes: Uint8Array,
+): { readonly value: PeerAnswer } | { readonly error: BrokerError } {
+  return decoded(() => {
+    const answer: ICallAnswer = CallAnswer.decode(bytes);
+    return answer.error ? { error: fromCallError(answer.error) } : { value: toValue(answer) };
+  });
+}
+
+function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnswer {
+  if (received?.neededBytes) {
+    return { type: 'received', grants: [], neededBytes: numberOf(received.neededBytes) };
+  }
+  if (received) {
+    const { grants, backlog } = received;
+    return {
+      type: 'received',
+      grants: (grants ?? []).map(fromGrant),
+      ...(typeof backlog === 'number' && { backlog }),
+    };
+  }
+  if (settled) {
+    return { type: 'settled', outcomes: (settled.outcomes ?? []).map(fromSettled) };
+  }
+  if (published) {
+    const { outcomes, copies } = published;
+    return {
+      type: 'published',
+      outcomes: (outcomes ?? []).map(fromPublished),
+      copies: numberOf(copies),
+    };
+  }
+  if (plain) {
+    return decodePlain(plain) as PeerAnswer;
+  }
+  throw new Malformed('Unknown kind of answer.');
+}
+
+function fromPublished({
+  offset,
+  duplicate,
+  repeated,
+  mark,
+  refused,
+}: IPublishOutcome): PublishOutcome {
+  if (refused) {
+    return fromRefused(refused);
+  }
+  const accepted = {
+    offset: numberOf(offset),
+    duplicate: duplicate ?? false,
+    ...(repeated && { repeated }),
+  };
+  return mark ? { ...accepted, mark: numberOf(mark) } : accepted;
+}
+
+const outcomes = ['acked', 'returned', 'dead', 'released'] as const;
+
+function fromSettled({ outcome, leaseUntil, delayMs, refused }: ISettleOutcome): SettleOutcome {
+  if (refused) {
+    return fromRefused(refused);
+  }
+  if (outcome === 'extended') {
+    return { outcome, leaseUntil: numberOf(leaseUntil) };
+  }
+  const known = outcomes.find((name) => name === outcome);
+  if (known === undefined) {
+    throw new Malformed('Unknown outcome.');
+  }
+  return known === 'returned' && delayMs
+    ? { outcome: known, delayMs: numberOf(delayMs) }
+    : { outcome: known };
+}
+
+function fromRefused({ code, detail }: IRefused): Refused {
+  const named = code ?? '';
+  if (!isErrorCode(named)) {
+    return { refused: 'internal', detail: `The other node refused: ${named}.` };
+  }
+  return { refused: named, ...(detail !== null && detail !== undefined && { detail }) };
+}
+
+function fromGrant({
+  lease,
+  message,
+  publishedAt,
+  isAlone,
+  revivedAt,
+  takenBack,
+}: IGrant): Grants[number] {
+  const { claim, consumer, user, isReturned, deadline, settling } = lease ?? {};
+  return {
+    lease: {
+      ...fromClaim(claim ?? {}),
+      consumer: consumer ?? '',
+      user: user ?? '',
+      isReturned: isReturned ?? false,
+      deadline: numberOf(deadline),
+      settling: settling
+        ? { action: settling.action ?? '', entryOffset: numberOf(settling.entryOffset) }
+        : undefined,
+    },
+    message: message ?? new Uint8Array(),
+    publishedAt: numberOf(publishedAt),
+    ...(isAlone && { isAlone }),
+    ...(revivedAt && { revivedAt: numberOf(revivedAt) }),
+    ...(takenBack && { takenBack }),
+  };
+}
+
+export function fromCallError(error: ICallError): BrokerError {
+  const { refused, ...detail } = fromRefused(error);
+  const { retryAfterMs } = error;
+  return new BrokerError(refused, {
+    ...detail,
+    ...(typeof retryAfterMs === 'number' && { retryAfterMs }),
+  });
+}

@@ -29,7 +29,7 @@ import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica
 import { outageText } from '../store/space-watch.ts';
 import { ReplicaTrouble } from '../store/store-loss.ts';
 import { GatheredSends } from './gathered-sends.ts';
-import { HeldAcks } from './held-acks.ts';
+import { HeldPubacks } from './held-pubacks.ts';
 import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
 import { LogStore } from './log-store.ts';
 import { grantsLease, OpenRequests, withoutLeases } from './open-requests.ts';
@@ -66,7 +66,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   readonly #factory: PartitionFactory<F, I, M>;
   readonly #tools: RunnerTools;
   readonly #store: LogStore;
-  readonly #heldAcks: HeldAcks;
+  readonly #heldPubacks: HeldPubacks;
   readonly #requests = new OpenRequests();
   readonly #gathered = new GatheredSends((input) => this.tell(input as I));
   readonly #confirms = new BusyMap<number, (isLeader: boolean) => void>();
@@ -96,7 +96,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#factory = factory;
     this.#tools = tools;
     this.#store = new LogStore(this, tools);
-    this.#heldAcks = new HeldAcks(tools, (batch) => this.#append(batch));
+    this.#heldPubacks = new HeldPubacks(tools, (batch) => this.#append(batch));
   }
 
   get isClosed(): boolean {
@@ -204,7 +204,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
       this.#gathered.passOn();
       this.tell({ ...input, id } as I);
-      this.#heldAcks.releaseFor(input);
+      this.#heldPubacks.releaseFor(input);
     });
   }
 
@@ -376,7 +376,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#refusal = laterCode;
     this.#isClosed = true;
     this.#gathered.forget();
-    this.#heldAcks.forget();
+    this.#heldPubacks.forget();
     this.#requests.refuseAll(code);
     this.#refuseConfirms();
   }
@@ -451,7 +451,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
     for (const effect of effects) {
       if (effect.type === 'append') {
-        this.#heldAcks.append(effect.batch, effect.waitMs);
+        this.#heldPubacks.append(effect.batch, effect.waitMs);
       } else if (effect.type === 'reply') {
         this.#reply(effect.id, effect.value);
       } else if (effect.type === 'undecided') {
@@ -672,7 +672,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     if (machine !== undefined) {
       this.machine = undefined;
       this.#gathered.forget();
-      this.#heldAcks.forget();
+      this.#heldPubacks.forget();
       const effects = machine.stepDown();
       this.#perform(effects);
 
@@ -694,7 +694,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
    */
   #drop(from: number): void {
     if (this.isServing) {
-      this.#heldAcks.forget();
+      this.#heldPubacks.forget();
       this.#store.evictFrom(from);
       this.tell({ type: 'notStored', from, code: 'storage_full' });
       return;

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { patienceMs } from '../../../broker/test/rig/wait-until.ts';
+import { callSocket } from '../../../proto/calls/call-socket.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { openRequestsFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -487,6 +488,41 @@ test('under random stalls, each queue has its messages stored once and in order'
       new Set([...stored.keys()].map((number) => number.split(' ')[0])).size > 2,
       'several lanes were used',
     );
+  }));
+
+/** Returns the first request of 400 sends, after one answer for each of the `delays`. */
+async function requestAfter(pass: Pass, delays: number[], payload: string): Promise<Request> {
+  const rig = new Rig();
+  for (const delayMs of delays) {
+    void rig.send('a', 'early');
+    const request = await rig.next();
+    await pass(delayMs);
+    request.answer();
+    await rig.made();
+  }
+
+  void rig.sendMany('a', payload);
+  const request = await rig.next();
+  request.answer();
+  await rig.acceptRest();
+  return request;
+}
+
+test('after a late answer a batch fits the socket, and after a quick one it is large again', () =>
+  withClock(async (pass) => {
+    const fitsAfter = async (...delays: number[]) => {
+      const { call } = await requestAfter(pass, delays, '€'.repeat(300));
+      return Buffer.byteLength(call.body) <= callSocket.messageBytesMax;
+    };
+    assert.not(await fitsAfter(0));
+    assert.ok(await fitsAfter(1_100));
+    assert.not(await fitsAfter(1_100, 0));
+  }));
+
+test('messages that are too large for the socket still share a request after a late answer', () =>
+  withClock(async (pass) => {
+    const { payloads } = await requestAfter(pass, [1_100], 'x'.repeat(70_000));
+    assert.ok(payloads.length > 1);
   }));
 
 test.run();

@@ -50,7 +50,7 @@ import type { MessageAnswer } from '../transport/message-call.ts';
 import { mayHaveHappened, pointsElsewhere } from '../transport/retry-rules.ts';
 import { sleep, soon, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { decidedBelow, findFirsts, type OpenRequest } from './open-request.ts';
+import { decidedBelow, findFirsts, type OpenRequest, suggestsOverload } from './open-request.ts';
 import {
   expandRuns,
   jsonBody,
@@ -77,6 +77,7 @@ import {
   msLeft,
   partitionOf,
   type SendRoute,
+  socketBatchSize,
   type Unsent,
 } from './unsent.ts';
 
@@ -165,6 +166,11 @@ export class SendLane {
   #producerId = randomId();
   /** Current batch size limit. It is halved to isolate a message that fails its whole batch. */
   #batchMax: number = limits.batchMessagesMax;
+  /**
+   * Whether the last request failed or was late. The next batch then fits the socket. A larger one
+   * would need a REST connection, and an overloaded node takes seconds to accept that.
+   */
+  #staysOnSocket = false;
 
   constructor(calls: Carrier, facts: ClusterFacts, options: SendLaneOptions) {
     this.#calls = calls;
@@ -310,7 +316,9 @@ export class SendLane {
       ? this.#waiting.length / freeRequests
       : Number.POSITIVE_INFINITY;
     const wantedSize = this.#isWorthSharing(share) ? share : this.#waiting.length;
-    const size = batchSize(this.#waiting, Math.min(this.#batchMax, wantedSize));
+    const socketSize = this.#staysOnSocket ? socketBatchSize(this.#waiting) : undefined;
+    const sizeMax = Math.min(this.#batchMax, wantedSize, socketSize ?? wantedSize);
+    const size = batchSize(this.#waiting, sizeMax);
     const items = this.#stillWanted(this.#waiting.splice(0, size));
 
     const bytes = sumOf(items, (item) => item.bytes);
@@ -417,6 +425,9 @@ export class SendLane {
   /** Ends the oldest request, which began with `batch`. */
   #end(request: OpenRequest, batch: readonly Unsent[]): void {
     this.#open.shift();
+    if (batch.length > 0) {
+      this.#staysOnSocket = suggestsOverload(request);
+    }
     if (!request.aborter.aborted) {
       this.trouble = undefined;
     }

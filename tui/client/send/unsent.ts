@@ -1,3 +1,5 @@
+import { utf8Length } from '../../../proto/bytes.ts';
+import { callSocket } from '../../../proto/calls/call-socket.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
@@ -84,6 +86,21 @@ export function batchSize(waiting: readonly Unsent[], max: number): number {
     size++;
   }
   return size;
+}
+
+/** The room for the heads of a socket's frame and of its batch, and for each message's numbers. */
+const headBytes = { frame: 4_096, message: 64 };
+
+/** The number of waiting messages that fit into a socket's frame. Undefined if none does. */
+export function socketBatchSize(waiting: readonly Unsent[]): number | undefined {
+  let left = callSocket.messageBytesMax - headBytes.frame;
+  for (const [index, { fields, size }] of waiting.entries()) {
+    left -= utf8Length(fields) + size + headBytes.message;
+    if (left < 0) {
+      return index === 0 ? undefined : index;
+    }
+  }
+  return waiting.length;
 }
 
 /** The time until the last message of a batch times out, in ms. */

@@ -7,7 +7,8 @@ import { decodeFrame, encodeFrame, frameKinds } from '../../../proto/calls/call-
 import { callSocket, frameOf, opcodes } from '../../../proto/calls/call-socket.ts';
 import { withClock } from '../test/with-clock.ts';
 import { CallSocket } from './call-socket.ts';
-import type { MessageCall, SocketTry } from './message-call.ts';
+import { exchangeOnSocket } from './exchange-on-socket.ts';
+import type { MessageCall, NodePool, SocketTry } from './message-call.ts';
 import { nextTurn } from './timers.ts';
 
 const { Receiver } = createRequire(import.meta.url)('ws');
@@ -244,6 +245,17 @@ test('open calls fail when the socket closes or carries nonsense', async () => {
     assert.ok(await socket.closed);
     assert.match(lost.outcomes.join(), /connection lost|shorter|JSON/);
   }
+});
+
+test('a call that is too large for a socket opens none', async () => {
+  const upgradesFor = async (body: string) => {
+    let upgrades = 0;
+    const pool = { openSocket: () => void upgrades++ } as unknown as NodePool;
+    const call = { kind: 'send', body, repeatable: true } as const;
+    await exchangeOnSocket(pool, { call, token: 'a', begun: 0, timeoutMs: 1 });
+    return upgrades;
+  };
+  assert.equal([await upgradesFor('x'), await upgradesFor('x'.repeat(70_000))], [1, 0]);
 });
 
 test.run();

@@ -1,3 +1,4 @@
+import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { ExchangeError, type HttpAnswer } from './http-exchange.ts';
 import type { NodePool, SocketTry } from './message-call.ts';
 import { after, onAbort } from './timers.ts';
@@ -31,6 +32,10 @@ export function exchangeOnSocket(
 }
 
 async function write(pool: NodePool, attempt: SocketTry): Promise<boolean> {
+  if (attempt.call.body.length > callSocket.messageBytesMax) {
+    return false;
+  }
+
   // Other waiting calls may fill the new socket first.
   while (!attempt.call.signal?.aborted) {
     if (pool.callOnSocket?.(attempt)) {

@@ -326,7 +326,8 @@ export class NodeRuntime {
 
   /** Whether the store has stopped answering. Sends and settlements wait for it. */
   get isStoreAway(): boolean {
-    return this.outage !== undefined || this.#spaceWatch.isAway(this.steadyNow);
+    const isOverloaded = this.lines.sends.hasJustRefused;
+    return this.outage !== undefined || this.#spaceWatch.isAway(this.steadyNow, isOverloaded);
   }
 
   /**

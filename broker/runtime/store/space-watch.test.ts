@@ -85,4 +85,12 @@ test('a database is away when it does not answer, a local store when it takes no
   assert.equal(silent(true, 5_000), [true, true]);
 });
 
+test('an overloaded node does not blame its store for a write of 3 s, but for one that hangs', () => {
+  const isAwayAfter = (writingMs: number) => {
+    const watch = new SpaceWatch({ supports: {} } as StorageAdapter, { writingMs } as Journal);
+    return watch.isAway(0, true);
+  };
+  assert.equal([3_000, 6_000].map(isAwayAfter), [false, true]);
+});
+
 test.run();

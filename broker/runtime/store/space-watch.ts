@@ -14,8 +14,11 @@ const resting = { checkMs: 5_000, freeBytes: 1024 ** 3 };
  */
 const remeasureFraction = 1 / 64;
 
-/** A store that takes longer than this to answer counts as unavailable. */
-const awayMs = 2_000;
+/**
+ * A store that takes longer than this to answer counts as unavailable. An overloaded node reads
+ * each answer late, and a transaction in a database server needs several.
+ */
+const awayMs = { usual: 2_000, overloaded: 5_000 };
 
 /** The sentence that tells clients and probes why the node waits for its database. */
 export const outageText = (reason: string): string => `The node waits for its database: ${reason}`;
@@ -62,8 +65,8 @@ export class SpaceWatch {
     );
   }
 
-  isAway(now: number): boolean {
-    return this.waitedMs(now) > awayMs;
+  isAway(now: number, isOverloaded = false): boolean {
+    return this.waitedMs(now) > (isOverloaded ? awayMs.overloaded : awayMs.usual);
   }
 
   constructor(storage: StorageAdapter, journal: Journal) {

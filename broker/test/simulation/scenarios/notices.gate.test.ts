@@ -205,6 +205,25 @@ scenario(
 );
 
 scenario(
+  'a message goes to another node if the one whose turn it is stays silent',
+  async (cluster) => {
+    for (const node of cluster.followers) {
+      cluster.work(node);
+    }
+    await cluster.idle(settleMs);
+
+    let notified = 0;
+    cluster.intercept = ({ type }, answer) => {
+      const hasNotice = type === 'watch' && (answer as WatchAnswer).notices.length > 0;
+      return hasNotice && ++notified === 1 ? new Promise(() => {}) : undefined;
+    };
+    await cluster.publish('n1', 'one');
+    await cluster.expectDone(1);
+    assert.is(notified, 2);
+  },
+);
+
+scenario(
   'a new leader announces the messages whose notice the old one could not deliver',
   async (cluster) => {
     const { actor, partition, leader } = cluster;

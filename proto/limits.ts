@@ -32,6 +32,8 @@ export const limits = {
   clientRequestsMax: 64,
   /** The WebSockets of an SDK client to one node. */
   clientSocketsMax: 64,
+  /** A client's message on such a socket. A larger call gains nothing there, and uses REST. */
+  socketMessageBytesMax: 65_535,
   /** How long a send waits for an overloaded node's time, before the node refuses it. */
   sendWaitMsMax: 3_000,
   /** An idle connection is closed after this time. It must be longer than any long poll. */

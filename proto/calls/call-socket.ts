@@ -1,6 +1,7 @@
 // A WebSocket on the REST port that carries the calls send, receive and settle.
 // docs/internals/format.md describes it. This file has its names, its limits and the framing of RFC
 // 6455. call-frames.ts lays out the messages.
+import { limits } from '../limits.ts';
 
 export const callSocket = {
   path: '/v1/socket',
@@ -11,11 +12,7 @@ export const callSocket = {
    * not send it.
    */
   protocolsHeader: 'chasqui-socket-protocols',
-  /**
-   * The size limit of a client's message. A larger call gains nothing from the socket, and uses
-   * REST.
-   */
-  messageBytesMax: 65_535,
+  messageBytesMax: limits.socketMessageBytesMax,
   /** The size of the parts of a large answer. Gateways limit messages, some to 32 KiB. */
   partBytes: 16_384,
   /** The most calls of a socket whose answer is not written yet. */

@@ -1,5 +1,4 @@
 import { utf8Length } from '../../../proto/bytes.ts';
-import { callSocket } from '../../../proto/calls/call-socket.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
@@ -93,7 +92,7 @@ const headBytes = { frame: 4_096, message: 64 };
 
 /** The number of waiting messages that fit into a socket's frame. Undefined if none does. */
 export function socketBatchSize(waiting: readonly Unsent[]): number | undefined {
-  let left = callSocket.messageBytesMax - headBytes.frame;
+  let left = limits.socketMessageBytesMax - headBytes.frame;
   for (const [index, { fields, size }] of waiting.entries()) {
     left -= utf8Length(fields) + size + headBytes.message;
     if (left < 0) {

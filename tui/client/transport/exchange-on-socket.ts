@@ -1,4 +1,4 @@
-import { callSocket } from '../../../proto/calls/call-socket.ts';
+import { limits } from '../../../proto/limits.ts';
 import { ExchangeError, type HttpAnswer } from './http-exchange.ts';
 import type { NodePool, SocketTry } from './message-call.ts';
 import { after, onAbort } from './timers.ts';
@@ -32,7 +32,7 @@ export function exchangeOnSocket(
 }
 
 async function write(pool: NodePool, attempt: SocketTry): Promise<boolean> {
-  if (attempt.call.body.length > callSocket.messageBytesMax) {
+  if (attempt.call.body.length > limits.socketMessageBytesMax) {
     return false;
   }
 

@@ -105,10 +105,13 @@ async function useWildcard(call: Call, topic: string): Promise<void> {
     pluck((await call('POST', `${subscription}/receive`, { waitMs })).messages, 'payload');
   await call('PUT', subscription, { filter: `+/${topic}`, leaseMs: 600_000 });
 
+  // A change of leader may fail the receive before it is awaited.
+  let hasEnded = false;
   const waiting = receive(20_000);
+  void Promise.allSettled([waiting]).then(() => (hasEnded = true));
   await waitUntil('the consumer waits', async () => {
     const { consumers } = await call('GET', `${subscription}/consumers`);
-    return consumers[0]?.waiting === 1;
+    return hasEnded || consumers[0]?.waiting === 1;
   });
   await publish(2);
   assert.equal(await waiting, [2]);

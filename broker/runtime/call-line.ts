@@ -7,8 +7,8 @@
 //
 // A limit of calls per second would not help, because the right number depends on the machine and
 // on the messages. So the calls that begin new work get a share of each turn instead. When they
-// have used it up, further ones wait in line, while the node takes acks and finishes what it has
-// accepted. Each kind of call has a line, and the users in a line take turns.
+// have used it up, further ones wait in line, while the node takes acks and new connections, and
+// finishes what it has begun. Each kind of call has a line, and the users in a line take turns.
 //
 // The wait is often cure enough: the SDK's next batch grows meanwhile, and a large batch costs
 // little more than a small one. But one large batch in each turn could still crowd out the workers.
@@ -16,9 +16,10 @@
 // The next send waits until other work or idle time has paid that debt. A send that has waited too
 // long is refused, well before its client would give up.
 import { performance } from 'node:perf_hooks';
-import { setImmediate, setTimeout } from 'node:timers';
+import { setTimeout } from 'node:timers';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
+import { afterAccepting } from './after-accepting.ts';
 
 /** The time that the calls of a line may always take in one turn of the event loop. */
 const sliceMsMin = 2;
@@ -46,7 +47,7 @@ interface WaitingCall {
 interface EventLoop {
   /** A monotonic clock, in ms. */
   now(): number;
-  /** Calls back when the event loop has read its input. */
+  /** Calls back when the event loop has read its input, and accepted the waiting connections. */
   afterInput(callback: () => void): void;
   /** Calls back a little later, so that the event loop may be idle meanwhile. */
   afterRest(callback: () => void): void;
@@ -57,7 +58,7 @@ interface EventLoop {
 /** The real event loop, even if a test in this process replaces the timers later. */
 const realLoop: EventLoop = {
   now: performance.now.bind(performance),
-  afterInput: setImmediate,
+  afterInput: afterAccepting,
   afterRest: (callback) => setTimeout(callback, 1),
   idleMs: () => performance.nodeTiming.idleTime,
 };

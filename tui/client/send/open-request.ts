@@ -54,10 +54,3 @@ export function decidedBelow(
   }
   return below;
 }
-
-const lateMs = 1_000;
-
-/** Whether a request that ends now has failed a try, or has taken long. */
-export function suggestsOverload({ isSmooth, openedAt }: OpenRequest): boolean {
-  return !isSmooth || performance.now() - openedAt > lateMs;
-}

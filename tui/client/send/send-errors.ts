@@ -47,7 +47,9 @@ export function judge(item: Tried, error: ChasquiError, msLeft: number): Verdict
   if (inTime && (isNumberLost(error) || isPlaceLost(item, error))) {
     return 'renumber';
   }
-  return error.code === 'sequence_early' ? waitedTooLong() : error;
+
+  // The numbers are the SDK's own business. With more time, it would have mended them.
+  return error.code === 'sequence_early' || isNumberLost(error) ? waitedTooLong() : error;
 }
 
 /** Whether a sequence number does not fit the broker's state for its producer. */
@@ -73,6 +75,11 @@ export function spoilsBatch(error: unknown): boolean {
  */
 export function refusesPacked(error: unknown): boolean {
   return error instanceof ChasquiError && error.status === 415;
+}
+
+/** Whether the final error of a request says that the node had no time for it. */
+export function suggestsOverload(error: unknown): boolean {
+  return isUnknown(error) || (error instanceof ChasquiError && error.code === 'too_many_requests');
 }
 
 export function isUnknown(error: unknown): error is ChasquiError {

@@ -311,16 +311,17 @@ test('a refusal after a lost answer is an unknown outcome, because the first try
   assert.equal(await outcomes, ['outcome_unknown', 'payload_too_large']);
 });
 
-test('a message whose time ends while it waits at the leader has timed out', async () => {
-  const rig = new Rig({ timeoutMs: 300 });
-  const outcome = rig.send('a', 'first');
-  const until = performance.now() + 300;
-  while (performance.now() <= until) {
-    await nextTurn();
-  }
-  rig.requests[0]?.answer(['sequence_early']);
-  assert.is(await outcome, 'timed_out');
-});
+for (const code of ['sequence_early', 'unknown_producer', 'sequence_stale'] as const) {
+  test(`a message whose time has ended when it gets ${code} has timed out`, () =>
+    withClock(async (pass) => {
+      const rig = new Rig({ timeoutMs: 300 });
+      const outcome = rig.send('a', 'first');
+      const request = await rig.next();
+      await pass(305);
+      request.answer([code]);
+      assert.is(await outcome, 'timed_out');
+    }));
+}
 
 test('a stalled queue holds up no other queue, keeps its order, and shares requests again afterwards', () =>
   withClock(async (pass) => {
@@ -524,5 +525,40 @@ test('messages that are too large for the socket still share a request after a l
     const { payloads } = await requestAfter(pass, [1_100], 'x'.repeat(70_000));
     assert.ok(payloads.length > 1);
   }));
+
+test('after a late answer, one request is open at a time', () =>
+  withClock(async (pass) => {
+    const rig = new Rig();
+    void rig.send('a', 'early');
+    const request = await rig.next();
+    await pass(1_100);
+    request.answer();
+    await rig.made();
+
+    void rig.sendMany('a', 'x'.repeat(1_000));
+    assert.is((await rig.made()).length, 1);
+  }));
+
+/** Fails a request with `code`, while one waiting message has 2 s left, and another one 20 s. */
+async function outcomesBehind(pass: Pass, rig: Rig, code: ErrorCode): Promise<string[]> {
+  void rig.send('a', 'first');
+  const request = await rig.next();
+  const old = rig.send('a', 'old');
+  await pass(18_000);
+  const young = rig.send('a', 'young');
+
+  request.refuse(code, 503);
+  (await rig.next()).answer();
+  return Promise.all([old, young]);
+}
+
+for (const code of ['outcome_unknown', 'too_many_requests'] as const) {
+  test(`after ${code}, messages that are about to time out fail unsent, until the lane has caught up`, () =>
+    withClock(async (pass) => {
+      const rig = new Rig({ timeoutMs: 20_000 });
+      assert.equal(await outcomesBehind(pass, rig, code), ['timed_out', 'ok']);
+      assert.equal(await outcomesBehind(pass, rig, 'unreachable'), ['ok', 'ok']);
+    }));
+}
 
 test.run();

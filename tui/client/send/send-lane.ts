@@ -9,7 +9,7 @@
 // client prepares a batch, and the client idles while the node syncs. So two full requests may be
 // open. And with a slow disk or a distant node, each send would first wait for the answer to the
 // one before. So while answers are slow, a further request opens every few milliseconds, up to the
-// node's limit (`slow-answer-pace.ts`). If one overtakes another, the leader holds it back
+// node's limit (`lane-pace.ts`). If one overtakes another, the leader holds it back
 // (`request-order.ts`). After a failure, the requests are repeated one at a time, oldest first.
 // Older nodes always get one request at a time.
 //
@@ -50,7 +50,8 @@ import type { MessageAnswer } from '../transport/message-call.ts';
 import { mayHaveHappened, pointsElsewhere } from '../transport/retry-rules.ts';
 import { sleep, soon, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { decidedBelow, findFirsts, type OpenRequest, suggestsOverload } from './open-request.ts';
+import { LanePace } from './lane-pace.ts';
+import { decidedBelow, findFirsts, type OpenRequest } from './open-request.ts';
 import {
   expandRuns,
   jsonBody,
@@ -66,10 +67,10 @@ import {
   judge,
   refusesPacked,
   spoilsBatch,
+  suggestsOverload,
   unknownOutcome,
   waitedTooLong,
 } from './send-errors.ts';
-import { SlowAnswerPace } from './slow-answer-pace.ts';
 import {
   batchSize,
   digests,
@@ -77,7 +78,6 @@ import {
   msLeft,
   partitionOf,
   type SendRoute,
-  socketBatchSize,
   type Unsent,
 } from './unsent.ts';
 
@@ -105,16 +105,6 @@ export interface SendLaneOptions {
   readonly onDone: (item: Unsent, isConfirmed: boolean) => void;
 }
 
-/**
- * The open requests under a flood. While the node stores one, the client prepares the next. More
- * only make batches smaller.
- */
-const openMax = 2;
-/**
- * Under a flood, a request beside an open one needs this many messages or bytes, to be worth its
- * cost.
- */
-const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
 /** No request is opened beside one that is larger than this. */
 const sharedBytesMax = 1024 * 1024;
 
@@ -162,20 +152,16 @@ export class SendLane {
   #renumberings = 0;
   readonly #idleWaiters: (() => void)[] = [];
   #isWaking = false;
-  readonly #pace = new SlowAnswerPace(() => this.#wake());
+  readonly #pace: LanePace;
   #producerId = randomId();
   /** Current batch size limit. It is halved to isolate a message that fails its whole batch. */
   #batchMax: number = limits.batchMessagesMax;
-  /**
-   * Whether the last request failed or was late. The next batch then fits the socket. A larger one
-   * would need a REST connection, and an overloaded node takes seconds to accept that.
-   */
-  #staysOnSocket = false;
 
   constructor(calls: Carrier, facts: ClusterFacts, options: SendLaneOptions) {
     this.#calls = calls;
     this.#facts = facts;
     this.#options = options;
+    this.#pace = new LanePace(options.timeoutMs, () => this.#wake());
   }
 
   /** Whether every message of the lane has its answer. */
@@ -265,6 +251,9 @@ export class SendLane {
       while (this.#mayOpen()) {
         this.#openRequest();
       }
+      if (this.#waiting.length === 0) {
+        this.#pace.caughtUp();
+      }
 
       if (this.#open.length === 0) {
         for (const resolve of this.#idleWaiters.splice(0)) {
@@ -289,38 +278,25 @@ export class SendLane {
     // The node keeps the order only among the requests of one producer.
     const mayBeFollowed = ({ isSmooth, bytes, producerId }: OpenRequest) =>
       isSmooth && bytes <= sharedBytesMax && producerId === this.#producerId;
-    if (!this.#open.every(mayBeFollowed)) {
-      return false;
-    }
-
-    if (this.#isWorthSharing(this.#waiting.length)) {
-      return this.#open.length < openMax;
-    }
-    return this.#pace.isNextDue(this.#open);
+    return this.#open.every(mayBeFollowed) && this.#pace.isNextDue(this.#open, this.#waiting);
   }
 
-  /** Whether the first `count` waiting messages are worth a request beside another. */
-  #isWorthSharing(count: number): boolean {
-    if (count >= sharedBatchMin.messages) {
-      return true;
+  /** Removes the messages of the next request from the waiting ones. */
+  #takeBatch(): Unsent[] {
+    const { reserveMs } = this.#pace;
+    if (reserveMs > 0) {
+      this.#waiting = this.#stillWanted(this.#waiting, reserveMs);
     }
-    const bytes = sumOf(this.#waiting.slice(0, count), (item) => item.bytes);
-    return bytes >= sharedBatchMin.bytes;
+
+    const wantedSize = this.#facts.isPacked
+      ? this.#pace.nextSize(this.#open, this.#waiting)
+      : this.#waiting.length;
+    const size = batchSize(this.#waiting, Math.min(this.#batchMax, wantedSize));
+    return this.#stillWanted(this.#waiting.splice(0, size));
   }
 
   #openRequest(): void {
-    // A program that waits for its sends has no further messages. So they are spread over the free
-    // requests.
-    const freeRequests = Math.max(1, openMax - this.#open.length);
-    const share = this.#facts.isPacked
-      ? this.#waiting.length / freeRequests
-      : Number.POSITIVE_INFINITY;
-    const wantedSize = this.#isWorthSharing(share) ? share : this.#waiting.length;
-    const socketSize = this.#staysOnSocket ? socketBatchSize(this.#waiting) : undefined;
-    const sizeMax = Math.min(this.#batchMax, wantedSize, socketSize ?? wantedSize);
-    const size = batchSize(this.#waiting, sizeMax);
-    const items = this.#stillWanted(this.#waiting.splice(0, size));
-
+    const items = this.#takeBatch();
     const bytes = sumOf(items, (item) => item.bytes);
     const aborter = new Aborter();
     const request: OpenRequest = {
@@ -372,7 +348,6 @@ export class SendLane {
       if (this.#returned.length === 0) {
         this.#renumberings = 0;
       }
-      this.#pace.answered(request);
       this.#end(request, batch);
     });
   }
@@ -426,7 +401,7 @@ export class SendLane {
   #end(request: OpenRequest, batch: readonly Unsent[]): void {
     this.#open.shift();
     if (batch.length > 0) {
-      this.#staysOnSocket = suggestsOverload(request);
+      this.#pace.ended(request);
     }
     if (!request.aborter.aborted) {
       this.trouble = undefined;
@@ -591,12 +566,12 @@ export class SendLane {
 
   /**
    * Returns the messages that still need sending. Drops cancelled ones, and fails the sends that
-   * have timed out.
+   * have at most `reserveMs` left.
    */
-  #stillWanted(batch: readonly Unsent[]): Unsent[] {
-    const now = performance.now();
+  #stillWanted(batch: readonly Unsent[], reserveMs = 0): Unsent[] {
+    const answeredAt = performance.now() + reserveMs;
     return batch.filter((item) => {
-      if (!item.done && item.until <= now) {
+      if (!item.done && item.until <= answeredAt) {
         this.#reject(item, waitedTooLong());
       }
       return !item.done;
@@ -719,6 +694,9 @@ export class SendLane {
       }
     }
 
+    if (suggestsOverload(error)) {
+      this.#pace.ranOutOfTime();
+    }
     if (!mayRetry) {
       this.#rejectOverdue(error);
       return;

@@ -215,6 +215,21 @@ test('a wait beyond the deadline is not begun', async () => {
   );
 });
 
+test("an overloaded node's refusal is final when the time left is shorter than it took", () =>
+  withClock((pass) =>
+    withClient(
+      async () => {
+        await pass(3_000);
+        return problem('too_many_requests', { retryAfterMs: 0 });
+      },
+      async ({ client, node }) => {
+        const error = await rejection(client.users.me());
+        assert.equal([error.code, node.asked.length], ['too_many_requests', 1]);
+      },
+      { timeoutMs: 5_000, backoff: { baseMs: 0, maxMs: 0 } },
+    ),
+  ));
+
 test('a limit is retried only when the node says when', async () => {
   await withClient(
     () => ({

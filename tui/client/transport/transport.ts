@@ -228,6 +228,7 @@ export class Transport {
 
       const given = failures === 1 ? first : undefined;
       const node = this.#nodeFor(call, retry, given);
+      const begun = given?.begun ?? performance.now();
       const outcome = await this.#try(node, call, token, retry.deadline, given);
       if (!('error' in outcome)) {
         const { status, body, bytes, sentAt, requestId } = outcome;
@@ -238,7 +239,7 @@ export class Transport {
       const { error, rule } = outcome;
       repeated ||= rule?.done === 'maybe';
       const delayMs = this.#delayMs(node, outcome, call, retry);
-      if (delayMs === undefined || performance.now() + delayMs >= retry.deadline) {
+      if (delayMs === undefined || earliestAnswer(error, begun) + delayMs >= retry.deadline) {
         throw this.#finalError(call, error, before, repeated);
       }
 
@@ -579,6 +580,15 @@ export class Transport {
 function lostAnswer(last: ChasquiError, cause: unknown): ChasquiError {
   const detail = `The answer was lost, so it may have taken effect (${last.message})`;
   return new ChasquiError('outcome_unknown', { cause, requestId: last.requestId, detail });
+}
+
+/**
+ * The earliest time at which an immediate retry would have its answer. An overloaded node may take
+ * as long again, and a retry that is cut short would turn its refusal into an unknown outcome.
+ */
+function earliestAnswer({ code }: ChasquiError, lastBegun: number): number {
+  const now = performance.now();
+  return code === 'too_many_requests' ? now + (now - lastBegun) : now;
 }
 
 /**

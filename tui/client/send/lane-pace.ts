@@ -1,0 +1,150 @@
+// How a lane adapts its requests to the answers that it gets.
+//
+// Slow answers. With a slow disk or a distant node, a few messages get a request beside the open
+// ones, instead of waiting for their answers. Behind a stalled request that would do harm: only
+// waiting messages can move to another lane, or be cancelled for sure.
+//
+// Late answers. An overloaded node must read each request, also one that it then refuses. So it
+// gets one at a time. That one fits the socket, because a larger one would need a new connection.
+//
+// Timeouts. If a program keeps sending more than the node takes, the oldest waiting messages are
+// always about to time out. Their request would be given up at once, with an unknown outcome, and
+// the next one would follow it. The node would get ever more requests, and confirm none in time. So
+// once a request has run out of time, such messages fail unsent, until the lane has caught up.
+import { limits } from '../../../proto/limits.ts';
+import { sumOf } from '../../../proto/sum.ts';
+import { after } from '../transport/timers.ts';
+import type { OpenRequest } from './open-request.ts';
+import { socketBatchSize, type Unsent } from './unsent.ts';
+
+/**
+ * The open requests under a flood. While the node stores one, the client prepares the next. More
+ * only make batches smaller.
+ */
+const openMax = 2;
+/**
+ * Under a flood, a request beside an open one needs this many messages or bytes, to be worth its
+ * cost.
+ */
+const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
+/**
+ * Answers that take longer count as slow. Further requests then follow each other at this distance.
+ */
+const gapMs = 4;
+/** A request has stalled when it takes this many times as long as the last one. */
+const stallFactor = 3;
+/** An answer that takes this much longer than the fastest one has waited for the node's time. */
+const queuedMs = 50;
+/** Answers that take longer count as late. */
+const lateMs = 1_000;
+/** The time in which an overloaded node confirms or refuses a request. */
+const overloadedAnswerMs = 2 * limits.sendWaitMsMax;
+
+/** Decides when a lane opens its next request, and with how many messages. */
+export class LanePace {
+  readonly #timeoutMs: number;
+  readonly #onDue: () => void;
+  /** The time that the last request took, of those that succeeded at once. */
+  #answerMs = 0;
+  #fastestMs = Number.POSITIVE_INFINITY;
+  /** Whether the last request was late, with all its tries. */
+  #wasLate = false;
+  /** Whether messages have been waiting ever since a request ran out of time. */
+  #isBehind = false;
+  #isPlanned = false;
+
+  /** `timeoutMs` is that of a send. `onDue` is called when `isNextDue` may have become true. */
+  constructor(timeoutMs: number, onDue: () => void) {
+    this.#timeoutMs = timeoutMs;
+    this.#onDue = onDue;
+  }
+
+  /** The time that a waiting message must have left, to be worth sending. */
+  get reserveMs(): number {
+    return this.#isBehind ? Math.min(overloadedAnswerMs, this.#timeoutMs / 2) : 0;
+  }
+
+  ended({ openedAt, isSmooth }: OpenRequest): void {
+    const tookMs = performance.now() - openedAt;
+    this.#wasLate = tookMs > lateMs;
+
+    if (isSmooth) {
+      this.#answerMs = tookMs;
+      this.#fastestMs = Math.min(this.#fastestMs, tookMs);
+    }
+  }
+
+  ranOutOfTime(): void {
+    this.#isBehind = true;
+  }
+
+  caughtUp(): void {
+    this.#isBehind = false;
+  }
+
+  /**
+   * Whether a further request may open now. `open` has at least one request, and the oldest comes
+   * first.
+   */
+  isNextDue(open: readonly OpenRequest[], waiting: readonly Unsent[]): boolean {
+    if (this.#isOverloaded) {
+      return false;
+    }
+    if (isWorthSharing(waiting, waiting.length)) {
+      return open.length < openMax;
+    }
+    return this.#isSmallOneDue(open);
+  }
+
+  /** The number of messages that the next request should take. */
+  nextSize(open: readonly OpenRequest[], waiting: readonly Unsent[]): number {
+    if (this.#isOverloaded) {
+      return socketBatchSize(waiting) ?? waiting.length;
+    }
+
+    // A program that waits for its sends has no further messages. So they are spread over the free
+    // requests.
+    const freeRequests = Math.max(1, openMax - open.length);
+    const share = waiting.length / freeRequests;
+    return isWorthSharing(waiting, share) ? share : waiting.length;
+  }
+
+  get #isOverloaded(): boolean {
+    return this.#wasLate || this.#isBehind;
+  }
+
+  #isSmallOneDue(open: readonly OpenRequest[]): boolean {
+    const now = performance.now();
+    const hasStalled = now - open[0]!.openedAt > stallFactor * this.#answerMs;
+    const wasQueued = this.#answerMs > this.#fastestMs + queuedMs;
+    if (this.#answerMs <= gapMs || hasStalled || wasQueued) {
+      return false;
+    }
+
+    const leftMs = open.at(-1)!.openedAt + gapMs - now;
+    if (leftMs <= 0) {
+      return true;
+    }
+    if (!this.#isPlanned) {
+      this.#plan(leftMs);
+    }
+    return false;
+  }
+
+  #plan(ms: number): void {
+    this.#isPlanned = true;
+    after(ms, () => {
+      this.#isPlanned = false;
+      this.#onDue();
+    });
+  }
+}
+
+/** Whether the first `count` waiting messages are worth a request beside another. */
+function isWorthSharing(waiting: readonly Unsent[], count: number): boolean {
+  if (count >= sharedBatchMin.messages) {
+    return true;
+  }
+  const bytes = sumOf(waiting.slice(0, count), (item) => item.bytes);
+  return bytes >= sharedBatchMin.bytes;
+}

@@ -1,5 +1,6 @@
 import { crowd, reachSecondsMax } from './overload/crowd.ts';
 import { flood, recoverySecondsMax } from './overload/flood.ts';
+import { surge } from './overload/surge.ts';
 import type { Answer, Question, Scale } from './question.ts';
 import { short, whole } from './report.ts';
 import { findProgram } from './rivals/rival.ts';
@@ -18,6 +19,16 @@ const workloads: Readonly<Record<string, Workload>> = {
       'capacity in jobs/s': whole(capacity),
       'jobs done at twice the capacity': `${short(flooded / capacity)} ×`,
       'failed sends': `${whole(100 * failedShare)} %`,
+      'sends succeed again after': secondsText(recoverySeconds, recoverySecondsMax),
+    };
+  },
+
+  async surge(broker, share) {
+    const { confirmed, jobs, unknownShare, recoverySeconds } = await surge(broker, share);
+    return {
+      'confirmed sends/s': whole(confirmed),
+      'jobs/s': whole(jobs),
+      'sends with an unknown outcome': `${whole(100 * unknownShare)} %`,
       'sends succeed again after': secondsText(recoverySeconds, recoverySecondsMax),
     };
   },

@@ -22,7 +22,8 @@ const queueCount = 5;
 const worker = { concurrency: 50, prefetch: 0 };
 /** The unhandled jobs of a queue while the capacity is measured. They keep its worker busy. */
 const backlog = 4 * worker.concurrency;
-const warmUpSeconds = 5;
+/** A node whose code is still being compiled would show too low a capacity. */
+const warmUpSeconds = 20;
 const stepMs = 10;
 export const recoverySecondsMax = 120;
 
@@ -112,7 +113,7 @@ class Jobs {
 }
 
 /** Lets each sender try once a second, until all have succeeded. Undefined if some never do. */
-async function timeRecovery(senders: readonly Send[]): Promise<number | undefined> {
+export async function timeRecovery(senders: readonly Send[]): Promise<number | undefined> {
   const begun = performance.now();
   const seconds = () => (performance.now() - begun) / 1_000;
   const confirmedAfter = new Map<Send, number>();

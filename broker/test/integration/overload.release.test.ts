@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert';
 import { startBroker } from '../../bench/bench-broker.ts';
 import { crowd } from '../../bench/overload/crowd.ts';
 import { flood } from '../../bench/overload/flood.ts';
+import { surge } from '../../bench/overload/surge.ts';
 import type { Scale } from '../../bench/question.ts';
 import { chasqui } from '../../bench/steady/contenders.ts';
 
@@ -25,6 +26,14 @@ test('a node with a quarter of a core serves 100 workers that start at once, and
     0.25,
   ))!;
   assert.equal([typeof startSeconds, typeof restartSeconds, endedWorkers], ['number', 'number', 0]);
+});
+
+test('a node with a tenth of a core keeps answering clients that connect during a flood', async () => {
+  await using stack = new AsyncDisposableStack();
+  const figures = await surge(await startNode(stack), 0.1);
+  assert.ok(figures.confirmed > 0 && figures.jobs > 0, JSON.stringify(figures));
+  assert.ok(figures.unknownShare < 0.1, JSON.stringify(figures));
+  assert.type(figures.recoverySeconds, 'number');
 });
 
 test.run();

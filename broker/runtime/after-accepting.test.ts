@@ -19,7 +19,7 @@ async function acceptedFirst(count: number): Promise<number> {
   }
   await once(server, 'connection');
   return await new Promise((resolve) => {
-    setImmediate(() => afterAccepting(() => resolve(accepted)));
+    afterAccepting(() => resolve(accepted));
   });
 }
 

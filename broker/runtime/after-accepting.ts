@@ -1,13 +1,16 @@
 import { subscribe } from 'node:diagnostics_channel';
+import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers';
 
 /** The most turns to wait, so that a storm of connections cannot stop the waiting work. */
 const turnsMax = 16;
 
-/** The number of connections that all servers of this process have accepted. */
-let accepted = 0;
+const currentTurn = () => performance.nodeTiming.uvMetricsInfo.loopCount;
+
+/** The last turn in which any server of this process has accepted a connection. */
+let acceptingTurn: number | undefined;
 subscribe('net.server.socket', () => {
-  accepted += 1;
+  acceptingTurn = currentTurn();
 });
 
 /**
@@ -15,9 +18,8 @@ subscribe('net.server.socket', () => {
  * only one in each turn, so further ones probably wait behind it.
  */
 export function afterAccepting(callback: () => void, turnsLeft = turnsMax): void {
-  const before = accepted;
   setImmediate(() => {
-    if (accepted > before && turnsLeft > 1) {
+    if (acceptingTurn === currentTurn() && turnsLeft > 1) {
       afterAccepting(callback, turnsLeft - 1);
     } else {
       callback();

@@ -8,8 +8,11 @@ import { connect } from '../connect.ts';
 import { ContextStore } from '../contexts/context-store.ts';
 import { gate } from '../test/gate.ts';
 import { ScriptedNode, withScriptedNode } from '../test/scripted-node.ts';
+import { withClock } from '../test/with-clock.ts';
 import { type ClusterRig, meetAllNodes, withCluster } from '../test/with-cluster.ts';
 import { withEnvironment } from '../test/with-environment.ts';
+import { NodeDiscovery } from './node-discovery.ts';
+import { after } from './timers.ts';
 
 const serve = () => ({ body: {} });
 const urlsOf = ({ nodes }: ClusterRig): string[] => nodes.map(({ url }) => url);
@@ -210,5 +213,30 @@ test('a context keeps what was learned of it: the next client lives without the 
       }),
     ),
   ));
+
+test('a discovery that has failed slowly is not repeated soon, whatever else fails', () =>
+  withClock(async (pass) => {
+    let fetches = 0;
+    const call = async () => {
+      fetches += 1;
+      await new Promise<void>((resolve) => after(2_000, resolve));
+      throw new Error('timed out');
+    };
+    const transport = { watch() {}, learned: {} } as never;
+    const discovery = new NodeDiscovery({ hasToken: true, call } as never, transport, {
+      learnNodes: true,
+    });
+    const fetchesAfter = async (ms: number) => {
+      discovery.lost();
+      await pass(ms);
+      discovery.answered();
+      return fetches;
+    };
+
+    assert.is(await fetchesAfter(0), 1);
+    assert.is(await fetchesAfter(5_000), 1);
+    assert.is(await fetchesAfter(5_000), 1);
+    assert.is(await fetchesAfter(5_000), 2);
+  }));
 
 test.run();

@@ -27,6 +27,11 @@ const againAfterMs = 1_000;
 const whileUnsettled: Backoff = { baseMs: 2_000, maxMs: 15_000 };
 const learnTimeoutMs = 5_000;
 /**
+ * After a failed background fetch, the next one waits this many times as long as it took. An
+ * overloaded node must still accept and answer each abandoned one.
+ */
+const restFactor = 5;
+/**
  * How long a closing client waits for a running fetch of the cluster's node list, to save it for
  * the next client.
  */
@@ -42,6 +47,7 @@ export class NodeDiscovery implements NodeWatcher {
   readonly #onLearned: OnLearned | undefined;
   readonly #closing = new AbortController();
   #dueAt = 0;
+  #restsUntil = 0;
   /** The number of reports in a row that showed no settled cluster. */
   #unsettled = 0;
   #asking: Promise<void> | undefined;
@@ -87,13 +93,14 @@ export class NodeDiscovery implements NodeWatcher {
     if (!this.#calls.hasToken) {
       return;
     }
-    if (performance.now() < this.#dueAt || this.#closing.signal.aborted) {
+    const now = performance.now();
+    if (now < this.#dueAt || now < this.#restsUntil || this.#closing.signal.aborted) {
       return;
     }
     // A background discovery may fail silently: the known nodes stay in use.
     this.#asking ??= this.cluster({ signal: this.#closing.signal, timeoutMs: learnTimeoutMs }).then(
       nothing,
-      nothing,
+      () => this.#restAfter(now),
     );
     void this.#asking.finally(() => {
       this.#asking = undefined;
@@ -132,6 +139,11 @@ export class NodeDiscovery implements NodeWatcher {
       nodes.every(({ live }) => live) &&
       partitions.every(({ leader }) => leader !== '')
     );
+  }
+
+  #restAfter(begun: number): void {
+    const now = performance.now();
+    this.#restsUntil = now + restFactor * (now - begun);
   }
 
   #saveLearned(): void {

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { CallSocket } from './call-socket.ts';
@@ -12,6 +13,12 @@ const refusedMs = 60_000;
 const crowdSize = 8;
 /** An upgrade that fails only after this long has met silence, and not a refusal. */
 const silenceMs = 2_000;
+/**
+ * An upgrade without an answer is repeated after this long, because its connection may be lost. It
+ * goes on too, because it may only wait for an overloaded node, and would lose its place in line.
+ * Each upgrade that still waits doubles the time.
+ */
+const repeatMsDefault = 10_000;
 
 /**
  * The REST connections to one node, and the WebSockets for send, receive and settle.
@@ -19,15 +26,19 @@ const silenceMs = 2_000;
  * A client's first calls use REST until the node has announced its socket, so that none waits for
  * an upgrade that may fail. But each call on REST needs a connection, and an overloaded node accepts
  * them more slowly than retries open them. So all calls wait for one upgrade if a socket has worked
- * before, or if they are many.
+ * before, if a call has timed out, or if they are many.
  */
 export class SocketPool implements NodePool {
   readonly #rest: RestPool;
   readonly #upgrade: (token: string) => Promise<CallSocket>;
+  readonly #repeatMs: number;
   /** The open sockets, oldest first. A call takes the first that has room. */
   readonly #sockets = new Set<CallSocket>();
   #isUpgrading = false;
-  #hasHadSocket = false;
+  /** The upgrades without an answer, also the overdue ones. */
+  #openUpgrades = 0;
+  /** Whether a socket has worked, or a call has timed out. */
+  #avoidsRest = false;
   /** The promise for which calls wait during an upgrade. */
   #news: Promise<boolean> | undefined;
   #resolveNews: ((isWorthTrying: boolean) => void) | undefined;
@@ -41,7 +52,12 @@ export class SocketPool implements NodePool {
   #brokenAt = Number.NEGATIVE_INFINITY;
   #isEnded = false;
 
-  constructor(rest: RestPool, upgrade: (token: string) => Promise<CallSocket>) {
+  constructor(
+    rest: RestPool,
+    upgrade: (token: string) => Promise<CallSocket>,
+    repeatMs = repeatMsDefault,
+  ) {
+    this.#repeatMs = repeatMs;
     this.#rest = rest;
     this.#upgrade = upgrade;
   }
@@ -85,7 +101,7 @@ export class SocketPool implements NodePool {
     }
 
     const isCrowded = this.#rest.openRequests >= crowdSize;
-    const isWorthWaiting = (this.#hasHadSocket || isCrowded) && this.#upgradeAt === 0;
+    const isWorthWaiting = (this.#avoidsRest || isCrowded) && this.#upgradeAt === 0;
     if (isWorthWaiting || this.#isUpgradeDue) {
       void this.#open(token);
     }
@@ -100,6 +116,7 @@ export class SocketPool implements NodePool {
   }
 
   renew(silentSince: number): void {
+    this.#avoidsRest = true;
     for (const socket of this.#sockets) {
       socket.doubt(silentSince);
     }
@@ -142,27 +159,35 @@ export class SocketPool implements NodePool {
 
     this.#isUpgrading = true;
     const begun = performance.now();
-    const opening = this.#upgrade(token).then(
-      (socket) => this.#add(socket),
-      () => false,
-    );
+    const overdue = setTimeout(this.#repeatMs * 2 ** this.#openUpgrades, false, { ref: false });
+    const opening = Promise.race([this.#upgradeOnce(token), overdue]);
     void this.#rest.watch.findsStuck(opening).then((isStuck) => isStuck && this.#stayWithRest());
     const works = await opening;
     this.#isUpgrading = false;
-
-    if (works) {
-      this.#hasHadSocket = true;
-      this.#upgradeAt = 0;
-      this.#shown = 'socket';
-      // The REST connections of the first calls would stay open for a minute, unused.
-      this.#rest.renew();
-    }
 
     const isRefused = !works && performance.now() - begun < silenceMs;
     if (isRefused && this.#shown !== 'nothing') {
       this.#stayWithRest();
     }
     this.#wakeCalls(!isRefused);
+  }
+
+  /** Opens a socket, and gives it to the waiting calls. Resolves with whether it works. */
+  async #upgradeOnce(token: string): Promise<boolean> {
+    this.#openUpgrades += 1;
+    const socket = await this.#upgrade(token).catch(() => undefined);
+    this.#openUpgrades -= 1;
+    if (socket === undefined || !(await this.#add(socket))) {
+      return false;
+    }
+
+    this.#avoidsRest = true;
+    this.#upgradeAt = 0;
+    this.#shown = 'socket';
+    // The REST connections of the first calls would stay open for a minute, unused.
+    this.#rest.renew();
+    this.#wakeCalls(true);
+    return true;
   }
 
   #stayWithRest(): void {
@@ -172,7 +197,7 @@ export class SocketPool implements NodePool {
 
   /** Keeps a socket until it closes. Resolves with whether its echo has come. */
   #add(socket: CallSocket): Promise<boolean> {
-    if (this.#isEnded) {
+    if (this.#isEnded || this.#sockets.size >= limits.clientSocketsMax) {
       socket.destroy();
     }
 

@@ -230,6 +230,30 @@ test("an overloaded node's refusal is final when the time left is shorter than i
     ),
   ));
 
+test('a new client waits longer for its second try, so that a slow node serves it at all', () =>
+  withClock(async (pass) => {
+    const slow = gate();
+    const script: Script = async () => {
+      await slow.opened;
+      return { body: user };
+    };
+    let retries = 0;
+    const options = { timeoutMs: 60_000, onRetry: () => void retries++ };
+
+    await withClient(
+      script,
+      async ({ client, node }) => {
+        const asking = client.users.me();
+        await waitUntil('the first try arrives', () => node.asked.length === 1);
+        await pass(25_000);
+        slow.open();
+        await asking;
+        assert.is(retries, 1);
+      },
+      options,
+    );
+  }));
+
 test('a limit is retried only when the node says when', async () => {
   await withClient(
     () => ({

@@ -84,6 +84,11 @@ interface RetryState {
 /** Timeout of one try of a call at one node. A long-poll's wait is added to it. */
 const attemptTimeoutMs = 10_000;
 /**
+ * The same after a failure, for a client that no node has served yet. Each of its tries needs a new
+ * connection, and loses its place in the line of an overloaded node.
+ */
+const newcomerTimeoutMs = 30_000;
+/**
  * A node is probed after this long without a response, during a normal call and during a long-poll.
  */
 const quietMs = { call: 1_000, poll: 2_000 } as const;
@@ -437,13 +442,14 @@ export class Transport {
   }
 
   async #overRest(node: Node, call: RestCall, token: string | undefined, deadline: number) {
+    const limitMs = !this.wasServed && node.health.isDown ? newcomerTimeoutMs : attemptTimeoutMs;
     const request = {
       method: call.method,
       path: node.address.prefix + call.path + queryText(call.query),
       headers: headersOf(call, token),
       body: call.body ?? null,
       isPoll: (call.waitMs ?? 0) > 0,
-      timeoutMs: tryTimeoutMs(call, deadline - performance.now()),
+      timeoutMs: tryTimeoutMs(call, deadline - performance.now(), limitMs),
       deadline,
       signal: call.signal,
       onSent: call.onSent,
@@ -598,8 +604,9 @@ function earliestAnswer({ code }: ChasquiError, lastBegun: number): number {
 function tryTimeoutMs(
   { repeatable, waitMs = 0, isSlowRead }: Pick<RestCall, 'repeatable' | 'waitMs' | 'isSlowRead'>,
   leftMs: number,
+  limitMs = attemptTimeoutMs,
 ): number {
-  return repeatable === true && !isSlowRead ? Math.min(leftMs, attemptTimeoutMs + waitMs) : leftMs;
+  return repeatable === true && !isSlowRead ? Math.min(leftMs, limitMs + waitMs) : leftMs;
 }
 
 function headersOf(

@@ -2,16 +2,15 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import * as tls from 'node:tls';
 // Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
-import { buildConnector, Pool, ProxyAgent } from 'undici/index.js';
+import { type buildConnector, Pool, ProxyAgent } from 'undici/index.js';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { certificatesOf } from '../../../proto/text/pem-text.ts';
+import { type Connector, Connectors, connectTimeoutMs } from './connectors.ts';
 import { proxyFor } from './env-proxy.ts';
 import type { NodePath, OpenPool } from './pool.ts';
 import { type OpenConnections, RestPool } from './rest-pool.ts';
 import { SocketPool } from './socket-pool.ts';
 import { upgrade } from './upgrade.ts';
-
-const connectTimeoutMs = 3_000;
 
 /**
  * Opens connections with undici. `ca` is a PEM certificate to trust in addition to the CAs that
@@ -19,7 +18,7 @@ const connectTimeoutMs = 3_000;
  */
 export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): OpenPool {
   const connect = {
-    timeout: connectTimeoutMs,
+    timeout: connectTimeoutMs.usual,
     ...(ca !== undefined && trusting([...defaultAuthorities(), certificatesOf(String(ca)) ?? ca])),
   };
   // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets
@@ -28,11 +27,12 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
   const proxied = {
     ...options,
     requestTls: connect,
-    proxyTls: { timeout: connectTimeoutMs },
+    proxyTls: { timeout: connectTimeoutMs.usual },
     proxyTunnel: false,
   };
   return (path) => {
     const uri = proxyFor(path.origin);
+    const connectors = new Connectors(connect);
     const sockets = new Set<Socket>();
     const open: OpenConnections = (own) =>
       uri
@@ -40,7 +40,7 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
         : new Pool(path.origin, {
             ...options,
             ...own,
-            connect: connectorOf(path, connect, sockets),
+            connect: connectorOf(path, connectors.build(), sockets),
           });
     const rest = new RestPool(path, open, () => pool.renew(performance.now()));
     rest.proxy = uri && new URL(uri).host;
@@ -52,7 +52,7 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
       }
     };
     const openSocket = (token: string) =>
-      upgrade(new URL(path.origin + path.prefix + callSocket.path), connect, token);
+      upgrade(new URL(path.origin + path.prefix + callSocket.path), connectors, token);
     const pool: RestPool | SocketPool =
       transport === 'rest' || uri ? rest : new SocketPool(rest, openSocket);
     return pool;
@@ -62,13 +62,11 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
 /** Builds a connector that keeps its open sockets in `sockets`, and reports when one closes. */
 function connectorOf(
   path: NodePath,
-  options: buildConnector.BuildOptions,
+  connect: Connector,
   sockets: Set<Socket>,
 ): buildConnector.connector {
-  const connect = buildConnector(options);
   return (target, callback) => {
-    // undici's types leave out that the connector returns its socket.
-    const socket = connect(target, callback) as unknown as Socket;
+    const socket = connect(target, callback);
     sockets.add(socket);
     socket.once('close', () => {
       sockets.delete(socket);

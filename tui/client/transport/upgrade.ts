@@ -1,12 +1,12 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { buildConnector } from 'undici/index.js';
 import { acceptKeyOf, callSocket } from '../../../proto/calls/call-socket.ts';
 import { CallSocket } from './call-socket.ts';
+import type { Connectors } from './connectors.ts';
 import { userAgent } from './http-exchange.ts';
 
 /** How long the upgrade and the echo after it may stall. */
-const stallMs = 10_000;
+const stallMs = 60_000;
 const answerBytesMax = 16_384;
 /**
  * All sockets read into this buffer, which saves an allocation for each read. No reader keeps a
@@ -15,15 +15,11 @@ const answerBytesMax = 16_384;
 const readBuffer = Buffer.allocUnsafe(65_536);
 
 /**
- * Opens a WebSocket at `url`. `options` are those of the REST connections, so certificates get the
- * same checks.
+ * Opens a WebSocket at `url`. `connectors` are those of the REST connections, so certificates get
+ * the same checks.
  * @throws (rejects with) Error if the connection fails, or the server does not grant the upgrade.
  */
-export function upgrade(
-  url: URL,
-  options: buildConnector.BuildOptions,
-  token: string,
-): Promise<CallSocket> {
+export function upgrade(url: URL, connectors: Connectors, token: string): Promise<CallSocket> {
   return new Promise((resolve, reject) => {
     if (!/^[\x21-\x7e]+$/.test(token)) {
       throw new Error('A header cannot hold this token.');
@@ -59,7 +55,7 @@ export function upgrade(
       return true;
     };
 
-    const connect = buildConnector({ ...options, onread: { buffer: readBuffer, callback } });
+    const connect = connectors.build({ onread: { buffer: readBuffer, callback } });
     const { protocol, host, hostname, port } = url;
     const withoutBrackets = hostname.replace(/^\[|\]$/g, '');
     connect({ protocol, host, port, hostname: withoutBrackets }, (error, connected) => {
@@ -68,10 +64,10 @@ export function upgrade(
         return;
       }
 
-      socket = connected.unref().setTimeout(stallMs, () => socket.destroy());
+      socket = connected.setTimeout(stallMs, () => socket.destroy());
       socket.once('close', () => reject(new Error('The upgrade was not granted.')));
       socket.write(requestOf(url, key, token));
-    });
+    }).unref();
   });
 }
 

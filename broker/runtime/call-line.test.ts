@@ -72,12 +72,12 @@ test('a call that waits too long never starts, is refused with a time to retry, 
   void call('a');
   void call('a');
   const late = call('a', 'late', { [Symbol.dispose]: () => void freed++ }).catch((error) => error);
-  assert.equal([turn(101), freed, line.hasJustRefused], ['aa', 1, true]);
+  assert.equal([turn(101), freed, line.isOverloaded], ['aa', 1, true]);
 
   const { code, retryAfterMs } = await late;
   assert.equal([code, retryAfterMs, await call('a')], ['too_many_requests', 1_000, 'a']);
   turn(15_000);
-  assert.not(line.hasJustRefused);
+  assert.not(line.isOverloaded);
 });
 
 test('a waiting call that throws fails alone', async () => {
@@ -88,6 +88,28 @@ test('a waiting call that throws fails alone', async () => {
   const next = call('a');
   turn();
   assert.equal([await failing, await next], ['SyntaxError', 'a']);
+});
+
+test('a call within a call shares its turn, and its time counts once', () => {
+  const { line, call, turn, started } = openLine();
+  for (const name of '12345') {
+    void line.run('ana', () => call('ana', name));
+  }
+  assert.equal([started(), turn()], ['12', '1234']);
+});
+
+test('long waits begin no overload, but let one go on', () => {
+  const { line, call, turn } = openLine();
+  const isOverloadedAfter = (waitMs: number) => {
+    while (!line.isPaused) {
+      void call('a');
+    }
+    call('a').catch(() => {});
+    turn(waitMs);
+    turn(10_000);
+    return line.isOverloaded;
+  };
+  assert.equal([50, 101, 50, 10].map(isOverloadedAfter), [false, true, true, false]);
 });
 
 test.run();

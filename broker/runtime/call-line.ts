@@ -14,7 +14,8 @@
 // little more than a small one. But one large batch in each turn could still crowd out the workers.
 // Extra time that a send takes therefore counts as a debt, while sends are late and workers receive.
 // The next send waits until other work or idle time has paid that debt. A send that has waited too
-// long is refused, well before its client would give up.
+// long is refused, well before its client would give up. The SDK's sends wait unparsed, so that a
+// refusal costs almost nothing.
 import { performance } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers';
 import { limits } from '../../proto/limits.ts';
@@ -34,8 +35,10 @@ const lateMs = 50;
 const debtMsMax = 100;
 /** A line counts as active for this long after a call. */
 const activeMs = 500;
-/** The node counts as overloaded for this long after a refusal. */
+/** An overload begins with a refusal. It ends when no call has had a long wait for this long. */
 const overloadedMs = 15_000;
+/** A wait is long from this share of its limit on. */
+const longWaitShare = 1 / 3;
 
 interface WaitingCall {
   readonly since: number;
@@ -77,11 +80,12 @@ export class CallLine {
   /** The calls of each user, oldest first. The first user is next. */
   readonly #waiting = new Map<string, Set<WaitingCall>>();
   #leftMs = sliceMsMin;
+  #isRunning = false;
   /** When the calls had used up their time. Undefined while they have some. */
   #pausedAt: number | undefined;
   #idleMsAtPause = 0;
   #ranAt = Number.NEGATIVE_INFINITY;
-  #refusedAt = Number.NEGATIVE_INFINITY;
+  #overloadedAt = Number.NEGATIVE_INFINITY;
 
   /** Late calls give way to the line `preferred`. */
   constructor(waitMsMax: number, preferred?: Pick<CallLine, 'isActive'>, loop = realLoop) {
@@ -99,15 +103,19 @@ export class CallLine {
     return this.#loop.now() - this.#ranAt < activeMs;
   }
 
-  get hasJustRefused(): boolean {
-    return this.#loop.now() - this.#refusedAt < overloadedMs;
+  get isOverloaded(): boolean {
+    return this.#loop.now() - this.#overloadedAt < overloadedMs;
   }
 
   /**
    * Runs `call`, now or when it is the user's turn. Rejects with `too_many_requests` if the turn
-   * does not come in time. `memory` is disposed of when a wait ends.
+   * does not come in time. `memory` is disposed of when a wait ends. A call that a running call
+   * makes shares its turn.
    */
   run<T>(user: string, call: () => Promise<T>, memory?: Disposable): Promise<T> {
+    if (this.#isRunning) {
+      return call();
+    }
     if (!this.isPaused) {
       return this.#timed(call);
     }
@@ -123,11 +131,13 @@ export class CallLine {
   /** Starts a call, and counts the time until it first waits. */
   #timed<T>(call: () => Promise<T>): Promise<T> {
     const begun = this.#loop.now();
+    this.#isRunning = true;
     try {
       return call();
     } catch (error) {
       return Promise.reject(error);
     } finally {
+      this.#isRunning = false;
       this.#spendSince(begun);
     }
   }
@@ -150,10 +160,13 @@ export class CallLine {
   readonly #resume = (): void => {
     const now = this.#loop.now();
     this.#refuseOverdue(now);
+    if (this.isOverloaded && this.#hasCallBefore(now - longWaitShare * this.#waitMsMax)) {
+      this.#overloadedAt = now;
+    }
 
     const idleMs = this.#loop.idleMs() - this.#idleMsAtPause;
     const earnedMs = idleMs + share * (now - this.#pausedAt! - idleMs);
-    const givesWay = this.#preferred?.isActive && this.#hasLateCall(now);
+    const givesWay = this.#preferred?.isActive && this.#hasCallBefore(now - lateMs);
     this.#leftMs = givesWay ? this.#leftMs + earnedMs : Math.max(sliceMsMin, earnedMs);
 
     if (this.#leftMs > 0) {
@@ -165,8 +178,8 @@ export class CallLine {
     }
   };
 
-  #hasLateCall(now: number): boolean {
-    return [...this.#waiting.values()].some(([oldest]) => oldest && now - oldest.since > lateMs);
+  #hasCallBefore(time: number): boolean {
+    return [...this.#waiting.values()].some(([oldest]) => oldest && oldest.since < time);
   }
 
   #startWaiting(): void {
@@ -194,7 +207,7 @@ export class CallLine {
           break;
         }
 
-        this.#refusedAt = now;
+        this.#overloadedAt = now;
         error ??= overloaded();
         leave(calls, call);
         call.refuse(error);

@@ -264,7 +264,7 @@ export class NodeRuntime {
     return {
       isCoordinatorReachable: this.membership.isReachable,
       isStoreAway: this.isStoreAway,
-      isOverloaded: this.lines.sends.hasJustRefused,
+      isOverloaded: this.lines.sends.isOverloaded,
       isDiskFull: this.#spaceWatch.isFull,
       findLargestPart: () => largestPart(this.#hosted.data.map(({ log }) => log.fold)),
       freeBytes: this.freeBytes,
@@ -326,7 +326,7 @@ export class NodeRuntime {
 
   /** Whether the store has stopped answering. Sends and settlements wait for it. */
   get isStoreAway(): boolean {
-    const isOverloaded = this.lines.sends.hasJustRefused;
+    const isOverloaded = this.lines.sends.isOverloaded;
     return this.outage !== undefined || this.#spaceWatch.isAway(this.steadyNow, isOverloaded);
   }
 

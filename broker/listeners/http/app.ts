@@ -217,7 +217,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
   // its own body parser.
   app.register(async (scope) => {
     keepPayloadText(scope);
-    acceptPackedBatches(scope);
+    acceptPackedBatches(scope, edge.router);
     for (const route of sendRoutes) {
       addRoute(scope, edge, sockets.offerAt(route));
     }

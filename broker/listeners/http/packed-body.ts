@@ -6,14 +6,41 @@ import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { invalidField, payloadFault } from '../../router/input-checks.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
-import { addParser, partBytesMax, readAny, readBody } from './request-body.ts';
+import type { Router } from '../../router/router.ts';
+import { partBytesMax, readAny, readBody, toParser } from './request-body.ts';
+import { startInTurn } from './send-in-turn.ts';
 
 /** An item of a packed batch before the schema has checked it. */
 type Item = { payload?: unknown; readonly contentType?: unknown } | null;
 
-/** Installs the parser of packed batches for the routes of this scope. */
-export function acceptPackedBatches(app: FastifyInstance): void {
-  addParser(app, packedBatchType, readPackedBatch);
+/**
+ * Installs the parser of packed batches for the routes of this scope. It waits in the line of sends.
+ */
+export function acceptPackedBatches(app: FastifyInstance, router: Router): void {
+  const parser = toParser(readPackedBatch);
+  const options = { parseAs: 'buffer' } as const;
+
+  app.addContentTypeParser<Buffer>(packedBatchType, options, (request, body, done) => {
+    const start = async () => {
+      // The client has given up this try, and sends the batch again if it still wants to.
+      if (request.socket.destroyed) {
+        throw new BrokerError('too_many_requests');
+      }
+      parser(request, body, done);
+    };
+
+    const user = request.identity?.user ?? '';
+    const wait = async () => startInTurn(router, user, () => body.length, start);
+    wait().catch(done);
+  });
+
+  // Fastify closes the connection after any error of a parser. The retry would need a new one.
+  app.addHook('onError', (request, reply, { code }, done) => {
+    if (code === 'too_many_requests' && request.raw.complete) {
+      reply.removeHeader('connection');
+    }
+    done();
+  });
 }
 
 /**

@@ -172,13 +172,11 @@ function withPayloadText(
   return body;
 }
 
-/** Installs the parser of a media type, for the routes of this scope. It may return a promise. */
-export function addParser(
-  app: FastifyInstance,
-  mediaType: string,
-  parse: (body: Buffer) => unknown,
-): void {
-  app.addContentTypeParser<Buffer>(mediaType, { parseAs: 'buffer' }, (request, body, done) => {
+type ParserDone = (error: Error | null, value?: unknown) => void;
+
+/** Turns `parse` into a body parser for Fastify. It may return a promise. */
+export function toParser(parse: (body: Buffer) => unknown) {
+  return (request: FastifyRequest, body: Buffer, done: ParserDone): void => {
     try {
       checkEncoding(request);
       const value = parse(body);
@@ -190,12 +188,13 @@ export function addParser(
     } catch (error) {
       done(error as BrokerError);
     }
-  });
+  };
 }
 
 function parseOnlyJson(app: FastifyInstance, read: ReadJson): void {
   app.removeAllContentTypeParsers();
-  addParser(app, 'application/json', (body) => readBody(body, read));
+  const parser = toParser((body) => readBody(body, read));
+  app.addContentTypeParser('application/json', { parseAs: 'buffer' }, parser);
 }
 
 /**

@@ -5,16 +5,24 @@ import type { Router } from '../../router/router.ts';
 /** The heap that a message takes beside its payload and headers, roughly. */
 const messageBytes = 300;
 
-/** Calls `router.send` when the node has time for it. Until then, the messages count as an upload. */
+/** Starts a send when the node has time for it. Until then, its bytes count as an upload. */
+export function startInTurn<T>(
+  { lines: { sends }, memory: { uploads } }: Router,
+  user: string,
+  countBytes: () => number,
+  start: () => Promise<T>,
+): Promise<T> {
+  const memory = sends.isPaused ? uploads.hold(user, countBytes(), 'too_many_requests') : undefined;
+  return sends.run(user, start, memory);
+}
+
+/** Calls `router.send` when the node has time for it. */
 export function sendInTurn(
   router: Router,
   ...[actor, messages, sender]: Parameters<Router['send']>
 ): ReturnType<Router['send']> {
-  const { sends } = router.lines;
-  const memory = sends.isPaused
-    ? router.memory.uploads.hold(actor.user, sumOf(messages, bytesOf), 'too_many_requests')
-    : undefined;
-  return sends.run(actor.user, () => router.send(actor, messages, sender), memory);
+  const countBytes = () => sumOf(messages, bytesOf);
+  return startInTurn(router, actor.user, countBytes, () => router.send(actor, messages, sender));
 }
 
 function bytesOf({ payload, headers }: MessageToSend): number {

@@ -22,6 +22,7 @@ import { readPackedBatch } from './packed-body.ts';
 import { readAny, readBody, readMessages, type Validate } from './request-body.ts';
 import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-handling.ts';
 import { SendHeaders } from './routes/send.ts';
+import { startInTurn } from './send-in-turn.ts';
 import { SocketMemory } from './socket-memory.ts';
 import { UnsentAnswers } from './unsent-answers.ts';
 import { WebSocketEnd } from './web-socket.ts';
@@ -30,6 +31,8 @@ import { WebSocketEnd } from './web-socket.ts';
 const cancellableMax = 16;
 /** A settle with at most this many plain acks may wait for others. */
 const heldAcksMax = 32;
+/** The heap that a waiting call takes beside its body, roughly. */
+const waitingCallBytes = 1_000;
 
 /** Compiles the schemas of the REST routes for the frames of all sockets. */
 export function compileSchemas(upgrade: FastifyRequest) {
@@ -193,22 +196,19 @@ export class SocketCalls {
    * Parses and checks a frame, and makes its call. A frame is so small that its body is parsed in
    * one step.
    */
-  #run(call: OpenCall, { kind, head, body: bytes }: Frame, identity: Identity): void {
-    const schemas = this.#schemas;
+  #run(call: OpenCall, frame: Frame, identity: Identity): void {
+    const { kind, head, body: bytes } = frame;
     call.user = identity.user;
-    const body = parseBody(kind, bytes) as never;
 
     if (kind === frameKinds.send || kind === frameKinds.sendJson) {
-      const { idempotencyKey } = head;
-      checkPart('body', schemas.send, body);
-      if (idempotencyKey !== undefined) {
-        checkPart('headers', schemas.sendHeaders, { 'idempotency-key': idempotencyKey });
-      }
-      const sendCall = { identity, body, target: undefined, idempotencyKey, trace: head };
-      this.#await(call, send(this.#edge, sendCall));
+      const countBytes = () => waitingCallBytes + bytes.length;
+      const start = () => this.#send(frame, identity);
+      this.#await(call, startInTurn(this.#edge.router, identity.user, countBytes, start));
       return;
     }
 
+    const schemas = this.#schemas;
+    const body = parseBody(kind, bytes) as never;
     const groups = head.queue === undefined ? 'subscriptions' : 'queues';
     const name = head.queue ?? head.subscription!;
     checkPart('params', schemas.group, { name });
@@ -239,6 +239,17 @@ export class SocketCalls {
       this.#acks.flush();
       start();
     }
+  }
+
+  #send({ kind, head, body: bytes }: Frame, identity: Identity): Promise<CallResult> {
+    const { idempotencyKey } = head;
+    const body = parseBody(kind, bytes) as never;
+    checkPart('body', this.#schemas.send, body);
+    if (idempotencyKey !== undefined) {
+      checkPart('headers', this.#schemas.sendHeaders, { 'idempotency-key': idempotencyKey });
+    }
+
+    return send(this.#edge, { identity, body, target: undefined, idempotencyKey, trace: head });
   }
 
   #await(call: OpenCall, answer: Promise<CallResult>): void {

@@ -6,6 +6,7 @@
 //
 // Late answers. An overloaded node must read each request, also one that it then refuses. So it
 // gets one at a time. That one fits the socket, because a larger one would need a new connection.
+// Each answer in time then doubles the size.
 //
 // Timeouts. If a program keeps sending more than the node takes, the oldest waiting messages are
 // always about to time out. Their request would be given up at once, with an unknown outcome, and
@@ -15,7 +16,7 @@ import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { after } from '../transport/timers.ts';
 import type { OpenRequest } from './open-request.ts';
-import { socketBatchSize, type Unsent } from './unsent.ts';
+import { countThatFits, msLeft, type Unsent } from './unsent.ts';
 
 /**
  * The open requests under a flood. While the node stores one, the client prepares the next. More
@@ -37,8 +38,6 @@ const stallFactor = 3;
 const queuedMs = 50;
 /** Answers that take longer count as late. */
 const lateMs = 1_000;
-/** The time in which an overloaded node confirms or refuses a request. */
-const overloadedAnswerMs = 2 * limits.sendWaitMsMax;
 
 /** Decides when a lane opens its next request, and with how many messages. */
 export class LanePace {
@@ -47,8 +46,8 @@ export class LanePace {
   /** The time that the last request took, of those that succeeded at once. */
   #answerMs = 0;
   #fastestMs = Number.POSITIVE_INFINITY;
-  /** Whether the last request was late, with all its tries. */
-  #wasLate = false;
+  /** The size of the only open request, while the lane recovers from a late answer. */
+  #bytesMax: number | undefined;
   /** Whether messages have been waiting ever since a request ran out of time. */
   #isBehind = false;
   #isPlanned = false;
@@ -59,14 +58,14 @@ export class LanePace {
     this.#onDue = onDue;
   }
 
-  /** The time that a waiting message must have left, to be worth sending. */
-  get reserveMs(): number {
-    return this.#isBehind ? Math.min(overloadedAnswerMs, this.#timeoutMs / 2) : 0;
+  /** Whether a batch has too little time left to be worth sending. */
+  isHopeless(batch: readonly Unsent[]): boolean {
+    return this.#isBehind && msLeft(batch) < this.#timeoutMs / 2;
   }
 
   ended({ openedAt, isSmooth }: OpenRequest): void {
     const tookMs = performance.now() - openedAt;
-    this.#wasLate = tookMs > lateMs;
+    this.#bytesMax = tookMs > lateMs ? limits.socketMessageBytesMax : doubled(this.#bytesMax);
 
     if (isSmooth) {
       this.#answerMs = tookMs;
@@ -87,7 +86,7 @@ export class LanePace {
    * first.
    */
   isNextDue(open: readonly OpenRequest[], waiting: readonly Unsent[]): boolean {
-    if (this.#isOverloaded) {
+    if (this.#bytesMax !== undefined) {
       return false;
     }
     if (isWorthSharing(waiting, waiting.length)) {
@@ -98,8 +97,8 @@ export class LanePace {
 
   /** The number of messages that the next request should take. */
   nextSize(open: readonly OpenRequest[], waiting: readonly Unsent[]): number {
-    if (this.#isOverloaded) {
-      return socketBatchSize(waiting) ?? waiting.length;
+    if (this.#bytesMax !== undefined) {
+      return countThatFits(waiting, this.#bytesMax);
     }
 
     // A program that waits for its sends has no further messages. So they are spread over the free
@@ -107,10 +106,6 @@ export class LanePace {
     const freeRequests = Math.max(1, openMax - open.length);
     const share = waiting.length / freeRequests;
     return isWorthSharing(waiting, share) ? share : waiting.length;
-  }
-
-  get #isOverloaded(): boolean {
-    return this.#wasLate || this.#isBehind;
   }
 
   #isSmallOneDue(open: readonly OpenRequest[]): boolean {
@@ -138,6 +133,11 @@ export class LanePace {
       this.#onDue();
     });
   }
+}
+
+/** Twice a limit of bytes. Undefined if every batch would keep it. */
+function doubled(bytesMax = Number.POSITIVE_INFINITY): number | undefined {
+  return 2 * bytesMax < limits.batchBytesMax ? 2 * bytesMax : undefined;
 }
 
 /** Whether the first `count` waiting messages are worth a request beside another. */

@@ -509,7 +509,7 @@ async function requestAfter(pass: Pass, delays: number[], payload: string): Prom
   return request;
 }
 
-test('after a late answer a batch fits the socket, and after a quick one it is large again', () =>
+test('after a late answer a batch fits the socket, and it grows again with quick ones', () =>
   withClock(async (pass) => {
     const fitsAfter = async (...delays: number[]) => {
       const { call } = await requestAfter(pass, delays, '€'.repeat(300));
@@ -520,10 +520,10 @@ test('after a late answer a batch fits the socket, and after a quick one it is l
     assert.not(await fitsAfter(1_100, 0));
   }));
 
-test('messages that are too large for the socket still share a request after a late answer', () =>
+test('messages that are too large for the socket go one by one after a late answer', () =>
   withClock(async (pass) => {
     const { payloads } = await requestAfter(pass, [1_100], 'x'.repeat(70_000));
-    assert.ok(payloads.length > 1);
+    assert.is(payloads.length, 1);
   }));
 
 test('after a late answer, one request is open at a time', () =>
@@ -540,15 +540,22 @@ test('after a late answer, one request is open at a time', () =>
   }));
 
 /** Fails a request with `code`, while one waiting message has 2 s left, and another one 20 s. */
-async function outcomesBehind(pass: Pass, rig: Rig, code: ErrorCode): Promise<string[]> {
+async function outcomesBehind(
+  pass: Pass,
+  rig: Rig,
+  code: ErrorCode,
+  size = 70_000,
+): Promise<string[]> {
   void rig.send('a', 'first');
   const request = await rig.next();
-  const old = rig.send('a', 'old');
+  const old = rig.send('a', 'x'.repeat(size));
   await pass(18_000);
   const young = rig.send('a', 'young');
 
   request.refuse(code, 503);
-  (await rig.next()).answer();
+  for (let [next] = await rig.made(); next; [next] = await rig.made()) {
+    next.answer();
+  }
   return Promise.all([old, young]);
 }
 
@@ -560,5 +567,11 @@ for (const code of ['outcome_unknown', 'too_many_requests'] as const) {
       assert.equal(await outcomesBehind(pass, rig, 'unreachable'), ['ok', 'ok']);
     }));
 }
+
+test('a message that is about to time out is still sent if it shares a batch with a younger one', () =>
+  withClock(async (pass) => {
+    const rig = new Rig({ timeoutMs: 20_000 });
+    assert.equal(await outcomesBehind(pass, rig, 'outcome_unknown', 10), ['ok', 'ok']);
+  }));
 
 test.run();

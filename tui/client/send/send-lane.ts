@@ -283,11 +283,6 @@ export class SendLane {
 
   /** Removes the messages of the next request from the waiting ones. */
   #takeBatch(): Unsent[] {
-    const { reserveMs } = this.#pace;
-    if (reserveMs > 0) {
-      this.#waiting = this.#stillWanted(this.#waiting, reserveMs);
-    }
-
     const wantedSize = this.#facts.isPacked
       ? this.#pace.nextSize(this.#open, this.#waiting)
       : this.#waiting.length;
@@ -297,6 +292,13 @@ export class SendLane {
 
   #openRequest(): void {
     const items = this.#takeBatch();
+    if (this.#pace.isHopeless(items)) {
+      for (const item of items) {
+        this.#reject(item, waitedTooLong());
+      }
+      return;
+    }
+
     const bytes = sumOf(items, (item) => item.bytes);
     const aborter = new Aborter();
     const request: OpenRequest = {
@@ -566,12 +568,12 @@ export class SendLane {
 
   /**
    * Returns the messages that still need sending. Drops cancelled ones, and fails the sends that
-   * have at most `reserveMs` left.
+   * have timed out.
    */
-  #stillWanted(batch: readonly Unsent[], reserveMs = 0): Unsent[] {
-    const answeredAt = performance.now() + reserveMs;
+  #stillWanted(batch: readonly Unsent[]): Unsent[] {
+    const now = performance.now();
     return batch.filter((item) => {
-      if (!item.done && item.until <= answeredAt) {
+      if (!item.done && item.until <= now) {
         this.#reject(item, waitedTooLong());
       }
       return !item.done;

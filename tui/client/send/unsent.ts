@@ -90,13 +90,13 @@ export function batchSize(waiting: readonly Unsent[], max: number): number {
 /** The room for the heads of a socket's frame and of its batch, and for each message's numbers. */
 const headBytes = { frame: 4_096, message: 64 };
 
-/** The number of waiting messages that fit into a socket's frame. Undefined if none does. */
-export function socketBatchSize(waiting: readonly Unsent[]): number | undefined {
-  let left = limits.socketMessageBytesMax - headBytes.frame;
+/** The number of waiting messages that fit into a request of `bytesMax`, but at least one. */
+export function countThatFits(waiting: readonly Unsent[], bytesMax: number): number {
+  let left = bytesMax - headBytes.frame;
   for (const [index, { fields, size }] of waiting.entries()) {
     left -= utf8Length(fields) + size + headBytes.message;
     if (left < 0) {
-      return index === 0 ? undefined : index;
+      return Math.max(1, index);
     }
   }
   return waiting.length;

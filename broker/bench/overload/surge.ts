@@ -38,7 +38,11 @@ export async function surge(
 
   using _throttle = throttleAll(processes, share);
   const senders: Send[] = [];
-  const join = async () => senders.push((await open()).send);
+  const join = async () => {
+    // A program whose first call times out is started once more.
+    const { send } = await open().catch(open);
+    senders.push(send);
+  };
   const joins = Array.from({ length: senderCount }, join);
   await Promise.all([counts.offer(senders), ...joins]);
 

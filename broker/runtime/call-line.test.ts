@@ -16,14 +16,14 @@ function openLine(callMs = 1) {
   });
   let started = '';
 
-  const call = (user: string, name = user, memory?: Disposable) => {
-    const work = async () => {
-      now += callMs;
-      started += name;
-      return name;
-    };
-    return line.run(user, work, memory);
+  const work = async (name: string) => {
+    now += callMs;
+    started += name;
+    return name;
   };
+  const call = (user: string, name = user, memory?: Disposable) =>
+    line.run(user, () => work(name), memory);
+  const proceed = (name: string) => line.proceed(() => work(name));
   /** Ends a turn after other work. Returns all calls that have started so far. */
   const turn = (otherWorkMs = 0, idleMs = 0) => {
     now += otherWorkMs + idleMs;
@@ -31,7 +31,7 @@ function openLine(callMs = 1) {
     planned.shift()?.();
     return started;
   };
-  return { workers, line, call, turn, started: () => started };
+  return { workers, line, call, proceed, turn, planned, started: () => started };
 }
 
 test('calls start at once until their time is used up, and the rest follow in order, turn by turn', async () => {
@@ -90,12 +90,21 @@ test('a waiting call that throws fails alone', async () => {
   assert.equal([await failing, await next], ['SyntaxError', 'a']);
 });
 
-test('a call within a call shares its turn, and its time counts once', () => {
-  const { line, call, turn, started } = openLine();
+test('a step within a call shares its turn, and its time counts once', () => {
+  const { line, proceed, turn, started } = openLine();
   for (const name of '12345') {
-    void line.run('ana', () => call('ana', name));
+    void line.run('ana', () => proceed(name));
   }
   assert.equal([started(), turn()], ['12', '1234']);
+});
+
+test('later steps never wait, but use up the time of new calls', () => {
+  const { call, proceed, turn, planned, started } = openLine();
+  for (const name of '1234') {
+    void proceed(name);
+  }
+  void call('a');
+  assert.equal([started(), planned.length, turn()], ['1234', 1, '1234a']);
 });
 
 test('long waits begin no overload, but let one go on', () => {

@@ -109,13 +109,9 @@ export class CallLine {
 
   /**
    * Runs `call`, now or when it is the user's turn. Rejects with `too_many_requests` if the turn
-   * does not come in time. `memory` is disposed of when a wait ends. A call that a running call
-   * makes shares its turn.
+   * does not come in time. `memory` is disposed of when a wait ends.
    */
   run<T>(user: string, call: () => Promise<T>, memory?: Disposable): Promise<T> {
-    if (this.#isRunning) {
-      return call();
-    }
     if (!this.isPaused) {
       return this.#timed(call);
     }
@@ -126,6 +122,11 @@ export class CallLine {
       calls.add({ since: this.#loop.now(), memory, start, refuse });
       this.#waiting.set(user, calls);
     });
+  }
+
+  /** Runs a later step of a call that has had its turn. The step never waits, but its time counts. */
+  proceed<T>(step: () => Promise<T>): Promise<T> {
+    return this.#isRunning ? step() : this.#timed(step);
   }
 
   /** Starts a call, and counts the time until it first waits. */
@@ -146,7 +147,7 @@ export class CallLine {
     const now = this.#loop.now();
     this.#ranAt = now;
     this.#leftMs = Math.max(this.#leftMs - (now - begun), -debtMsMax);
-    if (this.#leftMs <= 0) {
+    if (this.#leftMs <= 0 && !this.isPaused) {
       this.#pause(now);
       this.#loop.afterInput(this.#resume);
     }

@@ -35,6 +35,8 @@ export interface SendCall extends CallWithBody<schemas.SendMessages> {
   readonly target: BatchTarget;
   readonly idempotencyKey: string | undefined;
   readonly trace: NonNullable<BatchContext['trace']>;
+  /** Whether the call has passed the line of sends before its body was parsed. */
+  readonly hasHadTurn: boolean;
 }
 
 export interface GroupCall<Body> extends CallWithBody<Body> {
@@ -73,13 +75,15 @@ export async function send(
   { router, clock, metrics }: HttpEdge,
   call: SendCall,
 ): Promise<CallResult> {
-  const { body, target, idempotencyKey, trace } = call;
+  const { identity, body, target, idempotencyKey, trace } = call;
   const sender = { producerId: body.producerId, idempotencyKey, decidedBelow: body.decidedBelow };
   checkSendIdentity(sender, body.messages);
 
   const context = { target, now: clock.now(), earliest: clock.earliest(), trace };
   const messages = toOutgoing(body.messages as readonly BodyMessage[], context);
-  const sent = await sendInTurn(router, call.identity, messages, sender);
+  const sent = call.hasHadTurn
+    ? await router.lines.sends.proceed(() => router.send(identity, messages, sender))
+    : await sendInTurn(router, identity, messages, sender);
 
   const results = isPacked(body) ? toRuns(sent) : sent.map(toResultJson);
   const refusals = sent.filter((result) => 'error' in result);

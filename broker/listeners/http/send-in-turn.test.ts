@@ -6,6 +6,7 @@ import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import { Connectors } from '../../../tui/client/transport/connectors.ts';
 import { upgrade } from '../../../tui/client/transport/upgrade.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { CallLines } from '../../runtime/call-line.ts';
 import { accessToken, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
 const headers = { authorization: `Bearer ${accessToken}`, 'content-type': packedBatchType };
@@ -57,5 +58,32 @@ test('a packed batch is not parsed if its client has left during the wait', () =
     assert.is(await start().catch(({ code }) => code), 'too_many_requests');
   });
 });
+
+for (const size of [10, 900_000]) {
+  const text = JSON.stringify('x'.repeat(size));
+  const bodies = {
+    'application/json': `{"messages":[{"queue":"orders","payload":${text}}]}`,
+    [packedBatchType]: `{"messages":[{"queue":"orders","payload":[${text.length}]}]}\n${text}`,
+  };
+
+  for (const [type, body] of Object.entries(bodies)) {
+    test(`a send of ${size} bytes as ${type} waits in line once`, () => {
+      const lines = new CallLines();
+      let waits = 0;
+      lines.sends.run = (_user, start) => {
+        waits += 1;
+        return start();
+      };
+      const receipt = { id: '0-1', partition: 0, offset: 1, copies: 1, duplicate: false };
+
+      return withHttpEdge({ router: { lines, send: async () => [receipt] } }, async ({ app }) => {
+        const url = await app.listen(loopback);
+        const request = { method: 'POST', headers: { ...headers, 'content-type': type }, body };
+        const answer = await fetch(`${url}/v1/messages`, request);
+        assert.equal([answer.status, waits], [201, 1]);
+      });
+    });
+  }
+}
 
 test.run();

@@ -249,7 +249,14 @@ export class SocketCalls {
       checkPart('headers', this.#schemas.sendHeaders, { 'idempotency-key': idempotencyKey });
     }
 
-    return send(this.#edge, { identity, body, target: undefined, idempotencyKey, trace: head });
+    return send(this.#edge, {
+      identity,
+      body,
+      target: undefined,
+      idempotencyKey,
+      trace: head,
+      hasHadTurn: true,
+    });
   }
 
   #await(call: OpenCall, answer: Promise<CallResult>): void {

@@ -169,6 +169,7 @@ async function sendByRest(
     target,
     idempotencyKey: headers['idempotency-key'],
     trace: headers,
+    hasHadTurn: isPacked(body),
   });
 
   if (isPacked(body)) {

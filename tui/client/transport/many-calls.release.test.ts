@@ -45,9 +45,11 @@ test('a client with 1,000 workers stays on a few sockets, also after they all br
       assert.ok(connections() < 2 * limits.clientRequestsMax, `${connections()} connections`);
 
       const { upgrades } = gateway.seen;
+      using opened = watchConnections();
       gateway.cut();
       await waitUntil('the polls are back', () => gateway.seen.upgrades >= upgrades + 8, slowly);
-      assert.ok(connections() < 20, `${connections()} connections`);
+      // The gateway opens one connection to the node for each of the client's.
+      assert.ok(opened.length < 2 * 20, `${opened.length} new connections`);
     }),
   ));
 

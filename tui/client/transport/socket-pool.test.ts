@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
@@ -5,14 +6,18 @@ import { SocketPool } from './socket-pool.ts';
 
 const never = () => new Promise(() => {});
 
-/** A pool whose upgrades wait until the test grants them. */
+/** A pool whose upgrades wait until the test grants or fails them. */
 function openPool(repeatMs?: number) {
   const grants: (() => void)[] = [];
+  const failures: (() => void)[] = [];
   const rest = { openRequests: 0, renew() {}, watch: { findsStuck: never, findsDead: never } };
-  const socket = { isUsable: true, echoed: true, closed: never(), call: () => true };
+  const socket = { isUsable: true, isFull: false, echoed: true, closed: never(), call: () => true };
   const upgrade = () =>
-    new Promise<never>((resolve) => grants.push(() => resolve(socket as never)));
-  return { grants, pool: new SocketPool(rest as never, upgrade, repeatMs) };
+    new Promise<never>((resolve, reject) => {
+      grants.push(() => resolve(socket as never));
+      failures.push(reject);
+    });
+  return { grants, failures, socket, pool: new SocketPool(rest as never, upgrade, repeatMs) };
 }
 
 test('after a timeout on REST, all calls wait for one upgrade', async () => {
@@ -38,5 +43,26 @@ test('a silent upgrade is repeated, and its late socket is still used', async ()
   grants[0]!();
   await waitUntil('the socket takes calls', () => pool.callOnSocket({} as never));
 });
+
+for (const [title, isUsable, outcomes] of [
+  ['a further upgrade that fails is tried once more before calls use REST', true, [true, false]],
+  ['an upgrade that fails after all sockets were lost is not repeated', false, [false]],
+] as const) {
+  test(title, async () => {
+    const { pool, grants, failures, socket } = openPool();
+    pool.renew(0);
+    const first = pool.openSocket('t');
+    grants[0]!();
+    await first;
+    await nextTurn();
+    Object.assign(socket, { isFull: true, isUsable });
+
+    for (const staysOnSockets of outcomes) {
+      const wait = pool.openSocket('t');
+      failures.at(-1)!();
+      assert.is(await wait, staysOnSockets);
+    }
+  });
+}
 
 test.run();

@@ -35,6 +35,7 @@ export class SocketPool implements NodePool {
   /** The open sockets, oldest first. A call takes the first that has room. */
   readonly #sockets = new Set<CallSocket>();
   #isUpgrading = false;
+  #hasLastUpgradeFailed = false;
   /** The upgrades without an answer, also the overdue ones. */
   #openUpgrades = 0;
   /** Whether a socket has worked, or a call has timed out. */
@@ -157,6 +158,9 @@ export class SocketPool implements NodePool {
       return;
     }
 
+    // A break of the working sockets would end this upgrade too, so one failure proves no refusal.
+    const hasSecondTry = this.#shown === 'socket' && !this.#hasLastUpgradeFailed;
+
     this.#isUpgrading = true;
     const begun = performance.now();
     const overdue = setTimeout(this.#repeatMs * 2 ** this.#openUpgrades, false, { ref: false });
@@ -164,8 +168,9 @@ export class SocketPool implements NodePool {
     void this.#rest.watch.findsStuck(opening).then((isStuck) => isStuck && this.#stayWithRest());
     const works = await opening;
     this.#isUpgrading = false;
+    this.#hasLastUpgradeFailed = !works;
 
-    const isRefused = !works && performance.now() - begun < silenceMs;
+    const isRefused = !works && !hasSecondTry && performance.now() - begun < silenceMs;
     if (isRefused && this.#shown !== 'nothing') {
       this.#stayWithRest();
     }

@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
@@ -54,8 +53,11 @@ for (const [title, isUsable, outcomes] of [
     const first = pool.openSocket('t');
     grants[0]!();
     await first;
-    await nextTurn();
     Object.assign(socket, { isFull: true, isUsable });
+    await waitUntil('a further upgrade begins', () => {
+      void pool.openSocket('t');
+      return grants.length > 1;
+    });
 
     for (const staysOnSockets of outcomes) {
       const wait = pool.openSocket('t');

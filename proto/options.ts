@@ -230,7 +230,18 @@ export const groupOptions = {
     heading: 'Limits',
     summary: 'A longer wait is late; 1m if not set, 0: never',
     details:
-      'If it is set, a backlog without consumers or arrivals is late too, and there is no early warning. The word default removes it, and so does -1 in REST and the SDK',
+      'If it is set, a backlog that drains is late too, and there is no early warning. The word default removes it, and so does -1 in REST and the SDK',
+  },
+  allowFailuresPercent: {
+    type: 'integer',
+    min: 0,
+    max: 100,
+    level: 10,
+    placeholder: 'percent',
+    heading: 'Limits',
+    summary: 'No warning while at most this percent fails',
+    details:
+      'Expired and dropped messages count as failures. If absent or 0, each new dead letter or lost message warns, and retries warn from 10 percent',
   },
   webhook: {
     type: 'text',

@@ -71,6 +71,7 @@ export const fieldForms: Readonly<Record<string, keyof typeof forms>> = {
   maxLeased: 'value',
   maxLeasedPerKey: 'value',
   lateAfterMs: 'value',
+  allowFailuresPercent: 'value',
   webhook: 'origin',
   webhookSecret: 'changed',
   webhookHeaders: 'changed',

@@ -23,7 +23,9 @@ export function adviceOf(
 ): Advice {
   const own = (verb: string, ...rest: string[]): Command => [noun, verb, name, ...rest];
   const asked = { facts: reason.facts, reason, verdict, failure, own };
-  const advice = rowOf(reason.cause)?.advise(asked) ?? { text: '' };
+  const allow = reason.allowWith && { allow: own('update', ...reason.allowWith.split(' ')) };
+  const advice = { text: '', ...rowOf(reason.cause)?.advise(asked), ...allow };
+
   // The messages that a comparison has counted are the first thing to look at.
   const [look, alsoLook] = (reason.findings ?? []).flatMap(({ state, search }) =>
     search === undefined ? [] : [own('browse', '--state', state, '--search', search)],

@@ -17,6 +17,10 @@ import type { WaitFinding } from './wait-findings.ts';
 export interface Reason {
   /** A `Cause`. Newer nodes may know more. */
   readonly cause: string;
+  /** Releases before 0.7.0 omit it. */
+  readonly severity?: Severity;
+  /** For trouble that the owner can declare normal: the option, such as `--late-after 1h`. */
+  readonly allowWith?: string;
   /** When it began (RFC 3339), or null if that is not known. */
   readonly since: string | null;
   readonly facts: Readonly<Record<string, string | number>>;
@@ -94,6 +98,8 @@ export interface Advice {
    */
   readonly text: string;
   readonly repair?: Repair | undefined;
+  /** The command that declares the state normal. */
+  readonly allow?: Command | undefined;
   /** The key that helps, and its effect. */
   readonly key?: readonly [key: CauseKey, effect: string] | undefined;
 }
@@ -142,6 +148,17 @@ export interface Heading {
   readonly names?: Reason['facts'];
 }
 
+/** An option by which an owner declares a state normal. */
+export interface Allowance {
+  readonly flag: string;
+  /** Whether the owner has set the option. */
+  isChosen(health: Health): boolean;
+  /** Whether the present state is within the option, or within its default. */
+  covers(health: Health): boolean;
+  /** A value that would cover the present state. Undefined if the option cannot be set yet. */
+  offer(health: Health): string | undefined;
+}
+
 /** A cause of a queue or subscription. */
 export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = string> {
   readonly cause: Cause;
@@ -154,6 +171,8 @@ export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = st
   readonly facts: Visible;
   /** Whether the finding needs no attention. It is then listed last. */
   isHarmless?(facts: Shown<Found, Visible>): boolean;
+  /** The allowance within which the finding is no trouble. */
+  allowance?(facts: Found): Allowance | undefined;
   /** The fact that counts the messages which the cause concerns. */
   readonly countedBy?: keyof Found & string;
   sentence(facts: Shown<Found, Visible>, queue: Figures): string;

@@ -33,32 +33,66 @@ export function failedPercent(symptoms: Symptoms): number {
   return Math.round((100 * failed) / (failed + recentCount(symptoms, 'acked')));
 }
 
+const failedOrLost = (symptoms: Symptoms, atRisk: number): number =>
+  recentCount(symptoms, 'failed') +
+  sumOf(symptoms.tries ?? [], ({ recent }) => recent?.lost ?? 0) +
+  atRisk;
+
+/** Like `failedPercent`, but an expired or dropped message counts as a failed attempt. */
+export function failedOrLostPercent(symptoms: Symptoms, atRisk: number): number {
+  const failed = failedOrLost(symptoms, atRisk);
+  return Math.round((100 * failed) / (failed + recentCount(symptoms, 'acked')));
+}
+
 /**
- * Whether failed messages wait, and too many attempts fail. In a quiet queue, a few failures count
- * if they outnumber the acks. A single one counts only if no message was ever acked.
+ * Whether there are enough failures to judge by their share. In a quiet queue, a few count if they
+ * outnumber the acks. A single one counts only if no message was ever acked.
  */
-export function isFailing({ retrying = 0, symptoms }: Health): boolean {
-  const { tries = [] } = symptoms;
-  const percent = failedPercent(symptoms);
-  const isWaiting = retrying > 0 || (percent >= 0 && tries.some(({ isReturned }) => isReturned));
-  if (!isWaiting || percent < failingMin.percent) {
-    return false;
-  }
-  const failures = Math.max(retrying, Math.round(recentCount(symptoms, 'failed')));
-  if (failures >= failingMin.failures || !tries.some(({ hasAcked }) => hasAcked)) {
+function areEnough(failures: number, symptoms: Symptoms): boolean {
+  if (failures >= failingMin.failures || !symptoms.tries?.some(({ hasAcked }) => hasAcked)) {
     return true;
   }
   return failures > 1 && failures > Math.round(recentCount(symptoms, 'acked'));
 }
 
+/** Whether `allowFailuresPercent` covers the recent failures. An unknown share is not covered. */
+export function areFailuresAllowed({ options, symptoms }: Health, atRisk = 0): boolean {
+  const allowed = options.allowFailuresPercent;
+  if (!allowed) {
+    return false;
+  }
+
+  const percent = failedOrLostPercent(symptoms, atRisk);
+  if (Number.isNaN(percent)) {
+    return allowed === 100;
+  }
+  return percent <= allowed || !areEnough(Math.round(failedOrLost(symptoms, atRisk)), symptoms);
+}
+
+/** Whether failed messages wait, and enough attempts fail to mention it. */
+export function hasFailures({ retrying = 0, symptoms, options }: Health): boolean {
+  const { tries = [] } = symptoms;
+  const percent = failedPercent(symptoms);
+  const percentMin = Math.min(failingMin.percent, options.allowFailuresPercent || 100);
+  const isWaiting = retrying > 0 || (percent >= 0 && tries.some(({ isReturned }) => isReturned));
+  if (!isWaiting || percent < percentMin) {
+    return false;
+  }
+  return areEnough(Math.max(retrying, Math.round(recentCount(symptoms, 'failed'))), symptoms);
+}
+
+export const isFailing = (health: Health): boolean =>
+  hasFailures(health) && !areFailuresAllowed(health);
+
 /**
  * Whether many recent attempts failed, and dead letters still come. With one attempt or a reject,
  * no message waits for a retry.
  */
-export function isDying({ symptoms, now }: Health): boolean {
+export function isDying(health: Health): boolean {
+  const { symptoms, now } = health;
   const diedAt = symptoms.lastDead?.since ?? Number.NEGATIVE_INFINITY;
   const failures = Math.round(recentCount(symptoms, 'failed'));
-  return now - diedAt < dyingMs && failures >= failingMin.failures;
+  return now - diedAt < dyingMs && failures >= failingMin.failures && !areFailuresAllowed(health);
 }
 
 /** The late acks of all partitions with the times of the slowest job, if they are a problem. */

@@ -73,6 +73,10 @@ export interface Symptoms {
   }[];
   /** For each partition: the messages that expired or were dropped lately. */
   lost?: readonly RecentLoss[];
+  /** The latest loss of a message that was no dead letter. Releases before 0.7.0 omit it. */
+  lastLoss?: { readonly since: number };
+  /** The next expiry of a message that has its own time to live. `since` lies in the future. */
+  nextExpiry?: { readonly since: number };
   rateUsedUp?: true;
   postponeRule?: RulePart & {
     readonly search: string;
@@ -122,7 +126,7 @@ interface Tries {
   readonly failed: number;
   readonly acked: number;
   /** Their numbers among the recent attempts. An older release omits this field and the next. */
-  readonly recent?: { readonly failed: number; readonly acked: number };
+  readonly recent?: { readonly failed: number; readonly acked: number; readonly lost?: number };
   /** Whether any message was ever acked. */
   readonly hasAcked?: boolean;
   /** Whether a failed message is ready again. */
@@ -165,6 +169,8 @@ interface Settings extends Record<Fullness['limit'], number> {
   readonly rate?: string | undefined;
   readonly maxLeased?: number | undefined;
   readonly lateAfterMs?: number | undefined;
+  readonly allowFailuresPercent?: number | undefined;
+  readonly ttlMs?: number | undefined;
   readonly webhook?: unknown;
 }
 
@@ -261,13 +267,11 @@ function mergeSymptoms(all: readonly Symptoms[]): Symptoms {
     return all[0]!;
   }
   const symptoms: Symptoms = Object.assign({}, ...all);
-  // The oldest lease and the oldest runnable message count, and the newest of the other times.
-  for (const name of ['held', 'oldestRunnable', 'lastDead', 'lastSend', 'lastAck'] as const) {
+  const earliest = ['held', 'oldestRunnable', 'nextExpiry'] as const;
+  for (const name of [...earliest, 'lastDead', 'lastSend', 'lastAck', 'lastLoss'] as const) {
     const found = all.flatMap((one) => one[name] ?? []).sort((a, b) => a.since - b.since);
     if (found.length > 1) {
-      Object.assign(symptoms, {
-        [name]: found.at(name === 'held' || name === 'oldestRunnable' ? 0 : -1),
-      });
+      Object.assign(symptoms, { [name]: found.at(earliest.some((one) => one === name) ? 0 : -1) });
     }
   }
   for (const name of ['tries', 'lateAcks', 'deadErrors', 'moved', 'lost'] as const) {

@@ -74,24 +74,27 @@ export type Lateness = {
 
 /**
  * Judges the wait of a group. `chosenMs` is its option `lateAfterMs`. Without that option, a
- * backlog is not late if nobody consumes it, or if it drains while nothing else arrives.
+ * backlog is not late while it drains and nothing else arrives. A backlog that is not moving has no
+ * pace, so only its oldest message counts.
  */
 export function latenessOf(
   waiting: Waiting | undefined,
   chosenMs: number | undefined,
-  isConsumed: boolean,
+  isMoving: boolean,
   now: number,
 ): Lateness | undefined {
   const lateAfterMs = chosenMs ?? limits.lateAfterMsDefault;
   if (waiting === undefined || lateAfterMs === 0) {
     return undefined;
   }
-  const { since, newWaitMs, isArriving, isDraining } = waiting;
-  const isCatchingUp = isDraining && !isArriving;
-  if (chosenMs === undefined && (!isConsumed || isCatchingUp)) {
+
+  const isCatchingUp = isMoving && waiting.isDraining && !waiting.isArriving;
+  if (chosenMs === undefined && isCatchingUp) {
     return undefined;
   }
-  const waitedMs = Math.max(0, now - since);
+
+  const waitedMs = Math.max(0, now - waiting.since);
+  const newWaitMs = isMoving ? waiting.newWaitMs : undefined;
   return Math.max(waitedMs, newWaitMs ?? 0) > lateAfterMs
     ? { lateAfterMs, waitedMs, newWaitMs }
     : undefined;

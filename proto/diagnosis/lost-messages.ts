@@ -1,7 +1,17 @@
-// The finding about messages that expired or were dropped. cause-row.ts explains a row.
+// The findings about messages that expire or are dropped. cause-row.ts explains a row.
 
 import { sumOf } from '../sum.ts';
+import { allowedFailures } from './allowances.ts';
 import { queueRow } from './cause-row.ts';
+import { dyingMs } from './failed-attempts.ts';
+import {
+  isMoving,
+  unserved,
+  unservedWait,
+  waitingCount,
+  waitingFacts,
+  waitingText,
+} from './waiting-messages.ts';
 import { ageWords, countWords } from './words.ts';
 
 /** A leader forgets its counts of expired and dropped messages this long after the last one. */
@@ -9,21 +19,64 @@ export const lossRememberedMs = 3_600_000;
 
 const messages = (count: number) => `${countWords(count)} message${count === 1 ? '' : 's'}`;
 
+/** A message is about to expire once it has waited for this share of its time. */
+const expiringShare = 0.8;
+
+/** While no worker takes messages, all waiting ones are at risk. */
+export const allowedLosses = allowedFailures((health) =>
+  isMoving(health) ? 0 : waitingCount(unserved(health)),
+);
+
+export const expiringRow = queueRow({
+  cause: 'expiring',
+  meaning: 'The oldest ready message has waited for 80 % of the time until the next expiry.',
+  since: 'the oldest ready message',
+  find(health) {
+    const { options, symptoms, now } = health;
+    const since = unservedWait(health)?.since;
+    if (since === undefined) {
+      return undefined;
+    }
+
+    const byOption = options.ttlMs ? since + options.ttlMs : Infinity;
+    const expiresAt = Math.min(byOption, symptoms.nextExpiry?.since ?? Infinity);
+    if (now - since < expiringShare * (expiresAt - since)) {
+      return undefined;
+    }
+    return { since, facts: { ...unserved(health), expiresInMs: Math.max(0, expiresAt - now) } };
+  },
+  facts: { ...waitingFacts, expiresInMs: 'public' },
+  allowance: () => allowedLosses,
+  countedBy: 'ready',
+  sentence: (facts) =>
+    `About to expire: ${waitingText(facts)}, the first expires in ${ageWords(facts.expiresInMs)}.`,
+  title: 'About to expire',
+  advise: ({ own }) => ({
+    look: own('info'),
+    text: 'Consume the messages, or raise the time to live.',
+    key: ['options', 'raises the time to live'],
+  }),
+});
+
 export const lostMessagesRow = queueRow({
   cause: 'messages_lost',
   meaning:
-    'Messages or dead letters expired, or a size limit dropped them, within the last hour. The counts begin after an hour without such a loss, or with a new leader. The options ask for this, so it is no problem.',
+    'Messages or dead letters expired, or a size limit dropped them, within the last hour. The counts begin after an hour without such a loss, or with a new leader. It is a warning, with `ongoing` set to 1, for a minute after a waiting message was lost, unless `full` or `expiring` says so.',
   since: 'the latest loss',
-  find({ symptoms: { lost = [] } }) {
+  find(health) {
+    const { lost = [], lastLoss, full } = health.symptoms;
     if (lost.length === 0) {
       return undefined;
     }
     const sum = (name: 'expired' | 'dropped') => sumOf(lost, (one) => one[name]);
     const since = Math.max(...lost.map(({ lastAt }) => lastAt));
-    return { since, facts: { expired: sum('expired'), dropped: sum('dropped') } };
+    const isRecent = lastLoss !== undefined && health.now - lastLoss.since < dyingMs;
+    const ongoing = isRecent && !full && !expiringRow.find(health) ? 1 : undefined;
+    return { since, facts: { expired: sum('expired'), dropped: sum('dropped'), ongoing } };
   },
-  facts: { expired: 'public', dropped: 'public' },
-  isHarmless: () => true,
+  facts: { expired: 'public', dropped: 'public', ongoing: 'public' },
+  isHarmless: ({ ongoing }) => !ongoing,
+  allowance: () => allowedFailures(),
   sentence({ expired, dropped }, { ageMs = 0 }) {
     const parts = [
       expired > 0 && `${messages(expired)} expired`,

@@ -3,19 +3,21 @@
 
 import { limits } from '../limits.ts';
 import { fillerText } from '../quotas.ts';
+import { allowedFailures } from './allowances.ts';
 import { queueRow } from './cause-row.ts';
 import { changeFacts } from './changes.ts';
 import { commonestError } from './error-pattern.ts';
 import {
   deadErrorOf,
   failedPercent,
+  hasFailures,
   isExpiry,
-  isFailing,
   lateAcksOf,
   movedCount,
   recentDeadMs,
 } from './failed-attempts.ts';
 import { adviseOnFailures } from './failure-advice.ts';
+import { allowedLosses } from './lost-messages.ts';
 import { makeRoomOnDisk } from './node-causes.ts';
 import { checkNodes } from './sick-nodes.ts';
 import { deliverable, waitingFacts, waitingText } from './waiting-messages.ts';
@@ -92,6 +94,7 @@ export const failureRows = [
       return { since, facts: { limit, used, max, overflow } };
     },
     facts: { limit: 'public', used: 'public', max: 'public', overflow: 'public' },
+    allowance: ({ overflow }) => (overflow === 'drop-oldest' ? allowedLosses : undefined),
     sentence({ limit, used = 0, max = 0, overflow }) {
       if (limit === 'disk') {
         return 'Full disk: refuses new messages.';
@@ -217,6 +220,7 @@ export const failureRows = [
       return facts && { facts };
     },
     facts: { lateAcks: 'public', runMs: 'public', leaseMs: 'public' },
+    allowance: () => allowedFailures(),
     sentence({ lateAcks, runMs, leaseMs }) {
       const times = `they take up to ${secondsWords(runMs)}, and it ends after ${secondsWords(leaseMs)}`;
       return `Jobs outlast their lease: ${times}. ${countWords(lateAcks)} acks came late.`;
@@ -236,9 +240,9 @@ export const failureRows = [
   queueRow({
     cause: 'failing',
     meaning:
-      'Failed messages wait, and 10 % of the [recent attempts](#samples-and-counts) failed. `error` is the commonest among 20 messages.',
+      'Failed messages wait, and 10 % of the [recent attempts](#samples-and-counts) failed, or more than `--allow-failures`. `error` is the commonest among 20 messages.',
     find(health) {
-      if (!isFailing(health)) {
+      if (!hasFailures(health)) {
         return undefined;
       }
       const { retrying = 0, symptoms } = health;
@@ -259,6 +263,7 @@ export const failureRows = [
     },
     facts: { retrying: 'public', failedPercent: 'public', error: 'private' },
     countedBy: 'retrying',
+    allowance: () => allowedFailures(),
     sentence({ retrying, failedPercent, error }) {
       const amounts = [
         failedPercent && `${failedPercent}% of recent attempts failed`,
@@ -304,6 +309,7 @@ export const failureRows = [
     },
     isHarmless: ({ ageMs }) => ageMs !== undefined,
     countedBy: 'dead',
+    allowance: () => allowedFailures(),
     sentence({ dead, error, errorPercent, lastError, deadTo }) {
       const letters = deadLetterWords(dead, deadTo);
       const newest = lastError ? ` The newest: ${errorWords(lastError)}.` : '';

@@ -1,21 +1,26 @@
 // The findings about the pace of a queue or subscription: it is late, it falls behind, it waits for
 // a node, or it keeps up. cause-row.ts explains a row.
 
+import { allowedWait } from './allowances.ts';
 import { type Advice, type Asked, queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts, changesIn, isRunTimeUsual } from './changes.ts';
 import { type Health, hasConsumers, isConsumed, overdueMs } from './health.ts';
-import { isBacklog, type Lateness, latenessOf } from './lateness.ts';
 import { withPostponeOffer } from './postpone-offer.ts';
 import { checkNodes, sicknessRowOf } from './sick-nodes.ts';
 import { culpritsIn, findingsIn } from './wait-findings.ts';
-import { unserved, unservedWait, waitingFacts, waitingText } from './waiting-messages.ts';
+import {
+  hasBacklog,
+  isBlocked,
+  lateness,
+  unserved,
+  unservedWait,
+  waitingFacts,
+  waitingText,
+} from './waiting-messages.ts';
 import { ageWords, countWords, rateWords } from './words.ts';
 
 const sendingMs = 5_000;
-
-const hasBacklog = ({ counts, rates }: Pick<Health, 'counts' | 'rates'>, blocked = 0): boolean =>
-  isBacklog(counts.ready - blocked, rates.outPerSecond);
 
 /** Names the options that limit delivery, because more consumers would then not help. */
 function limitNote(options: Health['options']): string {
@@ -24,12 +29,6 @@ function limitNote(options: Health['options']): string {
     options.maxLeased && `${countWords(options.maxLeased)} at once`,
   ].filter(Boolean);
   return set.length === 0 ? '' : `, limited to ${set.join(' and ')}`;
-}
-
-/** Whether a queue or subscription is late, whatever the reason. */
-export function lateness(health: Health): Lateness | undefined {
-  const { options, now } = health;
-  return latenessOf(unservedWait(health), options.lateAfterMs, isConsumed(health), now);
 }
 
 /**
@@ -53,15 +52,17 @@ function isFallingBehind(health: Health): boolean {
 }
 
 /**
- * Whether another finding names the reason for the wait: a pause, a rate, a key or a webhook that
- * cannot push.
+ * Whether another finding names the reason for the wait: no consumers, a pause, a rate, a key or a
+ * webhook that cannot push.
  */
 function isExplained(health: Health): boolean {
-  const { rateUsedUp, fullKey, blocked, hotKey, webhookDown, webhookStopped } = health.symptoms;
+  const { rateUsedUp, fullKey, webhookDown, webhookStopped } = health.symptoms;
   if (health.paused || rateUsedUp || webhookDown || webhookStopped || fullKey?.hasIdleConsumers) {
     return true;
   }
-  return blocked !== undefined && (hotKey !== undefined || !hasBacklog(health, blocked.blocks));
+
+  // Programs that set `lateAfterMs` rely on this finding even if there are no consumers.
+  return isBlocked(health) || (!isConsumed(health) && health.options.lateAfterMs === undefined);
 }
 
 export const fallingBehind = queueRow({
@@ -100,6 +101,8 @@ export const fallingBehind = queueRow({
     key: 'private',
     featureLevel: 'public',
   },
+  // The rule itself finds nothing within the allowed wait.
+  allowance: () => ({ ...allowedWait, covers: () => false }),
   countedBy: 'ready',
   sentence(facts, { options }) {
     const { inPerSecond, outPerSecond, lateAfterMs, waitedMs = 0, newWaitMs = 0 } = facts;

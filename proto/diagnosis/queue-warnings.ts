@@ -1,10 +1,12 @@
 // The warnings about a queue or subscription: messages wait, or a limit is reached. The worst comes
 // first. cause-row.ts explains a row.
 
+import { allowedWait } from './allowances.ts';
 import { type Advice, queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts } from './changes.ts';
 import { isConsumed } from './health.ts';
+import { expiringRow } from './lost-messages.ts';
 import type { Sickness } from './node-problems.ts';
 import { withPostponeOffer } from './postpone-offer.ts';
 import { fallingBehind, waitsForNode } from './queue-pace.ts';
@@ -36,6 +38,7 @@ export const warningRows = [
     },
     facts: waitingFacts,
     countedBy: 'ready',
+    allowance: () => allowedWait,
     sentence: (facts) => `Paused, ${waitingText(facts)}.`,
     title: 'Paused',
     advise: ({ own }) => ({
@@ -59,6 +62,7 @@ export const warningRows = [
     },
     facts: { node: 'public', max: 'public', ...waitingFacts },
     countedBy: 'ready',
+    allowance: () => allowedWait,
     sentence: ({ node, max, ...facts }) =>
       `Webhook waits for a connection: all webhooks of ${node} share ${countWords(max)}. ${waitingText(facts)}.`,
     title: 'Webhooks wait for a connection',
@@ -88,6 +92,10 @@ export const warningRows = [
     },
     facts: { ...waitingFacts, arrivedAt: 'public' },
     isHarmless: ({ arrivedAt }) => arrivedAt !== undefined,
+    allowance: () => ({
+      ...allowedWait,
+      covers: (health) => allowedWait.isChosen(health) && allowedWait.covers(health),
+    }),
     countedBy: 'ready',
     sentence: (facts) => `Holds dead letters of other queues: ${waitingText(facts)}.`,
     title: 'Moved dead letters wait',
@@ -117,6 +125,7 @@ export const warningRows = [
     },
     facts: { ...waitingFacts, leased: 'public', silentMs: 'public' },
     countedBy: 'ready',
+    allowance: () => allowedWait,
     sentence: (facts, { ageMs }) =>
       `No consumers, ${waitingText(facts)}${ageMs === undefined ? '' : `, oldest ${ageWords(ageMs)}`}.`,
     details({ leased, silentMs }) {
@@ -157,6 +166,7 @@ export const warningRows = [
       };
     },
     facts: { awaited: 'public', consumer: 'public', message: 'public' },
+    allowance: () => allowedWait,
     sentence: ({ awaited, message }, { ageMs }) =>
       `Possible deadlock: a caller waits for ${awaited}, while ${message} has run for ${ageWords(ageMs!)}.`,
     title: 'Possible deadlock',
@@ -225,6 +235,7 @@ export const warningRows = [
       blocked && { facts: { ...blocked, key: keys?.[blocked.message] || undefined } },
     facts: { message: 'public', attempts: 'public', blocks: 'public', key: 'private' },
     countedBy: 'blocks',
+    allowance: () => allowedWait,
     sentence: ({ message, blocks, key }) =>
       `Blocked key${key ? ` "${key}"` : ''}: ${message} failed and is retried, ${countWords(blocks)} waiting behind it.`,
     title: 'A failed message blocks its key',
@@ -247,6 +258,7 @@ export const warningRows = [
       return { facts: { message, max, key: keys?.[message] || undefined, ...changes } };
     },
     facts: { message: 'public', max: 'public', key: 'private', ...changeFacts },
+    allowance: () => allowedWait,
     sentence: ({ max, key }) =>
       `${key ? `Key "${key}"` : 'A key'} is at its limit of ${countWords(max)} leased. Its other messages wait.`,
     details: (facts, { now }) => changeLines(facts, now),
@@ -272,6 +284,7 @@ export const warningRows = [
         : undefined,
     facts: { ready: 'public', rate: 'public', ...changeFacts, featureLevel: 'public' },
     countedBy: 'ready',
+    allowance: () => allowedWait,
     sentence: ({ ready, rate }) => `Rate limit ${rate} is used up, ${countWords(ready)} waiting.`,
     details: (facts, { now }) => changeLines(facts, now),
     title: 'Rate limit used up',
@@ -285,6 +298,7 @@ export const warningRows = [
     },
   }),
   fallingBehind,
+  expiringRow,
   queueRow({
     cause: 'dedup_full',
     meaning: 'The partition has [forgotten dedup ids early](queues.md#dedup-windows).',

@@ -1,7 +1,10 @@
 // Judges a queue or subscription by the rows of its causes.
 
 import { sumOf } from '../sum.ts';
+import { allowedWait } from './allowances.ts';
 import {
+  type Allowance,
+  type Facts,
   type Figures,
   type QueueRow,
   type Reason,
@@ -37,36 +40,56 @@ export const rowOf = (cause: string): QueueRow | undefined => queueRows[causes.i
  * the messages.
  */
 export function verdict(health: Health, mayRead: boolean): Reason[] {
-  const problems: Reason[] = [];
-  const harmless: Reason[] = [];
-  for (const row of problemRows) {
-    const reason = reasonOf(row, health, mayRead);
-    if (reason) {
-      (row.isHarmless?.(reason.facts) ? harmless : problems).push(reason);
-    }
+  const findings = problemRows.flatMap((row) => findingOf(row, health) ?? []);
+  const troubles = findings.filter(isTrouble);
+  const waits = findings.filter((one) => !isTrouble(one) && one.allowance === allowedWait);
+
+  // The reason for an allowed wait says more than "Keeps up".
+  const main = [...troubles, ...waits];
+  if (main.length === 0) {
+    main.push(findingOf(keepingUp, health)!);
   }
-  if (problems.length === 0) {
-    problems.push(reasonOf(keepingUp, health, mayRead)!);
-  }
-  return [...problems, ...harmless];
+
+  const others = findings.filter((one) => !main.includes(one));
+  return [...main, ...others].map((finding) => reasonOf(finding, health, mayRead));
 }
+
+interface Finding {
+  readonly row: QueueRow;
+  readonly since?: number | undefined;
+  readonly facts: Facts;
+  readonly severity: Severity;
+  readonly allowance?: Allowance | undefined;
+}
+
+const isTrouble = ({ severity }: Finding): boolean => severity !== 'fine';
 
 /**
  * Applies the rule of a row. A finding that may follow from a sick node is left out, because it
  * would blame others.
  */
-function findingOf(row: QueueRow, health: Health): ReturnType<QueueRow['find']> {
+function findingOf(row: QueueRow, health: Health): Finding | undefined {
   const found = row.find(health);
   const { sickness } = health.symptoms;
-  return found && sickness && row.mayFollowFrom?.(sickness, found.facts) ? undefined : found;
-}
-
-function reasonOf(row: QueueRow, health: Health, mayRead: boolean): Reason | undefined {
-  const found = findingOf(row, health);
-  if (found === undefined) {
+  if (found === undefined || (sickness && row.mayFollowFrom?.(sickness, found.facts))) {
     return undefined;
   }
-  const { since } = found;
+
+  const severity = severityInRow(row, found.facts);
+  const allowance = severity === 'fine' ? undefined : row.allowance?.(found.facts);
+  return { ...found, row, allowance, severity: allowance?.covers(health) ? 'fine' : severity };
+}
+
+/** The severity of a finding that no allowance covers. */
+function severityInRow(row: QueueRow | undefined, facts: Facts): Severity {
+  if (row?.isHarmless?.(facts)) {
+    return 'fine';
+  }
+  return failureRows.some((one) => one === row) ? 'failure' : 'warning';
+}
+
+function reasonOf(finding: Finding, health: Health, mayRead: boolean): Reason {
+  const { row, since, severity, allowance } = finding;
   const { now, counts, rates, options, paused } = health;
   const queue = {
     now,
@@ -76,16 +99,23 @@ function reasonOf(row: QueueRow, health: Health, mayRead: boolean): Reason | und
     paused,
     ageMs: since === undefined ? undefined : now - since,
   };
-  const facts = shownFacts(row, found.facts, mayRead);
-  const sentence = row.sentence(facts, queue);
-  const reason = {
+  const facts = shownFacts(row, finding.facts, mayRead);
+
+  const details = row.details?.(facts, queue) ?? [];
+  if (!isTrouble(finding) && allowance?.isChosen(health)) {
+    details.push(`This is within ${allowance.flag}.`);
+  }
+  const offer = isTrouble(finding) && allowance?.offer(health);
+
+  return {
     cause: row.cause,
+    severity,
     since: since === undefined ? null : instantOf(since),
     facts,
-    sentence,
+    sentence: row.sentence(facts, queue),
+    ...(details.length > 0 && { details }),
+    ...(offer && { allowWith: `${allowance!.flag} ${offer}` }),
   };
-  const details = row.details?.(facts, queue);
-  return details?.length ? { ...reason, details } : reason;
 }
 
 /**
@@ -114,13 +144,9 @@ export function messagesOf({ cause, facts }: Reason): number | undefined {
   return typeof count === 'number' ? count + Number(facts.runnable ?? 0) : undefined;
 }
 
-/** The severity of a finding. A cause from a newer node is a warning. */
-export function severityOf({ cause, facts }: Reason): Severity {
-  if (rowOf(cause)?.isHarmless?.(facts)) {
-    return 'fine';
-  }
-  return failureRows.some((row) => row.cause === cause) ? 'failure' : 'warning';
-}
+/** The severity of a finding. For a node before release 0.7.0, it follows from the row. */
+export const severityOf = ({ cause, facts, severity }: Reason): Severity =>
+  severity ?? severityInRow(rowOf(cause), facts);
 
 /**
  * The place of a finding among all, from 0 for the worst. A cause from a newer node is the last
@@ -137,7 +163,7 @@ export function rankOf(reason: Reason): number {
 function worstProblem(health: Health): number {
   return problemRows.findIndex((row) => {
     const found = findingOf(row, health);
-    return found !== undefined && !row.isHarmless?.(found.facts);
+    return found !== undefined && isTrouble(found);
   });
 }
 

@@ -14,11 +14,11 @@ import {
 const count = (description: string) => Type.Integer({ minimum: 0, description });
 const optionalCount = (description: string) => optionalInteger({ minimum: 0, description });
 
-const Severity = Type.Union(
+export const Severity = Type.Union(
   [Type.Literal('failure'), Type.Literal('warning'), Type.Literal('fine')],
   {
     description:
-      'Dead letters that are older than an hour, and a few retries in a working queue, are `fine`',
+      '`fine` is no trouble: a wait or failures that the options allow, or dead letters older than an hour',
   },
 );
 

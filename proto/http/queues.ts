@@ -3,6 +3,7 @@ import { causes } from '../diagnosis/verdict.ts';
 import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
 import { groupSorts } from '../text/list-search.ts';
+import { Severity } from './broker-causes.ts';
 import { shownRule } from './matches.ts';
 import {
   Counter,
@@ -48,6 +49,10 @@ export const Verdict = Type.Array(
   exact({
     cause: Type.String({
       description: `${causes.join(', ')}. More may be added`,
+    }),
+    severity: Type.Optional(Severity),
+    allowWith: optionalString({
+      description: 'The option that declares this trouble normal, such as `--late-after 1h`',
     }),
     since: Type.Unsafe<string | null>({
       type: ['string', 'null'],

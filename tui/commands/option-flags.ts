@@ -114,8 +114,14 @@ export function flagOf(spec: OptionSpec): Option<unknown> {
     }
     case 'size':
       return size(help, spec);
-    case 'integer':
-      return integer(help, spec.min, spec.max);
+    case 'integer': {
+      const number = integer(help, spec.min, spec.max);
+      if (spec.placeholder !== 'percent') {
+        return number;
+      }
+      const parse = (typed: string) => number.parse(typed.replace(/ ?%$/, ''));
+      return { ...number, placeholder: 'percent', parse };
+    }
     case 'choice':
       return choice('what', spec.choices, help);
     case 'boolean': {

@@ -19,7 +19,8 @@ export function headerLines(headers: Readonly<Record<string, string>>): string {
 
 export type ValuesByName = Readonly<Record<string, unknown>>;
 
-export const flagKey = (name: string): string => name.replace(/Ms$|(?<=[hH]eader|^label)s$/, '');
+export const flagKey = (name: string): string =>
+  name.replace(/Ms$|Percent$|(?<=[hH]eader|^label)s$/, '');
 
 export const optionLabel = (name: string, { label }: OptionSpec): string =>
   label ?? optionName(flagKey(name)).replaceAll('-', ' ');

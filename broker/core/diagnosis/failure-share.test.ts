@@ -15,7 +15,7 @@ function isFailingAfter(fails: () => boolean, everyMs: number, batch = 1): boole
   const tries = [
     { failed: 0, acked: 0, recent: share, hasAcked: true, isReturned: false, errors: [] },
   ];
-  return isFailing({ retrying: 50, symptoms: { tries } } as unknown as Health);
+  return isFailing({ options: {}, retrying: 50, symptoms: { tries } } as unknown as Health);
 }
 
 for (const [name, everyMs, batch] of [

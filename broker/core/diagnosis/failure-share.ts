@@ -9,6 +9,8 @@ const recent = { ms: 5_000, attempts: 100 };
 export class FailureShare {
   failed = 0;
   acked: number;
+  /** The messages that expired or were dropped. Each counts like one attempt. */
+  lost = 0;
   #lastAt: number;
 
   /**
@@ -20,14 +22,15 @@ export class FailureShare {
     this.#lastAt = now;
   }
 
-  add(failed: number, acked: number, now: number): void {
+  add(failed: number, acked: number, now: number, lost = 0): void {
     const age = Math.min(
       Math.abs(now - this.#lastAt) / recent.ms,
-      (failed + acked) / recent.attempts,
+      (failed + acked + lost) / recent.attempts,
     );
     const weight = Math.exp(-age);
     this.failed = weight * this.failed + failed;
     this.acked = weight * this.acked + acked;
+    this.lost = weight * this.lost + lost;
     this.#lastAt = now;
   }
 }

@@ -2,9 +2,13 @@
 import { failedPercent, isDying, isFailing } from '../../../proto/diagnosis/failed-attempts.ts';
 import type { Health } from '../../../proto/diagnosis/health.ts';
 import { latenessOf } from '../../../proto/diagnosis/lateness.ts';
-import { lateness } from '../../../proto/diagnosis/queue-pace.ts';
 import type { Cause, Reason } from '../../../proto/diagnosis/verdict.ts';
-import { unserved, unservedWait, waitingCount } from '../../../proto/diagnosis/waiting-messages.ts';
+import {
+  lateness,
+  unserved,
+  unservedWait,
+  waitingCount,
+} from '../../../proto/diagnosis/waiting-messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import {
   changeOf,

@@ -44,19 +44,17 @@ export function waitingOf(
 
 /**
  * The jobs per ms that the workers finish, judged in their favour. Only the time with a backlog
- * counts, because idle workers do not show what they can do.
+ * counts, because idle or absent workers do not show what they can do.
  */
 function paceOf({ state, timings, now }: Observed): number | undefined {
   if (timings?.log === undefined || timings.meanRunMs === undefined) {
     return undefined;
   }
   const readings = mergeSeries([timings.log.readings(state, now)]);
-  const withBacklog = readings.slice(
-    Math.max(
-      0,
-      readings.findLastIndex(({ ready }) => ready === 0),
-    ),
+  const lastIdle = readings.findLastIndex(
+    ({ ready, workerMs }, index) => ready === 0 || workerMs === readings[index - 1]?.workerMs,
   );
+  const withBacklog = readings.slice(Math.max(0, lastIdle));
   const { from, to } = periodBefore(withBacklog, readings.at(-1)!);
   const { at: ms, finished } = workBetween(from, to);
   if (ms < paceMsMin) {

@@ -43,6 +43,8 @@ export interface Meters {
   share?: FailureShare;
   lastError?: string;
   lost?: RecentLoss;
+  /** When a waiting message last expired or was dropped. */
+  lostAt?: number;
   ackTimes?: AckTimes;
   /**
    * Whether the queue, subscription or topic is already listed as active. This saves a set lookup
@@ -124,12 +126,28 @@ export class Activity {
     this.of(id).lost = { ...before, [kind]: before[kind] + count, lastAt: now };
   }
 
+  /** Counts waiting messages that have expired or were dropped. */
+  addUndelivered(id: number, count: number, now: number): void {
+    if (count > 0) {
+      this.of(id).lostAt = now;
+      this.#shareOf(id, now).add(0, 0, now, count);
+    }
+  }
+
+  #shareOf(id: number, now: number): FailureShare {
+    const meters = this.of(id);
+    meters.share ??= new FailureShare(meters.out.total, meters.out.rate(now), now);
+    return meters.share;
+  }
+
   recentLossOf(id: number, now: number): RecentLoss | undefined {
     const lost = this.meters.get(id)?.lost;
     return lost && now - lost.lastAt < lossRememberedMs ? lost : undefined;
   }
 
   addFailures(id: number, messages: readonly Failure[], now: number): void {
+    this.addUndelivered(id, messages.filter(({ reason }) => reason === 'expired').length, now);
+
     const failures = failedTries(messages);
     const { error, reason } = failures.at(-1) ?? {};
     if (!reason) {
@@ -138,8 +156,7 @@ export class Activity {
     const meters = Object.assign(this.of(id), { lastError: error || reason });
     meters.failed ??= new RateMeter();
     meters.failed.add(failures.length, now);
-    meters.share ??= new FailureShare(meters.out.total, meters.out.rate(now), now);
-    meters.share.add(failures.length, 0, now);
+    this.#shareOf(id, now).add(failures.length, 0, now);
   }
 
   addAcks(id: number, count: number, now: number): void {
@@ -173,8 +190,8 @@ export class Activity {
     for (const id of this.#active) {
       const meters = this.meters.get(id);
       const group = groups.get(id);
-      const hasTraffic =
-        meters !== undefined && now - Math.max(meters.in.lastAt, meters.out.lastAt) < idleMs;
+      const usedAt = meters && Math.max(meters.in.lastAt, meters.out.lastAt, meters.lostAt ?? 0);
+      const hasTraffic = usedAt !== undefined && now - usedAt < idleMs;
       if (hasTraffic || (group !== undefined && group.live + group.dead.count > 0)) {
         continue;
       }

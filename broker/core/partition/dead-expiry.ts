@@ -33,6 +33,8 @@ interface Watch {
  * letters expire late, and never early.
  */
 export class DeadExpiry extends PartitionPart {
+  /** The groups whose next entry of expiry is about dead letters. The entry does not say so. */
+  readonly uncommitted = new Set<number>();
   readonly #watches = new Map<DeliveryGroup, Watch>();
 
   override restore(): void {
@@ -150,6 +152,7 @@ export class DeadExpiry extends PartitionPart {
     }
     const ended = due.map(({ offset, size }) => ({ offset, from: offset, size, isReturned: true }));
     const entry = leader.append(settledEntry(group.id, Outcome.EXPIRED, ended, ''));
+    this.uncommitted.add(group.id);
     leader.locks.lockUntil(entry, leader.dispatcherOf(group));
     const committed = () => this.#plan(watch, due.length === present.length ? leader.now : nextAt);
     leader.pending.add(entry, committed, () => this.#plan(watch, leader.now + pauseMs));

@@ -579,9 +579,12 @@ export class QueuePartition {
     if (kind === 'dead') {
       this.activity.addDeadLetters(group, count);
     } else if (kind === 'expired') {
+      const wereDead = this.#parts.deadExpiry.uncommitted.delete(group);
       this.activity.addLoss(group, kind, count, this.#leader.now);
+      this.activity.addUndelivered(group, wereDead ? 0 : count, this.#leader.now);
     } else if (outcome === Outcome.DROPPED_OVERFLOW) {
       this.activity.addLoss(group, 'dropped', count, this.#leader.now);
+      this.activity.addUndelivered(group, count, this.#leader.now);
     }
   }
 

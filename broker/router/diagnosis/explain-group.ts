@@ -205,7 +205,7 @@ async function countErrors(survey: LeaderSurvey, { record, reasons }: Judged) {
   if (survey.missing.size > 0) {
     return undefined;
   }
-  const errors = errorsOfGroup(parts, reasons, record.options.paused, runtime.now);
+  const errors = errorsOfGroup(parts, reasons, runtime.now);
 
   return (reason: Reason): FailureCause[] => {
     const state = reason.cause === 'failing' ? 'retrying' : 'dead';

@@ -19,7 +19,7 @@ function severitiesOf(...dates: (number | undefined)[]): string[] {
   }));
   const parts = [{ errors: { counts, isSampled: true } }] as unknown as GroupPart[];
   const reason = { cause: 'dead_letters', since: null, facts: {}, sentence: '' };
-  return errorsOfGroup(parts, [reason], false, now).map(({ effect }) => effect.severity);
+  return errorsOfGroup(parts, [reason], now).map(({ effect }) => effect.severity);
 }
 
 test('an error without a date has the severity of its queue', () => {

@@ -21,7 +21,6 @@ interface GroupError extends Pick<ErrorCount, 'id' | 'error'> {
 export function errorsOfGroup(
   parts: readonly GroupPart[],
   reasons: readonly Reason[],
-  isPaused: boolean,
   now: number,
 ): GroupError[] {
   const counts = parts.flatMap(({ errors }) => errors?.counts ?? []);
@@ -32,11 +31,9 @@ export function errorsOfGroup(
     const reason = reasons.find(({ cause }) => cause === wanted);
     return reason ? severityOf(reason) : 'fine';
   };
-  // The failures of a webhook follow from its target. A paused queue makes no attempts, so its
-  // verdict forgets them.
+  // The failures of a webhook follow from its target.
   const isTargetDown = reasons.some(({ cause }) => cause === 'webhook_down');
-  const judged = severityOfCause('failing');
-  const ofRetries = isTargetDown ? 'fine' : isPaused && judged === 'fine' ? 'warning' : judged;
+  const ofRetries = isTargetDown ? 'fine' : severityOfCause('failing');
   const movedTo = reasons.find(({ cause }) => cause === 'dead_letters')?.facts.deadTo?.toString();
   const isSampled = parts.some(({ errors }) => errors?.isSampled);
   const hasRecentDead = ({ dead, lastDeadAt = now }: ErrorCount) =>

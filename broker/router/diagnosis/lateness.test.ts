@@ -138,23 +138,30 @@ scenario(
   },
 );
 
-scenario('a queue without consumers is late only if the option is set', {}, async (rig) => {
-  await rig.send(3);
-  rig.clock.tick(120_000);
-  assert.equal([await rig.causes(), (await rig.metrics()).wait!.isLate], [['no_consumers'], false]);
-  await rig.router.updateQueue(ann, 'q', { lateAfterMs: 90_000 });
-  assert.equal(
-    [await rig.causes(), (await rig.metrics()).wait!.isLate],
-    [['no_consumers', 'falling_behind'], true],
-  );
+scenario(
+  'a queue without consumers is late after one minute, or as the option says',
+  {},
+  async (rig) => {
+    await rig.send(3);
+    rig.clock.tick(120_000);
+    assert.equal(
+      [await rig.causes(), (await rig.metrics()).wait!.isLate],
+      [['no_consumers'], true],
+    );
+    await rig.router.updateQueue(ann, 'q', { lateAfterMs: 90_000 });
+    assert.equal(
+      [await rig.causes(), (await rig.metrics()).wait!.isLate],
+      [['no_consumers', 'falling_behind'], true],
+    );
 
-  const { causes } = await rig.router.causes(ann, {});
-  assert.equal(
-    causes.map(({ kind }) => kind),
-    ['no_consumers'],
-    'the broker lists it once',
-  );
-});
+    const { causes } = await rig.router.causes(ann, {});
+    assert.equal(
+      causes.map(({ kind }) => kind),
+      ['no_consumers'],
+      'the broker lists it once',
+    );
+  },
+);
 
 scenario(
   'a late queue without consumers is only told to start them',

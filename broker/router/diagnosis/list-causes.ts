@@ -177,7 +177,11 @@ class ProblemSorter {
     // own.
     const isDelayed = reasons.some(({ cause }) => cause === 'sick_node');
     const isSuspect =
-      !isLeaderless && !isFailing && !isDelayed && parts.some(({ retrying }) => retrying);
+      !isLeaderless &&
+      !isFailing &&
+      !isDelayed &&
+      !record.options.allowFailuresPercent &&
+      parts.some(({ retrying }) => retrying);
     if (isSuspect && mayCompare(survey.directory.catalog, this.#actor, record)) {
       const tries = parts.flatMap(({ symptoms }) => symptoms?.tries ?? []);
       this.#suspects.push({
@@ -212,6 +216,10 @@ class ProblemSorter {
     const isRefusing = reasons.some(({ cause }) => cause === 'not_enough_copies');
     const lacksConsumers = reasons.some(({ cause }) => cause === 'no_consumers');
     for (const reason of reasons) {
+      // Dead letters stay listed, because `cause redrive` finds them here.
+      if (severityOf(reason) === 'fine' && reason.cause !== 'dead_letters') {
+        continue;
+      }
       // A queue is late because it has no consumers. That is one cause, not two.
       if (reason.cause === 'falling_behind' && lacksConsumers) {
         continue;
@@ -237,12 +245,7 @@ class ProblemSorter {
     parts: readonly GroupPart[],
     reasons: readonly Reason[],
   ): boolean {
-    const errors = errorsOfGroup(
-      parts,
-      reasons,
-      record.options.paused,
-      this.#survey.directory.runtime.now,
-    );
+    const errors = errorsOfGroup(parts, reasons, this.#survey.directory.runtime.now);
     if (
       errors.length === 0 ||
       !isAllowed(this.#survey.directory.catalog, this.#actor, 'browse', record)

@@ -1,6 +1,7 @@
 // The data that a partition's leader supplies for health verdicts.
 
 import { errorLine, firstLine } from '../../../proto/diagnosis/error-pattern.ts';
+import { dyingMs } from '../../../proto/diagnosis/failed-attempts.ts';
 import { fullness, type Symptoms } from '../../../proto/diagnosis/health.ts';
 import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
 import { workerName } from '../../../proto/diagnosis/worker-name.ts';
@@ -134,7 +135,7 @@ function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: 
   const isReturned = hasReadyRetry(group);
   const latest = errors.length === 0 ? [errorLine(meters?.lastError ?? '')] : errors;
   const share = meters?.share ?? new FailureShare(meters?.out.total ?? 0, acked, now);
-  const recent = { failed: share.failed, acked: share.acked };
+  const recent = { failed: share.failed, acked: share.acked, lost: share.lost };
   const tries = { failed, acked, recent, hasAcked: group.acked > 0, isReturned, errors: latest };
   return { ...(keys && { keys }), tries: [tries] };
 }
@@ -142,7 +143,8 @@ function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: 
 /** Whether a group is plainly healthy: it is empty, and its partition lacks no replicas or disk. */
 export function isCalm(source: QuerySource, group: DeliveryGroup): boolean {
   const { leader, log, now } = source;
-  if (group.postponeRule !== undefined) {
+  const lostAt = leader?.activity.meters.get(group.id)?.lostAt ?? Number.NEGATIVE_INFINITY;
+  if (group.postponeRule !== undefined || now - lostAt < dyingMs) {
     return false;
   }
   if (log.fold.packedIds?.cuts.has(group.id) || leader?.attempts.lateAcksOf(group.id, now)) {
@@ -229,9 +231,16 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
 const ruleSymptom = ({ postponeRule }: DeliveryGroup): Symptoms =>
   postponeRule ? { postponeRule } : {};
 
-function lossSymptom({ leader, now }: QuerySource, { id }: DeliveryGroup): Symptoms {
-  const lost = leader?.activity.recentLossOf(id, now);
-  return lost ? { lost: [lost] } : {};
+function lossSymptom({ leader, now }: QuerySource, group: DeliveryGroup): Symptoms {
+  const lost = leader?.activity.recentLossOf(group.id, now);
+  const lostAt = leader?.activity.meters.get(group.id)?.lostAt;
+  const expiresAt = group.expiries.nextAt(group.definition.ttlMs);
+  return {
+    ...(lost && { lost: [lost] }),
+    ...(lostAt && { lastLoss: { since: lostAt } }),
+    // A leased message may be past its time, and does not expire.
+    ...(expiresAt > now && Number.isFinite(expiresAt) && { nextExpiry: { since: expiresAt } }),
+  };
 }
 
 function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms {

@@ -1,5 +1,5 @@
 import { healthOf } from '../../../proto/diagnosis/health.ts';
-import { lateness } from '../../../proto/diagnosis/queue-pace.ts';
+import { lateness } from '../../../proto/diagnosis/waiting-messages.ts';
 import { healthReport } from '../lists/partition-counts.ts';
 import type { OldestMessage, QueryOf } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';

@@ -64,6 +64,7 @@ export const queueOptionRules: {
     values: [0, 0, 2],
     forbids: (model) => isReached(model.inState('leased').length, model.options.maxLeased),
   },
+  allowFailuresPercent: { noEffect: 'Only the diagnosis reads it.' },
   lateAfterMs: { noEffect: 'Only the diagnosis reads it.' },
   maxLeasedPerKey: {
     values: [0, 0, 1],

@@ -18,6 +18,8 @@ export interface PrintedAdvice {
   readonly next?: string;
   /** The repair, if the advice must be followed first. */
   readonly afterRepair?: string;
+  /** The command that declares the state normal. */
+  readonly allow?: string;
   /** The one command that a script should run. */
   readonly command: string | undefined;
 }
@@ -87,11 +89,16 @@ export function printedAdvice(
     look: looks,
     advice: text,
     ...(line && (repair.isSafe ? { next: line } : { afterRepair: line })),
+    ...(advice.allow && reader.mayChange && { allow: commandLine(context, advice.allow) }),
     command: repair?.isForScripts ? line : looks[0],
   };
 }
 
-export function adviceLines({ look, advice, next, afterRepair }: PrintedAdvice): string[] {
+export const allowLines = ({ allow }: PrintedAdvice): string[] =>
+  allow ? [`If this is normal: ${allow}`] : [];
+
+export function adviceLines(printed: PrintedAdvice): string[] {
+  const { look, advice, next, afterRepair } = printed;
   const lines = [...look, afterRepair ? followedBy(advice, afterRepair) : advice, next ?? ''];
-  return lines.filter((line) => line !== '');
+  return [...lines.filter((line) => line !== ''), ...allowLines(printed)];
 }

@@ -8,7 +8,13 @@ import { findingAgeText, lastIncidentText } from '../../text/incident-text.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
-import { adviceLines, type PrintedAdvice, printedAdvice, type Reader } from './advice-lines.ts';
+import {
+  adviceLines,
+  allowLines,
+  type PrintedAdvice,
+  printedAdvice,
+  type Reader,
+} from './advice-lines.ts';
 
 /**
  * `repair` is the advice of an error whose messages must not be tried again before it was followed.
@@ -32,7 +38,7 @@ export function withAdvice(
     printedAdvice(adviceOf(reason, group, failure, verdict), context, reader);
   const { causes: failures, ...plain } = reason;
   const causes = failures?.map((failure) => {
-    const printed = advise(failure);
+    const { allow: _ofReason, ...printed } = advise(failure);
     return {
       ...failure,
       ...printed,
@@ -66,7 +72,7 @@ function presentText(reason: AdvisedReason): string {
     const about = causes.some(({ isEstimate }) => isEstimate) ? 'About ' : '';
     blocks.push(`${about}${thousandsText(others)} more with other errors.`);
   }
-  return blocks.join('\n');
+  return [blocks.join('\n'), ...allowLines(reason).map(safeText)].join('\n  ');
 }
 
 /** A sentence with indented lines below it. All of it is escaped. */

@@ -53,6 +53,7 @@ test('why shows each cause with its own advice, and no redrive at once without e
       '1 dead letter: timeout.',
       '  chasqui queue browse q --state dead --search cause:ID',
       '  Fix the fault first, then: chasqui queue redrive q --search cause:ID',
+      '  If this is normal: chasqui queue update q --allow-failures 75%',
       '',
     ]);
     const [{ cause, facts, command, causes }] = (await run('queue why q')).rows;

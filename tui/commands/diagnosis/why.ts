@@ -55,7 +55,8 @@ export const why = defineCommand({
     if (more > 0) {
       context.note(`${counted(more, 'more cause')}. --count lists more.`);
     }
-    if (answer.total === 0 && answer.missingPartitions === 0) {
+    const isCalm = answer.causes.every(({ severity }) => severity === 'fine');
+    if (isCalm && answer.missingPartitions === 0) {
       context.note('No problem found.');
     }
   },

@@ -107,7 +107,10 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     says: 'No consumers, 50 waiting, oldest 2m.',
   },
   deadlock: {
-    health: { symptoms: { awaited: { message: '1-2' }, held: { ...held, since: now - 9_000 } } },
+    health: {
+      counts,
+      symptoms: { awaited: { message: '1-2' }, held: { ...held, since: now - 9_000 } },
+    },
     says: 'Possible deadlock: a caller waits for 1-2, while 1-1 has run for 9s.',
   },
   held_too_long: {
@@ -116,6 +119,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
   },
   blocked_key: {
     health: {
+      counts: { ready: 7, dead: 0 },
       symptoms: { blocked: { message: '1-1', attempts: 1, blocks: 7 }, keys: { '1-1': secret } },
     },
     says: `Blocked key "${secret}": 1-1 failed and is retried, 7 waiting behind it.`,
@@ -130,7 +134,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     says: `9 postponed: matches of ${secret} run at 5/s. ana set this rule. It ends in 1m.`,
   },
   key_at_limit: {
-    health: { symptoms: { fullKey: { message: '1-1', max: 2 }, keys: { '1-1': secret } } },
+    health: { counts, symptoms: { fullKey: { message: '1-1', max: 2 }, keys: { '1-1': secret } } },
     says: `Key "${secret}" is at its limit of 2 leased. Its other messages wait.`,
   },
   rate_limited: {
@@ -140,6 +144,14 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
   falling_behind: {
     health: { counts, rates: { inPerSecond: 40, outPerSecond: 4 } },
     says: 'Falling behind: in 40/s, out 4/s.',
+  },
+  expiring: {
+    health: {
+      counts,
+      options: { leaseMs: 30_000, ttlMs: 130_000 },
+      symptoms: { waiting: { since, isArriving: false, isDraining: true } },
+    },
+    says: 'About to expire: 50 waiting, the first expires in 10s.',
   },
   dedup_full: {
     health: { symptoms: { forgetsIds: { partition: 1, since, earlyMs: 60_000 } } },

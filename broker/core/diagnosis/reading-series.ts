@@ -102,12 +102,12 @@ export class ReadingSeries {
   }
 
   /**
-   * Takes a worker out of the readings after `goneAt`. A killed worker is found missing only some
-   * time later.
+   * Adds a worker to the readings after `since`, or takes one out. Only later calls show whether a
+   * silent worker was there.
    */
-  removeWorker(goneAt: number): void {
+  correctWorkers(by: 1 | -1, since: number): void {
     for (let row = 0; row < this.packed.length / width; row++) {
-      this.packed[row * width + workerField]! -= Math.max(0, this.#timeOf(row) - goneAt);
+      this.packed[row * width + workerField]! += by * Math.max(0, this.#timeOf(row) - since);
     }
   }
 

@@ -1,5 +1,6 @@
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../dispatch/lease.ts';
+import { setNewest } from './failed-messages.ts';
 import {
   emptyReading,
   type PackedReadings,
@@ -22,6 +23,8 @@ interface Worker extends WorkerIdentity {
   heardAt: number;
   /** Whether it held a lease at the last reading. */
   isHolder: boolean;
+  /** The last pause between its calls for which it was wrongly missed, or 0. */
+  pauseMs: number;
 }
 
 /** The most workers that are told apart. Further ones are not counted. */
@@ -31,6 +34,11 @@ const workersMax = 500;
  * between two polls.
  */
 const betweenPollsMs = 5_000;
+/**
+ * A worker that calls within this time after it was missed has never left. It rested between two
+ * polls, its job outlasted the lease, or the node stalled.
+ */
+const returnMs = 30_000;
 
 /** Counts the work and the workers of one group, and notes the totals in a series of readings. */
 export class WorkLog {
@@ -38,6 +46,8 @@ export class WorkLog {
   readonly totals: Reading;
   readonly #series = new ReadingSeries();
   readonly #workers = new Map<string, Worker>();
+  /** The workers that were missed within `returnMs`. */
+  readonly #missed = new Map<string, { readonly heardAt: number; readonly missedAt: number }>();
   #lastWorker: Worker | undefined;
 
   constructor(now: number, ready: number) {
@@ -46,7 +56,7 @@ export class WorkLog {
   }
 
   heard(identity: WorkerIdentity, now: number): void {
-    const worker = this.#find(identity) ?? this.#add(identity);
+    const worker = this.#find(identity) ?? this.#add(identity, now);
     if (worker !== undefined) {
       worker.heardAt = now;
     }
@@ -115,15 +125,27 @@ export class WorkLog {
         worker.isHolder = true;
       }
     }
-    for (const [key, { heardAt, isHolder }] of this.#workers) {
-      if (isHolder || now - heardAt < betweenPollsMs) {
+
+    for (const [key, { heardAt, isHolder, pauseMs }] of this.#workers) {
+      if (isHolder || now - heardAt < betweenPollsMs + pauseMs) {
         continue;
       }
       this.#workers.delete(key);
       this.#lastWorker = undefined;
-      this.#series.removeWorker(heardAt);
-      this.totals.workerMs -= Math.max(0, this.totals.at - heardAt);
+      this.#correctWorkers(-1, heardAt);
+      setNewest(this.#missed, key, { heardAt, missedAt: now }, workersMax);
     }
+
+    for (const [key, { missedAt }] of this.#missed) {
+      if (now - missedAt > returnMs) {
+        this.#missed.delete(key);
+      }
+    }
+  }
+
+  #correctWorkers(by: 1 | -1, since: number): void {
+    this.#series.correctWorkers(by, since);
+    this.totals.workerMs += by * Math.max(0, this.totals.at - since);
   }
 
   #find(identity: WorkerIdentity): Worker | undefined {
@@ -138,12 +160,20 @@ export class WorkLog {
     return this.#lastWorker;
   }
 
-  #add({ user, consumer, process }: WorkerIdentity): Worker | undefined {
+  #add({ user, consumer, process }: WorkerIdentity, now: number): Worker | undefined {
     if (this.#workers.size >= workersMax) {
       return undefined;
     }
-    const worker = { user, consumer, process, heardAt: 0, isHolder: false };
-    this.#workers.set(workerKey(worker), worker);
+    const worker = { user, consumer, process, heardAt: 0, isHolder: false, pauseMs: 0 };
+    const key = workerKey(worker);
+    this.#workers.set(key, worker);
+
+    const missed = this.#missed.get(key);
+    if (missed !== undefined) {
+      this.#missed.delete(key);
+      this.#correctWorkers(1, missed.heardAt);
+      worker.pauseMs = Math.min(returnMs, now - missed.heardAt);
+    }
     return worker;
   }
 }

@@ -525,7 +525,7 @@ export class NodeRuntime {
     this.featureLevel.tick(steadyNow).catch((error) => this.#fail(error));
     this.#oldSeals.tick(steadyNow, this.now);
     this.unusedTopics.tick(steadyNow);
-    this.#activityWatch.tick(this.#hosted.data, steadyNow, this.now);
+    this.#activityWatch.tick(this.#hosted.data, steadyNow, this.now, this.health.calmMs);
     this.#scheduler.tick();
     this.feeds.tick();
     this.hooks.tickSessions?.();

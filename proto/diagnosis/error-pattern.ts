@@ -44,6 +44,11 @@ const remote = new RegExp(
 /** Whether an error has a sign of another service: a status, a URL or a network fault. */
 export const isRemote = (error: string): boolean => remote.test(error);
 
+const throttling = /\b429\b|too.?many.?requests|rate.?(?:limit|exceeded)|throttl|slow.?down/i;
+
+/** Whether an error says that a service got too many calls. A pattern keeps only a status 429. */
+export const isThrottling = (error: string): boolean => throttling.test(errorPattern(error));
+
 /** The characters of an error that are examined, and those of its pattern that decide the cause. */
 const lengthMax = { examined: 1_000, pattern: 200, shown: 100 };
 

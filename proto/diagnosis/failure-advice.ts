@@ -5,7 +5,7 @@
 import { deadHeaderPrefix } from '../options.ts';
 import { searchTerm, termsOf } from '../text/search-term.ts';
 import type { Advice, Asked, Command } from './cause-row.ts';
-import { isRemote } from './error-pattern.ts';
+import { isRemote, isThrottling } from './error-pattern.ts';
 import { isExpiry } from './failed-attempts.ts';
 import type { FailureCause } from './failure-causes.ts';
 
@@ -15,6 +15,12 @@ const states = {
 } as const;
 
 type State = keyof typeof states;
+
+/** The advice for an error such as HTTP 429. The broker does not know the service's limit. */
+export const throttlingAdvice =
+  "A service refuses too many calls. Set --rate below the service's limit.";
+
+const errorOf = ({ facts, failure }: Asked): string => failure?.error ?? String(facts.error ?? '');
 
 /**
  * Advises on the messages that wait for a retry or on the dead letters: on those of one error, if
@@ -33,6 +39,12 @@ export function adviseOnFailures(state: State, asked: Asked): Advice {
   }
   const look = firstLook(state, asked);
   const command = own(verb, ...searchOfError(asked));
+  // One success says nothing about a burst. Retries come by themselves, each at its own time.
+  if (isThrottling(errorOf(asked))) {
+    const slowly = { command: [...command, '--rate', '1/s'], isSafe: false };
+    const repair = state === 'dead' ? slowly : undefined;
+    return { look, text: toMend(asked), repair, key: ['options', 'sets the rate'] };
+  }
   if (!failure?.succeedsAgain || sickWorkers(failure).length > 0) {
     return { look, text: toMend(asked), repair: { command, isSafe: false }, key };
   }
@@ -57,29 +69,33 @@ function adviseOnMoved(target: string, asked: Asked): Advice {
   const shared = failure?.shared.find(({ search }) => isKept(search));
   const search = [source, shared?.search ?? searchOfError(asked)[1]].filter(Boolean).join(' ');
   const look = ['queue', 'browse', target, '--search', search];
-  const isMended = failure?.succeedsAgain && sickWorkers(failure).length === 0;
-  const text = isMended
-    ? `Messages like these now succeed. Check that ${target} has no others.`
-    : toMend(asked);
   // The command moves all messages of the target, whatever their source and their error.
   return {
     look,
-    text,
+    text: toMend(asked),
     repair:
       noun === 'queue' ? { command: ['queue', 'move', target, name], isSafe: false } : undefined,
   };
 }
 
-function toMend({ facts, failure }: Asked): string {
+function toMend(asked: Asked): string {
+  const { facts, failure } = asked;
+  if (isThrottling(errorOf(asked))) {
+    return throttlingAdvice;
+  }
+
   const sick = sickWorkers(failure);
   if (sick.length > 0) {
     return `Stop or repair ${sick.join(' and ')}.`;
   }
-  if (isExpiry(failure?.error ?? facts.error?.toString())) {
+  if (failure?.workers.length) {
+    return 'Check that the remaining workers can run such messages.';
+  }
+  if (isExpiry(errorOf(asked))) {
     if (facts.lateAcks) {
       return 'Raise the lease first.';
     }
-    return 'The workers crashed, hung or gave no answer. Find out from their logs whether these messages cause that.';
+    return 'No ack came in time. Find out from the logs whether the node stalled, or whether these messages crash or hang their workers.';
   }
   if (!failure?.shared.length) {
     return 'Fix the fault first.';

@@ -48,6 +48,8 @@ export class AttemptRecord {
   /** The groups by id. The one that was used longest ago comes first. */
   readonly #groups = new Map<number, GroupAttempts>();
   #bytes = 0;
+  /** When the last stall of the node or its store ended. */
+  #stalledAt = 0;
   #lastGroup: GroupAttempts | undefined;
   /** The cause of the last error. The failures of a batch mostly have one text. */
   #lastCause = { text: '', id: '', error: '' };
@@ -65,12 +67,12 @@ export class AttemptRecord {
   }
 
   /** Records a failed attempt. `text` is the worker's error, or else the broker's reason. */
-  addFailure(lease: Lease, text: string, now: number): void {
+  addFailure(lease: Lease, text: string, now: number, isDead = false): void {
     if (text !== this.#lastCause.text) {
       this.#lastCause = { text, id: causeIdOf(text), error: copyOf(errorLine(text)) };
     }
     const own = this.#open(lease.group);
-    own.addFailure(lease, this.#lastCause.id, this.#lastCause.error, now);
+    own.addFailure(lease, this.#lastCause.id, this.#lastCause.error, now, isDead);
     this.#close(own, now);
   }
 
@@ -83,10 +85,22 @@ export class AttemptRecord {
     const own = this.#open(group);
     for (const { action, claim } of items) {
       if (action.kind === 'ack' && claim) {
-        failed.noteLateAck(claim, now);
+        failed.noteLateAck(claim, this.#stalledAt, now);
       }
     }
     this.#close(own, now);
+  }
+
+  /** Notes the end of a stall, which may have delayed the acks since the date `from`. */
+  noteStall(from: number, until: number): void {
+    this.#stalledAt = until;
+
+    // The delayed acks may arrive before the stall is noticed.
+    for (const { failed } of this.#groups.values()) {
+      if (failed?.lateAcks && failed.lateAcks.lastAt > from) {
+        failed.lateAcks = undefined;
+      }
+    }
   }
 
   /** The late acks of a group, if the last one is recent. */
@@ -138,6 +152,7 @@ export class AttemptRecord {
 
   clear(): void {
     this.#groups.clear();
+    this.#stalledAt = 0;
     this.#bytes = 0;
   }
 

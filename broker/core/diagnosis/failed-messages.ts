@@ -23,6 +23,12 @@ export interface MovedLetters {
   readonly letters: Exception[];
 }
 
+/** A message's failed attempt. `isDead` if it made the message a dead letter. */
+interface Failure {
+  readonly cause: string;
+  readonly isDead: boolean;
+}
+
 /** The most entries of each table, and the heap that one takes, roughly. */
 const entries = { max: 1_000, bytes: 100 };
 
@@ -37,8 +43,8 @@ export const isRecent = ({ lastAt, runMs }: LateAcks, now: number): boolean =>
 export class FailedMessages {
   lateAcks: LateAcks | undefined;
   moved: MovedLetters | undefined;
-  /** The last cause of each message that was not acked since, by offset. */
-  readonly #causes = new Map<number, string>();
+  /** The last failure of each message that was not acked since, by offset. */
+  readonly #failures = new Map<number, Failure>();
   /** The leases that ran out, by nonce. */
   readonly #expired = new Map<
     number,
@@ -47,7 +53,7 @@ export class FailedMessages {
 
   get bytes(): number {
     return (
-      entries.bytes * (this.#causes.size + this.#expired.size + (this.moved?.letters.length ?? 0))
+      entries.bytes * (this.#failures.size + this.#expired.size + (this.moved?.letters.length ?? 0))
     );
   }
 
@@ -55,8 +61,8 @@ export class FailedMessages {
     return this.#expired.size > 0;
   }
 
-  add({ offset, nonce, grantedAt, deadline, settling }: Lease, cause: string): void {
-    setNewest(this.#causes, offset, cause, entries.max);
+  add({ offset, nonce, grantedAt, deadline, settling }: Lease, failure: Failure): void {
+    setNewest(this.#failures, offset, failure, entries.max);
     if (settling?.action !== 'expire' || grantedAt === undefined) {
       return;
     }
@@ -68,17 +74,17 @@ export class FailedMessages {
     );
   }
 
-  /** Forgets a message that was acked, and returns the cause of its last failure. */
-  takeCause(offset: number): string | undefined {
-    const cause = this.#causes.get(offset);
-    this.#causes.delete(offset);
-    return cause;
+  /** Forgets a message that was acked, and returns its last failure. */
+  takeFailure(offset: number): Failure | undefined {
+    const failure = this.#failures.get(offset);
+    this.#failures.delete(offset);
+    return failure;
   }
 
-  /** Counts an ack, if its lease has run out. */
-  noteLateAck({ nonce }: LeaseClaim, now: number): void {
+  /** Counts an ack, if its lease has run out, and the node has not stalled during its job. */
+  noteLateAck({ nonce }: LeaseClaim, stalledAt: number, now: number): void {
     const expired = this.#expired.get(nonce);
-    if (expired === undefined || expired.isAcked) {
+    if (expired === undefined || expired.isAcked || expired.startedAt < stalledAt) {
       return;
     }
     expired.isAcked = true;
@@ -109,7 +115,7 @@ export class FailedMessages {
   /** Keeps the newest entries, up to this fraction of the limit. */
   thin(fraction: number): void {
     const max = entries.max * fraction;
-    keepNewest(this.#causes, max);
+    keepNewest(this.#failures, max);
     keepNewest(this.#expired, max);
     this.moved?.letters.splice(0, this.moved.letters.length - max);
   }

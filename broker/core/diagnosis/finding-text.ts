@@ -34,6 +34,32 @@ export function sharedText(term: string, failed: Share, acked: Share): string {
   return `${shareText(term, failed, 'failed')}. ${count} of the ${others} did.`;
 }
 
+/** Replaces the count of messages in a recorded sentence by a share, which a later count allows. */
+export function withoutCount(
+  sentence: string,
+  share: Omit<Share, 'isAll'>,
+  state: 'failed' | 'ready',
+): string {
+  const { having, of } = share;
+  const noun = state === 'failed' ? 'compared failures' : 'waiting messages';
+  const isWhole = having === of && state === 'failed';
+  const words = isWhole ? `all ${noun}` : `${percentText(having / of)} of the ${noun}`;
+
+  // The count of a sample begins with the words of a full count, so it is tried first.
+  for (const isAll of [false, true]) {
+    const count = partText({ having, of, isAll }, state);
+    if (sentence.startsWith(capitalized(count))) {
+      return capitalized(words) + sentence.slice(count.length);
+    }
+  }
+  return sentence.replace(
+    `They are ${partText({ having, of, isAll: true }, state)}`,
+    `They were ${words}`,
+  );
+}
+
+const capitalized = (text: string): string => text[0]!.toUpperCase() + text.slice(1);
+
 /** Says how many messages have a trait, and which other values they share. */
 export const commonText = (
   term: string,
@@ -164,8 +190,7 @@ const verbFor = (verb: 'have' | 'lack', { having }: Share): string =>
 
 function shareText(term: string, share: Share, state: State): string {
   const { verb, object } = traitWords(term);
-  const part = partText(share, state);
-  return `${part[0]!.toUpperCase()}${part.slice(1)} ${verbFor(verb, share)} ${object}`;
+  return `${capitalized(partText(share, state))} ${verbFor(verb, share)} ${object}`;
 }
 
 /** A count among the messages of a state. A sample of waiting messages gives a percentage. */

@@ -47,6 +47,8 @@ export interface RecordedCause {
    * When a message that had failed with this cause was acked, for the first and for the last time.
    */
   succeeded?: { readonly firstAt: number; readonly lastAt: number };
+  /** When one of its dead letters was last acked, after a redrive. */
+  deadAckedAt?: number;
 }
 
 interface RecordedWorker extends WorkerTotals {
@@ -103,7 +105,7 @@ export class GroupAttempts {
     this.#add(lease, undefined, now);
   }
 
-  addFailure(lease: Lease, id: string, error: string, now: number): void {
+  addFailure(lease: Lease, id: string, error: string, now: number, isDead: boolean): void {
     const cause = this.causes.get(id) ?? { id, error, lastAt: now };
     if (cause.error !== error) {
       cause.error = mergeErrors(cause.error, error);
@@ -111,7 +113,7 @@ export class GroupAttempts {
     cause.lastAt = now;
     setNewest(this.causes, id, cause, groupLimits.causes);
     this.failed ??= new FailedMessages();
-    this.failed.add(lease, cause.id);
+    this.failed.add(lease, { cause: cause.id, isDead });
     this.#add(lease, cause.id, now);
   }
 
@@ -157,9 +159,15 @@ export class GroupAttempts {
   }
 
   #noteSuccess(offset: number, now: number): void {
-    const cause = this.causes.get(this.failed?.takeCause(offset) ?? '');
-    if (cause) {
-      cause.succeeded = { firstAt: cause.succeeded?.firstAt ?? now, lastAt: now };
+    const failure = this.failed?.takeFailure(offset);
+    const cause = failure && this.causes.get(failure.cause);
+    if (!cause) {
+      return;
+    }
+
+    cause.succeeded = { firstAt: cause.succeeded?.firstAt ?? now, lastAt: now };
+    if (failure.isDead) {
+      cause.deadAckedAt = now;
     }
   }
 

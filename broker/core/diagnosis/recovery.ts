@@ -6,6 +6,7 @@
 import { sumOf } from '../../../proto/sum.ts';
 import { falseAlarmChance } from './chance.ts';
 import type { MergedWorkers, Trial } from './merge-workers.ts';
+import type { FailedState } from './shared-traits.ts';
 
 /** The last series of failures. Times are dates in ms. */
 export interface Incident {
@@ -14,8 +15,6 @@ export interface Incident {
   /** The last failure that a long run of acks followed. It is `lastAt` if the incident is over. */
   readonly pausedAt: number | undefined;
   readonly isOver: boolean;
-  readonly failures: number;
-  readonly acksBetween: number;
   readonly acksSince: number;
 }
 
@@ -58,16 +57,7 @@ export function lastIncident(
       gaps = gaps.slice(gaps.indexOf(pause) + 1);
     }
   }
-  const acksBetween = sumOf(gaps, ({ acks }) => acks) - last.acks;
-  return {
-    since: gaps[0]!.at,
-    lastAt: last.at,
-    pausedAt,
-    isOver,
-    failures: gaps.length,
-    acksBetween,
-    acksSince,
-  };
+  return { since: gaps[0]!.at, lastAt: last.at, pausedAt, isOver, acksSince };
 }
 
 /**
@@ -83,18 +73,16 @@ function pauseIn(gaps: readonly Gap[]): Gap | undefined {
   return chance <= falseAlarmChance ? longest : undefined;
 }
 
-/** The signs that the messages of a cause would succeed now. */
-export interface Recovery {
-  /** A message that had failed so was acked after the last failure, and that is not luck. */
-  readonly hasRetrySucceeded: boolean;
-  /**
-   * Most attempts failed for a while, and then none did. That proves nothing if the failed messages
-   * differ from the rest.
-   */
-  readonly isOutageOver: boolean;
-}
-
-export function recoveryOf({ trials, causes }: MergedWorkers, id: string): Recovery {
+/**
+ * Whether a message that had failed with a cause was acked after the last such failure, and not by
+ * luck. Only a redriven message speaks for dead letters, because passing faults may have the same
+ * error.
+ */
+export function succeedsAgain(
+  { trials, causes }: MergedWorkers,
+  id: string,
+  state: FailedState,
+): boolean {
   const parts = causes.get(id) ?? [];
   const failedAt = Math.max(...parts.map(({ lastAt }) => lastAt));
   const successes = parts.flatMap(({ succeeded }) => succeeded ?? []);
@@ -102,8 +90,8 @@ export function recoveryOf({ trials, causes }: MergedWorkers, id: string): Recov
   const isOver = incident?.isOver === true && incident.lastAt >= failedAt;
   // If some retries succeeded while others still failed, one more success is no news.
   const isNews = successes.every(({ firstAt }) => firstAt > failedAt);
-  return {
-    hasRetrySucceeded: successes.some(({ lastAt }) => lastAt > failedAt) && (isNews || isOver),
-    isOutageOver: isOver && incident.failures > incident.acksBetween,
-  };
+  const ackTimes = parts.map((part) =>
+    state === 'dead' ? part.deadAckedAt : part.succeeded?.lastAt,
+  );
+  return ackTimes.some((at = 0) => at > failedAt) && (isNews || isOver);
 }

@@ -28,7 +28,7 @@ class Queue {
       const lease = { group: 1, user: 'ann', consumer: `web-${turn % 3}`, ...held } as Lease;
       const error = errorOf(turn);
       if (error) {
-        this.#record.addFailure(lease, error, turn);
+        this.#record.addFailure(lease, error, turn, true);
       } else {
         this.#record.addAcks(1, [lease], turn);
       }
@@ -53,14 +53,9 @@ class Queue {
   }
 }
 
-test('messages succeed again after an outage, but not while it lasts', () => {
-  const queue = new Queue().run(50, () => 'db is down');
-  assert.is(queue.cause('db is down').succeedsAgain, false);
-  assert.is(queue.run(20).cause('db is down').succeedsAgain, true);
-});
-
-test('other successes prove nothing for messages with a trait, or for messages whose leases ran out', () => {
+test('other successes prove nothing for the failed messages', () => {
   const after = (error: string) => new Queue().run(50, () => error).run(100);
+  assert.is(after('bad').cause('bad').succeedsAgain, false);
   assert.is(after('bad').cause('bad', [trait]).succeedsAgain, false);
   assert.is(after('lease_expired').cause('lease_expired').succeedsAgain, false);
 });
@@ -86,7 +81,8 @@ test('a sick worker explains all errors that only it has, and their traits are n
   const queue = new Queue().run(180, errorOf);
   const { shared, workers, succeedsAgain } = queue.cause('cannot open /data/xx', [trait]);
   assert.equal([shared, workers.map(({ name }) => name), succeedsAgain], [[], ['web-0'], false]);
-  assert.is(queue.run(60).cause('cannot open /data/xx', [trait]).succeedsAgain, true);
+  assert.is(queue.run(60).cause('cannot open /data/xx').succeedsAgain, false);
+  assert.is(queue.run(1, undefined, 3).cause('cannot open /data/xx').succeedsAgain, true);
 });
 
 test.run();

@@ -1,12 +1,12 @@
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
-import { isExpiry } from '../../../proto/diagnosis/failed-attempts.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import { type Reason, rankOf } from '../../../proto/diagnosis/verdict.ts';
 import { errorWords } from '../../../proto/diagnosis/words.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { CausesByState } from './compare-failures.ts';
 import type { MergedWorkers } from './merge-workers.ts';
-import { recoveryOf } from './recovery.ts';
+import { succeedsAgain } from './recovery.ts';
+import type { FailedState } from './shared-traits.ts';
 import type { Sickness } from './sick-workers.ts';
 
 /**
@@ -25,20 +25,20 @@ const isFailing = ({ workers }: Pick<Sickness, 'workers'>): boolean =>
 /** Adds the sick workers to a cause, and the evidence that its messages would succeed now. */
 export function withAttempts(
   cause: FailureCause,
+  state: FailedState,
   sick: readonly Sickness[],
   record: MergedWorkers,
 ): FailureCause {
   const sickness = sick.find((one) => explains(one, cause));
-  if (sickness !== undefined) {
-    // A worker that lacks something fails the messages that need it. These messages are not at
-    // fault.
-    const { note: _note, ...rest } = cause;
-    return { ...rest, shared: [], workers: sickness.workers, succeedsAgain: !isFailing(sickness) };
+  const hasSucceeded = succeedsAgain(record, recordedId(cause), state);
+  if (sickness === undefined) {
+    return { ...cause, succeedsAgain: hasSucceeded };
   }
-  const { hasRetrySucceeded, isOutageOver } = recoveryOf(record, recordedId(cause));
-  // A message that kills its worker ends all leases of that worker, which looks like an outage.
-  const mayBeOutage = cause.shared.length === 0 && !isExpiry(cause.error);
-  return { ...cause, succeedsAgain: hasRetrySucceeded || (mayBeOutage && isOutageOver) };
+
+  // A worker that lacks something fails the messages that need it. These messages are not at fault.
+  const { note: _note, ...rest } = cause;
+  const { workers } = sickness;
+  return { ...rest, shared: [], workers, succeedsAgain: hasSucceeded && !isFailing(sickness) };
 }
 
 /** Says in a cause's sentence where its dead letters are now. */
@@ -64,20 +64,18 @@ export function withCauses(
   sick: readonly Sickness[],
   record: MergedWorkers,
 ): Reason[] {
-  const withWorkers = (cause: FailureCause) => withAttempts(cause, sick, record);
+  const causesOf = (state: FailedState) =>
+    found[state].map((cause) => withAttempts(cause, state, sick, record));
   const listed = [...found.dead, ...found.retrying];
   const faults = [
     ...Map.groupBy(sick.filter(isFailing), ({ workers }) => workers[0]!.name).values(),
   ];
   const isListed = (sickness: Sickness) => listed.some((cause) => explains(sickness, cause));
   const unlisted = faults.filter((same) => !same.some(isListed)).map(([commonest]) => commonest!);
-  const retrying = [...found.retrying.map(withWorkers), ...unlisted.map(causeWithoutMessages)];
+  const retrying = [...causesOf('retrying'), ...unlisted.map(causeWithoutMessages)];
   const all = reasons.map((reason) => {
     if (reason.cause === 'dead_letters') {
-      return {
-        ...reason,
-        causes: found.dead.map((cause) => withTarget(withWorkers(cause), reason)),
-      };
+      return { ...reason, causes: causesOf('dead').map((cause) => withTarget(cause, reason)) };
     }
     return reason.cause === 'failing' ? { ...reason, causes: retrying } : reason;
   });

@@ -421,9 +421,10 @@ function appendEndings(
     leader.attempts.addAcks(group.id, leases, leader.now);
   }
 
-  for (const { lease, error, reason } of failed) {
+  for (const item of failed) {
+    const { lease, error, reason } = item;
     if (isFailedTry({ reason, error, attempts: lease.attempt })) {
-      leader.attempts.addFailure(lease, error || reason, leader.now);
+      leader.attempts.addFailure(lease, error || reason, leader.now, isDead(item, group));
     }
   }
   const leasesOf = (items: readonly FailedLease[]) => items.map(({ lease }) => lease);

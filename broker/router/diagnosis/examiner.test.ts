@@ -178,18 +178,6 @@ test('failures are recorded with their value, and answered with live counts', ()
     assert.ok(dead!.examinedAt);
   }));
 
-test('an answer from the record says that an outage is over as soon as messages succeed', () =>
-  withQueue(async (q) => {
-    const recorded = async () => (await q.why({ recorded: true }))[0]!;
-    await q.work(10);
-    await q.work(20, () => ({ error: 'status 429' }));
-    assert.is((await recorded()).causes![0]!.succeedsAgain, false);
-
-    await q.work(10);
-    const { causes, examinedAt } = await recorded();
-    assert.equal([causes![0]!.succeedsAgain, Boolean(examinedAt)], [true, true]);
-  }));
-
 test('dead letters keep their culprit when their successes have left the history', () =>
   withQueue(async (q, { runtime }) => {
     for (let round = 0; round < 40; round++) {

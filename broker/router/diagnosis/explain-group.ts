@@ -17,6 +17,7 @@ import {
   knowsLessOfWait,
 } from '../../core/diagnosis/known-findings.ts';
 import { forgottenFigures } from '../../core/diagnosis/recalled-figures.ts';
+import { recalledCulprits, recalledFinding } from '../../core/diagnosis/recalled-findings.ts';
 import { withAttempts, withTarget } from '../../core/diagnosis/with-causes.ts';
 import { isOpen, openIncident, type StoredIncident } from '../../core/groups/incident-records.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/carried-queries.ts';
@@ -34,6 +35,7 @@ export interface Judged {
 }
 
 const isFailure = ({ cause }: Pick<Reason, 'cause'>) => failureCauses.includes(cause);
+const stateOf = ({ cause }: Reason) => (cause === 'failing' ? 'retrying' : 'dead');
 
 /** Whether a reason can carry the findings of an incident. */
 export const isReasonOf = (
@@ -71,7 +73,7 @@ export async function explainGroup(
   if (!isAnswered('late') || predatesRule(late!, reasons)) {
     reasons = await compareWaitsOf(survey, { ...judged, reasons });
   }
-  reasons = withRecordedFindings(reasons, late);
+  reasons = withRecordedFindings(reasons, late, figures.counts.leased ?? 0);
 
   return survey.missing.size === 0
     ? reasons
@@ -111,6 +113,7 @@ export async function compareWaitsOf(
 function withRecordedFindings(
   reasons: readonly Reason[],
   incident: StoredIncident | undefined,
+  leased: number,
 ): readonly Reason[] {
   const { findings = [] } = findingsIn(incident) ?? {};
   const wait = reasons.find(isWait);
@@ -126,7 +129,8 @@ function withRecordedFindings(
   if (wait.findings && !knowsLessOfWait(compared, recorded)) {
     return reasons;
   }
-  const known = { findings: [...recorded, ...stuck], examinedAt: instantOf(incident!.examinedAt) };
+  const earlier = recorded.map((finding) => recalledFinding(finding, leased));
+  const known = { findings: [...earlier, ...stuck], examinedAt: instantOf(incident!.examinedAt) };
   return reasons.map((reason) => (reason === wait ? { ...reason, ...known } : reason));
 }
 
@@ -148,11 +152,11 @@ async function withRecordedCauses(
 
   // A record proves nothing about a retry at this moment, so the recent attempts must tell that.
   const attempts = counted && (await askForAttempts(survey, judged.record));
-  const withRecovery = (cause: FailureCause): FailureCause => {
+  const withRecovery = (cause: FailureCause, reason: Reason): FailureCause => {
     if (!attempts || !recorded.has(cause.id)) {
       return cause;
     }
-    const present = withAttempts(cause, attempts.sick, attempts.workers);
+    const present = withAttempts(cause, stateOf(reason), attempts.sick, attempts.workers);
     const isWorkerForgotten = cause.workers.length > 0 && present.workers === cause.workers;
     return isWorkerForgotten ? cause : present;
   };
@@ -163,7 +167,7 @@ async function withRecordedCauses(
       return reason;
     }
     const causes = present.map((cause) =>
-      withRecovery(recalled(cause, recorded.get(cause.id), incident)),
+      withRecovery(recalled(cause, recorded.get(cause.id), incident), reason),
     );
     const isFresh = reason.causes?.every((cause, index) => cause === causes[index]);
     return isFresh ? reason : { ...reason, causes, examinedAt };
@@ -180,12 +184,12 @@ function recalled(
     return cause;
   }
   const { note: _note, ...counts } = cause;
-  const { compared, shared } = recorded;
-  const workers = recorded.workers.map((worker) => ({
+  const culprits = recalledCulprits(recorded, cause.count);
+  const workers = culprits.workers.map((worker) => ({
     ...worker,
     isFailing: worker.isFailing && isOpen(incident),
   }));
-  return { ...counts, compared, shared, workers, succeedsAgain: false };
+  return { ...counts, ...culprits, workers };
 }
 
 /** Fetches the errors that the leaders count for the list of causes. That reads no payloads. */
@@ -208,7 +212,7 @@ async function countErrors(survey: LeaderSurvey, { record, reasons }: Judged) {
   const errors = errorsOfGroup(parts, reasons, runtime.now);
 
   return (reason: Reason): FailureCause[] => {
-    const state = reason.cause === 'failing' ? 'retrying' : 'dead';
+    const state = stateOf(reason);
     const causes = errors.flatMap(({ id, error, effect }) => {
       const { retrying = 0, messages = 0, estimated: isEstimate = false } = effect;
       const count = state === 'retrying' ? retrying : messages - retrying;

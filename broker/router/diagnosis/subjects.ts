@@ -1,6 +1,8 @@
 // The headings and the advice under which the list of the broker's causes shows queues and
 // subscriptions.
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
+import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
+import { throttlingAdvice } from '../../../proto/diagnosis/failure-advice.ts';
 import { causes, type Reason, rowOf } from '../../../proto/diagnosis/verdict.ts';
 import { errorWords } from '../../../proto/diagnosis/words.ts';
 import { idOf, type Subject } from './cause-list.ts';
@@ -29,5 +31,7 @@ export const subjectOfQuota = (user: string): Subject => ({
 const failing = subjectOfReason({ cause: 'failing', facts: {} });
 
 /** The cause of an error. Without an id, the error was not read. */
-export const subjectOfError = (id: string, error: string): Subject =>
-  id === '' ? failing : { ...failing, id, kind: 'error', title: errorWords(error) };
+export function subjectOfError(id: string, error: string): Subject {
+  const advice = isThrottling(error) ? throttlingAdvice : failing.advice;
+  return id === '' ? failing : { ...failing, id, kind: 'error', title: errorWords(error), advice };
+}

@@ -34,12 +34,15 @@ export class ActivityWatch {
     this.#events = events;
   }
 
+  /** `calmMs` is the time since the node or its store last stalled. */
   tick(
     runners: readonly { readonly machine: QueuePartition | undefined }[],
     steadyNow: number,
     date: number,
+    calmMs = Number.POSITIVE_INFINITY,
   ): void {
-    if (steadyNow - this.#lookedAt < lookMs) {
+    const passedMs = steadyNow - this.#lookedAt;
+    if (passedMs < lookMs) {
       return;
     }
     this.#lookedAt = steadyNow;
@@ -52,13 +55,20 @@ export class ActivityWatch {
         attempts.expire(date);
       }
     }
-    for (const { timekeeping } of leaders) {
+    for (const { timekeeping, attempts } of leaders) {
       timekeeping.record(date);
+      if (calmMs < passedMs) {
+        attempts.noteStall(date - passedMs, date - calmMs);
+      }
     }
     for (const leader of leaders) {
       this.#collect(leader, steadyNow);
     }
-    // A burst is reported when it has ended, or once a minute while it lasts.
+    this.#reportBursts(steadyNow);
+  }
+
+  /** Reports a burst when it has ended, or once a minute while it lasts. */
+  #reportBursts(steadyNow: number): void {
     for (const [id, { beganAt, grewAt, ...facts }] of this.#bursts) {
       const isBurst = facts.count >= burstMin;
       if (steadyNow - beganAt < minuteMs && (!isBurst || grewAt === steadyNow)) {

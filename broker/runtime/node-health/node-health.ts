@@ -68,6 +68,14 @@ export class NodeHealth {
     return { runningMs: this.#outages.runningMs(this.#tools.clock.steady()), problems: this.#own };
   }
 
+  /** The time since this node's process or its store last stalled, or since its start. */
+  get calmMs(): number {
+    const { clock, syncs } = this.#tools;
+    const now = clock.steady();
+    const storeStalledAt = syncs.lastStall?.endedAt ?? Number.NEGATIVE_INFINITY;
+    return Math.min(this.#outages.runningMs(now), now - storeStalledAt);
+  }
+
   /** Runs `read`, but resolves with undefined as soon as the store counts as hung. */
   async unlessStoreHangs<T>(read: () => Promise<T>): Promise<T | undefined> {
     if (this.#isStoreHung) {

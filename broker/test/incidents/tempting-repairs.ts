@@ -46,13 +46,13 @@ const hangingInput: Incident = {
 };
 
 /** Starts a queue whose jobs call a service, and have two attempts. */
-async function startCalls(scene: Scene, isRefused: (call: number) => boolean) {
+async function startCalls(scene: Scene, status: number, isRefused: (call: number) => boolean) {
   await scene.client.queues.create({ name: 'sync', maxAttempts: 2, retryDelayMs: hourMs });
   const queue = scene.client.queue('sync');
   let calls = 0;
   scene.work('sync', () => {
     if (isRefused(calls++)) {
-      throw new Error('status 429');
+      throw new Error(`status ${status}`);
     }
   });
   return async (count: number) => {
@@ -69,14 +69,17 @@ const throttled: Incident = {
   name: 'a service that refuses most calls',
   async stage(scene) {
     let isMended = false;
-    const runJobs = await startCalls(scene, (call) => !isMended && call % 4 !== 0);
+    const runJobs = await startCalls(scene, 429, (call) => !isMended && call % 4 !== 0);
     await runJobs(60);
     return {
       causes: [/^status 429: 1 queue, 45 messages /],
       async repair(why) {
-        why.says(/Fix the fault first, then: chasqui queue retry/);
+        why.says(/Set --rate below/);
+        assert.not.match(why.text, /(queue|cause) retry/);
+        await type('queue', 'update', 'sync', '--rate', '50/s');
         isMended = true;
-        await why.follow('queue retry');
+        // The retries would come by themselves only after an hour.
+        await type('queue', 'retry', 'sync');
       },
     };
   },
@@ -85,12 +88,17 @@ const throttled: Incident = {
 const outageOver: Incident = {
   name: 'an outage that is over',
   async stage(scene) {
-    const runJobs = await startCalls(scene, (call) => call >= 60 && call < 100);
+    const runJobs = await startCalls(scene, 503, (call) => call >= 60 && call < 100);
     for (const count of [60, 40, 60]) {
       await runJobs(count);
     }
+    assert.not.match((await type('why')).text, 'now succeed');
+
+    const { messages } = await scene.client.queue('sync').browse({ state: 'retrying', limit: 1 });
+    await type('queue', 'retry', 'sync', messages[0]!.id);
+    await runJobs(1);
     return {
-      causes: [/^status 429: 1 queue, 40 messages /],
+      causes: [/^status 503: 1 queue, 39 messages /],
       async repair(why) {
         why.says(/Messages like these now succeed/);
         assert.ok(why.bareCommands.includes('chasqui queue retry sync'));

@@ -1,6 +1,8 @@
 // The causes of `chasqui why` with the findings of their worst queues, as JSON and as text.
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
+import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
+import { throttlingAdvice } from '../../../proto/diagnosis/failure-advice.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
 import { totalsText } from '../../operations/broker-causes.ts';
 import { comparedVerdict } from '../../operations/compared-verdict.ts';
@@ -23,7 +25,7 @@ import {
 } from './advice-lines.ts';
 import { noteSlowComparison } from './more-time.ts';
 
-/** The most queues and subscriptions whose verdicts are asked for. */
+/** The most verdicts that are asked for at once, and the most that need a new comparison. */
 const examinedMax = 10;
 
 type AdvisedGroup = AffectedGroup & {
@@ -48,25 +50,30 @@ export async function withFindings(
 ): Promise<AdvisedCause[]> {
   const { queues, subscriptions } = await context.client();
   const verdicts = new Map<string, readonly Reason[]>();
-  const asked = worstGroups(causes).map(async (group) => {
+  const ask = async (group: AffectedGroup) => {
     const calls = group.kind === 'queue' ? queues : subscriptions;
     // The cause is still listed if its queue has just been deleted, or does not answer.
     verdicts.set(
       keyOf(group),
       await comparedVerdict(calls, group.name, { ...context.call, recorded: true }).catch(() => []),
     );
-  });
-  await Promise.all(asked);
+  };
+
+  const groups = groupsToExamine(causes);
+  while (groups.length > 0) {
+    await Promise.all(groups.splice(0, examinedMax).map(ask));
+  }
+
   noteSlowComparison([...verdicts.values()].flat(), context);
   const { isAdmin } = await readerOf(context);
   return causes.map((cause) => advised(cause, verdicts, isAdmin, context));
 }
 
 /**
- * Chooses the groups to examine. Among equally severe ones, the causes take turns, so that a wide
- * one hides no other.
+ * Chooses all groups with recorded findings, and the worst of the others. Among equally severe
+ * ones, the causes take turns, so that a wide one hides no other.
  */
-function worstGroups(causes: readonly BrokerCause[]): AffectedGroup[] {
+function groupsToExamine(causes: readonly BrokerCause[]): AffectedGroup[] {
   const severities = ['failure', 'warning', 'fine'];
   const ranked = causes
     .filter((cause) => adviceOfBroker(cause) === undefined)
@@ -75,12 +82,17 @@ function worstGroups(causes: readonly BrokerCause[]): AffectedGroup[] {
       (a, b) =>
         severities.indexOf(a.group.severity) - severities.indexOf(b.group.severity) ||
         a.place - b.place,
-    );
-  return [...new Map(ranked.map(({ group }) => [keyOf(group), group])).values()].slice(
-    0,
-    examinedMax,
-  );
+    )
+    .map(({ group }) => group);
+
+  const recorded = ranked.filter(({ examinedAt }) => examinedAt);
+  const others = distinct(ranked.filter(({ examinedAt }) => !examinedAt));
+  return distinct([...others.slice(0, examinedMax), ...recorded]);
 }
+
+const distinct = (groups: readonly AffectedGroup[]): AffectedGroup[] => [
+  ...new Map(groups.map((group) => [keyOf(group), group])).values(),
+];
 
 function advised(
   listed: BrokerCause,
@@ -132,6 +144,7 @@ function advised(
 function adviceForAll({
   id,
   kind,
+  title,
   facts,
   advice: text,
   retrying,
@@ -141,6 +154,9 @@ function adviceForAll({
   // A quota can be full without a queue.
   if (affected.length === 0) {
     return [generalAdvice(kind, facts)];
+  }
+  if (kind === 'error' && isThrottling(title)) {
+    return [{ text: throttlingAdvice }];
   }
   const repairAll = (verb: string): Advice => ({
     text,

@@ -127,4 +127,28 @@ test('a node of release 0.5.0 still compares, and --past asks for an upgrade', (
   });
 });
 
+test('why shows each recorded culprit, however many causes come before', () => {
+  const { examinedAt, findings } = flood;
+  const causes = Array.from({ length: 15 }, (_, n) => {
+    const kind = n < 12 ? 'dead_letters' : 'falling_behind';
+    const severity = n < 12 ? 'failure' : 'warning';
+    const group = { kind: 'queue', name: `q${n}`, problem: kind, severity, sentence: '' };
+    const affected = [n < 12 ? group : { ...group, examinedAt }];
+    const words = { title: kind, advice: '', facts: {} };
+    return { ...words, id: `${n}`, kind, severity, queues: 1, subscriptions: 0, affected };
+  });
+
+  const bodyOf = (path: string) => {
+    if (path.startsWith('/v1/why')) {
+      return { causes, total: causes.length, sampled: 0, missingPartitions: 0 };
+    }
+    const late = { ...keepsUp, cause: 'falling_behind', examinedAt, findings };
+    return path.includes('/why') ? [late] : 'route_not_found';
+  };
+  return withAnswers(bodyOf, async (run) => {
+    const { out, err } = await run('why');
+    assert.is(out.match(/ do\.\n/g)?.length, 3, out + err);
+  });
+});
+
 test.run();

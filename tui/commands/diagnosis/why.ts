@@ -16,7 +16,7 @@ export const why = defineCommand({
   name: 'why',
   summary: 'Say what is wrong with the whole broker, the worst cause first',
   details:
-    'A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. The ten worst queues get their findings, from the record of their incident if there is one. The exit code is 0 even if the command finds a problem.',
+    'A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. Each listed queue shows the findings from the record of its incident. The ten worst queues without a record are compared now. The exit code is 0 even if the command finds a problem.',
   arguments: { cause: optional('Id of one cause, to list all its queues and subscriptions') },
   options: {
     count: integer(

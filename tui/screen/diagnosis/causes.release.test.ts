@@ -92,12 +92,10 @@ test('an action on many queues reports the ones that failed', () =>
 test('a red cause says when such messages succeed again', async () => {
   const given = async (client: Chasqui) => {
     await fail(client, 'pay', ...Array<string>(10).fill('database is down'));
-    for (let acks = 0; acks < 20; acks++) {
-      await client.queue('pay').send({ payload: { to: 'ada@example.test' } });
-      for (const message of await client.queue('pay').receiveBatch({ max: 1 })) {
-        await message.ack();
-      }
-    }
+    const { messages } = await client.queue('pay').browse({ state: 'retrying', limit: 1 });
+    await client.queue('pay').retry({ ids: [messages[0]!.id] });
+    const [retried] = await client.queue('pay').receiveBatch({ max: 1 });
+    await retried!.ack();
   };
   await withScreen({ given }, async (ui) => {
     assert.match(detailsOf(ui), /Messages like these now succeed\. Retry them/);

@@ -68,6 +68,12 @@ export const formatShortToken = (id: string, secret: string): string => `cq_${id
 export const isToken = (text: string): boolean =>
   shortTokenPattern.test(text) || /^eyJ[\w-]+\.[\w-]+\.[\w-]{86}$/.test(text);
 
+/** The id that a token claims to have. The claim is not verified. */
+export function claimedTokenId(token: string): string | undefined {
+  const id = shortTokenPattern.exec(token)?.[1] ?? jsonPart(token, 1).sid;
+  return typeof id === 'string' ? id : undefined;
+}
+
 export function hashSecret(secret: string): Uint8Array {
   return createHash('sha256').update(secret).digest();
 }

@@ -200,6 +200,15 @@ export class NodeAuth implements Auth {
     });
   }
 
+  /** The user of a genuine token, even an expired or revoked one. The answer must give no access. */
+  issuedTo(token: string): string | undefined {
+    try {
+      return isToken(token) ? this.#tokens.signedClaims(token).user : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
   async #connectByToken(token: string): Promise<LoggedInConnection> {
     // Another node may have issued the token a moment ago.
     if (this.#tokens.mayBeNew(token)) {

@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
+import { claimedTokenId, isToken } from './access-tokens.ts';
 import type { Accounts, PasswordAttempt } from './accounts.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import { JobsInOrder } from './jobs-in-order.ts';
@@ -75,6 +76,11 @@ export class DeviceLogIns {
     return !/^\s*(cq_|eyJ)/.test(password) && !(await this.knows(name));
   }
 
+  /** Names a password or a token without revealing it, so that the node can recognize it later. */
+  credentialOf(name: string, password: string): string | undefined {
+    return isToken(password) ? claimedTokenId(password) : this.#keyedHash([name, password]);
+  }
+
   /**
    * Answers a log-in from cached password checks: returns the user, throws if wrong, or undefined
    * if not cached.
@@ -116,9 +122,11 @@ export class DeviceLogIns {
    */
   #digestOf({ name, password }: PasswordAttempt): string {
     const user = this.#env.catalog.fold.users.find(name);
+    return this.#keyedHash([name, password, user?.passwordHash, user?.disabled]);
+  }
+
+  #keyedHash(values: readonly unknown[]): string {
     this.#key ??= this.#env.random(32);
-    return createHmac('sha256', this.#key)
-      .update(JSON.stringify([name, password, user?.passwordHash, user?.disabled]))
-      .digest('base64');
+    return createHmac('sha256', this.#key).update(JSON.stringify(values)).digest('base64');
   }
 }

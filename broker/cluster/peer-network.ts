@@ -59,6 +59,13 @@ export type ClientsQuestion =
       readonly names: [];
       readonly span: TrafficSpan;
     }
+  /** Asks for the symptoms of devices. An older node answers nothing here too. */
+  | {
+      readonly what: 'symptoms';
+      readonly user: string | undefined;
+      readonly client: string | undefined;
+      readonly names: [];
+    }
   | { readonly what: 'facts' | 'disconnect'; readonly names: readonly string[] };
 
 /**

@@ -256,7 +256,14 @@ export class NodeRouter implements Router {
   }
 
   causes(actor: Actor, query: BrokerCausesQuery, signal?: AbortSignal) {
-    return listCauses(this.#directory, actor, query, () => this.cluster(actor), signal);
+    return listCauses(
+      this.#directory,
+      actor,
+      query,
+      () => this.cluster(actor),
+      this.clients,
+      signal,
+    );
   }
 
   async stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView> {

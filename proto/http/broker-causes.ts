@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox';
+import { deviceRows } from '../diagnosis/device-causes.ts';
 import { nodeRows } from '../diagnosis/node-causes.ts';
 import { limits } from '../limits.ts';
 import {
@@ -63,13 +64,14 @@ export const BrokerCause = component('BrokerCause', {
       'The same on every node and at any time. `cause:ID` finds the messages of an error',
   }),
   kind: Type.String({
-    description: `error, ${nodeRows.map(({ cause }) => cause).join(', ')}, or a \`cause\` of a verdict. More may be added`,
+    description: `error, ${[...nodeRows, ...deviceRows].map(({ cause }) => cause).join(', ')}, or a \`cause\` of a verdict. More may be added`,
   }),
   severity: Severity,
   title: Type.String({ description: 'The cause in a few words, without counts' }),
   details: Type.Optional(
     Type.Array(Type.String(), {
-      description: 'For a node or a link: what was measured, and the missing copies',
+      description:
+        'For a node or a link: what was measured, and the missing copies. For devices: the clients',
     }),
   ),
   advice: Type.String({ description: 'The way out, for a person' }),

@@ -75,6 +75,11 @@ export function clientName(user: string, client: string): string {
   return `${user}/${client}`;
 }
 
+export function splitName(name: string): [user: string, client: string] {
+  const slash = name.indexOf('/');
+  return [name.slice(0, slash), name.slice(slash + 1)];
+}
+
 export function clientOf(state: Fields<'clientState'>, id: number): ClientRecord {
   return {
     kind: 'client',

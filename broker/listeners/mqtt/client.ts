@@ -6,6 +6,7 @@ import { isAddress } from '../../core/routing/filter.ts';
 import type { SessionEndReason } from '../../router/mqtt/client-session.ts';
 import type { ConnectionFacts } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
+import { AckWatch } from './ack-watch.ts';
 import { bridgeStateName } from './bridge-states.ts';
 import { ClientCounts } from './client-counts.ts';
 import type { ClientState } from './client-state.ts';
@@ -72,6 +73,7 @@ export class Client implements ClientState, ConnectionHandler {
   readonly login: ClientState['login'];
   readonly actor: ClientState['actor'];
   readonly outbox: Outbox;
+  readonly ackWatch = new AckWatch();
   readonly memory: ClientState['memory'];
   readonly queued: ClientState['queued'];
   readonly outgoing: OutgoingMemory;

@@ -32,7 +32,7 @@ export interface RemoteEnd {
    */
   readonly certifiedUser?:
     | { readonly name: string; readonly until: number }
-    | MqttError
+    | (MqttError & { readonly claimedUser: string })
     | undefined;
 }
 
@@ -157,6 +157,16 @@ export class MqttConnection {
       !this.#isShort &&
       this.#unsentBytes < mqttLimits.unsentBytesMax
     );
+  }
+
+  /** Whether the node handles no packets of this connection for now. */
+  get isHeld(): boolean {
+    return this.#holds > 0;
+  }
+
+  /** Whether the client has sent anything after `time`. Without keep alive, it need not. */
+  wasAliveAfter(time: number): boolean {
+    return this.#heardAt > time || this.#silenceMs === Number.POSITIVE_INFINITY;
   }
 
   /** Sends a successful CONNACK. */

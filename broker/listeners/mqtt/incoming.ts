@@ -1,3 +1,4 @@
+import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
 import type { MqttMessage, MqttResult } from '../../router/mqtt/mqtt-topics.ts';
@@ -276,15 +277,25 @@ export class Incoming {
     return toMqttError(new BrokerError(code, { detail }), this.#client.context.log);
   }
 
+  #noteDrop(topic: string, { reason, message }: MqttError): void {
+    const { id, actor, context, counts } = this.#client;
+    const { sessions, mqttTopics } = context.router;
+    const problem = `A message to ${topic} was refused: ${message}`;
+    counts.noteDrop('refused', problem);
+
+    const mayPublish = () => mqttTopics.mayPublish(actor, topic);
+    const lacksPermission =
+      reason === 'notAuthorized' && topic.length <= limits.addressBytesMax && !mayPublish();
+    sessions.devices.noteDrop(actor.user, id, problem, lacksPermission ? mayPublish : undefined);
+  }
+
   #answer({ topic, qos, packetId }: Publish, refusal: MqttError | undefined): void {
-    const { id, actor, context, connection, counts, wantsReasons } = this.#client;
+    const { connection, wantsReasons } = this.#client;
     if (refusal !== undefined) {
       if (!finalReasons.has(refusal.reason)) {
         throw refusal;
       }
-      const problem = `A message to ${topic} was refused: ${refusal.message}`;
-      counts.noteDrop('refused', problem);
-      context.router.clients.dropped.note(actor.user, id, problem);
+      this.#noteDrop(topic, refusal);
     }
     if (qos === 0) {
       return;

@@ -8,6 +8,17 @@ import { type Connect, MqttError } from './packets/packet.ts';
 
 const refusal = (text: string) => new MqttError('notAuthorized', text);
 
+/** The refusal of an invalid certificate. */
+export class CertificateRefusal extends MqttError {
+  /** The certificate's common name. It is not verified. */
+  readonly claimedUser: string;
+
+  constructor(text: string, claimedUser = '') {
+    super('notAuthorized', text);
+    this.claimedUser = claimedUser;
+  }
+}
+
 /**
  * Returns the user and the end of a socket's client certificate, or why it is refused. Undefined if
  * there is none.
@@ -21,16 +32,17 @@ export function certifiedUserOf(socket: Socket): RemoteEnd['certifiedUser'] {
     return undefined;
   }
   if (!socket.authorized) {
-    return refusal(
+    return new CertificateRefusal(
       `The certificate has expired or is not from --mqtt-client-ca (${socket.authorizationError}).`,
+      String(subject?.CN ?? ''),
     );
   }
   // One CA may sign for both nodes and devices, and a node may have the name of a user.
   if (subjectaltname?.includes(nodeUri(''))) {
-    return refusal('The certificate belongs to a node, not to a user.');
+    return new CertificateRefusal('The certificate belongs to a node, not to a user.');
   }
   if (typeof subject?.CN !== 'string') {
-    return refusal('The certificate needs one common name: its user.');
+    return new CertificateRefusal('The certificate needs one common name: its user.');
   }
   return { name: subject.CN, until: Date.parse(valid_to) };
 }

@@ -1,5 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
+import { type DeviceSymptom, takeoversMin } from '../../../proto/diagnosis/device-causes.ts';
+import { ageWords } from '../../../proto/diagnosis/words.ts';
 import { networkOf, Throttle } from '../../auth/throttle.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
@@ -7,6 +9,7 @@ import { Client, type ClientHost } from './client.ts';
 import { MqttConnection, type RemoteEnd } from './connection.ts';
 import { LiveDelivery } from './live-delivery.ts';
 import { logIn } from './log-in.ts';
+import { noteLogin, noteRefusal } from './login-symptoms.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { decodeConnect } from './packets/decode.ts';
@@ -25,18 +28,8 @@ const lastPacketsMs = 2_000;
  */
 const problemLines = { atOnce: 20, recoveryMs: 3_000, detail: '' };
 
-/**
- * Slows down devices that share a client id: after `free` takeovers in a row, each CONNACK comes
- * `stepMs` later.
- */
-const damping = { free: 5, stepMs: 500, delayMsMax: 5_000, forgetMs: 15_000 };
-
-/** The recent takeovers of one client id in which the old client was still alive. */
-interface Takeovers {
-  readonly count: number;
-  readonly lastAt: number;
-  readonly addresses: string;
-}
+/** Slows down devices that share a client id: each further takeover delays CONNACK by `stepMs`. */
+const damping = { stepMs: 500, delayMsMax: 5_000 };
 
 /** The map key of a client. User names contain no slash, so the key is unambiguous. */
 const keyOf = (user: string, client: string): string => `${user}/${client}`;
@@ -50,7 +43,8 @@ export class MqttService implements ClientHost, LocalConnections {
   readonly #connections = new Set<MqttConnection>();
   /** The clients by user and id, until their sessions are detached. */
   readonly #clients = new Map<string, Client>();
-  readonly #takeovers = new Map<string, Takeovers>();
+  /** The subscribers whose acks were overdue at the latest check. */
+  #notAcking: Client[] = [];
   readonly #problemLines: Throttle;
   readonly #timers: readonly NodeJS.Timeout[];
   #closing: Promise<void> | undefined;
@@ -99,6 +93,17 @@ export class MqttService implements ClientHost, LocalConnections {
     return this.#connected(user, id)?.facts;
   }
 
+  notAcking(): DeviceSymptom[] {
+    return this.#notAcking.map(({ actor, id, outbox, ackWatch }) => ({
+      cause: 'subscriber_not_acking',
+      user: actor.user,
+      client: id,
+      count: outbox.inFlight,
+      ageMs: ackWatch.overdueMs,
+      problem: `No ack has arrived for ${ageWords(ackWatch.overdueMs)}.`,
+    }));
+  }
+
   disconnect(user: string, id: string): boolean {
     const client = this.#connected(user, id);
     client?.connection.close(
@@ -108,16 +113,11 @@ export class MqttService implements ClientHost, LocalConnections {
   }
 
   takeOver({ connection, actor, id }: Client, by: string, waitMs: number): void {
-    const key = keyOf(actor.user, id);
     connection.finishInput(waitMs, () => {
       this.context.counts.takeovers += 1;
       connection.onceAnswered(() => {
-        const count = (this.#takeovers.get(key)?.count ?? 0) + 1;
-        this.#takeovers.set(key, {
-          count,
-          lastAt: this.context.steady(),
-          addresses: `${connection.from} and ${by}`,
-        });
+        const problem = `${connection.from} and ${by} use the same client id and keep disconnecting each other.`;
+        this.context.router.sessions.devices.takeovers.note(actor.user, id, problem);
       });
       connection.close(
         new MqttError('sessionTakenOver', `A connection from ${by} uses the same client id.`),
@@ -195,12 +195,18 @@ export class MqttService implements ClientHost, LocalConnections {
     connection.label = { client: connect.clientId.slice(0, mqttLimits.clientIdBytesMax) };
     this.#checkConnect(connect);
     this.context.router.contact.mustBeInContact();
-    const login = await logIn(this.context, connection, connect);
+
+    const attempt = { context: this.context, connection, connect };
+    const login = await logIn(this.context, connection, connect).catch((error) => {
+      noteRefusal(attempt, error);
+      throw error;
+    });
+
     try {
       await login.waitForTurn('connect', () => connection.isAbandoned);
       const client = new Client(this, connection, login, connect);
       const key = keyOf(login.user, client.id);
-      await this.#dampTakeovers(client, this.#takeovers.get(key));
+      await this.#dampTakeovers(client);
       // A client that gave up waiting must not take over from its own next attempt.
       for (
         let old = this.#clients.get(key);
@@ -232,7 +238,9 @@ export class MqttService implements ClientHost, LocalConnections {
       const isNamed = connection.peer.certifiedUser || (connect.password?.length && !mayBeStranger);
       this.context.log[isNamed ? 'info' : 'debug'](audit, 'audit');
       await client.open(connect);
+      noteLogin(attempt, login.user);
     } catch (error) {
+      noteRefusal(attempt, error, login.user);
       connection.close(error);
     } finally {
       if (!connection.isAccepted) {
@@ -275,20 +283,15 @@ export class MqttService implements ClientHost, LocalConnections {
     }
   }
 
-  async #dampTakeovers({ counts }: Client, takeovers: Takeovers | undefined): Promise<void> {
-    if (takeovers === undefined || takeovers.count < damping.free) {
+  async #dampTakeovers({ actor, id, counts }: Client): Promise<void> {
+    const takeovers = this.context.router.sessions.devices.takeovers.get(actor.user, id);
+    if (takeovers === undefined || takeovers.count < takeoversMin) {
       return;
     }
-    counts.noteProblem(
-      `${takeovers.addresses} use the same client id and keep disconnecting each other. Give each device its own id.`,
-    );
-    await pause(
-      Math.min((takeovers.count - damping.free + 1) * damping.stepMs, damping.delayMsMax),
-      undefined,
-      {
-        ref: false,
-      },
-    );
+
+    counts.noteProblem(takeovers.problem);
+    const delayMs = (takeovers.count - takeoversMin + 1) * damping.stepMs;
+    await pause(Math.min(delayMs, damping.delayMsMax), undefined, { ref: false });
   }
 
   #connected(user: string, id: string): Client | undefined {
@@ -317,10 +320,21 @@ export class MqttService implements ClientHost, LocalConnections {
         login.isValid();
       }
     }
-    for (const [key, { lastAt }] of this.#takeovers) {
-      if (now - lastAt > damping.forgetMs) {
-        this.#takeovers.delete(key);
+    this.#checkSymptoms(now);
+  }
+
+  #checkSymptoms(now: number): void {
+    this.#notAcking = [];
+    for (const client of this.#clients.values()) {
+      const { ackWatch, outbox, connection } = client;
+      ackWatch.check(now, outbox, connection);
+      if (ackWatch.overdueMs > 0) {
+        this.#notAcking.push(client);
       }
+    }
+
+    for (const symptoms of this.context.router.sessions.devices.all) {
+      symptoms.sweep();
     }
   }
 }

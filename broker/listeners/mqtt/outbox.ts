@@ -43,6 +43,8 @@ const stepBytes = windowStep * heapBytes.inFlight;
  * sources.
  */
 export class Outbox {
+  /** The number of awaited acks that have arrived. */
+  acks = 0;
   readonly #connection: MqttConnection;
   readonly #context: MqttContext;
   readonly #counts: ClientCounts;
@@ -88,6 +90,16 @@ export class Outbox {
 
   get inFlight(): number {
     return this.#exchanges.size;
+  }
+
+  /** Whether the client owes an ack. A message in flight may also wait for the node. */
+  get awaitsAck(): boolean {
+    for (const { awaits } of this.#exchanges.values()) {
+      if (awaits !== undefined) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The number of QoS 1 or 2 messages that may be sent now. */
@@ -195,6 +207,7 @@ export class Outbox {
     const step =
       type === 'pubrec' && reasonCode >= reasons.unspecifiedError ? 'refused' : (type as AckStep);
     if (exchange?.awaits === type) {
+      this.acks += 1;
       exchange.awaits = undefined;
       exchange.source.acknowledged(packetId, step);
     } else if (step === 'pubrec' && (exchange === undefined || exchange.awaits === 'pubcomp')) {

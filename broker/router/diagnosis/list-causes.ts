@@ -19,8 +19,10 @@ import type { Directory } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { fullQuotasFor } from '../lists/statistics.ts';
 import { reasonsOf } from '../lists/views.ts';
+import type { RoutedClients } from '../mqtt/routed-clients.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { CauseList, type Subject, withWorst } from './cause-list.ts';
+import { subjectOfDevices } from './device-causes.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
 import { isReasonOf } from './explain-group.ts';
 import { type Effect, errorsOfGroup } from './group-errors.ts';
@@ -48,6 +50,7 @@ export async function listCauses(
   actor: Actor,
   query: BrokerCausesQuery,
   describeCluster: () => Promise<ClusterView>,
+  clients: Pick<RoutedClients, 'causes'>,
   signal?: AbortSignal,
 ): Promise<BrokerCauses> {
   if (query.nodesOnly) {
@@ -59,7 +62,11 @@ export async function listCauses(
   const records = [...catalog.queues.values(), ...catalog.subscriptions.values()].filter(
     isShownTo(catalog, actor),
   );
-  const [parts, earlier] = await Promise.all([askLeaders(survey, records), describeCluster()]);
+  const [parts, earlier, ofDevices] = await Promise.all([
+    askLeaders(survey, records),
+    describeCluster(),
+    clients.causes(actor),
+  ]);
   // The leaders may have waited until their store counted as hung.
   const hasSickness = [...parts.values()].some((own) =>
     own.some(({ symptoms }) => symptoms?.sickness),
@@ -74,6 +81,9 @@ export async function listCauses(
     await survey.pace.giveWay();
   }
   await sorter.addSuspects();
+  for (const finding of ofDevices) {
+    sorter.list.add(subjectOfDevices(finding));
+  }
   return {
     ...selectCauses(sorter.list, query),
     sampled: sorter.sampled,

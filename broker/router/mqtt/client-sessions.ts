@@ -3,7 +3,7 @@ import type { IWill } from '../../../proto/log/log-messages.ts';
 import type { NewConnection } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { type ClientRecord, clientName } from '../../core/mqtt/client-record.ts';
+import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client-record.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
@@ -11,6 +11,7 @@ import type { Directory } from '../directory.ts';
 import { ignoreRefusal, retrying } from '../topics/retry.ts';
 import { ClientLog } from './client-log.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
+import { DeviceWatch } from './device-watch.ts';
 import { InboxPort } from './inbox-port.ts';
 import type { MqttMessage, MqttTopics } from './mqtt-topics.ts';
 import { RouteUpdates } from './route-updates.ts';
@@ -57,6 +58,7 @@ const notCovered = {
  */
 export class ClientSessions implements SessionHost {
   readonly log: ClientLog;
+  readonly devices: DeviceWatch;
   readonly #ports = new Map<number, InboxPort>();
   readonly #directory: Directory;
   readonly #topics: TopicRights;
@@ -102,6 +104,7 @@ export class ClientSessions implements SessionHost {
     this.#directory = directory;
     this.#topics = topics;
     this.log = new ClientLog(runtime, topics);
+    this.devices = new DeviceWatch(directory);
     this.#routes = new RouteUpdates(this.log, topics);
     this.#sweeper = new SessionSweeper(this.log, ({ epoch, process, serial }) => {
       return (
@@ -221,6 +224,10 @@ export class ClientSessions implements SessionHost {
       if (this.#byName.has(name) && !this.#yields(name, claimant)) {
         return refused.push(index);
       }
+
+      const [user, client] = splitName(name);
+      this.devices.noteLogin({ user, client, from, credential: claimant?.token?.id });
+
       const session = this.#byName.get(name);
       // A late announcement must not close a later connection. The margin allows for clocks that
       // differ.

@@ -1,3 +1,10 @@
+import {
+  type DeviceFinding,
+  type DeviceSymptom,
+  deviceSentence,
+  findDeviceCauses,
+  symptomsMax,
+} from '../../../proto/diagnosis/device-causes.ts';
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { trafficSecondsMax } from '../../../proto/text/list-search.ts';
 import type { ClientsQuestion } from '../../cluster/peer-network.ts';
@@ -5,7 +12,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, mustBeAllowed } from '../../core/catalog/may.ts';
 import { NamedRecords } from '../../core/catalog/named-records.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
-import { type ClientRecord, clientName } from '../../core/mqtt/client-record.ts';
+import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client-record.ts';
 import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { Directory } from '../directory.ts';
@@ -22,7 +29,7 @@ import type {
   ListClients,
   LocalConnections,
 } from './client-types.ts';
-import { DroppedPublishes, type DropReport, dropReportsMax } from './dropped-publishes.ts';
+import { type DropReport, dropReportsMax } from './device-watch.ts';
 import { dropsOfShares, explainClient, explainFilters, getsMessages } from './explain-client.ts';
 
 /**
@@ -60,10 +67,14 @@ class DeliveryMeter extends RateMeter {
   }
 }
 
-/** A node that takes longer to list its connections counts as down. */
-const answerMs = 3_000;
-/** The totals wait this long for a node's deliveries. */
-const deliveriesMs = 500;
+/** The time for a node's answer to each question. A node that takes longer counts as down. */
+const answerMs = {
+  names: 3_000,
+  facts: 3_000,
+  disconnect: 3_000,
+  symptoms: 2_000,
+  deliveries: 500,
+};
 /** The session expiry interval that means "never". */
 const neverMs = 0xffff_ffff * 1000;
 
@@ -82,7 +93,6 @@ interface Deliveries {
  * that hold them.
  */
 export class RoutedClients implements ClientCalls {
-  readonly dropped: DroppedPublishes;
   readonly #directory: Directory;
   readonly #sessions: ClientSessions;
   readonly #meters = new Map<string, DeliveryMeter>();
@@ -92,7 +102,6 @@ export class RoutedClients implements ClientCalls {
   constructor(directory: Directory, sessions: ClientSessions) {
     this.#directory = directory;
     this.#sessions = sessions;
-    this.dropped = new DroppedPublishes(directory.runtime);
   }
 
   async list(actor: Actor, given: ListClients): Promise<ClientPage> {
@@ -164,15 +173,22 @@ export class RoutedClients implements ClientCalls {
 
   async get(actor: Actor, user: string, client: string): Promise<ClientView> {
     const name = this.#nameOf(actor, user, client);
-    const {
-      views: [view],
-      downNodes,
-    } = await this.#viewsOf([name]);
+    const [{ views, downNodes }, findings] = await Promise.all([
+      this.#viewsOf([name]),
+      this.#findCauses(...splitName(name)),
+    ]);
+    const [view] = views;
     if (view === undefined) {
       throw notFound(downNodes);
     }
     const shared = await dropsOfShares(this.#directory, view);
-    const why = [...view.why, ...shared.reasons, ...(await explainFilters(this.#directory, view))];
+    const causes = findings.map((found) => `${deviceSentence(found)} ${found.row.advise({}).text}`);
+    const why = [
+      ...causes,
+      ...view.why,
+      ...shared.reasons,
+      ...(await explainFilters(this.#directory, view)),
+    ];
     return { ...view, dropped: view.dropped + shared.dropped, why };
   }
 
@@ -201,6 +217,26 @@ export class RoutedClients implements ClientCalls {
     await (record === undefined
       ? this.disconnect(actor, user, client)
       : this.#sessions.remove(record));
+  }
+
+  /** Finds the causes that lie in the clients that the actor may see, on all nodes. */
+  async causes(actor: Actor): Promise<DeviceFinding[]> {
+    if (!may(actor, 'manageOwnClients')) {
+      return [];
+    }
+    return this.#findCauses(may(actor, 'manageClients') ? undefined : actor.user);
+  }
+
+  /** Lists the symptoms in this node's memory: of all clients, of one user's, or of one client. */
+  symptoms(user?: string, client?: string): DeviceSymptom[] {
+    const recent = this.#sessions.devices.all.map((symptoms) => symptoms.list(user));
+    const isWanted = (one: DeviceSymptom) =>
+      one.user === (user ?? one.user) && one.client === (client ?? one.client);
+
+    return [...recent, this.local?.notAcking() ?? []].flatMap((ofCause) => {
+      const worstFirst = ofCause.filter(isWanted).sort((a, b) => b.count - a.count);
+      return worstFirst.slice(0, symptomsMax);
+    });
   }
 
   /** Lists the names of the connected clients of one user or of all, for each node that answers. */
@@ -259,7 +295,9 @@ export class RoutedClients implements ClientCalls {
    * Lists, describes or closes this node's MQTT connections for a cluster-wide call. The caller
    * checks the rights.
    */
-  answer(question: ClientsQuestion): readonly (string | ConnectionFacts | Deliveries)[] {
+  answer(
+    question: ClientsQuestion,
+  ): readonly (string | ConnectionFacts | Deliveries | DeviceSymptom)[] {
     const { local } = this;
     if (local === undefined) {
       return [];
@@ -275,8 +313,13 @@ export class RoutedClients implements ClientCalls {
           perSecond: meter.rate(now),
           counts: meter.countsIn(span.from, span.until),
         })),
-        ...this.dropped.recent(user).map((dropped) => ({ perSecond: 0, counts: [], dropped })),
+        ...this.#sessions.devices
+          .dropReports(user)
+          .map((dropped) => ({ perSecond: 0, counts: [], dropped })),
       ];
+    }
+    if (question.what === 'symptoms') {
+      return this.symptoms(question.user, question.client);
     }
     if (question.what === 'names') {
       const own = [...local.list()].filter((one) =>
@@ -288,6 +331,12 @@ export class RoutedClients implements ClientCalls {
       return question.names.filter((name) => local.disconnect(...splitName(name)));
     }
     return question.names.flatMap((name) => local.get(...splitName(name)) ?? []);
+  }
+
+  async #findCauses(user: string | undefined, client?: string): Promise<DeviceFinding[]> {
+    const question: ClientsQuestion = { what: 'symptoms', user, client, names: [] };
+    const { answers } = await this.#askNodes<DeviceSymptom>(question);
+    return findDeviceCauses([...answers.values()].flat());
   }
 
   #isWanted(
@@ -321,11 +370,7 @@ export class RoutedClients implements ClientCalls {
     const all = nodes ?? [...new Set([name, ...(asksPeers ? membership.nodes.keys() : [])])];
     const asking = all.map((node) => {
       const call = membership.calls.ask(node, { type: 'clients', question }).catch(() => undefined);
-      return withinTime<unknown>(
-        after,
-        question.what === 'deliveries' ? deliveriesMs : answerMs,
-        call,
-      ) as Promise<T[] | undefined>;
+      return withinTime<unknown>(after, answerMs[question.what], call) as Promise<T[] | undefined>;
     });
     const results = await Promise.all(asking);
     const answers = new Map(
@@ -398,11 +443,6 @@ function factsOf(record: ClientRecord): Omit<ClientView, 'name' | 'why'> {
     ...(!isConnected && { disconnectedAt: changedAt }),
     ...(!isConnected && expiryMs < neverMs && { expiresAt: changedAt + expiryMs }),
   };
-}
-
-function splitName(name: string): [user: string, client: string] {
-  const slash = name.indexOf('/');
-  return [name.slice(0, slash), name.slice(slash + 1)];
 }
 
 function notFound(downNodes: readonly string[]): BrokerError {

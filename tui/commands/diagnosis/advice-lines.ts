@@ -24,9 +24,15 @@ export interface PrintedAdvice {
   readonly command: string | undefined;
 }
 
-/** Writes an advised command. Its first two words are its name. The third is an argument. */
+/**
+ * Writes an advised command. Its first two words are its name. The third is an argument, except
+ * after `ls`.
+ */
 export function commandLine(context: CommandContext, words: Command): string {
-  const firstOption = words.findIndex((word, index) => index > 2 && word.startsWith('--'));
+  const fixedWords = words[1] === 'ls' ? 2 : 3;
+  const firstOption = words.findIndex(
+    (word, index) => index >= fixedWords && word.startsWith('--'),
+  );
   const end = firstOption < 0 ? words.length : firstOption;
   const name = words.slice(0, 2).join(' ');
   return writeCommand(targetOf(context), name, words.slice(2, end), words.slice(end));

@@ -1,5 +1,6 @@
 // The keys of a cause. Each acts on the cause's own messages and queues.
 
+import { deviceRowOf } from '../../../proto/diagnosis/device-causes.ts';
 import type { BrokerCause } from '../../client/client.ts';
 import {
   adviceOfBroker,
@@ -112,7 +113,7 @@ export function openAction(screen: Screen, cause: BrokerCause): Action {
   if (kind === 'quota_full') {
     return open('see the quota', () => screen.show('users', String(facts.user)));
   }
-  if (kind === 'dropped_publishes') {
+  if (deviceRowOf(kind) !== undefined) {
     return open('see the clients', () => screen.show('clients'));
   }
   if (isOfCluster(cause) || affected.length === 0) {

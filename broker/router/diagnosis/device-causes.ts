@@ -1,0 +1,26 @@
+import {
+  type DeviceFinding,
+  deviceDetails,
+  deviceFacts,
+  deviceRows,
+} from '../../../proto/diagnosis/device-causes.ts';
+import { queueRows } from '../../../proto/diagnosis/verdict.ts';
+import { idOf, type Subject } from './cause-list.ts';
+
+/** Makes one cause of all devices with one problem. In many fleets, each device has its own user. */
+export function subjectOfDevices(finding: DeviceFinding): Subject {
+  const { row } = finding;
+  const facts = deviceFacts(finding);
+
+  return {
+    id: idOf(row.cause),
+    kind: row.cause,
+    title: row.title,
+    details: deviceDetails(finding),
+    advice: row.advise(facts).text,
+    facts,
+    // These causes rank after those of a verdict.
+    rank: queueRows.length + deviceRows.indexOf(row),
+    severity: 'warning',
+  };
+}

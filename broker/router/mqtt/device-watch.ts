@@ -1,0 +1,70 @@
+import { sumOf } from '../../../proto/sum.ts';
+import type { Directory } from '../directory.ts';
+import { type Device, KnownDevices } from './known-devices.ts';
+import { RecentSymptoms } from './recent-symptoms.ts';
+
+const lifetimes = {
+  logins: { minMs: 60_000, maxMs: 3_600_000 },
+  drops: { minMs: 300_000, maxMs: 300_000 },
+  takeovers: { minMs: 15_000, maxMs: 60_000 },
+};
+export const dropReportsMax = 100;
+
+/** A sentence about the recently dropped publishes of one user's MQTT clients. */
+export type DropReport = Readonly<Record<'user' | 'sentence', string>>;
+
+/** Remembers the problems of this node's MQTT clients that outlive a connection. */
+export class DeviceWatch {
+  readonly known: KnownDevices;
+  /** The refused CONNECT packets of known devices. */
+  readonly logins: RecentSymptoms;
+  /** The refused publishes. A client with MQTT 3 or QoS 0 never learns of them. */
+  readonly drops: RecentSymptoms;
+  /** The takeovers in which the old connection was still alive. */
+  readonly takeovers: RecentSymptoms;
+  readonly #directory: Directory;
+
+  constructor(directory: Directory) {
+    const { runtime } = directory;
+    this.#directory = directory;
+    this.known = new KnownDevices(directory);
+    this.logins = new RecentSymptoms('device_logins_fail', runtime, lifetimes.logins);
+    this.drops = new RecentSymptoms('dropped_publishes', runtime, lifetimes.drops);
+    this.takeovers = new RecentSymptoms('client_id_shared', runtime, lifetimes.takeovers);
+  }
+
+  get all(): RecentSymptoms[] {
+    return [this.logins, this.drops, this.takeovers];
+  }
+
+  /** Notes a successful login at any node of the cluster. */
+  noteLogin(device: Device): void {
+    this.known.add(device);
+    if (device.client !== '') {
+      this.logins.forget(device.user, device.client);
+    }
+  }
+
+  /** Notes a refused publish. `isCured` tells whether a missing permission was granted since. */
+  noteDrop(user: string, client: string, text: string, isCured?: () => boolean): void {
+    const isFirst = !this.drops.hasUser(user);
+    this.drops.note(user, client, text, isCured);
+
+    if (isFirst) {
+      const { problem } = this.drops.get(user, client)!;
+      this.#directory.runtime.events.note('publish_dropped', { user, client, problem });
+    }
+  }
+
+  /** Describes the drops of one user, or with `undefined` of all users, for `GET /v1/stats`. */
+  dropReports(only: string | undefined): DropReport[] {
+    const byUser = Map.groupBy(this.drops.list(only), ({ user }) => user);
+
+    return [...byUser].slice(0, dropReportsMax).map(([user, symptoms]) => {
+      const total = sumOf(symptoms, ({ count }) => count);
+      const { client, problem } = symptoms.reduce((a, b) => (a.ageMs < b.ageMs ? a : b));
+      const sentence = `Dropped MQTT publishes: ${total}, the last from the client ${client}. ${problem}`;
+      return { user, sentence };
+    });
+  }
+}

@@ -1,0 +1,111 @@
+import type { DeviceCause, DeviceSymptom } from '../../../proto/diagnosis/device-causes.ts';
+
+/** The most clients with one symptom. Beyond it, each user still has room for a few. */
+export const trackedMax = { clients: 10_000, ofEachUser: 3 };
+const problemLengthMax = 300;
+/** A symptom lasts for so many of its intervals. That covers a retry delay that doubles. */
+const intervalsLasted = 2.5;
+
+/** The least and the most time for which a symptom lasts after its latest event. */
+type Lifetime = Readonly<Record<'minMs' | 'maxMs', number>>;
+
+interface Entry {
+  readonly count: number;
+  readonly at: number;
+  readonly endsAt: number;
+  readonly problem: string;
+  readonly isCured: (() => boolean) | undefined;
+}
+
+/**
+ * Counts one kind of event for each MQTT client of this node. A symptom ends when its next event is
+ * overdue, so it ends soon for a busy device, and does not come and go for a slow one.
+ */
+export class RecentSymptoms {
+  readonly #cause: DeviceCause;
+  readonly #clock: { readonly steadyNow: number };
+  readonly #lifetime: Lifetime;
+  readonly #byUser = new Map<string, Map<string, Entry>>();
+  #size = 0;
+
+  constructor(cause: DeviceCause, clock: { readonly steadyNow: number }, lifetime: Lifetime) {
+    this.#cause = cause;
+    this.#clock = clock;
+    this.#lifetime = lifetime;
+  }
+
+  /** Counts an event. `isCured` can end the symptom early. */
+  note(user: string, client: string, text: string, isCured?: () => boolean): void {
+    const entries = this.#byUser.get(user) ?? new Map<string, Entry>();
+    const earlier = entries.get(client);
+    if (earlier === undefined) {
+      if (this.#size >= trackedMax.clients && entries.size >= trackedMax.ofEachUser) {
+        return;
+      }
+      this.#size += 1;
+    }
+
+    const at = this.#clock.steadyNow;
+    const { minMs, maxMs } = this.#lifetime;
+    const intervalMs = at - (earlier?.at ?? at);
+    const lastsMs = Math.min(Math.max(intervalMs * intervalsLasted, minMs), maxMs);
+    // A device that wakes up rarely may try several times in a row.
+    const endsAt = Math.max(at + lastsMs, earlier?.endsAt ?? 0);
+
+    // A slice alone would keep the whole text in memory.
+    const problem = Buffer.from(text.slice(0, problemLengthMax)).toString();
+    entries.set(client, { count: (earlier?.count ?? 0) + 1, at, endsAt, problem, isCured });
+    this.#byUser.set(user, entries);
+  }
+
+  hasUser(user: string): boolean {
+    return this.#byUser.has(user);
+  }
+
+  /** The symptom of a client, unless it has ended. */
+  get(user: string, client: string, now = this.#clock.steadyNow): DeviceSymptom | undefined {
+    const entry = this.#byUser.get(user)?.get(client);
+    if (entry === undefined || entry.endsAt <= now || entry.isCured?.()) {
+      return undefined;
+    }
+
+    const { count, at, problem } = entry;
+    return { cause: this.#cause, user, client, count, ageMs: now - at, problem };
+  }
+
+  /** Lists the symptoms of one user's clients, or with `undefined` of all clients. */
+  list(only: string | undefined): DeviceSymptom[] {
+    const now = this.#clock.steadyNow;
+    const users = only === undefined ? [...this.#byUser.keys()] : [only];
+
+    return users.flatMap((user) => {
+      const clients = [...(this.#byUser.get(user)?.keys() ?? [])];
+      return clients.flatMap((client) => this.get(user, client, now) ?? []);
+    });
+  }
+
+  forget(user: string, client: string): void {
+    const entries = this.#byUser.get(user);
+    if (entries?.delete(client)) {
+      this.#size -= 1;
+    }
+    if (entries?.size === 0) {
+      this.#byUser.delete(user);
+    }
+  }
+
+  /** Forgets old counts. While there is room, an ended symptom keeps its count for `maxMs`. */
+  sweep(): void {
+    const now = this.#clock.steadyNow;
+    const isFull = this.#size >= trackedMax.clients;
+
+    for (const [user, entries] of this.#byUser) {
+      for (const [client, { at, endsAt }] of entries) {
+        const keptUntil = isFull ? endsAt : at + this.#lifetime.maxMs;
+        if (keptUntil <= now) {
+          this.forget(user, client);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,257 @@
+// Needs its own process: it moves the machine's clock.
+import { mock } from 'node:test';
+import type { IConnectPacket } from 'mqtt-packet';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connect } from '../../../tui/client/client.ts';
+import { rememberedMax } from '../../router/mqtt/known-devices.ts';
+import { trackedMax } from '../../router/mqtt/recent-symptoms.ts';
+import { machineClock } from '../../runtime/time/clock.ts';
+import { waitUntil } from '../rig/wait-until.ts';
+import { grantPath } from '../rights/people.ts';
+import { admin, type MqttNode, numbers, withMqttNode } from './mqtt-node.ts';
+import type { PacketClient } from './packet-client.ts';
+
+let aheadMs = 0;
+
+test.before(() => {
+  const { steady, date } = machineClock;
+  machineClock.steady = () => steady() + aheadMs;
+  machineClock.date = () => date() + aheadMs;
+});
+
+const scenario = (title: string, body: (node: MqttNode) => Promise<void>) =>
+  test(title, () => withMqttNode({ store: 'memory:' }, body));
+
+const causesOf = async (node: MqttNode, actor = admin) =>
+  (await node.router.causes(actor, {})).causes;
+
+/** The kinds of the causes, each with its number of clients. */
+const troubleOf = async (node: MqttNode, actor = admin) =>
+  (await causesOf(node, actor)).map(({ kind, facts }) => `${kind} ${facts.clients}`);
+
+/** Moves the clock, and waits until the node has checked its clients. */
+async function pass(node: MqttNode, ms: number): Promise<void> {
+  aheadMs += ms;
+  const { mock: sweeps } = mock.method(node.router.sessions.devices.logins, 'sweep');
+  await waitUntil('the clients are checked', () => sweeps.callCount() > 0);
+  sweeps.restore();
+}
+
+async function fail(node: MqttNode, options: Partial<IConnectPacket>, times = 3): Promise<void> {
+  for (const _ of numbers(times)) {
+    assert.ok((await node.connect(options)).connack.reasonCode! >= 0x80);
+  }
+}
+
+async function createToken(node: MqttNode, more = {}) {
+  const request = { name: 'meters', pattern: '*', rights: ['publish'], ...more };
+  const { id, token } = await node.call('POST', '/tokens', request);
+  return { password: Buffer.from(token), revoke: () => node.call('DELETE', `/tokens/${id}`) };
+}
+
+const wrong = Buffer.from('a wrong password');
+const stays = { clean: false, properties: { sessionExpiryInterval: 3_600 } };
+
+scenario(
+  'twelve meters with a revoked token are one cause, until the last one logs in',
+  async (node) => {
+    const { password, revoke } = await createToken(node, { short: true });
+    for (const clientId of numbers(12)) {
+      await node.connect({ clientId, password });
+    }
+    await revoke();
+    for (const clientId of numbers(12)) {
+      await fail(node, { clientId, password });
+    }
+
+    const [cause] = await causesOf(node);
+    assert.match(cause!.details![0]!, /^12 clients of admin: .* Failed logins: 36\. .*revoked/);
+    assert.equal(await troubleOf(node, { user: 'ana', admin: false }), []);
+
+    const next = await createToken(node);
+    for (const clientId of numbers(12)) {
+      assert.equal(
+        (await causesOf(node)).map(({ id }) => id),
+        [cause!.id],
+      );
+      await node.connect({ clientId, password: next.password });
+    }
+    assert.equal(await troubleOf(node), []);
+  },
+);
+
+scenario(
+  'a device with random ids is known by its old password, until it stops trying',
+  async (node) => {
+    await node.connect({ clientId: 'first' });
+    await node.call('PATCH', '/users/ana', { password: 'another long password' });
+    for (const clientId of numbers(3)) {
+      assert.equal(await troubleOf(node), []);
+      await fail(node, { clientId }, 1);
+    }
+    assert.equal(await troubleOf(node, { user: 'ana', admin: false }), ['device_logins_fail 3']);
+
+    await pass(node, 60_000);
+    assert.equal(await troubleOf(node), []);
+  },
+);
+
+scenario(
+  'a device that fails every 15 minutes stays a cause between its attempts',
+  async (node) => {
+    await (await node.connect({ clientId: 'meter' })).disconnect();
+    for (const _ of numbers(3)) {
+      await fail(node, { clientId: 'meter', password: wrong }, 1);
+      await pass(node, 900_000);
+    }
+    assert.equal(await troubleOf(node), ['device_logins_fail 1']);
+  },
+);
+
+scenario('a node without its memory knows stored sessions and signed tokens', async (node) => {
+  const short = await createToken(node, { short: true });
+  const signed = await createToken(node, { name: 'signed' });
+  const { known } = node.router.sessions.devices;
+  mock.method(known, 'add', () => {});
+  await (await node.connect({ clientId: 'a', password: short.password, ...stays })).disconnect();
+  await (await node.connect({ clientId: 'b', ...stays })).disconnect();
+  await short.revoke();
+  await signed.revoke();
+
+  await fail(node, { clientId: 'a', password: short.password });
+  await fail(node, { clientId: 'b', password: wrong });
+  await fail(node, { clientId: 'c', password: signed.password });
+  assert.equal(await troubleOf(node), ['device_logins_fail 3']);
+  assert.match((await node.router.clients.get(admin, 'ana', 'b')).why[0]!, 'Failed logins: 3.');
+});
+
+scenario('the failed logins of strangers are not even remembered', async (node) => {
+  await node.connect({ clientId: 'lamp' });
+  const elsewhere = { user: 'ana', client: 'door', from: '192.0.2.1:1', credential: undefined };
+  node.router.sessions.devices.noteLogin(elsewhere);
+
+  for (const clientId of ['', 'guess', 'lamp', 'door']) {
+    await fail(node, { clientId, password: wrong });
+    await fail(node, { clientId, username: 'nobody' });
+    await fail(node, { clientId, password: Buffer.from(`cq_${'a'.repeat(44)}`) });
+  }
+  assert.equal(node.router.clients.symptoms(), []);
+});
+
+scenario('dropped publishes are a cause until the permission is granted', async (node) => {
+  await node.call('POST', '/topics', { name: 'vault', private: true });
+  const lamp = await node.connect({ clientId: 'lamp', protocolVersion: 4 });
+  await lamp.publish('vault/door', 'open');
+  assert.equal(await troubleOf(node), ['dropped_publishes 1']);
+
+  const { password } = await createToken(node);
+  await using ofToken = await connect({ nodes: node.url('http'), token: String(password) });
+  assert.equal((await ofToken.why()).causes, []);
+
+  await node.call('PUT', grantPath('ana', 'vault'), { rights: ['publish'] });
+  assert.equal(await troubleOf(node), []);
+});
+
+scenario(
+  'a subscriber that acks nothing is a cause, but a slow or sleeping one is not',
+  async (node) => {
+    const subscriber = async (clientId: string, more = {}): Promise<PacketClient> => {
+      const client = await node.connect({ clientId, keepalive: 600, ...more });
+      await client.subscribe('news');
+      return client;
+    };
+    const hung = await subscriber('hung');
+    const stored = await subscriber('stored', { ...stays, keepalive: 0 });
+    const slow = await subscriber('slow');
+    await subscriber('asleep');
+    const sender = await node.connect();
+    for (const n of numbers(5)) {
+      await sender.publish('news', n);
+    }
+    await waitUntil('all have arrived', () =>
+      [hung, stored, slow].every(({ packets }) => packets.length === 5),
+    );
+
+    await pass(node, 0);
+    await pass(node, 45_000);
+    await slow.payloads(1);
+    await Promise.all([hung.ping(), slow.ping()]);
+    await pass(node, 0);
+    assert.equal(await troubleOf(node), []);
+
+    aheadMs += 70_000;
+    await slow.ping();
+    await pass(node, 0);
+    assert.match((await causesOf(node))[0]!.details![0]!, '2 clients of ana: hung, stored.');
+    assert.equal(await troubleOf(node, { user: 'bob', admin: false }), []);
+    assert.match(
+      (await node.router.clients.get(admin, 'ana', 'hung')).why[0]!,
+      'No ack has arrived',
+    );
+
+    await hung.payloads(1);
+    await stored.disconnect();
+    await waitUntil('the cause has ended', async () => (await troubleOf(node)).length === 0);
+  },
+);
+
+scenario(
+  'two devices with one id are a cause, but a device with a flaky link is not',
+  async (node) => {
+    for (const _ of numbers(8)) {
+      (await node.connect({ clientId: 'flaky' })).socket.allowHalfOpen = true;
+    }
+    let twin = await node.connect({ clientId: 'twin' });
+    for (const _ of numbers(5)) {
+      assert.equal(await troubleOf(node), []);
+      aheadMs += 20_000;
+      [twin] = await Promise.all([node.connect({ clientId: 'twin' }), twin.closed()]);
+    }
+    await twin.ping();
+    assert.equal(await troubleOf(node), ['client_id_shared 1']);
+
+    await pass(node, 60_000);
+    assert.equal(await troubleOf(node), []);
+  },
+);
+
+scenario('a login at another node makes a device known, and ends its failures', async (node) => {
+  const announce = () =>
+    node.router.sessions.takenOver([{ name: 'ana/meter', from: '127.0.0.1:1', at: 0 }]);
+  await announce();
+  await fail(node, { clientId: 'meter', password: wrong });
+  assert.equal(await troubleOf(node), ['device_logins_fail 1']);
+
+  await announce();
+  assert.equal(await troubleOf(node), []);
+});
+
+scenario(
+  'the memory and the answers are limited, and one user does not crowd out another',
+  async (node) => {
+    const { logins, known } = node.router.sessions.devices;
+    const device = (id: string) => ({
+      user: 'ana',
+      client: id,
+      from: '127.0.0.1:1',
+      credential: id,
+    });
+    for (const id of numbers(rememberedMax + 1)) {
+      known.add(device(id));
+      logins.note('ana', id, 'Refused.');
+    }
+    logins.note('bob', 'lamp', 'Refused.');
+
+    assert.equal(
+      numbers(2).map((id) => known.isAtItsHost(device(id))),
+      [false, true],
+    );
+    assert.is(logins.list('ana').length, trackedMax.clients);
+    assert.is(logins.list('bob').length, 1);
+    assert.equal(await troubleOf(node), ['device_logins_fail 500']);
+    assert.is((await causesOf(node))[0]!.details!.at(-1), 'More clients may be affected.');
+  },
+);
+
+test.run();

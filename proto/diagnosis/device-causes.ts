@@ -1,0 +1,188 @@
+// The table of the causes that lie in MQTT clients. `chasqui why` and `client info` both use it.
+//
+// Each node reports the symptoms of its own clients. A device may use several nodes in turn, so the
+// rules judge the sum of these reports.
+
+import { sumOf } from '../sum.ts';
+import type { Advice, Command, Reason } from './cause-row.ts';
+import { countWords } from './words.ts';
+
+export type DeviceCause =
+  | 'device_logins_fail'
+  | 'dropped_publishes'
+  | 'subscriber_not_acking'
+  | 'client_id_shared';
+
+/** One problem of one MQTT client. It is plain data, because it travels between nodes. */
+export interface DeviceSymptom {
+  readonly cause: DeviceCause;
+  readonly user: string;
+  /** The client id. Empty if a refused client gave none. */
+  readonly client: string;
+  /** The number of failed logins, dropped publishes, unacknowledged messages or takeovers. */
+  readonly count: number;
+  /** The time since the latest of these. */
+  readonly ageMs: number;
+  /** A sentence about the latest of these. */
+  readonly problem: string;
+}
+
+/** A cause that lies in MQTT clients. Only their user and admins see it. */
+export interface DeviceRow {
+  readonly cause: DeviceCause;
+  /** The rule in words, for the reference page. It is Markdown. */
+  readonly meaning: string;
+  /** The rule. It returns the symptoms of one user that are trouble. Default: all of them. */
+  find?(symptoms: readonly DeviceSymptom[]): readonly DeviceSymptom[];
+  readonly title: string;
+  /** The name of the things that a symptom counts. */
+  readonly counted: string;
+  advise(facts: Reason['facts']): Advice;
+}
+
+/** A row with the clients to which it applies, the latest symptom first. */
+export interface DeviceFinding {
+  readonly row: DeviceRow;
+  readonly symptoms: readonly DeviceSymptom[];
+}
+
+const failedLoginsMin = 3;
+/** The number of takeovers in a row from which a client id counts as shared. */
+export const takeoversMin = 5;
+/** The least time for which a subscriber may ack nothing. */
+export const ackPatienceMs = 60_000;
+/** The most symptoms of one cause that a node reports. */
+export const symptomsMax = 500;
+/** The most users, and the most clients of each, that the details name. */
+const namedMax = 3;
+
+const totalOf = (symptoms: readonly DeviceSymptom[]): number =>
+  sumOf(symptoms, ({ count }) => count);
+
+function listOfUser(noun: string, { clientUser }: Reason['facts']): Command {
+  return [noun, 'ls', '--user', `${clientUser}`];
+}
+
+function clientInfo({ client, clientUser }: Reason['facts']): Command {
+  return ['client', 'info', `${client}`, '--user', `${clientUser}`];
+}
+
+export const deviceRows: readonly DeviceRow[] = [
+  {
+    cause: 'device_logins_fail',
+    meaning: `The [known devices](mqtt.md#devices-in-trouble) of a user were refused ${failedLoginsMin} times, and have not logged in since.`,
+    // The clients count together, because many devices take a new id for each attempt.
+    find: (symptoms) => (totalOf(symptoms) >= failedLoginsMin ? symptoms : []),
+    title: 'Devices cannot log in',
+    counted: 'Failed logins',
+    advise: (facts) => ({
+      look: listOfUser('client', facts),
+      alsoLook: listOfUser('token', facts),
+      text: 'Give the devices valid credentials and permissions, or turn off the retired ones.',
+    }),
+  },
+  {
+    cause: 'dropped_publishes',
+    meaning: 'A node has [refused a publish](mqtt.md#when-a-message-cannot-be-published).',
+    title: 'Dropped MQTT publishes',
+    counted: 'Dropped MQTT publishes',
+    advise: (facts) => ({
+      look: listOfUser('client', facts),
+      alsoLook: ['grant', 'ls', `${facts.clientUser}`],
+      text: 'Grant the permission, or correct the topic or the message. The devices may not notice the loss.',
+    }),
+  },
+  {
+    cause: 'subscriber_not_acking',
+    meaning: `A connected subscriber has unacknowledged messages, and has acked none for ${ackPatienceMs / 1000} s and for twice its previous wait.`,
+    title: 'MQTT subscribers do not ack',
+    counted: 'Unacknowledged messages',
+    advise: (facts) => ({
+      look: clientInfo(facts),
+      text: 'Restart the subscriber, and check that its message handler returns and acks.',
+    }),
+  },
+  {
+    cause: 'client_id_shared',
+    meaning: `Live connections with one client id have replaced each other ${takeoversMin} times in a row.`,
+    find: (symptoms) => symptoms.filter(({ count }) => count >= takeoversMin),
+    title: 'Devices share a client id',
+    counted: 'Takeovers',
+    advise: (facts) => ({ look: clientInfo(facts), text: 'Give each device its own id.' }),
+  },
+];
+
+export const deviceRowOf = (cause: string): DeviceRow | undefined =>
+  deviceRows.find((row) => row.cause === cause);
+
+/** Judges the symptoms that one or more nodes have reported. */
+export function findDeviceCauses(reported: readonly DeviceSymptom[]): DeviceFinding[] {
+  const latestFirst = reported.toSorted((a, b) => a.ageMs - b.ageMs);
+
+  return deviceRows.flatMap((row) => {
+    const own = latestFirst.filter(({ cause }) => cause === row.cause);
+    const ofUsers = groupedBy(own, 'user').map(sumByClient);
+    const symptoms = ofUsers.flatMap((ofUser) => row.find?.(ofUser) ?? ofUser);
+    return symptoms.length > 0 ? [{ row, symptoms }] : [];
+  });
+}
+
+function groupedBy(symptoms: readonly DeviceSymptom[], field: 'user' | 'client') {
+  return [...Map.groupBy(symptoms, (symptom) => symptom[field]).values()];
+}
+
+function sumByClient(symptoms: readonly DeviceSymptom[]): DeviceSymptom[] {
+  return groupedBy(symptoms, 'client').map((same) => ({ ...same[0]!, count: totalOf(same) }));
+}
+
+/** The facts that every row has, for the reference page. */
+export const deviceFactsText = `Their facts are the numbers \`clients\` and \`count\`, one \`client\` with its \`clientUser\`, and \`user\` if all clients have the same. A node reports at most ${symptomsMax} clients for a cause.`;
+
+export function deviceFacts({ symptoms }: DeviceFinding): Reason['facts'] {
+  const { user, client } = symptoms[0]!;
+  const hasOneUser = symptoms.every((symptom) => symptom.user === user);
+
+  return {
+    ...(hasOneUser && { user }),
+    clients: symptoms.length,
+    count: totalOf(symptoms),
+    client,
+    clientUser: user,
+  };
+}
+
+/** Counts the symptoms of a finding, and describes the latest. */
+export function deviceSentence({ row, symptoms }: DeviceFinding): string {
+  return `${row.counted}: ${countWords(totalOf(symptoms))}. ${symptoms[0]!.problem}`;
+}
+
+/** The lines below a cause's title: one for each user. */
+export function deviceDetails({ row, symptoms: all }: DeviceFinding): string[] {
+  const ofUsers = groupedBy(all, 'user').sort(
+    (a, b) => b.length - a.length || (a[0]!.user < b[0]!.user ? -1 : 1),
+  );
+  const lines = ofUsers
+    .slice(0, namedMax)
+    .map((symptoms) => `${clientsText(symptoms)} ${deviceSentence({ row, symptoms })}`);
+
+  if (ofUsers.length > namedMax) {
+    lines.push(`Further users: ${countWords(ofUsers.length - namedMax)}.`);
+  }
+  if (all.length >= symptomsMax) {
+    lines.push('More clients may be affected.');
+  }
+  return lines;
+}
+
+/** Names the clients of one user. */
+function clientsText(symptoms: readonly DeviceSymptom[]): string {
+  const { user } = symptoms[0]!;
+  const ids = symptoms.map(({ client }) => client || '(no id)').sort();
+  if (ids.length === 1) {
+    return `Client ${ids[0]} of ${user}.`;
+  }
+
+  const named = ids.slice(0, namedMax).join(', ');
+  const rest = ids.length > namedMax ? ' and others' : '';
+  return `${countWords(ids.length)} clients of ${user}: ${named}${rest}.`;
+}

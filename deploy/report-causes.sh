@@ -1,10 +1,10 @@
 #!/bin/sh
-# Reports each new cause of `chasqui why` once, and a broker that does not answer. Run it every minute, as
-# docs/production.md#without-prometheus shows.
+# Reports each new cause of `chasqui why` once, and again when it reaches a further queue. Also reports a broker that
+# does not answer. Run it every minute, as docs/production.md#without-prometheus shows.
 # Usage: report-causes.sh [COMMAND ...]. The command gets each report on stdin. Without one, reports go to stdout.
 set -eu
 [ $# -gt 0 ] || set -- cat
-# This folder has one file for each reported cause. To watch several brokers, give each its own XDG_STATE_HOME.
+# This folder has one file for each reported cause and queue. To watch several brokers, give each its own XDG_STATE_HOME.
 reported=${XDG_STATE_HOME:-$HOME/.local/state}/chasqui-reported-causes
 mkdir -p "$reported"
 
@@ -16,13 +16,26 @@ if ! answer=$(chasqui why --count 500 2>&1); then
 fi
 rm -f "$reported/no-answer"
 
-for id in $(printf '%s\n' "$answer" | sed -n 's/^{"id":"\([0-9a-f]*\)".*/\1/p'); do
-  if [ ! -e "$reported/$id" ]; then
+# Prints one name for a cause, and one for each of its queues and subscriptions that is in trouble.
+troubles_of() {
+  echo "$1"
+  chasqui why "$1" 2>/dev/null |
+    grep -oE '"kind":"(queue|subscription)","name":"[^"/]*","severity":"(failure|warning)"' |
+    awk -F '"' -v id="$1" '{ print id "." $4 "." $8 }'
+}
+
+for id in $(printf '%s\n' "$answer" | grep -E '"severity":"(failure|warning)"' | cut -d '"' -f 4); do
+  troubles=$(troubles_of "$id")
+  for trouble in $troubles; do
+    [ ! -e "$reported/$trouble" ] || continue
     # The cause may have ended in the meantime.
-    report=$(chasqui why "$id" --table 2>/dev/null) || continue
+    report=$(chasqui why "$id" --table 2>/dev/null) || continue 2
     printf '%s\n' "$report" | "$@"
-  fi
-  touch "$reported/$id"
+    break
+  done
+  for trouble in $troubles; do
+    : >"$reported/$trouble"
+  done
 done
 
 # A cause is forgotten only after an hour, because it may be gone for a moment, as after a restart of the broker.

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { limits } from '../../../proto/limits.ts';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import { installProgram } from '../readme/install-program.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
@@ -39,7 +40,7 @@ const withScene = (body: (scene: Scene) => Promise<void>) =>
       writeFileSync(join(home, 'prometheus.token'), token);
       assert.is(await report(), '');
 
-      await admin.queues.create({ name: 'orders' });
+      await admin.queues.create({ name: 'orders', lateAfterMs: 1 });
       await admin.queue('orders').send({ payload: 1 });
       await body({ node, admin, home, report });
     }),
@@ -56,7 +57,7 @@ test('each cause is reported once, and so is each outage, also across a restart 
     await node.restart();
     assert.is(await report(), '');
 
-    await admin.queues.create({ name: 'bills' });
+    await admin.queues.create({ name: 'bills', lateAfterMs: 1 });
     await admin.queue('bills').send({ payload: 1 });
     await admin.queue('bills').pause();
     const second = await report();
@@ -65,6 +66,26 @@ test('each cause is reported once, and so is each outage, also across a restart 
 
     await admin.tokens.remove((await admin.tokens.list())[0]!.id);
     assert.match(await report(), /^Cannot ask the broker\.\n.*token/s);
+  }));
+
+test('each further queue of a standing cause is reported, and allowed states are not', () =>
+  withScene(async ({ admin, report }) => {
+    const addQueue = async (name: string, count: number, options: object = { lateAfterMs: 1 }) => {
+      await admin.queues.create({ name, ...options });
+      await admin.queue(name).send(Array(count).fill({ payload: 1 }));
+    };
+    for (let n = 0; n < limits.affectedListed; n++) {
+      await addQueue(`large-${n}`, 9);
+    }
+    await report();
+
+    await addQueue('nightly', 2, { lateAfterMs: 0, allowFailuresPercent: 100 });
+    await (await admin.queue('nightly').receiveBatch({ max: 1 }))[0]!.reject('known');
+    assert.is(await report(), '');
+
+    await addQueue('small', 1);
+    assert.match(await report(), 'queue small');
+    assert.is(await report(), '');
   }));
 
 test('a report that could not be sent is repeated', () =>

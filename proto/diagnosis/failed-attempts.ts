@@ -95,6 +95,10 @@ export function isDying(health: Health): boolean {
   return now - diedAt < dyingMs && failures >= failingMin.failures && !areFailuresAllowed(health);
 }
 
+/** Whether waiting messages still expire, or are dropped. */
+export const isLosing = ({ symptoms: { lastLoss }, now }: Health): boolean =>
+  lastLoss !== undefined && now - lastLoss.since < dyingMs;
+
 /** The late acks of all partitions with the times of the slowest job, if they are a problem. */
 export function lateAcksOf({ symptoms }: Health) {
   const { lateAcks = [] } = symptoms;

@@ -3,7 +3,7 @@
 import { sumOf } from '../sum.ts';
 import { allowedFailures } from './allowances.ts';
 import { queueRow } from './cause-row.ts';
-import { dyingMs } from './failed-attempts.ts';
+import { isLosing } from './failed-attempts.ts';
 import {
   isMoving,
   unserved,
@@ -64,14 +64,13 @@ export const lostMessagesRow = queueRow({
     'Messages or dead letters expired, or a size limit dropped them, within the last hour. The counts begin after an hour without such a loss, or with a new leader. It is a warning, with `ongoing` set to 1, for a minute after a waiting message was lost, unless `full` or `expiring` says so.',
   since: 'the latest loss',
   find(health) {
-    const { lost = [], lastLoss, full } = health.symptoms;
+    const { lost = [], full } = health.symptoms;
     if (lost.length === 0) {
       return undefined;
     }
     const sum = (name: 'expired' | 'dropped') => sumOf(lost, (one) => one[name]);
     const since = Math.max(...lost.map(({ lastAt }) => lastAt));
-    const isRecent = lastLoss !== undefined && health.now - lastLoss.since < dyingMs;
-    const ongoing = isRecent && !full && !expiringRow.find(health) ? 1 : undefined;
+    const ongoing = isLosing(health) && !full && !expiringRow.find(health) ? 1 : undefined;
     return { since, facts: { expired: sum('expired'), dropped: sum('dropped'), ongoing } };
   },
   facts: { expired: 'public', dropped: 'public', ongoing: 'public' },

@@ -5,6 +5,7 @@ import { allowedWait } from './allowances.ts';
 import { type Advice, type Asked, queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts, changesIn, isRunTimeUsual } from './changes.ts';
+import { isLosing } from './failed-attempts.ts';
 import { type Health, hasConsumers, isConsumed, overdueMs } from './health.ts';
 import { withPostponeOffer } from './postpone-offer.ts';
 import { checkNodes, sicknessRowOf } from './sick-nodes.ts';
@@ -40,8 +41,8 @@ function isFallingBehind(health: Health): boolean {
   if (options.lateAfterMs !== undefined || rates.inPerSecond < rates.outPerSecond + 0.1) {
     return false;
   }
-  // The arrivals include the messages that a rule postpones.
-  if (now < (symptoms.postponeRule?.until ?? now)) {
+  // The arrivals include the messages that a rule postpones, and those that expire or are dropped.
+  if (now < (symptoms.postponeRule?.until ?? now) || isLosing(health)) {
     return false;
   }
   // The rate of a burst that has ended takes half a minute to fade.
@@ -101,8 +102,9 @@ export const fallingBehind = queueRow({
     key: 'private',
     featureLevel: 'public',
   },
-  // The rule itself finds nothing within the allowed wait.
-  allowance: () => ({ ...allowedWait, covers: () => false }),
+  // The rule finds nothing within the allowed wait. Without consumers, that row offers the option.
+  allowance: ({ consumers }) =>
+    consumers === 0 ? undefined : { ...allowedWait, covers: () => false },
   countedBy: 'ready',
   sentence(facts, { options }) {
     const { inPerSecond, outPerSecond, lateAfterMs, waitedMs = 0, newWaitMs = 0 } = facts;

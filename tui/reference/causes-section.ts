@@ -33,7 +33,7 @@ export function causesSection(): string {
     prose(row.advise({}).text),
   ]);
   return page(
-    `The table goes from the worst cause to the mildest. The causes down to ${code(failureRows.at(-1)!.cause)} are failures, and the others are warnings.`,
+    `The table goes from the worst cause to the mildest. The causes down to ${code(failureRows.at(-1)!.cause)} are failures, and the others are warnings, unless [an option allows them](../why.md#say-what-is-normal).`,
     table(['`cause`', 'meaning', '`since`', '`facts`', 'usual advice'], ofQueues),
     '`chasqui why` and `GET /v1/why` also list the causes that lie in the broker. Failed messages are listed there by their error, with the kind `error`.',
     table(['`kind`', 'meaning', '`facts`', 'usual advice'], ofBroker),

@@ -215,7 +215,7 @@ scenario(
       'd.dead': 20,
       'e.paused': 1,
     })) {
-      await rig.queue(name, count);
+      await rig.queue(name, count, { lateAfterMs: 1 });
     }
     rig.clock.tick(10);
     await rig.queue('f.full', 1, { maxLength: 1 });
@@ -258,10 +258,11 @@ scenario(
 
 scenario(
   'healthy queues keep their places by severity, whatever their backlog',
-  async ({ queue, take, names }) => {
+  async ({ queue, take, names, clock }) => {
     for (const [name, count] of Object.entries({ a: 0, b: 1, c: 3, d: 1 })) {
       await queue(name, count);
     }
+    clock.tick(61_000);
     await take('b', 1);
     await take('c', 3);
     assert.is(await names({ sort: 'trouble' }), 'd c b a');
@@ -274,6 +275,7 @@ test('before all nodes are upgraded, no leader is asked to sort by severity', ()
     async (rig) => {
       await tools(rig).queue('a', 0);
       await tools(rig).queue('b', 1);
+      rig.clock.tick(61_000);
       const query = (runner: never, asked: { overview?: { sort: string } }) => {
         assert.is.not(asked.overview?.sort, 'severity');
         return rig.runtime.query(runner, asked as never);

@@ -45,7 +45,7 @@ const fullAfterRestart: DiskIncident = {
   async stage(scene, node) {
     const { client } = scene;
     await client.topics.create({ name: 'camera', retentionBytes: limits.retentionBytesMin });
-    await client.subscriptions.put('archive', { filter: 'camera/#' });
+    await client.subscriptions.put('archive', { filter: 'camera/#', lateAfterMs: 1_000 });
     const picture = { payload: new Uint8Array(limits.payloadBytesMax) };
     for (let sent = 0; sent < 24; sent++) {
       await client.topic('camera').publish('door', picture);

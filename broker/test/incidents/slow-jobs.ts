@@ -51,7 +51,7 @@ const allSlower: Incident = {
 const killedWorkers: Incident = {
   name: 'workers killed while they hold long leases',
   async stage(scene) {
-    await scene.client.queues.create({ name: 'tasks', leaseMs: 1_800_000 });
+    await scene.client.queues.create({ name: 'tasks', leaseMs: 1_800_000, lateAfterMs: 1_000 });
     const queue = scene.client.queue('tasks');
     await queue.send([...jobs(3, 0), ...jobs(20, 1)]);
     // A long job lasts as long as its worker. It has a process group of its own, so the kill does

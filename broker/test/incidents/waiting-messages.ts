@@ -54,13 +54,13 @@ const hungWorker: Incident = {
 export const noWorkers: Incident = {
   name: 'no workers',
   async stage(scene) {
-    await scene.client.queues.create({ name: 'invoices' });
+    await scene.client.queues.create({ name: 'invoices', lateAfterMs: 1_000 });
     await scene.client.queues.create({ name: 'empty' });
     await scene.client.queue('invoices').send(numbered(50));
     return {
       causes: [/^No consumers: 1 queue, 50 messages /],
       async repair(why) {
-        expectParagraphs(await why.follow('queue why'), [/^No consumers, 50 waiting/]);
+        expectParagraphs(await why.follow('queue why'), [/^No consumers, 50 waiting/, /^Late: /]);
         why.says(/Start the workers/);
         scene.work(why.says(/queue (\S+):/));
       },
@@ -71,7 +71,12 @@ export const noWorkers: Incident = {
 export const blockedKey: Incident = {
   name: 'a blocked key',
   async stage(scene) {
-    await scene.client.queues.create({ name: 'steps', ordered: 'key', retryDelayMs: 3_600_000 });
+    await scene.client.queues.create({
+      name: 'steps',
+      ordered: 'key',
+      lateAfterMs: 1_000,
+      retryDelayMs: 3_600_000,
+    });
     const queue = scene.client.queue('steps');
     const done: unknown[] = [];
     let isFixed = false;
@@ -116,7 +121,7 @@ export const blockedKey: Incident = {
 const keyAtLimit: Incident = {
   name: 'a key at its limit',
   async stage(scene) {
-    await scene.client.queues.create({ name: 'exports', maxLeasedPerKey: 1 });
+    await scene.client.queues.create({ name: 'exports', maxLeasedPerKey: 1, lateAfterMs: 1_000 });
     const queue = scene.client.queue('exports');
     const gate = Promise.withResolvers<void>();
     scene.signal.addEventListener('abort', () => gate.resolve());

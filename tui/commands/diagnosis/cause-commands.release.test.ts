@@ -68,7 +68,7 @@ test('why finds no problem in a healthy broker', () =>
 test('why lists the worst cause first, with the totals of all its queues', () =>
   withBroker(async (run, client) => {
     await stageMail(client);
-    await client.queues.create({ name: 'invoices' });
+    await client.queues.create({ name: 'invoices', lateAfterMs: 1 });
     await client.messages.send(
       Array.from({ length: 50 }, () => ({ queue: 'invoices', payload: 1 })),
     );
@@ -80,6 +80,7 @@ test('why lists the worst cause first, with the totals of all its queues', () =>
       `    Fix the fault first, then: chasqui queue retry mail-1 --search cause:${smtp}`,
       `    chasqui queue browse mail-1 --state dead --search cause:${smtp}`,
       `    Fix the fault first, then: chasqui queue redrive mail-1 --search cause:${smtp}`,
+      '    If this is normal: chasqui queue update mail-1 --allow-failures 100%',
       '  queue mail-2: 3 waiting for a retry.',
       '  queue mail-3: 3 waiting for a retry.',
       '  queue mail-4: 3 waiting for a retry.',
@@ -323,7 +324,7 @@ test('the undo of a pause counts the queues that have left the cause, and names 
 
 test('the repair of a blocked key retries only the message that blocks it', () =>
   withBroker(async (run, client) => {
-    await client.queues.create({ name: 'steps', ordered: 'key' });
+    await client.queues.create({ name: 'steps', ordered: 'key', lateAfterMs: 1 });
     const { id } = await client.queue('steps').send({ payload: 1, key: 'order-7' });
     await client.queue('steps').send({ payload: 2, key: 'order-7' });
     for (const message of await client.queue('steps').receiveBatch()) {

@@ -200,6 +200,7 @@ function groupLines(group: AdvisedGroup, above: readonly AdvisedGroup[]): string
     steps.length > 0 &&
     findings.length === 0 &&
     above.some((other) => other.steps?.[0]?.advice === steps[0]!.advice);
-  const below = isRepeated ? [] : [...findings, ...new Set(steps.flatMap(adviceLines))];
+  const advice = steps.flatMap(adviceLines).filter((line, at, all) => at === all.lastIndexOf(line));
+  const below = isRepeated ? [] : [...findings, ...advice];
   return [`${groupNameOf(group).noun} ${name}: ${sentence}`, ...below.map((line) => `  ${line}`)];
 }

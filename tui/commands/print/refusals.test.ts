@@ -40,7 +40,7 @@ test('a token hears which of its limits refuses it', () =>
 
 test('why offers a repair only to a user who may run it', () =>
   withCommands(async ({ run }) => {
-    await run('queue create orders');
+    await run('queue create orders --late-after 1ms');
     await run('queue send orders x');
     await run('queue pause orders');
 
@@ -48,7 +48,7 @@ test('why offers a repair only to a user who may run it', () =>
       assert.match((await run(`${why} --table`)).out, 'chasqui queue resume orders');
       const { out } = await run(`${why} --table --context bob`);
       assert.match(out, 'Ask the owner or an admin');
-      assert.not.match(out, 'chasqui queue resume');
+      assert.not.match(out, /chasqui queue (resume|update)/);
     }
   }));
 

@@ -289,6 +289,7 @@ function startWatches(
   // This check comes before the start, because a cluster node with an ended certificate never
   // serves.
   expiries.check();
+  runtime.addHooks({ expiries: () => expiries.near });
   metrics.health = { logOutput: stderrOutput(), expiries };
   const stops = [
     keepTime(clock, runtime.events),

@@ -304,9 +304,18 @@ export class NodeRouter implements Router {
     const stats = this.#runtime.storageStats;
     const full = stats.freeBytes !== undefined && lacksDiskSpace(stats.freeBytes);
     const storage = { kind: this.#storageKind, ...stats, full };
-    const view = clusterView(described, cluster.partitions, now, may(actor, 'manageNodes'));
+    const owner = actor.scope === undefined ? actor.user : undefined;
+    const view = clusterView(described, cluster.partitions, now, may(actor, 'manageNodes'), owner);
     const nodes = view.nodes.map((node) => ({ ...node, ...health.about(node) }));
-    return { id: cluster.id, node: name, ...view, nodes, storage };
+    const bridged = membership.reach.brokenLinks;
+    return {
+      id: cluster.id,
+      node: name,
+      ...view,
+      nodes,
+      ...(bridged.length > 0 && { bridged }),
+      storage,
+    };
   }
 
   settings(actor: Actor) {

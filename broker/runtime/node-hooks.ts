@@ -1,3 +1,4 @@
+import type { Expiry } from '../../proto/diagnosis/expiries.ts';
 import type { Symptoms } from '../../proto/diagnosis/health.ts';
 import type { ClientsQuestion, NewConnection, PeerCall } from '../cluster/peer-network.ts';
 import type { QueueRunner } from './partition/partition-runner.ts';
@@ -28,6 +29,8 @@ export interface NodeHooks {
    * Called when a replica has loaded a checkpoint or snapshot, before it applies further entries.
    */
   partitionLoaded?(partition: number): void;
+  /** Returns the certificates and tokens in use that end soon. */
+  expiries?(): readonly Expiry[];
   /** Returns the problems of a group's webhook, if this node pushes it. */
   webhookSymptoms?(group: number): Symptoms | undefined;
 }

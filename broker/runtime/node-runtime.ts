@@ -237,6 +237,9 @@ export class NodeRuntime {
       ...this.#options.about(),
       ...reach,
       ...room,
+      isOverloaded: this.lines.sends.isOverloaded,
+      lacksCoordinator: this.#state === 'serving' && !this.membership.isReachable,
+      expiries: this.hooks.expiries?.() ?? [],
       // A starting node has not read the records yet.
       movedReplicas: this.#state === 'starting' ? undefined : retired.length,
       featureLevel,

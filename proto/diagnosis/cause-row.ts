@@ -4,9 +4,10 @@
 // the caller may not see, and only then writes its words. So a private fact cannot reach a sentence
 // by mistake. Commands and screen call the row's advice with the facts that they got, so they all
 // give the same advice. The reference page is made from the rows too. The rows are in
-// queue-failures.ts, queue-warnings.ts, node-causes.ts, sick-nodes.ts and stalled-replicas.ts.
+// queue-failures.ts, queue-warnings.ts and node-causes.ts, or in the files that these import.
 
 import type { ReplicaCatchUp } from '../catch-up.ts';
+import type { Expiry } from './expiries.ts';
 import type { FailureCause } from './failure-causes.ts';
 import type { Health } from './health.ts';
 import type { Incident } from './incidents.ts';
@@ -212,14 +213,31 @@ export interface ClusterHealth {
   /** The node that looks. */
   readonly node?: string;
   readonly coordinatorReachable: boolean;
-  readonly coordinatorServers?: readonly { readonly up: boolean }[];
+  readonly coordinatorServers?: readonly {
+    readonly address?: string | undefined;
+    readonly up: boolean;
+  }[];
+  readonly copies?: number;
+  readonly featureLevel?: number;
+  readonly storage?: {
+    readonly kind: string;
+    readonly durability: Readonly<Record<string, string>>;
+  };
   readonly nodes: readonly {
     readonly name: string;
+    readonly address?: string;
+    readonly zone?: string;
     readonly live: boolean;
+    readonly draining?: boolean;
+    /** The node's own words for why it has not joined. Only a client can learn them. */
+    readonly waiting?: string;
     readonly stopped?: boolean;
     readonly cutOff?: boolean | undefined;
     readonly unreachable?: readonly string[] | undefined;
-    readonly freeBytes: number | undefined;
+    readonly lacksCoordinator?: boolean;
+    readonly overloaded?: boolean;
+    readonly expiries?: readonly Expiry[];
+    readonly freeBytes?: number | undefined;
     readonly usedUpBudgets?: readonly string[];
     readonly problems?: readonly NodeProblem[];
     readonly intermittent?: boolean;
@@ -231,6 +249,7 @@ export interface ClusterHealth {
     readonly replicas: readonly string[];
     readonly inSync: readonly string[];
     readonly minInSync: number;
+    readonly tooFewCopies?: boolean;
     /** The nodes that will hold the replicas after the open move, if there is one. */
     readonly target?: readonly string[] | undefined;
     readonly catchUps?: readonly ReplicaCatchUp[] | undefined;
@@ -251,7 +270,9 @@ export interface NodeRow<Found = Facts, Visible = Visibility<Facts>> {
   /** The text whose hash is the cause's id. Default: the cause and its nodes. */
   identity?(facts: Found): string;
   title(facts: Shown<Found, Visible>): string;
-  /** The state of a sick node in a list of nodes, in at most 11 characters. */
+  /** A few words for the top line. Default: the nodes and their `state`, or else the title. */
+  short?(facts: Shown<Found, Visible>): string | undefined;
+  /** The state of the node, in at most 11 characters. */
   readonly state?: string;
   /** The sentences below the title. */
   details?(facts: Shown<Found, Visible>): string[];

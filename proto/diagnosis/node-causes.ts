@@ -1,18 +1,32 @@
-// The causes that lie in nodes, links, disks, memory and ZooKeeper. The worst comes first.
-// cause-row.ts explains a row.
+// The causes that lie in the nodes and the cluster. The worst comes first. Only this table judges
+// a cluster: nodes, commands and the screen show what it finds. cause-row.ts explains a row.
 
-import { plannedReplicas } from '../catch-up.ts';
+import { isStalled, plannedReplicas } from '../catch-up.ts';
 import { lacksDiskSpace } from '../limits.ts';
+import { hashText } from '../log/partition-hash.ts';
 import { listText } from '../text/list-words.ts';
-import { type Advice, type ClusterHealth, type Facts, type NodeRow, nodeRow } from './cause-row.ts';
+import {
+  type Advice,
+  type ClusterHealth,
+  type Facts,
+  type NodeRow,
+  nodeRow,
+  shownFacts,
+} from './cause-row.ts';
+import { expiryRows } from './expiries.ts';
 import { byCommonNode, sickNodesOf, unsteadyNodes } from './node-problems.ts';
+import { copiesMissingRow, lackOf, refusesWrites, sendsRefusedRow } from './replica-causes.ts';
 import { checkNodes, sicknessRows } from './sick-nodes.ts';
 import { partitionsWords, stalledReplicaRow } from './stalled-replicas.ts';
 import { wayOutOf } from './ways-out.ts';
 import { countWords } from './words.ts';
+import { zoneRows } from './zone-risks.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];
 type Partition = ClusterHealth['partitions'][number];
+
+/** A disk is low below this free space. The alert ChasquiDiskFillsUp has the same threshold. */
+const lowDiskBytes = 1e9;
 
 export const makeRoomOnDisk: Advice = {
   ...checkNodes(
@@ -50,6 +64,19 @@ function absentNodes(cluster: ClusterHealth, isMeant: (node: ClusterNode) => boo
     .map(({ name }) => ({ node: name }));
 }
 
+/**
+ * Finds the nodes that do not answer. `viewer` is set if they are so many that they, and not the
+ * nodes that answer, may be the working cluster.
+ */
+function downNodes(cluster: ClusterHealth) {
+  const down = absentNodes(cluster, ({ cutOff, stopped }) => !cutOff && !stopped);
+  const viewer = down.length < servingNodes(cluster).length ? undefined : cluster.node;
+  return down.map(({ node }) => {
+    const { waiting } = cluster.nodes.find(({ name }) => name === node)!;
+    return { node, waiting, viewer };
+  });
+}
+
 /** A node keeps its id when it turns out to be cut off or stopped. */
 const absenceOf = ({ node }: { node: string }): string => `node ${node}`;
 
@@ -64,7 +91,41 @@ function brokenLinks(cluster: ClusterHealth) {
       .filter((other) => cannotReach(one, other) || cannotReach(other, one))
       .map((other) => ({ node: one.name, peer: other.name })),
   );
-  return byCommonNode(links);
+
+  // A partition is stranded if each node that could lead it is out of some node's reach.
+  const reached = serving.filter((to) => !serving.some((from) => cannotReach(from, to)));
+  const stranded = cluster.partitions.filter(
+    ({ inSync }) => !reached.some(({ name }) => inSync.includes(name)),
+  );
+  return byCommonNode(links).map((link) => {
+    const led = stranded.filter(({ leader }) => sickNodesOf(link).includes(leader));
+    return { ...link, stranded: listText(led.map(({ partition }) => partition)) || undefined };
+  });
+}
+
+type CoordinatorFacts = {
+  node?: string;
+  nodes?: string;
+  down?: number;
+  servers?: number;
+  addresses?: string | undefined;
+};
+
+/** Finds the nodes without ZooKeeper, and its lost servers. A node that drops out is no witness. */
+function coordinatorTrouble(cluster: ClusterHealth): CoordinatorFacts[] {
+  const { node = '', nodes, coordinatorReachable, coordinatorServers: servers = [] } = cluster;
+  const unsteady = unsteadyNodes(nodes);
+  const reporting = servingNodes(cluster).filter(({ lacksCoordinator }) => lacksCoordinator);
+  const names = [...reporting.map(({ name }) => name), ...(coordinatorReachable ? [] : [node])];
+  const lost = [...new Set(names)].filter((name) => !unsteady.includes(name)).sort();
+  const found = lost.length === 0 ? [] : [{ node: lost[0]!, nodes: listText(lost) }];
+
+  const down = servers.filter(({ up }) => !up);
+  if (down.length === 0 || !coordinatorReachable || unsteady.includes(node)) {
+    return found;
+  }
+  const addresses = listText(down.flatMap(({ address }) => address ?? [])) || undefined;
+  return [...found, { down: down.length, servers: servers.length, addresses }];
 }
 
 export const nodeRows: readonly NodeRow[] = [
@@ -72,15 +133,17 @@ export const nodeRows: readonly NodeRow[] = [
     cause: 'node_down',
     severity: 'failure',
     meaning: 'A node does not answer.',
-    // Only a client can add `waiting`, the node's own words for why it has not joined.
-    find: (cluster): { node: string; waiting?: string }[] =>
-      absentNodes(cluster, ({ cutOff, stopped }) => !cutOff && !stopped),
-    facts: { node: 'public', waiting: 'public' },
+    find: downNodes,
+    facts: { node: 'public', waiting: 'public', viewer: 'public' },
     identity: (facts) => absenceOf(facts),
     title: ({ node, waiting }) =>
       waiting ? `${node} runs, but has not joined the cluster` : `${node} does not answer`,
-    advise: ({ waiting }) =>
-      checkNodes(waiting ?? 'Start the node. If it runs, repair the network of its machine.'),
+    short: ({ node, waiting }) => waiting && `${node} waiting`,
+    state: 'down',
+    advise({ waiting, viewer }) {
+      const cure = viewer ? `${viewer} may be cut off` : 'repair the network of its machine';
+      return checkNodes(waiting ?? `Start the node. If it runs, ${cure}.`);
+    },
     breaks: 'node',
   }),
   nodeRow({
@@ -91,6 +154,7 @@ export const nodeRows: readonly NodeRow[] = [
     facts: { node: 'public' },
     identity: absenceOf,
     title: ({ node }) => `${node} is cut off`,
+    state: 'cut off',
     advise: () => checkNodes('Repair the network of its machine. Do not restart the other nodes.'),
     breaks: 'node',
   }),
@@ -102,6 +166,7 @@ export const nodeRows: readonly NodeRow[] = [
     facts: { node: 'public' },
     identity: absenceOf,
     title: ({ node }) => `${node} is stopped`,
+    state: 'stopped',
     advise: () => checkNodes('Start the node, or drain it if it will not return.'),
     breaks: 'node',
   }),
@@ -115,6 +180,7 @@ export const nodeRows: readonly NodeRow[] = [
         .map(({ name }) => ({ node: name })),
     facts: { node: 'public' },
     title: ({ node }) => `The disk of ${node} is full`,
+    state: 'disk full',
     advise: () => makeRoomOnDisk,
     breaks: 'disk',
   }),
@@ -123,43 +189,63 @@ export const nodeRows: readonly NodeRow[] = [
     severity: 'failure',
     meaning: 'Two nodes run, but one cannot reach the other.',
     find: brokenLinks,
-    facts: { node: 'public', peer: 'public', peers: 'public' },
+    facts: { node: 'public', peer: 'public', peers: 'public', stranded: 'public' },
     title: ({ node, peer, peers }) =>
       peers
         ? `The links from ${node} to ${peers} are broken`
         : `The link between ${node} and ${peer} is broken`,
+    state: 'broken link',
+    details: ({ stranded }) =>
+      stranded
+        ? [
+            `Some nodes cannot serve ${partitionsWords(stranded)}, and no other leader can take over.`,
+          ]
+        : [],
     advise({ peers }) {
       const broken = peers ? 'the network of its machine' : 'the route between the two nodes';
       return checkNodes(`Repair ${broken}, and check that no firewall closes the peer port.`);
     },
     breaks: 'network',
   }),
+  sendsRefusedRow,
   ...sicknessRows,
+  nodeRow({
+    cause: 'node_overloaded',
+    severity: 'warning',
+    meaning:
+      'A node [refuses sends](../troubleshooting.md#a-node-is-overloaded) that have waited 3 s for its CPU.',
+    find: ({ nodes }) =>
+      nodes.filter(({ overloaded }) => overloaded).map(({ name }) => ({ node: name })),
+    facts: { node: 'public' },
+    title: ({ node }) => `${node} is overloaded, and refuses some sends`,
+    state: 'overloaded',
+    advise: () =>
+      checkNodes('Send less, send in batches, or give the node more CPU. Do not restart it.'),
+  }),
   nodeRow({
     cause: 'coordinator',
     severity: 'warning',
-    meaning: 'The asked node cannot reach ZooKeeper, or some of its servers are down.',
-    find({
-      node = '',
-      nodes,
-      coordinatorReachable,
-      coordinatorServers = [],
-    }): { node?: string; down?: number; servers?: number }[] {
-      if (unsteadyNodes(nodes).includes(node)) {
-        return [];
-      }
-      if (!coordinatorReachable) {
-        return [{ node }];
-      }
-      const down = coordinatorServers.filter(({ up }) => !up).length;
-      return down === 0 ? [] : [{ down, servers: coordinatorServers.length }];
+    meaning: 'A node cannot reach ZooKeeper, or some of its servers are down.',
+    find: coordinatorTrouble,
+    facts: {
+      node: 'public',
+      nodes: 'public',
+      down: 'public',
+      servers: 'public',
+      addresses: 'private',
     },
-    facts: { node: 'public', down: 'public', servers: 'public' },
-    title({ node, down, servers }) {
+    title({ nodes, down, servers }) {
       if (down === undefined) {
-        return `${node} cannot reach ZooKeeper`;
+        return `${nodes || 'The node'} cannot reach ZooKeeper`;
       }
       return `${down} of ${servers} ZooKeeper servers ${down === 1 ? 'is' : 'are'} down`;
+    },
+    details({ down, servers = 0, addresses }) {
+      if (down === undefined) {
+        return ['If a node fails now, the partitions with a copy on it may refuse sends.'];
+      }
+      const risk = 2 * (down + 1) >= servers ? ['ZooKeeper stops if one more fails.'] : [];
+      return addresses ? [`No response from ${addresses}.`, ...risk] : risk;
     },
     advise: () =>
       checkNodes('Start the ZooKeeper servers that are down, and check the network to them.'),
@@ -178,9 +264,27 @@ export const nodeRows: readonly NodeRow[] = [
     identity: ({ node, budget }) => `memory ${node} ${budget}`,
     title: ({ node, budget }) =>
       `A user's share of the memory budget "${budget}" of ${node} is used up`,
+    state: 'low memory',
     advise: ({ budget }) => checkNodes(wayOutOf(budget)),
   }),
+  nodeRow({
+    cause: 'disk_low',
+    severity: 'warning',
+    meaning: `A node's disk has less than ${lowDiskBytes / 1e9} GB of free space.`,
+    find: ({ nodes }) =>
+      nodes
+        .map(({ name, freeBytes = Infinity }) => ({ node: name, freeBytes }))
+        .filter(({ freeBytes }) => freeBytes < lowDiskBytes && !lacksDiskSpace(freeBytes)),
+    facts: { node: 'public', freeBytes: 'public' },
+    title: ({ node }) => `${node} is low on disk space`,
+    state: 'low on disk',
+    details: ({ freeBytes }) => [`Only ${Math.round(freeBytes / 2 ** 20)} MiB are free.`],
+    advise: () => checkNodes('Enlarge the disk, or consume or purge a backlog.'),
+  }),
   stalledReplicaRow,
+  copiesMissingRow,
+  ...expiryRows,
+  ...zoneRows,
 ];
 
 export const nodeRowOf = (cause: string): NodeRow | undefined =>
@@ -188,62 +292,125 @@ export const nodeRowOf = (cause: string): NodeRow | undefined =>
 
 /** A cause of the broker at one place. */
 export interface FoundCause {
+  readonly id: string;
   readonly row: NodeRow;
   readonly facts: Facts;
   /** The nodes in which the cause lies. */
   readonly nodes: readonly string[];
   /** The number of partitions that are missing a copy because of it. */
   readonly missingCopies: number;
+  /** The number of partitions that have no leader or too few copies because of it. */
+  readonly refusing: number;
   /** The partitions whose move cannot finish because of it. */
   readonly blockedMoves: readonly number[];
 }
 
-type Located = Pick<FoundCause, 'row' | 'facts' | 'nodes'>;
+type Located = Pick<FoundCause, 'id' | 'row' | 'facts' | 'nodes'>;
+type Effects = ReturnType<typeof effectsOn>;
+
+/** The id of a cause that is not an error. */
+export const idOf = (name: string): string => hashText(name).toString(16).padStart(8, '0');
+
+/** The rows of effects, each with the partitions that it gets: those that no cause explains. */
+const effectRows = new Map<NodeRow, (effects: Effects) => boolean>([
+  [sendsRefusedRow, ({ refuses, refusedBy }) => refuses && refusedBy.length === 0],
+  [stalledReplicaRow, ({ canCatchUp }) => canCatchUp],
+  [copiesMissingRow, ({ refuses, canCatchUp, lags }) => lags && canCatchUp && !refuses],
+]);
 
 /**
- * Finds all causes in a view of a cluster. Each missing copy and each blocked move is put under the
- * worst cause that explains it. A stalled replica is a cause of its own only if none explains it.
+ * Finds all causes in a view of a cluster, the worst first. Refused sends, missing copies and
+ * blocked moves are put under the causes that explain them.
  */
 export function findNodeCauses(cluster: ClusterHealth): FoundCause[] {
-  const causes = nodeRows
-    .filter((row) => row !== stalledReplicaRow)
-    .flatMap((row) => locate(row, cluster));
-  const causeOf = (node: string, { leader }: Partition) =>
-    causes.find((cause) => keepsOut(cause, node, leader));
-
-  const partitions = cluster.partitions.map((partition) => ({
-    ...partition,
-    catchUps: partition.catchUps?.filter(({ node }) => !causeOf(node, partition)),
-  }));
-  // Without ZooKeeper, no replica can join an in-sync set.
-  const stalls = cluster.coordinatorReachable
-    ? locate(stalledReplicaRow, { ...cluster, partitions })
-    : [];
-
+  const causes = nodeRows.flatMap((row) => (effectRows.has(row) ? [] : locate(row, cluster)));
   const serving = servingNodes(cluster).map(({ name }) => name);
-  const effects = partitions.map((partition) => {
-    const { missing, awaited } = incompleteReplicas(partition, serving);
-    const blame = (node: string) => causeOf(node, partition);
-    return { id: partition.partition, lacksBy: missing.map(blame), blockedBy: awaited.map(blame) };
-  });
+  const effects = cluster.partitions.map((one) => effectsOn(one, cluster, serving, causes));
 
-  return [...causes, ...stalls].map((cause) => ({
+  for (const [row, isUnexplained] of effectRows) {
+    const partitions = effects.filter(isUnexplained).map(({ partition }) => partition);
+    causes.push(...locate(row, { ...cluster, partitions }));
+  }
+
+  const rankOf = ({ row }: Located) =>
+    nodeRows.indexOf(row) + (row.severity === 'failure' ? 0 : nodeRows.length);
+  causes.sort((a, b) => rankOf(a) - rankOf(b));
+  return causes.map((cause) => ({
     ...cause,
     missingCopies: effects.filter(({ lacksBy }) => lacksBy.includes(cause)).length,
-    blockedMoves: effects.filter(({ blockedBy }) => blockedBy.includes(cause)).map(({ id }) => id),
+    refusing: effects.filter(({ refusedBy }) => refusedBy.includes(cause)).length,
+    blockedMoves: effects
+      .filter(({ blockedBy }) => blockedBy.includes(cause))
+      .map(({ partition }) => partition.partition),
   }));
 }
 
-const locate = (row: NodeRow, cluster: ClusterHealth): Located[] =>
-  row.find(cluster).map((facts) => ({ row, facts, nodes: nodesIn(facts) }));
+/** Runs a row's rule. A cause that several nodes report is returned once. */
+function locate(row: NodeRow, cluster: ClusterHealth): Located[] {
+  const found = row.find(cluster).map((facts) => {
+    const nodes = nodesIn(facts);
+    return { id: idOf(row.identity?.(facts) ?? `${row.cause} ${nodes}`), row, facts, nodes };
+  });
+  return Array.from(Map.groupBy(found, ({ id }) => id).values(), ([first]) => first!);
+}
 
-/** The nodes whose replica a partition is missing, and the nodes that its move waits for. */
-function incompleteReplicas(partition: Partition, serving: readonly string[]) {
-  const { replicas, inSync, target = [] } = partition;
+/** Finds what a partition lacks, and the causes that explain each lack. */
+function effectsOn(
+  partition: Partition,
+  cluster: ClusterHealth,
+  serving: readonly string[],
+  causes: readonly Located[],
+) {
+  const { leader, replicas, inSync, target = [] } = partition;
   const isIncomplete = (node: string) => !inSync.includes(node) || !serving.includes(node);
-  const incomplete = replicas.filter(isIncomplete);
-  const hasEnough = replicas.length - incomplete.length >= plannedReplicas(partition);
-  return { missing: hasEnough ? [] : incomplete, awaited: target.filter(isIncomplete) };
+  const causeOf = (node: string) => causes.find((cause) => keepsOut(cause, node, leader));
+  const complete = replicas.filter((node) => !isIncomplete(node)).length;
+  const planned = plannedReplicas(partition, cluster.copies);
+
+  // After a recovery, a partition has no place for an absent node, but still counts on it.
+  const absent = cluster.nodes.map(({ name }) => name).filter((name) => !serving.includes(name));
+  const wanted = replicas.length < planned ? [...replicas, ...absent] : replicas;
+  const missing = complete < planned ? wanted.filter(isIncomplete) : [];
+
+  const catchUps = partition.catchUps?.filter(({ node }) => !causeOf(node));
+  const isExplained = (node: string) =>
+    causeOf(node) || isStalled(catchUps?.find((one) => one.node === node));
+  // Repeated outages move the leader, and so take turns in which replica they leave behind.
+  const isShaken = causes.some(
+    ({ facts, nodes }) => facts.outages && nodes.every((node) => replicas.includes(node)),
+  );
+  const refuses = refusesWrites(lackOf(partition, complete, cluster.copies));
+  return {
+    partition: { ...partition, catchUps },
+    refuses,
+    refusedBy: refuses ? blamedFor(causes, wanted, false) : [],
+    lacksBy: missing.map(causeOf),
+    blockedBy: target.filter(isIncomplete).map(causeOf),
+    lags: !isShaken && complete + new Set(missing.filter(isExplained)).size < planned,
+    // Without ZooKeeper, no replica can join an in-sync set.
+    canCatchUp: cluster.coordinatorReachable,
+  };
+}
+
+/**
+ * Chooses the causes that explain why a partition has no leader, too few copies or no disk space.
+ */
+export function blamedFor<Cause extends Pick<FoundCause, 'row' | 'nodes'>>(
+  causes: readonly Cause[],
+  replicas: readonly string[],
+  lacksDisk: boolean,
+): Cause[] {
+  const near = causes.filter(({ nodes }) => nodes.some((node) => replicas.includes(node)));
+  const {
+    node = [],
+    disk = [],
+    network = [],
+  } = Object.groupBy(near, ({ row }) => row.breaks ?? 'nothing');
+  if (lacksDisk) {
+    return disk;
+  }
+  const unexplained = causes.filter(({ row }) => row === sendsRefusedRow);
+  return [[...node, ...disk], network].find(({ length }) => length > 0) ?? unexplained;
 }
 
 const nodesIn = (facts: Facts): string[] =>
@@ -260,19 +427,34 @@ function keepsOut({ row, nodes }: Located, node: string, leader: string): boolea
   return nodes.length === 1 || nodes.includes(leader);
 }
 
-/** The sentences below the title of a cause, from the facts that the caller may see. */
-export function detailsOf(found: FoundCause): string[] {
-  const { row, facts } = found;
-  return [...(row.details?.(facts) ?? []), ...missingCopyWords(found), ...blockedMoveWords(found)];
+/** Puts a cause into words, from the facts that the caller may see. */
+export function describeCause(found: FoundCause, maySeePrivate: boolean) {
+  const { id, row } = found;
+  const facts = shownFacts(row, found.facts, maySeePrivate);
+  const details = [
+    ...(row.details?.(facts) ?? []),
+    ...lackWords(found),
+    ...blockedMoveWords(found),
+  ];
+  return {
+    id,
+    kind: row.cause,
+    title: row.title(facts),
+    ...(details.length > 0 && { details }),
+    advice: row.advise(facts).text,
+    facts,
+    severity: found.refusing > 0 ? 'failure' : row.severity,
+  } as const;
 }
 
-function missingCopyWords({ missingCopies }: FoundCause): string[] {
-  if (missingCopies === 0) {
-    return [];
-  }
-  const partitions =
-    missingCopies === 1 ? '1 partition is' : `${countWords(missingCopies)} partitions are`;
-  return [`${partitions} missing a copy because of this.`];
+function lackWords({ missingCopies, refusing }: FoundCause): string[] {
+  const are = (count: number) =>
+    count === 1 ? '1 partition is' : `${countWords(count)} partitions are`;
+  const sentences = [
+    missingCopies > 0 && `${are(missingCopies)} missing a copy because of this.`,
+    refusing > 0 && `${are(refusing)} refusing writes.`,
+  ].filter(Boolean);
+  return sentences.length === 0 ? [] : [sentences.join(' ')];
 }
 
 function blockedMoveWords({ row, nodes: [node], blockedMoves }: FoundCause): string[] {

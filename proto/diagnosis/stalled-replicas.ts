@@ -46,6 +46,7 @@ export const stalledReplicaRow = nodeRow({
     moves === partitions
       ? `The move of ${partitionsWords(partitions)} to ${node} is stalled`
       : `${node} does not catch up in ${partitionsWords(partitions)}`,
+  state: 'stalled',
   details: ({ node, stalledMs, remainingBytes }) => [
     `The replica is no closer to its leader than it was ${ageWords(stalledMs)} ago.`,
     remainingBytes === undefined

@@ -29,6 +29,14 @@ const NodeProblem = exact({
   withinMs: optionalCount('The time from the first of them to the last'),
 });
 
+const Expiry = exact({
+  kind: Type.String({ description: 'certificate or token' }),
+  usedBy: Type.String({ description: 'The option of the certificate, or a use of the token' }),
+  validTo: Type.Optional(Instant),
+  name: optionalString({ description: 'The name of the token, unless it was deleted' }),
+  user: optionalString(),
+});
+
 const CatchUp = exact({
   remainingBytes: optionalCount(
     'An estimate of the bytes that it must still copy; absent if unknown',
@@ -126,6 +134,14 @@ export const Cluster = component('Cluster', {
           description: 'Its memory budgets that refuse calls; absent if there are none',
         }),
       ),
+      overloaded: Type.Optional(Type.Boolean({ description: 'It refuses sends for lack of CPU' })),
+      lacksCoordinator: Type.Optional(Type.Boolean({ description: 'It cannot reach ZooKeeper' })),
+      expiries: Type.Optional(
+        Type.Array(Expiry, {
+          description:
+            'Its certificates and tokens that end soon. Only admins and its user see a token',
+        }),
+      ),
       problems: Type.Optional(
         Type.Array(NodeProblem, {
           description: 'Its store, clock, pauses and links, if they are a problem',
@@ -142,6 +158,9 @@ export const Cluster = component('Cluster', {
       description:
         'All nodes of the cluster. Any node serves every request. The SDK uses them all beside the address it was given, and refreshes the list periodically and when a node fails. It never sends its token to a less protected address: not from https to http, and not from loopback to the network. Before you send credentials to one of these addresses, check that its /healthz shows the same cluster and timeline in the header `Chasqui-Broker` as this response',
     },
+  ),
+  bridged: Type.Optional(
+    Type.Array(Type.String(), { description: 'The nodes that only its peers can reach' }),
   ),
   partitions: Type.Array(
     exact({

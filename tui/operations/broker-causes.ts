@@ -1,4 +1,4 @@
-import { nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
+import { describeCause, nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
 import type {
   BrokerCause,
   BrokerCauses,
@@ -7,7 +7,8 @@ import type {
   Chasqui,
 } from '../client/client.ts';
 import { counted } from '../text/numbers.ts';
-import { clusterReport, type ReportedNode } from './cluster-report.ts';
+import { causesIn } from './cluster-findings.ts';
+import { type ClusterReport, clusterReport } from './cluster-report.ts';
 
 /**
  * Lists the broker's causes. A node cannot tell a dead peer from one that is cut off or waits, so
@@ -19,32 +20,42 @@ export async function brokerCauses(
   call: CallOptions = {},
 ): Promise<BrokerCauses> {
   // The client also learns the other nodes here, in case its first node is cut off.
-  const { node: bestInformed, nodes } = await clusterReport(client, call);
-  const isCutOff = (node: unknown) => nodes.some(({ name, cutOff }) => name === node && cutOff);
-  const answer = await client.why(
-    isCutOff(bestInformed) ? { ...query, nodesOnly: true } : query,
-    call,
-  );
-  return { ...answer, causes: answer.causes.map((cause) => corrected(cause, nodes)) };
+  const report = await clusterReport(client, call);
+  const isCutOff = report.nodes.some(({ name, cutOff }) => name === report.node && cutOff);
+  const answer = await client.why(isCutOff ? { ...query, nodesOnly: true } : query, call);
+
+  const all = withCausesOf(report, answer.causes);
+  if (query.cause !== undefined) {
+    return { ...answer, causes: all.filter(({ id }) => id === query.cause) };
+  }
+  const limit = answer.total > answer.causes.length ? answer.causes.length : query.limit;
+  return { ...answer, causes: all.slice(0, limit), total: Math.max(answer.total, all.length) };
 }
 
-/** Corrects the cause of an absent node that has answered the client. */
-function corrected(cause: BrokerCause, nodes: readonly ReportedNode[]): BrokerCause {
-  const { kind, facts } = cause;
-  const { cutOff, waiting } = nodes.find(({ name }) => name === facts.node) ?? {};
-  if (kind === 'node_down' && cutOff) {
-    return asCause('node_cut_off', cause);
+/**
+ * Completes a node's list with the causes in the client's report. The report knows the absent nodes
+ * that answer the client, and the rows that an older node lacks.
+ */
+export function withCausesOf(report: ClusterReport, listed: readonly BrokerCause[]): BrokerCause[] {
+  const causes = new Map(listed.map((cause) => [cause.id, cause]));
+  // Two views may give one outage different names. It is listed only under the node's name for it.
+  const hasOutage = listed.some(({ kind }) => nodeRowOf(kind)?.breaks);
+  for (const found of causesIn(report)) {
+    const words = describeCause(found, true);
+    const known = causes.get(found.id);
+    if (known && (words.kind === 'node_cut_off' || words.facts.waiting)) {
+      causes.set(found.id, { ...known, ...words });
+    } else if (!known && !(hasOutage && found.row.breaks)) {
+      causes.set(found.id, { ...words, queues: 0, subscriptions: 0, affected: [] });
+    }
   }
-  const isAbsent = kind === 'node_down' || kind === 'node_stopped';
-  if (isAbsent && waiting) {
-    return asCause('node_down', { ...cause, facts: { ...facts, waiting } });
-  }
-  return cause;
-}
 
-function asCause(kind: string, cause: BrokerCause): BrokerCause {
-  const { severity, title, advise } = nodeRowOf(kind)!;
-  return { ...cause, kind, severity, title: title(cause.facts), advice: advise(cause.facts).text };
+  const {
+    failure = [],
+    warning = [],
+    fine = [],
+  } = Object.groupBy(causes.values(), ({ severity }) => severity);
+  return [...failure, ...warning, ...fine];
 }
 
 /**

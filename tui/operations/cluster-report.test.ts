@@ -46,16 +46,18 @@ function viewOf(
 
 const textsOf = (...views: Cluster[]) =>
   compareViews(views[0]!, views).findings!.map(({ text }) => text);
+const shortsOf = (...views: Cluster[]) =>
+  compareViews(views[0]!, views).findings!.map(({ short }) => short);
 const withoutN1 = { silent: ['n1'], leaders: ['n2', 'n3', 'n2'] };
 const alone = viewOf('n1', { silent: ['n2', 'n3'] });
 
-test('a healthy cluster and one with a dead node have no finding, and the first view is shown', () => {
+test('a healthy cluster has no finding, a dead node is one, and the first view is shown', () => {
   assert.equal(textsOf(...names.map((name) => viewOf(name))), []);
   const report = compareViews(viewOf('n3', withoutN1), [
     viewOf('n2', withoutN1),
     viewOf('n3', withoutN1),
   ]);
-  assert.equal([report.node, report.findings, report.nodes[0]!.cutOff], ['n3', [], undefined]);
+  assert.equal([report.node, report.findings!.map(({ cause }) => cause)], ['n3', ['node_down']]);
 });
 
 test('a node that is cut off is named, whichever node is asked first', () => {
@@ -64,8 +66,8 @@ test('a node that is cut off is named, whichever node is asked first', () => {
     const { node, nodes, findings } = compareViews(first, views);
     assert.is.not(node, 'n1');
     assert.equal(
-      findings!.map(({ text, short }) => [short, text]),
-      [['n1 cut off', 'n1 cannot reach n2 and n3; they serve all queues.']],
+      findings!.map(({ kind, short }) => [short, kind]),
+      [['n1 cut off', 'link']],
     );
     assert.equal(
       nodes.map(({ cutOff }) => cutOff),
@@ -74,16 +76,18 @@ test('a node that is cut off is named, whichever node is asked first', () => {
   }
 });
 
-test('the others are not said to serve all queues before they lead them all', () => {
-  assert.equal(textsOf(alone, viewOf('n2', { silent: ['n1'] })), ['n1 cannot reach n2 and n3.']);
+test('refused writes are named under their cause, until the other nodes lead all partitions', () => {
+  assert.match(textsOf(alone, viewOf('n2', { silent: ['n1'] }))[0]!, '1 partition is refusing');
+  assert.not.match(textsOf(alone, viewOf('n2', withoutN1))[0]!, 'refusing');
 });
 
 test('a view that nobody confirms is doubted, unless the silent nodes have announced their stop', () => {
-  assert.equal(textsOf(alone), [
-    'n1 cannot reach n2 and n3, nor can this client: they are down, or n1 is cut off.',
-  ]);
+  assert.match(textsOf(alone)[0]!, /^n2 does not answer\..* If it runs, n1 may be cut off\.$/);
   const reports = { n2: { stopped: true }, n3: { stopped: true } };
-  assert.equal(textsOf(viewOf('n1', { silent: ['n2', 'n3'], reports })), []);
+  assert.equal(shortsOf(viewOf('n1', { silent: ['n2', 'n3'], reports })), [
+    'n2 stopped',
+    'n3 stopped',
+  ]);
 });
 
 test('a node that answers is not called stopped, although a peer remembers its stop', () => {
@@ -99,22 +103,23 @@ test('one broken link is shown from the node that reaches both ends', () => {
   ];
   const report = compareViews(views[0]!, [...views, viewOf('n3', { leaders })]);
   assert.equal(
-    [report.node, report.findings!.map(({ text }) => text)],
-    ['n3', ['n1 cannot reach n2; n3 serves all queues.']],
+    [report.node, report.findings!.map(({ short }) => short)],
+    ['n3', ['n1/n2 broken link']],
   );
+  assert.equal(shortsOf({ ...views[0]!, bridged: ['n2'] }), ['n1/n2 broken link']);
 });
 
 test('a closed peer port is named by the reports of the other nodes', () => {
   const reports = { n2: { unreachable: ['n1'] }, n3: { unreachable: ['n1'] } };
-  assert.equal(textsOf(viewOf('n1', { reports })), ['n2 and n3 cannot reach n1.']);
+  assert.equal(shortsOf(viewOf('n1', { reports })), ['n1 broken link']);
 });
 
 test('partitions are named if some node cannot reach their leader, and no other node can lead them', () => {
   const reports = { n2: { unreachable: ['n1'] } };
-  assert.equal(textsOf(viewOf('n3', { reports, leaders: ['n3', 'n1', 'n1'], inSync: ['n1'] })), [
-    'n2 cannot reach n1.',
-    'n2 cannot serve partitions 1 and 2: the leader is n1, and no other node can take over.',
-  ]);
+  const textWith = (inSync: string[]) =>
+    textsOf(viewOf('n3', { reports, leaders: ['n3', 'n1', 'n1'], inSync }))[0]!;
+  assert.match(textWith(['n1']), 'cannot serve partitions 1 and 2');
+  assert.not.match(textWith(names), 'cannot serve');
 });
 
 test('a lost ZooKeeper server and a node without ZooKeeper are named', () => {
@@ -122,16 +127,12 @@ test('a lost ZooKeeper server and a node without ZooKeeper are named', () => {
     address: `zk${number}:2181`,
     up: number !== 2,
   }));
-  assert.equal(
-    textsOf(
-      { ...viewOf('n1'), coordinatorReachable: false },
-      { ...viewOf('n2'), coordinatorServers },
-    ),
-    [
-      'n1 cannot reach ZooKeeper.',
-      '1 of 3 ZooKeeper servers is down: zk2:2181. ZooKeeper stops if one more fails.',
-    ],
+  const [ofNode, ofServer] = textsOf(
+    { ...viewOf('n1'), coordinatorReachable: false },
+    { ...viewOf('n2'), coordinatorServers },
   );
+  assert.match(ofNode!, /^n1 cannot reach ZooKeeper\./);
+  assert.match(ofServer!, /^1 of 3 ZooKeeper servers is down.*zk2:2181.*stops if one more fails/);
 });
 
 test('the view of another cluster is ignored', () => {
@@ -152,7 +153,7 @@ test('a node that waits to join is neither stopped nor down, and its own reason 
     [nodes[0]!.stopped, nodes[0]!.waiting, nodes[2]!.waiting],
     [false, 'No cluster.', undefined],
   );
-  assert.equal(findings![0]!.text, 'n1 runs, but has not joined the cluster. No cluster.');
+  assert.match(findings![0]!.text, /^n1 runs, but has not joined the cluster\..* No cluster\.$/);
 });
 
 test('a node that keeps pausing is the only finding, during a pause and directly after it', () => {
@@ -176,7 +177,7 @@ test('a node that keeps pausing is the only finding, during a pause and directly
   assert.equal(
     report.findings!.map(({ text }) => text),
     [
-      'n1 keeps pausing. Its process stood still 4 times within 20s, for 8s in total. 3 partitions are missing a copy because of this.',
+      'n1 keeps pausing. Its process stood still 4 times within 20s, for 8s in total. 3 partitions are missing a copy because of this. Check its machine for swapping, a CPU limit or an overloaded host. If that takes time, stop n1: the other nodes are faster without it.',
     ],
   );
 });

@@ -1,13 +1,15 @@
 import { unsteadyNodes } from '../../proto/diagnosis/node-problems.ts';
 import type { CallOptions, Chasqui, Cluster } from '../client/client.ts';
-import { brokenLinks, type Finding, findingsOf, type ReportedNode } from './cluster-findings.ts';
-import { zoneFindings } from './zone-findings.ts';
+import { causesIn, type Finding, findingOf } from './cluster-findings.ts';
 
-export type { ReportedNode };
+export type ReportedNode = Cluster['nodes'][number] & {
+  /** The node's own words for why it has not joined the cluster, although it runs. */
+  readonly waiting?: string;
+};
 
 /**
- * The status of a cluster from the node that sees most of it, and what comparing it with the other
- * views shows.
+ * The status of a cluster from the node that sees most of it, with the nodes that answer only
+ * this client, and with the causes in it.
  */
 export interface ClusterReport extends Cluster {
   readonly nodes: ReportedNode[];
@@ -64,16 +66,17 @@ export function compareViews(
   const named = [first, ...later].filter(({ id, node }) => id === first.id && node !== undefined);
   const views = [...new Map(named.map((view) => [view.node, view])).values()];
   const [best = first] = views.toSorted(widestFirst);
-  const links = brokenLinks(views.length > 0 ? views : [first]);
   const unsteady = unsteadyNodes(best.nodes);
   const nodes = best.nodes.map((node) => {
     if (node.intermittent || unsteady.includes(node.name)) {
       return node;
     }
     const reports = views.flatMap((view) => view.nodes.filter(({ name }) => name === node.name));
-    if (links.running.has(node.name)) {
-      const isCutOff = !node.live || reports.some(({ cutOff }) => cutOff);
-      return isCutOff ? { ...node, stopped: false, cutOff: true } : node;
+    if (node.live || reports.some(({ live }) => live)) {
+      const isReached = node.live || best.bridged?.includes(node.name);
+      const isCutOff = !isReached || reports.some(({ cutOff }) => cutOff);
+      const ownView = views.find((view) => view.node === node.name && view !== best);
+      return isCutOff ? { ...node, stopped: false, cutOff: true } : withReach(node, ownView);
     }
     const reason = waiting.find(
       ({ url }) => url === node.address || url === node.advertised,
@@ -84,7 +87,18 @@ export function compareViews(
     return reports.some(({ stopped }) => stopped) ? { ...node, stopped: true } : node;
   });
   const shown = { ...best, nodes };
-  return { ...shown, findings: [...findingsOf(shown, views, links), ...zoneFindings(shown)] };
+  return { ...shown, findings: causesIn(shown).map(findingOf) };
+}
+
+/** Adds whom a node cannot reach in its own view. An older node does not tell its peers that. */
+function withReach(node: ReportedNode, view: Cluster | undefined): ReportedNode {
+  if (view === undefined) {
+    return node;
+  }
+  const unreachable = view.nodes
+    .filter(({ live, intermittent }) => !live && !intermittent)
+    .map(({ name }) => name);
+  return { unreachable, ...node, ...(!view.coordinatorReachable && { lacksCoordinator: true }) };
 }
 
 /** Orders views by how much of the cluster they see. */

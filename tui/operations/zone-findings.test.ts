@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../client/client.ts';
-import { zoneFindings } from './zone-findings.ts';
+import { causesIn, findingOf } from './cluster-findings.ts';
 
 /**
  * A cluster whose nodes have the zones in `letters`. Each of `placed` has the node numbers of one
@@ -50,7 +50,9 @@ function clusterOf(
 }
 
 const textOf = (cluster: Cluster) =>
-  zoneFindings(cluster)
+  causesIn(cluster)
+    .map(findingOf)
+    .filter(({ kind }) => kind === 'zones')
     .map(({ text }) => text)
     .join('\n');
 
@@ -90,7 +92,7 @@ test('a layout that cannot survive a zone is named with its cure, or with the th
   );
   assert.is(
     textOf(clusterOf('abc', ['1', '2', '2'], {}, 1)),
-    'Losing zone b would stop 2 partitions, and losing a would stop some too. Raise the copies: chasqui cluster settings --copies 3',
+    'Losing zone b would stop 2 partitions. Losing a would stop some too. Raise --copies to 3 in the cluster settings.',
   );
 });
 
@@ -111,7 +113,7 @@ test('the new copy of a move protects its partition only once it is in sync', ()
 test('nodes without a zone are named once another node has one', () => {
   assert.match(
     textOf(clusterOf('a--', ['123'])),
-    /^n2 and n3 have no zone, .* Start every node with --zone\.$/,
+    /^n2 and n3 have no zone\. .* Start every node with --zone\.$/,
   );
 });
 
@@ -125,7 +127,7 @@ test('a zone whose machines run most ZooKeeper servers is named, unless their zo
   };
   assert.is(
     withServers('10.0.0.1:2181', '10.0.0.2:2181', '10.0.0.3:2181'),
-    'Losing zone a would stop ZooKeeper: 2 of its 3 servers are there. Spread them over three zones.',
+    'Losing zone a would stop ZooKeeper. The zone has 2 of its 3 servers. Spread the servers over three zones.',
   );
   assert.is(withServers('10.0.0.1:2181', '10.0.0.3:2181', '10.0.0.4:2181'), '');
   assert.is(withServers('zk1:2181', 'zk2:2181', 'zk3:2181'), '');

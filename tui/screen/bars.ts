@@ -12,7 +12,6 @@ import { inAndOut, rateLine } from './terminal/charts.ts';
 import { keyLabel } from './terminal/input.ts';
 import { clickable, fitLine, type Line, lineWidth, span, spread } from './terminal/line.ts';
 import { truncateName, truncateText, wrapWords } from './terminal/text-width.ts';
-import { clusterProblems } from './views/cluster/problems.ts';
 
 /**
  * The user, the context, its health and the rates. When space is short, the address goes first,
@@ -65,12 +64,11 @@ function whoAndWhere({ connection }: Screen): string {
 function healthLine(connection: BrokerConnection): Line {
   const { value, error } = connection.totals();
   const cluster = connection.cluster();
-  const all =
-    cluster.value === undefined || cluster.error !== undefined
-      ? []
-      : clusterProblems(cluster.value);
-  const problems = all.filter(({ isSevere }) => isSevere).map(({ short }) => short);
-  const trouble = span(problems.length === 0 ? '' : `  ✖ ${problems.join(', ')}`, 'danger');
+  const findings = (cluster.error === undefined && cluster.value?.findings) || [];
+  const problems = [...new Set(findings.map(({ short }) => short))].join(', ');
+  const trouble = findings.some(({ isSevere }) => isSevere)
+    ? span(`  ✖ ${problems}`, 'danger')
+    : span(problems && `  ! ${problems}`, 'warn');
   if (error === undefined) {
     return [
       value === undefined ? span('  ○ connecting …', 'warn') : span('  ● live', 'ok'),

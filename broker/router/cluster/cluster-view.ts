@@ -1,4 +1,5 @@
 import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
+import type { Expiry } from '../../../proto/diagnosis/expiries.ts';
 import type { NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -66,10 +67,16 @@ export interface ClusterView {
     readonly freeBytes: number | undefined;
     /** The node's memory budgets that refuse calls, if there are any. */
     readonly usedUpBudgets?: readonly string[];
+    readonly overloaded?: boolean;
+    readonly lacksCoordinator?: boolean;
+    /** The node's certificates that end soon, and such tokens as the caller may see. */
+    readonly expiries?: readonly Expiry[];
     readonly problems?: readonly NodeProblem[];
     /** The node is not live, but repeated pauses or a link that comes and goes explain that. */
     readonly intermittent?: boolean;
   }[];
+  /** The nodes that this node cannot reach, although its peers can. */
+  readonly bridged?: readonly string[];
   readonly partitions: readonly PartitionView[];
   /** The store of the node that answered. */
   readonly storage: StorageStats & {
@@ -103,13 +110,14 @@ type Placement = Omit<PartitionView, 'refusesSends'> & Pick<LedPartition, 'lacks
 
 /**
  * Builds the cluster's status from the nodes' own reports. A leaderless partition shows its last
- * known replicas.
+ * known replicas. A caller who is no admin sees only the tokens of `tokenOwner`.
  */
 export function clusterView(
   described: ClusterDescription,
   partitionCount: number,
   now: number,
   isAdmin = false,
+  tokenOwner?: string,
 ): Topology {
   const led = new Map<number, Placement>();
   for (const { name, description } of described.nodes) {
@@ -128,7 +136,9 @@ export function clusterView(
     (_, partition) => led.get(partition) ?? leaderless(described, partition),
   );
   const { coordinator, isReachable, controller, copies, featureLevel } = described;
-  const nodes = nodesOf(described, partitions);
+  const maySee = ({ kind, user }: Expiry) =>
+    isAdmin || kind === 'certificate' || (user !== undefined && user === tokenOwner);
+  const nodes = nodesOf(described, partitions, maySee);
   const servers = described.coordinatorServers?.map(({ address, isUp }) => ({
     address: isAdmin ? address : undefined,
     up: isUp,
@@ -217,6 +227,7 @@ function withRefusal(
 function nodesOf(
   described: ClusterDescription,
   partitions: readonly Placement[],
+  maySee: (expiry: Expiry) => boolean,
 ): ClusterView['nodes'] {
   const registered = new Set(described.nodes.map(({ name }) => name));
   const named = partitions.flatMap(({ replicas }) => replicas);
@@ -240,6 +251,7 @@ function nodesOf(
     const { address = '', advertised } =
       description ?? described.peerNotes.addresses.get(name) ?? {};
     const { version = '', startedAt, freeBytes, movedReplicas } = description ?? {};
+    const expiries = description?.expiries?.filter(maySee);
     return {
       name,
       address,
@@ -258,6 +270,9 @@ function nodesOf(
       ...(movedReplicas !== undefined && { movedReplicas }),
       freeBytes,
       ...(description?.usedUpBudgets?.length && { usedUpBudgets: description.usedUpBudgets }),
+      ...(description?.isOverloaded && { overloaded: true }),
+      ...(description?.lacksCoordinator && { lacksCoordinator: true }),
+      ...(expiries?.length && { expiries }),
     };
   });
 }

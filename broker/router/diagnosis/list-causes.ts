@@ -1,4 +1,5 @@
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { blamedFor } from '../../../proto/diagnosis/node-causes.ts';
 import { messagesOf, type Reason, rowOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
 import type {
@@ -27,7 +28,7 @@ import { explainFailures, mayCompare } from './explain-failures.ts';
 import { isReasonOf } from './explain-group.ts';
 import { type Effect, errorsOfGroup } from './group-errors.ts';
 import { keptOf } from './list-incidents.ts';
-import { blamedFor, type NodeCause, nodeCauses } from './node-causes.ts';
+import { type NodeCause, nodeCauses } from './node-causes.ts';
 import { subjectOfError, subjectOfQuota, subjectOfReason } from './subjects.ts';
 
 /**

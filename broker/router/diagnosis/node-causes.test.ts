@@ -1,7 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { blamedFor } from '../../../proto/diagnosis/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { blamedFor, nodeCauses } from './node-causes.ts';
+import { nodeCauses } from './node-causes.ts';
 
 type NodeChanges = Record<string, Partial<ClusterView['nodes'][number]>>;
 
@@ -95,19 +96,39 @@ test('several broken links of one node are one cause, which names that node', ()
   assert.equal(titlesOf(causesOf(cut)), ['The links from n3 to n1 and n2 are broken']);
 });
 
-test('each missing copy is counted under the cause that keeps it out, and a restart has no cause', () => {
+test('each missing copy is counted under the cause that keeps it out, and the others are a cause of their own', () => {
   const partitions = [partitionOf('n1', 'n2'), partitionOf('n2', 'n1'), partitionOf('n1', 'n3')];
   const missingOf = (changes: NodeChanges) =>
     causesOf(changes, true, partitions).map(
-      ({ subject }) => /^\d+(?= part)/.exec(subject.details?.at(-1) ?? '')?.[0],
+      ({ subject }) => /^\d+(?= part)/.exec(subject.details?.at(-1) ?? '')?.[0] ?? subject.kind,
     );
   assert.equal(missingOf({ n3: { problems: [{ kind: 'store_hung' }, { kind: 'clock_wrong' }] } }), [
     '2',
-    undefined,
+    'clock_wrong',
+    'copies_missing',
   ]);
   assert.equal(missingOf({ n3: { live: false } }), ['3']);
-  assert.equal(missingOf({ n1: { unreachable: ['n3'] } }), ['1']);
-  assert.equal(missingOf({}), []);
+  assert.equal(missingOf({ n1: { unreachable: ['n3'] } }), ['1', 'copies_missing']);
+  assert.equal(missingOf({}), ['copies_missing']);
+});
+
+test('refused sends are a cause only if no node with a replica explains them', () => {
+  const stopped = { live: false, stopped: true };
+  for (const partition of [{ ...partitionOf(...three), leader: '' }, partitionOf('n1')]) {
+    const apart = causesOf({ n4: stopped }, true, [partition]);
+    assert.equal(titlesOf(apart), ['Sends are refused', 'n4 is stopped']);
+    assert.equal(titlesOf(blamedFor(apart, three, false)), ['Sends are refused']);
+
+    const explained = causesOf({ n3: stopped }, true, [partition]);
+    assert.equal(titlesOf(explained), ['n3 is stopped']);
+    assert.is(explained[0]!.subject.severity, 'failure');
+  }
+});
+
+test('a node without ZooKeeper is named by its peers, unless it is cut off', () => {
+  const lost = { lacksCoordinator: true };
+  assert.equal(titlesOf(causesOf({ n2: lost, n3: lost })), ['n2 and n3 cannot reach ZooKeeper']);
+  assert.equal(titlesOf(causesOf({ n3: { ...lost, cutOff: true } })), ['n3 is cut off']);
 });
 
 /** A partition that moves from n3 to n4, while its old replicas are in sync. */
@@ -159,7 +180,7 @@ test('a move is listed under the cause that holds it up, and its new replica is 
   assert.equal(wordsOf({ n4: { unreachable: ['n1'] } }, true, moves), [
     ['The link between n1 and n4 is broken', heldUp],
   ]);
-  assert.equal(wordsOf({ n4: {} }, false, moves), [['n1 cannot reach ZooKeeper']]);
+  assert.equal(titlesOf(causesOf({ n4: {} }, false, moves)), ['n1 cannot reach ZooKeeper']);
 });
 
 test('an old replica that fails during a move is missing, but does not hold the move up', () => {

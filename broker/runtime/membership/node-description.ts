@@ -1,4 +1,5 @@
 import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
+import type { Expiry } from '../../../proto/diagnosis/expiries.ts';
 import type { AbsentNodes, Coordinator } from '../../cluster/coordinator.ts';
 import type { NodeReport } from '../../core/controller/controller-view.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
@@ -71,6 +72,10 @@ export interface NodeDescription extends NodeAbout {
   readonly unreachable?: readonly string[];
   /** The memory budgets that refuse calls. Releases before 0.4.0 leave it out. */
   readonly usedUpBudgets?: readonly string[];
+  /** Further signs of trouble. Releases before 0.7.0 leave these three out. */
+  readonly isOverloaded?: boolean;
+  readonly lacksCoordinator?: boolean;
+  readonly expiries?: readonly Expiry[];
   /**
    * The node's recent operator events, such as a lost peer, if the caller asked for them. Older
    * releases send none.

@@ -1,3 +1,5 @@
+import type { Expiry } from '../../../proto/diagnosis/expiries.ts';
+import { instantOf } from '../../../proto/diagnosis/words.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { Clock } from './clock.ts';
 
@@ -30,8 +32,10 @@ const warningDays = [0, 1, 7, 30];
 const checkMs = 60_000;
 /** The most events of one check. Further ones follow with the next checks. */
 const eventsAtOnce = 10;
+/** The most tokens that a node reports as causes. */
+const nearTokensMax = 20;
 
-/** Reports certificates and tokens that end soon, as events and for metrics. */
+/** Reports certificates and tokens that end soon, as events, metrics and causes. */
 export class ExpiryWatch {
   certificates: () => readonly ExpiringCertificate[] = () => [];
   tokens: () => readonly ExpiringToken[] = () => [];
@@ -40,11 +44,34 @@ export class ExpiryWatch {
   readonly #events: Pick<EventLog, 'note'>;
   /** The warnings that were given and still apply. */
   #reported = new Set<string>();
+  /** The tokens that ended soon at the last check. Listing them reads every definition. */
+  #nearTokens: readonly ExpiringToken[] = [];
 
   constructor(clock: Pick<Clock, 'now' | 'every'>, events: Pick<EventLog, 'note'>) {
     this.#clock = clock;
     this.#events = events;
     this.close = clock.every(checkMs, () => this.check());
+  }
+
+  /** The certificates and tokens that end soon, or have ended. */
+  get near(): Expiry[] {
+    const certificates = this.#nearOf(this.certificates()).map(({ use, endsAt }) => ({
+      kind: 'certificate',
+      usedBy: `--${use}`,
+      validTo: instantOf(endsAt),
+    }));
+    const tokens = this.#nearTokens.map(({ named, dependent, endsAt }) => ({
+      kind: 'token',
+      usedBy: dependent,
+      ...(named && { ...named, validTo: instantOf(endsAt) }),
+    }));
+    return [...certificates, ...tokens];
+  }
+
+  /** Selects the credentials that end soon, the earliest first. */
+  #nearOf<Credential extends Expiring>(credentials: readonly Credential[]): Credential[] {
+    const near = credentials.filter((one) => this.#daysLeft(one) !== undefined);
+    return near.sort((a, b) => a.endsAt - b.endsAt);
   }
 
   /** The earliest end for each use, in seconds since 1970. */
@@ -61,9 +88,8 @@ export class ExpiryWatch {
    */
   get expiringTokens(): object {
     const byUse = Map.groupBy(this.tokens(), ({ use }) => use);
-    const isNear = (token: ExpiringToken) => this.#daysLeft(token) !== undefined;
     const countOf = (tokens: ExpiringToken[]) =>
-      new Set(tokens.filter(isNear).map(({ id }) => id)).size;
+      new Set(this.#nearOf(tokens).map(({ id }) => id)).size;
     return Object.fromEntries(Array.from(byUse, ([use, tokens]) => [use, countOf(tokens)]));
   }
 
@@ -111,7 +137,11 @@ export class ExpiryWatch {
         this.#events.note('certificate_expires', { subject, file, validTo }),
       );
     }
-    for (const token of this.tokens()) {
+
+    const byId = Map.groupBy(this.#nearOf(this.tokens()), ({ id }) => id);
+    const tokens = Array.from(byId.values(), ([first]) => first!);
+    this.#nearTokens = tokens.slice(0, nearTokensMax);
+    for (const token of tokens) {
       const { id, named, dependent } = token;
       if (named === undefined) {
         continue;

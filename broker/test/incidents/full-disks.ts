@@ -11,6 +11,8 @@ import { type Scene, withScene } from './scene.ts';
 
 const mebibyte = 1024 * 1024;
 const diskBytes = 200 * mebibyte;
+/** The size of a disk that is not low on space. */
+const roomyDisk = `${2_000 * mebibyte}`;
 
 type DiskIncident = Incident<[node: NodeProcess]>;
 
@@ -21,7 +23,7 @@ function fillDisk(disk: string, leftBytes: number): void {
 }
 
 const untilRoom = () =>
-  waitUntil('the disk has room', async () => !(await type('why')).text.includes('disk'));
+  waitUntil('the disk has room', async () => !(await type('why')).text.includes('is full'));
 
 const fullDisk: DiskIncident = {
   name: 'a full disk',
@@ -33,7 +35,7 @@ const fullDisk: DiskIncident = {
       async repair(why) {
         (await why.follow('cluster status')).says(/full/i);
         why.says(/Enlarge the disk/);
-        resizeDisk(data, `${2 * diskBytes}`);
+        resizeDisk(data, roomyDisk);
         await untilRoom();
       },
     };
@@ -67,6 +69,8 @@ const fullAfterRestart: DiskIncident = {
         await untilRoom();
         await client.topic('camera').publish('door', picture);
         await client.subscription('archive').remove();
+        (await type('why')).says(/low on disk space.*Enlarge the disk/s);
+        resizeDisk(node.data, roomyDisk);
       },
     };
   },

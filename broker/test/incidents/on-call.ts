@@ -7,7 +7,7 @@ const terminal = { stdin: true, stdout: true, stderr: true, columns: 200 };
 
 /** The commands that change nothing. */
 export const onlyLooks =
-  /^chasqui ((queue|sub) (info|browse|consumers|why)|message status|user info|cluster (status|events))\b/;
+  /^chasqui ((queue|sub) (info|browse|consumers|why)|message status|user info|token ls|cluster (status|events))\b/;
 
 /** Runs a printed command in a shell, and returns the arguments that `chasqui` gets there. */
 export const wordsOf = (command: string, shell = 'sh'): string[] =>

@@ -104,8 +104,7 @@ async function expectNamed(
   why.says(details);
   why.says(advice);
   assert.equal(why.bareCommands, ['chasqui cluster status']);
-  // After a cut, the status also names the partitions that some node cannot reach.
-  assert.is(status.text.match(/^problem +(?! |.* cannot serve )/gm)?.length, 1, status.text);
+  assert.is(status.text.match(/^problem /gm)?.length, 1, status.text);
   assert.not.match(status.text, /cut off|down: /);
   if (line !== undefined) {
     status.says(new RegExp(`^problem +${title}\\. `, 'm'));

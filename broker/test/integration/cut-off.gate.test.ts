@@ -17,7 +17,7 @@ test.after(closeCluster);
 
 test('a cut-off node ends its connections and waiting calls, and the status blames that node', async () => {
   const target = await chooseTarget();
-  const { cluster, resources, node, peers } = target;
+  const { cluster, resources, node } = target;
   const { token } = resources;
   const login = {
     username: 'storm',
@@ -45,10 +45,7 @@ test('a cut-off node ends its connections and waiting calls, and the status blam
       return body.code === 'shutting_down';
     });
     await closed;
-    await expectStatus(
-      node,
-      `${node.name} cannot reach ${peers.toSorted().join(' and ')}; they serve all queues`,
-    );
+    await expectStatus(node, `${node.name} is cut off.`);
   } finally {
     device.end(true);
     await mend();

@@ -48,7 +48,8 @@ test('the status names one broken link, and a lost ZooKeeper server', async () =
   const target = await chooseTarget();
   const mend = cuts['one link, leaving a bridge'](target);
   try {
-    await expectStatus(target.node, `; ${target.peers[1]} serves all queues`);
+    const ends = [target.node.name, target.peers[0]].sort().join(' and ');
+    await expectStatus(target.node, `The link between ${ends} is broken.`);
   } finally {
     await mend();
   }

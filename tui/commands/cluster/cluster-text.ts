@@ -1,6 +1,8 @@
 import { countOpenMoves, plannedReplicas } from '../../../proto/catch-up.ts';
+import { nodesByZone } from '../../../proto/diagnosis/zone-risks.ts';
 import { listText } from '../../../proto/text/list-words.ts';
 import type { Cluster } from '../../client/client.ts';
+import { sicknessOf } from '../../operations/cluster-findings.ts';
 import type { ClusterReport, ReportedNode } from '../../operations/cluster-report.ts';
 import {
   keptReplicasText,
@@ -10,8 +12,6 @@ import {
   progressText,
   routeText,
 } from '../../operations/move-progress.ts';
-import { sicknessOf } from '../../operations/sick-nodes.ts';
-import { nodesByZone } from '../../operations/zone-findings.ts';
 import { bytesText, countText } from '../../text/numbers.ts';
 import { details } from '../print/view.ts';
 import { drainText } from './drain-progress.ts';

@@ -1,6 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { isStalled } from '../../../proto/catch-up.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
+import { sicknessOf } from '../../operations/cluster-findings.ts';
 import {
   type ClusterReport,
   clusterReport,
@@ -13,7 +14,6 @@ import {
   remainingText,
   routeText,
 } from '../../operations/move-progress.ts';
-import { sicknessOf } from '../../operations/sick-nodes.ts';
 import { counted } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { hasCopiesToMove, isLive, leftText, nodesAwaitedByDrain } from './drain-progress.ts';

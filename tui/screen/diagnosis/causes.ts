@@ -2,16 +2,13 @@
 // other data shows.
 
 import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
-import { sicknessRowOf } from '../../../proto/diagnosis/sick-nodes.ts';
-import { stalledReplicaRow } from '../../../proto/diagnosis/stalled-replicas.ts';
 import { rankOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { BrokerCause } from '../../client/client.ts';
-import { brokerCauses } from '../../operations/broker-causes.ts';
+import { brokerCauses, withCausesOf } from '../../operations/broker-causes.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { counted } from '../../text/numbers.ts';
 import type { PollCall, PollOptions, Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
-import { clusterProblems } from '../views/cluster/problems.ts';
 import { nounOf } from '../views/queues/queues.ts';
 import { fetchWindow, words } from '../views/resource-page.ts';
 import { troublesIn } from './verdict.ts';
@@ -34,10 +31,7 @@ const groupsPerSecond = 2_000;
 
 /** Whether a cause lies in a node, a link, a disk or the coordinator. */
 export const isOfCluster = ({ kind }: BrokerCause): boolean =>
-  kind.startsWith('node_') ||
-  kind === stalledReplicaRow.cause ||
-  nodeRowOf(kind)?.breaks !== undefined ||
-  sicknessRowOf(kind) !== undefined;
+  nodeRowOf(kind) !== undefined && kind !== 'token_expires';
 
 export const hasOneGroup = (cause: BrokerCause): boolean =>
   cause.queues + cause.subscriptions === 1;
@@ -62,8 +56,10 @@ export function readCauses(screen: Screen): Reading<Causes> {
   if (value === undefined && error === undefined) {
     return reading;
   }
-  const listed = value?.causes ?? [];
-  const isExplained = error === undefined && listed.some(isOfCluster);
+
+  // The status of the cluster may still come while the node cannot list its causes.
+  const cluster = screen.connection.cluster().value;
+  const listed = value?.causes.filter(({ kind }) => error === undefined || !nodeRowOf(kind)) ?? [];
   const dropped = droppedPublishes.map(({ user, sentence }, index) =>
     ownCause({
       id: `dropped ${user} ${index}`,
@@ -73,8 +69,7 @@ export function readCauses(screen: Screen): Reading<Causes> {
       facts: { user },
     }),
   );
-  const causes = [...(isExplained ? [] : causesOfCluster(screen)), ...listed, ...dropped];
-  causes.sort((a, b) => Number(b.severity === 'failure') - Number(a.severity === 'failure'));
+  const causes = [...(cluster === undefined ? listed : withCausesOf(cluster, listed)), ...dropped];
   return { ...reading, value: { unlisted: 0, ...value, causes } };
 }
 
@@ -161,22 +156,6 @@ async function fetchFindings(screen: Screen, call: PollCall): Promise<Causes> {
     ({ items, total }) => total > items.length && troublesIn(items.at(-1)!.why).length > 0,
   );
   return { causes, unlisted: isCut ? undefined : 0 };
-}
-
-/** The problems in the cluster's status, such as a missing copy or little disk space. */
-function causesOfCluster(screen: Screen): BrokerCause[] {
-  const cluster = screen.connection.cluster().value;
-  return (cluster === undefined ? [] : clusterProblems(cluster)).map(
-    ({ about, short, text, isSevere, select }) =>
-      ownCause({
-        id: `${about} ${short}`,
-        kind: 'node_status',
-        severity: isSevere ? 'failure' : 'warning',
-        title: short,
-        advice: text,
-        facts: { node: select },
-      }),
-  );
 }
 
 function ownCause(

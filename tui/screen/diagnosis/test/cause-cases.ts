@@ -174,6 +174,36 @@ interface NodeCase {
 
 const series = { outages: 4, lostMs: 8_000, withinMs: 20_000 };
 
+const validTo = '2030-01-08T12:00:00.000Z';
+
+/** A healthy partition on n2 and n3. */
+export const calmPartition = {
+  partition: 0,
+  leader: 'n2',
+  replicas: ['n2', 'n3'],
+  inSync: ['n2', 'n3'],
+  minInSync: 1,
+  lag: [0, 0],
+  leaderEpoch: 1,
+  highWatermark: 5,
+  logEnd: 5,
+  refusesSends: false,
+};
+
+/** Three healthy nodes in these zones. */
+const nodesIn = (zones: string) =>
+  [...zones].map((zone, index) => ({
+    name: `n${index + 1}`,
+    address: '',
+    version: '1',
+    zone,
+    live: true,
+    draining: false,
+    unreachable: [],
+    leads: 0,
+    replicas: 0,
+  }));
+
 export const nodeCases: Readonly<Record<string, NodeCase>> = {
   node_down: { n3: { live: false }, says: 'n3 does not answer' },
   node_cut_off: { n3: { cutOff: true }, says: 'n3 is cut off' },
@@ -209,22 +239,48 @@ export const nodeCases: Readonly<Record<string, NodeCase>> = {
     n3: { usedUpBudgets: ['uploads'] },
     says: `A user's share of the memory budget "uploads" of n3 is used up`,
   },
+  sends_refused: {
+    cluster: { partitions: [{ ...calmPartition, leader: '' }] },
+    says: 'Sends are refused',
+  },
+  copies_missing: {
+    cluster: { partitions: [{ ...calmPartition, inSync: ['n2'] }] },
+    says: 'Copies are missing',
+  },
+  node_overloaded: { n3: { overloaded: true }, says: 'n3 is overloaded, and refuses some sends' },
+  disk_low: { n3: { freeBytes: 2e8 }, says: 'n3 is low on disk space' },
+  certificate_expires: {
+    n3: { expiries: [{ kind: 'certificate', usedBy: '--tls-cert', validTo }] },
+    says: 'A certificate in --tls-cert of n3 is valid only until 2030-01-08',
+  },
+  token_expires: {
+    n3: { expiries: [{ kind: 'token', usedBy: 'a client', name: 'shop', user: 'ana', validTo }] },
+    says: 'The token shop of ana is valid only until 2030-01-08',
+  },
+  zone_risk: {
+    cluster: { nodes: nodesIn('baa'), partitions: [calmPartition] },
+    says: 'Losing zone a would stop the catalog',
+  },
+  zone_missing: { n3: { zone: 'a' }, says: 'node1 and n2 have no zone' },
+  coordinator_zone_risk: {
+    cluster: {
+      nodes: nodesIn('abc').map((node) => ({
+        ...node,
+        address: node.zone === 'a' ? 'http://127.0.0.1:0' : '',
+      })),
+      partitions: [calmPartition],
+      coordinatorServers: [{ address: '127.0.0.1:0', up: true }, { up: true }],
+    },
+    says: 'Losing zone a would stop ZooKeeper',
+  },
   replica_stalled: {
     cluster: {
       partitions: [
         {
-          partition: 0,
-          leader: 'n2',
-          replicas: ['n2', 'n3'],
+          ...calmPartition,
           inSync: ['n2'],
-          minInSync: 1,
           target: ['n3'],
           catchUps: [{ node: 'n3', remainingBytes: 5_000, stalledMs: 90_000 }],
-          lag: [0, 5],
-          leaderEpoch: 1,
-          highWatermark: 5,
-          logEnd: 5,
-          refusesSends: false,
         },
       ],
     },

@@ -1,9 +1,9 @@
 // Describes nodes and partitions in words.
 
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { sicknessOf } from '../../../operations/cluster-findings.ts';
 import { moveOf, progressText, routeText } from '../../../operations/move-progress.ts';
 import { type CopyState, copyState } from '../../../operations/placement.ts';
-import { sicknessOf } from '../../../operations/sick-nodes.ts';
 import { bytesText, counted, shortDurationText, thousandsText } from '../../../text/numbers.ts';
 import type { Facts } from '../../terminal/facts.ts';
 import { type ClusterNode, isLive, isStandalone, type Partition, troubleOf } from './health.ts';

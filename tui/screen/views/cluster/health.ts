@@ -1,6 +1,5 @@
-import { plannedReplicas } from '../../../../proto/catch-up.ts';
+import { lackOf } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { limits } from '../../../../proto/limits.ts';
 import type { ReportedNode } from '../../../operations/cluster-report.ts';
 import { copyState } from '../../../operations/placement.ts';
 
@@ -11,18 +10,6 @@ export const isStandalone = ({ coordinator }: Cluster): boolean => coordinator =
 
 export const isLive = ({ nodes }: Cluster, name: string): boolean =>
   nodes.some((node) => node.name === name && (node.live || node.intermittent));
-
-/** The free space of a node's store. An unknown amount is infinite. */
-export function diskOf(
-  cluster: Cluster,
-  node: ClusterNode,
-): { readonly freeBytes: number; readonly full: boolean } {
-  const { freeBytes = Infinity } = isStandalone(cluster) ? cluster.storage : node;
-  return {
-    freeBytes,
-    full: isStandalone(cluster) ? cluster.storage.full : freeBytes < limits.freeBytesReserve,
-  };
-}
 
 /** The problems that a partition can have, worst first. With the first two it refuses messages. */
 export const troubles = [
@@ -42,18 +29,8 @@ export const completeCopies = (cluster: Cluster, { replicas }: Partition): numbe
 
 /** A partition's worst problem. */
 export function troubleOf(cluster: Cluster, partition: Partition): Trouble | undefined {
-  const { leader, minInSync, target } = partition;
-  const healthy = completeCopies(cluster, partition);
-  if (leader === '') {
-    return 'without a leader';
-  }
-  if (healthy < minInSync || partition.tooFewCopies) {
-    return 'with too few copies';
-  }
-  if (healthy < plannedReplicas(partition, cluster.copies)) {
-    return 'missing a copy';
-  }
-  return target === undefined ? undefined : 'moving';
+  const lack = lackOf(partition, completeCopies(cluster, partition), cluster.copies);
+  return lack ?? (partition.target && 'moving');
 }
 
 /** Groups the partitions by their worst problem, worst first. Healthy partitions are left out. */

@@ -1,3 +1,4 @@
+import { refusesWrites } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { ClusterReport } from '../../../operations/cluster-report.ts';
 import { copyState } from '../../../operations/placement.ts';
@@ -23,7 +24,7 @@ import { nodeState, uptime } from './cluster-facts.ts';
 import { type ClusterNode, isStandalone, type Partition, troubleOf } from './health.ts';
 import { moveLines } from './move-lines.ts';
 import type { PartitionPane } from './partition-pane.ts';
-import { type Safety, safetyOf } from './safety.ts';
+import { causesOfSafety, type Safety, safetyOf } from './safety.ts';
 
 /**
  * The signs of the cells, in the order of the legend. They also differ without colours, and in
@@ -172,8 +173,7 @@ export class NodeMap extends List<ClusterNode> {
 
   #sign(cluster: Cluster, partition: Partition, node: ClusterNode): Span {
     const state = copyState(partition, node);
-    const trouble = troubleOf(cluster, partition);
-    const refuses = trouble === 'without a leader' || trouble === 'with too few copies';
+    const refuses = refusesWrites(troubleOf(cluster, partition));
     if (refuses && (state === 'leader' || state === 'in sync')) {
       return signs['refuses messages'];
     }
@@ -278,12 +278,19 @@ export class NodeMap extends List<ClusterNode> {
   }
 }
 
-/** The sentences about broken links, zones and ZooKeeper's servers. Home lists all of them. */
+/** The causes that the sentence on safety leaves out. Home has their details. */
 function findingLines(cluster: ClusterReport | undefined, width: number): Line[] {
-  const lines = cluster?.findings?.flatMap(({ text, isSevere }) =>
-    isSevere ? paragraph(`✖ ${text}`, width, 'danger') : paragraph(`! ${text}`, width, 'warn'),
+  const { findings = [] } = cluster ?? {};
+  const shown = findings.filter(
+    ({ cause, kind }) => kind === 'waiting' || !causesOfSafety.includes(cause),
   );
-  return lines?.slice(0, 2 * textRows) ?? [];
+  const lines = shown.flatMap(({ kind, text, isSevere }) => {
+    const said = kind === 'waiting' ? text : text.replace(/\. .*/s, '.');
+    return isSevere
+      ? paragraph(`✖ ${said}`, width, 'danger')
+      : paragraph(`! ${said}`, width, 'warn');
+  });
+  return lines.slice(0, 2 * textRows);
 }
 
 function legendLines(drawn: ReadonlySet<Span>, width: number): Line[] {

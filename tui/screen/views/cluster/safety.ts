@@ -1,105 +1,52 @@
+import { chosenRisk, refusesWrites } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { listText } from '../../../../proto/text/list-words.ts';
+import { causesIn } from '../../../operations/cluster-findings.ts';
 import { counted } from '../../../text/numbers.ts';
-import {
-  completeCopies,
-  diskOf,
-  isStandalone,
-  type Partition,
-  partitionsByTrouble,
-  type Trouble,
-} from './health.ts';
+import { completeCopies, partitionsByTrouble } from './health.ts';
 
 /** One sentence that says whether the data is safe, and its colour. */
 export interface Safety {
   readonly text: string;
-  readonly token: 'ok' | 'warn' | 'danger';
+  readonly token: 'ok' | 'muted' | 'warn' | 'danger';
 }
 
-const danger = (text: string): Safety => ({ text: `✖ ${text}.`, token: 'danger' });
-const warning = (text: string): Safety => ({ text: `! ${text}.`, token: 'warn' });
-const good = (text: string): Safety => ({ text: `✔ ${text}.`, token: 'ok' });
+const absences = ['node_down', 'node_stopped'];
 
-const partitionsHave = ({ length }: readonly Partition[]): string =>
-  `${counted(length, 'partition')} ${length === 1 ? 'has' : 'have'}`;
+/** The causes that the sentence names, so that they need no line of their own. */
+export const causesOfSafety = [...absences, 'sends_refused', 'copies_missing'];
 
-const partitionsWith = (cluster: Cluster, trouble: Trouble): Partition[] =>
-  new Map(partitionsByTrouble(cluster)).get(trouble) ?? [];
-
-/**
- * Judges the data by its worst partition. It is safe if it would survive the loss of any one
- * running node.
- */
+/** Says how many copies the data has, and adds the causes that take copies away. */
 export function safetyOf(cluster: Cluster): Safety {
-  const copiesOf = (partition: Partition) => completeCopies(cluster, partition);
-  const unreachable = cluster.partitions.filter((partition) => copiesOf(partition) === 0);
-  const leaderless = partitionsWith(cluster, 'without a leader');
-  const single = cluster.partitions.filter((partition) => copiesOf(partition) === 1);
-  const refusal = refusalOf(cluster);
-  if (unreachable.length > 0) {
-    return danger(
-      `Data is out of reach: ${partitionsHave(unreachable)} no complete copy on a running node`,
-    );
+  const [worstLack] = partitionsByTrouble(cluster)[0] ?? [];
+  const copies = cluster.partitions.map((partition) => completeCopies(cluster, partition));
+  const fewest = Math.min(...copies);
+  const chosen = fewest > 0 ? chosenRisk(cluster) : undefined;
+  const state = chosen ?? copiesText(copies, fewest);
+  const withClause = (clause: string) =>
+    `${state}, ${chosen || fewest < 2 ? 'and' : 'but'} ${clause}.`;
+
+  if (cluster.refusingSends || refusesWrites(worstLack)) {
+    return { text: `✖ ${withClause('sends are refused')}`, token: 'danger' };
   }
-  if (leaderless.length > 0) {
-    return danger(`Data is out of reach for now: ${partitionsHave(leaderless)} no leader`);
+
+  const absent = causesIn(cluster)
+    .filter(({ row, facts }) => absences.includes(row.cause) && !facts.waiting)
+    .map(({ row, facts }) => `${facts.node} is ${row.state}`);
+  if (absent.length > 0 || worstLack === 'missing a copy') {
+    return { text: `! ${withClause(listText(absent) || 'copies are missing')}`, token: 'warn' };
   }
-  if (cluster.storage.kind === 'memory') {
-    return danger('Your data is at risk: it is only in memory');
-  }
-  if (cluster.storage.durability.weak !== undefined) {
-    return danger(
-      "Your data is at risk: with the database's settings, a power cut can lose confirmed messages",
-    );
-  }
-  if (isStandalone(cluster)) {
-    const oneCopy = 'Your data has one copy: it survives a crash, but not the loss of the disk';
-    return refusal === undefined
-      ? warning(oneCopy)
-      : danger(`Your data has one copy, and ${refusal}`);
-  }
-  if (single.length > 0) {
-    const risk = `Your data is at risk: ${partitionsHave(single)} only one complete copy on a running node`;
-    return refusal === undefined ? warning(risk) : danger(`${risk}, and sends are refused`);
-  }
-  const counts = new Set(cluster.partitions.map(copiesOf));
-  const safe = `Your data is safe: every message is on ${counts.size > 1 ? 'at least ' : ''}${Math.min(...counts)} nodes`;
-  if (refusal !== undefined) {
-    return danger(`${safe}, but ${refusal}`);
-  }
-  const weakness = weaknessOf(cluster);
-  return weakness === undefined ? good(safe) : warning(`${safe}, but ${weakness}`);
+  return chosen ? { text: `○ ${state}.`, token: 'muted' } : { text: `✔ ${state}.`, token: 'ok' };
 }
 
-/** The reason why new messages are refused, as the end of a sentence. */
-function refusalOf(cluster: Cluster): string | undefined {
-  const short = partitionsWith(cluster, 'with too few copies');
-  if (short.length > 0) {
-    return `${partitionsHave(short)} too few copies to accept new ones`;
+function copiesText(copies: readonly number[], fewest: number): string {
+  const worst = copies.filter((count) => count === fewest).length;
+  const have = `${counted(worst, 'partition')} ${worst === 1 ? 'has' : 'have'}`;
+  if (fewest === 0) {
+    return `Data is out of reach: ${have} no complete copy on a running node`;
   }
-  const isFull = cluster.nodes.some((node) => diskOf(cluster, node).full);
-  return isFull && (isStandalone(cluster) || cluster.refusingSends !== 0)
-    ? 'a full disk refuses new messages'
-    : undefined;
-}
-
-/** The worst problem that does not stop messages, as the end of a sentence. */
-function weaknessOf(cluster: Cluster): string | undefined {
-  if (!cluster.coordinatorReachable) {
-    return 'the coordinator is not reachable';
+  if (fewest === 1) {
+    return `Your data is at risk: ${have} only one complete copy on a running node`;
   }
-  const [absent, ...more] = cluster.nodes.filter(
-    ({ live, intermittent }) => !live && !intermittent,
-  );
-  if (more.length > 0) {
-    return `${more.length + 1} nodes do not answer`;
-  }
-  if (absent !== undefined) {
-    return `${absent.name} is ${(absent.stopped && 'stopped') || (absent.cutOff && 'cut off') || 'down'}`;
-  }
-  const full = cluster.nodes.find((node) => diskOf(cluster, node).full);
-  if (full !== undefined) {
-    return `the disk of ${full.name} is full`;
-  }
-  const missing = partitionsWith(cluster, 'missing a copy');
-  return missing.length > 0 ? `${partitionsHave(missing)} fewer copies than planned` : undefined;
+  return `Your data is safe: every message is on ${worst < copies.length ? 'at least ' : ''}${fewest} nodes`;
 }

@@ -1,0 +1,64 @@
+// The causes for certificates and tokens that expire soon. Each node's `ExpiryWatch` decides what
+// is soon, for events and metrics too. cause-row.ts explains a row.
+
+import { type ClusterHealth, type NodeRow, nodeRow } from './cause-row.ts';
+import { checkNodes } from './sick-nodes.ts';
+
+/** A certificate or a token in use that expires soon, or has ended. */
+export interface Expiry {
+  /** `certificate` or `token`. */
+  readonly kind: string;
+  /** The option that names the certificate's file, or a thing that depends on the token. */
+  readonly usedBy: string;
+  /** The end (RFC 3339). A deleted token has no end, name or user. */
+  readonly validTo?: string;
+  readonly name?: string;
+  readonly user?: string;
+}
+
+const expiriesOf = (wanted: string, { expiries = [] }: ClusterHealth['nodes'][number]) =>
+  expiries.filter(({ kind }) => kind === wanted).map(({ kind: _, ...facts }) => facts);
+
+const validWords = (validTo = ''): string => `is valid only until ${validTo.slice(0, 10)}`;
+
+export const expiryRows: readonly NodeRow[] = [
+  nodeRow({
+    cause: 'certificate_expires',
+    severity: 'warning',
+    meaning:
+      "A node's [certificate](../troubleshooting.md#a-certificate-expires) expires within 30 days, or has expired.",
+    find: ({ nodes }) =>
+      nodes.flatMap((node) =>
+        expiriesOf('certificate', node).map(({ usedBy, validTo }) => ({
+          node: node.name,
+          usedBy,
+          validTo,
+        })),
+      ),
+    facts: { node: 'public', usedBy: 'public', validTo: 'public' },
+    identity: ({ node, usedBy }) => `certificate ${node} ${usedBy}`,
+    title: ({ node, usedBy, validTo }) =>
+      `A certificate in ${usedBy} of ${node} ${validWords(validTo)}`,
+    short: () => 'certificate expires',
+    advise: () => checkNodes('Replace the certificate and its key. The node needs no restart.'),
+  }),
+  nodeRow({
+    cause: 'token_expires',
+    severity: 'warning',
+    meaning:
+      'A [token in use](../troubleshooting.md#a-token-expires) expires soon, or has ended. Only admins and its user see this cause. It is updated once a minute.',
+    find: ({ nodes }) => nodes.flatMap((node) => expiriesOf('token', node)),
+    facts: { name: 'public', user: 'public', usedBy: 'public', validTo: 'public' },
+    identity: ({ name, user, usedBy }) => `token ${user} ${name ?? usedBy}`,
+    title: ({ name, user, validTo }) =>
+      name === undefined
+        ? 'A token in use has ended'
+        : `The token ${name} of ${user} ${validWords(validTo)}`,
+    short: () => 'token expires',
+    details: ({ usedBy }) => [`It is used by ${usedBy}.`],
+    advise: () => ({
+      look: ['token', 'ls'],
+      text: 'Replace it with a new token, and delete the old one.',
+    }),
+  }),
+];

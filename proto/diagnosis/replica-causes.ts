@@ -1,0 +1,76 @@
+// The causes for partitions that lack a leader or replicas, and the operator's choices about the
+// safety of data. cause-row.ts explains a row.
+
+import { plannedReplicas } from '../catch-up.ts';
+import { listText } from '../text/list-words.ts';
+import { type ClusterHealth, nodeRow } from './cause-row.ts';
+import { checkNodes } from './sick-nodes.ts';
+import { partitionsWords } from './stalled-replicas.ts';
+
+type Partition = ClusterHealth['partitions'][number];
+
+/** The worst lack of a partition that has `complete` in-sync replicas on running nodes. */
+export function lackOf(
+  partition: Omit<Partition, 'replicas' | 'inSync'> & { readonly replicas: readonly unknown[] },
+  complete: number,
+  copies: number | undefined,
+) {
+  if (partition.leader === '') {
+    return 'without a leader';
+  }
+  if (complete < partition.minInSync || partition.tooFewCopies) {
+    return 'with too few copies';
+  }
+  return complete < plannedReplicas(partition, copies) ? 'missing a copy' : undefined;
+}
+
+export const refusesWrites = (lack: string | undefined): boolean =>
+  lack === 'without a leader' || lack === 'with too few copies';
+
+/** The rule of a row that gets only the partitions whose lack no other cause explains. */
+const findUnexplained = ({ partitions }: ClusterHealth) =>
+  partitions.length === 0 ? [] : [{ partitions: listText(partitions.map((one) => one.partition)) }];
+
+export const sendsRefusedRow = nodeRow({
+  cause: 'sends_refused',
+  severity: 'failure',
+  meaning: 'Partitions have no leader or too few copies in sync, and no other cause explains that.',
+  find: findUnexplained,
+  facts: { partitions: 'public' },
+  title: () => 'Sends are refused',
+  short: () => 'sends refused',
+  details: ({ partitions }) => [
+    `The leader or too many copies are missing in ${partitionsWords(partitions)}.`,
+  ],
+  advise: () => checkNodes('Wait for the election and the copies, and stop no node until then.'),
+});
+
+export const copiesMissingRow = nodeRow({
+  cause: 'copies_missing',
+  severity: 'warning',
+  meaning: 'Partitions are missing a copy, as after a restart, and no other cause explains that.',
+  find: findUnexplained,
+  facts: { partitions: 'public' },
+  title: () => 'Copies are missing',
+  short: () => 'copies missing',
+  details: ({ partitions }) => [`Not all copies are in sync in ${partitionsWords(partitions)}.`],
+  advise: () => checkNodes('Wait until the copies have caught up, and stop no node until then.'),
+});
+
+/** A risk to the data that the operator has chosen. It is a harmless fact, and no cause. */
+export function chosenRisk({
+  storage,
+  copies,
+  nodes,
+}: Pick<ClusterHealth, 'storage' | 'copies' | 'nodes'>): string | undefined {
+  if (storage?.kind === 'memory') {
+    return 'Your data is only in memory';
+  }
+  // A node serves with weak settings only under --accept-weak-durability.
+  if (storage?.durability.weak !== undefined) {
+    return "Your data may not survive a power cut with the database's settings";
+  }
+  return (copies ?? nodes.length) === 1
+    ? 'Your data has one copy: it survives a crash, but not the loss of the disk'
+    : undefined;
+}

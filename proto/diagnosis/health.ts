@@ -38,7 +38,11 @@ export interface Symptoms {
     readonly message: string;
     readonly since: number;
     readonly hiddenMs?: number;
+    /** Set if `consumer` is only the name of the user, as after a failover. */
+    readonly user?: string;
   };
+  /** Messages are leased, and no consumer waits for more. Releases before 0.7.0 omit it. */
+  areConsumersBusy?: true;
   /**
    * The workers that hold messages, by id. They stand apart, because an older node shows `held` to
    * every caller.

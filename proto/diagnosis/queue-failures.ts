@@ -6,7 +6,7 @@ import { fillerText } from '../quotas.ts';
 import { allowedFailures } from './allowances.ts';
 import { queueRow } from './cause-row.ts';
 import { changeFacts } from './changes.ts';
-import { commonestError } from './error-pattern.ts';
+import { commonestError, isThrottling } from './error-pattern.ts';
 import {
   deadErrorOf,
   failedPercent,
@@ -16,7 +16,7 @@ import {
   movedCount,
   recentDeadMs,
 } from './failed-attempts.ts';
-import { adviseOnFailures } from './failure-advice.ts';
+import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
 import { allowedLosses } from './lost-messages.ts';
 import { makeRoomOnDisk } from './node-causes.ts';
 import { checkNodes } from './sick-nodes.ts';
@@ -186,9 +186,11 @@ export const failureRows = [
       `Webhook down: ${error}. ${waitingText(facts)} for ${host}.`,
     title: 'A webhook target is down',
     heading: ({ host }) => ({ title: `The webhook target ${host} is down`, names: { host } }),
-    advise: ({ own }) => ({
+    advise: ({ facts: { error = '' }, own }) => ({
       look: own('info'),
-      text: 'Repair the target. Delivery then continues by itself.',
+      text: isThrottling(error)
+        ? throttlingAdvice
+        : 'Repair the target. Delivery then continues by itself.',
     }),
   }),
   queueRow({
@@ -217,16 +219,22 @@ export const failureRows = [
       'Leases run out, and their acks or SQS deletes come afterwards. `runMs` is the slowest of these jobs.',
     find(health) {
       const facts = lateAcksOf(health);
-      return facts && { facts };
+      return facts && { facts: { ...facts, queueLeaseMs: health.options.leaseMs } };
     },
-    facts: { lateAcks: 'public', runMs: 'public', leaseMs: 'public' },
+    facts: { lateAcks: 'public', runMs: 'public', leaseMs: 'public', queueLeaseMs: 'public' },
     allowance: () => allowedFailures(),
     sentence({ lateAcks, runMs, leaseMs }) {
       const times = `they take up to ${secondsWords(runMs)}, and it ends after ${secondsWords(leaseMs)}`;
       return `Jobs outlast their lease: ${times}. ${countWords(lateAcks)} acks came late.`;
     },
     title: 'Jobs outlast their lease',
-    advise({ facts: { runMs = 0 }, own }) {
+    advise({ facts: { runMs = 0, queueLeaseMs = 0 }, own }) {
+      if (queueLeaseMs > runMs) {
+        const text =
+          "The queue's lease is long enough. Raise the lease or visibility timeout in workers that set their own.";
+        return { look: own('info'), text };
+      }
+
       const seconds = Math.ceil(Math.min(2 * runMs, limits.leaseMsMax) / 1_000);
       return {
         look: own('info'),

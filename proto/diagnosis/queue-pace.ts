@@ -2,14 +2,13 @@
 // a node, or it keeps up. cause-row.ts explains a row.
 
 import { allowedWait } from './allowances.ts';
-import { type Advice, type Asked, queueRow } from './cause-row.ts';
+import { queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
-import { changeFacts, changesIn, isRunTimeUsual } from './changes.ts';
+import { changeFacts, changesIn } from './changes.ts';
 import { isLosing } from './failed-attempts.ts';
 import { type Health, hasConsumers, isConsumed, overdueMs } from './health.ts';
-import { withPostponeOffer } from './postpone-offer.ts';
 import { checkNodes, sicknessRowOf } from './sick-nodes.ts';
-import { culpritsIn, findingsIn } from './wait-findings.ts';
+import { adviseOnWait, freeSlotsOf } from './wait-advice.ts';
 import {
   hasBacklog,
   isBlocked,
@@ -84,7 +83,7 @@ export const fallingBehind = queueRow({
     const facts = { ...unserved(health), ...rates, ...late, ...nobody, ...changes, ...key };
     return {
       since: unservedWait(health)?.since ?? health.oldestAt,
-      facts: { ...facts, oldestJobMs, featureLevel },
+      facts: { ...facts, oldestJobMs, freeSlots: freeSlotsOf(health), featureLevel },
     };
   },
   facts: {
@@ -96,6 +95,7 @@ export const fallingBehind = queueRow({
     newWaitMs: 'public',
     consumers: 'public',
     oldestJobMs: 'public',
+    freeSlots: 'public',
     ...changeFacts,
     message: 'public',
     blocks: 'public',
@@ -135,11 +135,7 @@ export const fallingBehind = queueRow({
   title: 'Falling behind',
   heading: ({ lateAfterMs }) =>
     lateAfterMs === undefined ? undefined : { title: 'Late', names: { state: 'late' } },
-  advise(asked) {
-    // Idle or missing workers gain nothing from a rule.
-    const areWorkersBusy = asked.facts.consumers !== 0 && asked.facts.blocks === undefined;
-    return areWorkersBusy ? withPostponeOffer(adviseOnWait(asked), asked) : adviseOnWait(asked);
-  },
+  advise: adviseOnWait,
   mayFollowFrom: () => true,
 });
 
@@ -170,51 +166,6 @@ export const waitsForNode = queueRow({
   edge: 'in',
   lacks: () => 'speed',
 });
-
-/**
- * More workers are advised only if the run time is known not to have risen. Otherwise they may
- * overload a database. More arrivals must have been compared first, because a flood has a better
- * cure.
- */
-function adviseOnWait({ facts, reason, verdict, own }: Asked): Advice {
-  const changes = changesIn(facts);
-  const hasSlowKind = culpritsIn(verdict).some(({ kind }) => kind === 'slow');
-  if (!hasSlowKind && findingsIn(verdict).some(({ workers }) => workers)) {
-    const text = 'Find out whether these workers hang, were killed, or only run long jobs.';
-    return { look: own('browse', '--state', 'leased'), text };
-  }
-  if (changes?.runTimeRoseAt || hasSlowKind) {
-    const text =
-      'Find out why the jobs take longer. Check the services that they call, and the latest deploy.';
-    return { look: own('browse', '--state', 'leased'), text };
-  }
-  if (facts.blocks !== undefined) {
-    const text =
-      'The messages of one key run one at a time. Spread them over more keys, or make their jobs faster.';
-    return { look: own('browse', '--state', 'blocking'), text };
-  }
-  if (changes?.workersFellAt) {
-    return {
-      look: own('consumers'),
-      text: 'Find out why workers have left, and start them again.',
-    };
-  }
-  if (facts.consumers === 0) {
-    return { look: own('consumers'), text: 'Start the workers.' };
-  }
-  const awaitsComparison = changes?.arrivalsRoseAt || reason.missingComparison;
-  if (awaitsComparison && findingsIn(verdict).length === 0) {
-    return { look: own('browse'), text: 'First find out whether one kind of message is at fault.' };
-  }
-  const isUsual = changes && isRunTimeUsual(changes) && facts.oldestJobMs === undefined;
-  const add = isUsual
-    ? 'Add consumers.'
-    : 'Check that the jobs take no longer than usual, and then add consumers.';
-  return {
-    look: own('consumers'),
-    text: `${add} If an option limits delivery, raise that limit instead.`,
-  };
-}
 
 /** The finding about a queue or subscription that has no problem. */
 export const keepingUp = queueRow({

@@ -10,6 +10,7 @@ import { expiringRow } from './lost-messages.ts';
 import type { Sickness } from './node-problems.ts';
 import { withPostponeOffer } from './postpone-offer.ts';
 import { fallingBehind, waitsForNode } from './queue-pace.ts';
+import { adviseOnHeld, adviseOnNoConsumers, freeSlotsOf } from './wait-advice.ts';
 import {
   deliverable,
   unserved,
@@ -138,14 +139,7 @@ export const warningRows = [
       ];
     },
     title: 'No consumers',
-    advise({ facts: { leased }, own }) {
-      if (leased === undefined) {
-        return { look: own('info'), text: 'Start the workers.' };
-      }
-      const text =
-        'Start the workers, or find out why they hang. The leased messages return when their leases end, or when you take them back.';
-      return { look: own('browse', '--state', 'leased'), text };
-    },
+    advise: adviseOnNoConsumers,
     mayFollowFrom: (sickness, { leased }) => hangs(sickness) && leased !== undefined,
   }),
   queueRow({
@@ -180,21 +174,25 @@ export const warningRows = [
   queueRow({
     cause: 'held_too_long',
     meaning:
-      'A consumer has kept a message for twice the lease time and twice the longest recent run time, and an SQS worker also for twice its visibility timeout.',
+      'A consumer has kept a message for twice the lease time and twice the longest recent run time, and an SQS worker also for twice its visibility timeout. `user` is set if the consumer has no known name. `freeSlots` is 0 if no consumer asks for messages, and the acks have stopped.',
     since: 'the delivery',
-    find({ symptoms: { held, holders, contact, changesSinceHeld }, options, now }) {
+    find(health) {
+      const { symptoms, options, now } = health;
+      const { held, holders, contact, changesSinceHeld } = symptoms;
       const longestRunMs = contact?.longestRunMs || undefined;
       const usualMs = Math.max(options.leaseMs, held?.hiddenMs ?? 0, longestRunMs ?? 0);
       if (!held || now - held.since <= 2 * usualMs) {
         return undefined;
       }
-      const { since, consumer, message, hiddenMs } = held;
+      const { since, consumer, user, message, hiddenMs } = held;
       return {
         since,
         facts: {
           consumer,
           message,
           worker: holders?.[message],
+          user,
+          freeSlots: freeSlotsOf(health),
           hiddenMs,
           longestRunMs,
           ...changesSinceHeld,
@@ -205,12 +203,16 @@ export const warningRows = [
       consumer: 'public',
       message: 'public',
       worker: 'private',
+      user: 'public',
+      freeSlots: 'public',
       hiddenMs: 'public',
       longestRunMs: 'public',
       ...changeFacts,
     },
-    sentence: ({ worker, consumer, message }, { ageMs }) =>
-      `${worker ?? consumer} has held ${message} for ${ageWords(ageMs!)}.`,
+    sentence({ worker, user, consumer, message }, { ageMs }) {
+      const holder = worker ?? (user ? `A worker of user ${user}` : consumer);
+      return `${holder} has held ${message} for ${ageWords(ageMs!)}.`;
+    },
     details(facts, { now }) {
       const usual = facts.longestRunMs
         ? [`The longest recent job took ${runTimeWords(facts.longestRunMs)}.`]
@@ -218,13 +220,7 @@ export const warningRows = [
       return [...usual, ...changeLines(facts, now, true)];
     },
     title: 'A worker holds a message too long',
-    advise: ({ facts: { message }, own }) => ({
-      look: ['message', 'status', message],
-      // A message that hangs because of its input would hang the next worker too.
-      text: 'If the job hangs, find and fix the reason.',
-      repair: { command: own('take-back', message), isSafe: false },
-      key: ['release', 'takes it back'],
-    }),
+    advise: adviseOnHeld,
     example: 'leased',
     mayFollowFrom: hangs,
   }),

@@ -16,5 +16,16 @@ export const isNamed = ({ user, consumer }: WorkerIdentity): boolean => consumer
 export const workerName = (worker: WorkerIdentity): string =>
   isNamed(worker) ? worker.consumer : (worker.process ?? worker.consumer);
 
+/**
+ * Whether more is known of a worker than its user. A new leader knows no more of the leases that it
+ * takes over, and a REST program may give no name.
+ */
+export const isIdentified = (worker: WorkerIdentity): boolean =>
+  isNamed(worker) || worker.process !== undefined;
+
+/** The name of a worker in a finding. It never passes a user off as one worker. */
+export const workerLabel = (worker: WorkerIdentity): string =>
+  isIdentified(worker) ? workerName(worker) : `unidentified workers of user ${worker.user}`;
+
 export const hostOf = ({ process }: WorkerIdentity): string | undefined =>
   process?.replace(/:\d+$/, '');

@@ -2,6 +2,7 @@
 
 import { runTimesAgree } from '../../../proto/diagnosis/changes.ts';
 import { ageWords, countWords, errorWords, runTimeWords } from '../../../proto/diagnosis/words.ts';
+import { isIdentified } from '../../../proto/diagnosis/worker-name.ts';
 import { listWords } from '../../../proto/text/list-words.ts';
 import type { Flood } from './compare-arrivals.ts';
 import { isWorker, type RunTimes, type SlowJobs } from './compare-runs.ts';
@@ -129,8 +130,10 @@ export function stuckText(stuck: StuckWorkers, isAll: boolean): string {
   );
   const count = `${countWords(jobs.length)} job${jobs.length === 1 ? '' : 's'}`;
   const held = isAll ? count : `at least ${count}`;
-  const verbs = names.length === 1 ? `holds ${held}, and has` : `hold ${held}, and have`;
-  const fact = `${who} ${verbs} finished none for ${ageWords(forMs)}.`;
+  const areIdentified = jobs.some(({ worker }) => isIdentified(worker));
+  const verbs =
+    names.length === 1 && areIdentified ? `holds ${held}, and has` : `hold ${held}, and have`;
+  const fact = `${areIdentified ? who : capitalized(who)} ${verbs} finished none for ${ageWords(forMs)}.`;
   if (shared === undefined) {
     return fact;
   }

@@ -1,9 +1,10 @@
 // Finds the workers that hold jobs and finish none. That is a fact, and needs no test against
 // chance. It does not say whether they hang, were killed, or run long jobs.
+import { stuckAfter } from '../../../proto/diagnosis/wait-advice.ts';
 import {
   type WorkerIdentity,
   workerKey,
-  workerName,
+  workerLabel,
 } from '../../../proto/diagnosis/worker-name.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import type { ComparedRun } from './compare-runs.ts';
@@ -24,8 +25,6 @@ export interface StuckWorkers {
   readonly successes: number;
 }
 
-/** A worker is stuck after `ms` without a start or an end, and after `runs` of the longest job. */
-const stuckAfter = { ms: 10_000, runs: 2 };
 /** A value that this share of the finished jobs has says nothing about the stuck ones. */
 const usualShare = 0.5;
 
@@ -42,7 +41,7 @@ export function* stuckWorkers(
   const holders = Array.from(
     Map.groupBy(running, ({ worker }) => workerKey(worker)),
     ([key, jobs]) => ({
-      name: workerName(jobs[0]!.worker),
+      name: workerLabel(jobs[0]!.worker),
       jobs,
       forMs: Math.min(now - (endOf.get(key) ?? 0), ...jobs.map(({ ms }) => ms)),
     }),

@@ -3,7 +3,7 @@ import {
   hostOf,
   isNamed,
   type WorkerIdentity,
-  workerName,
+  workerLabel,
 } from '../../../proto/diagnosis/worker-name.ts';
 
 /** One worker, or several that have a name, a host or the start of either in common. */
@@ -23,9 +23,9 @@ const prefixesMax = 6;
 export function poolsOf<Worker extends WorkerIdentity & { readonly isConnected?: boolean }>(
   workers: readonly Worker[],
 ): Pool<Worker>[] {
-  const byName = Map.groupBy(workers, workerName);
+  const byName = Map.groupBy(workers, workerLabel);
   const labelOf = (worker: Worker) => {
-    const name = workerName(worker);
+    const name = workerLabel(worker);
     const isAmbiguous =
       isNamed(worker) && worker.process !== undefined && byName.get(name)!.length > 1;
     return isAmbiguous ? `${name} (${worker.process})` : name;

@@ -173,4 +173,61 @@ scenario('a stall of the node does not call for a longer lease', { leaseMs: 5_00
   assert.match(await q.advice(), /Raise the lease.* --lease 16s/);
 });
 
+const hourMs = 3_600_000;
+
+/** Lets each of the four workers hang in two jobs of one project, until the queue is late. */
+async function hangAll(q: Queue, request = {}): Promise<void> {
+  await q.work(40);
+  await q.send(8, 'wonka');
+  for (const consumer of q.workers.splice(0)) {
+    await q.take(2, { consumer, leaseMs: hourMs, outlivesNode: false, ...request });
+  }
+  await q.work(90);
+}
+
+for (const [workers, outlivesNode] of [
+  ['connected', false],
+  ['silent', true],
+] as const) {
+  scenario(`${workers} workers that all hang are only told to restart`, {}, async (q) => {
+    await hangAll(q, { outlivesNode });
+    for (const query of [{}, { recorded: true }, { compare: false }]) {
+      for (const line of (await q.advice(query)).split('\n')) {
+        assert.match(line, /restart.*timeoutMs.*--job-timeout/);
+        assert.not.match(line, /take-back|take them back|postpone/);
+      }
+    }
+
+    q.workers.push('web-5');
+    await q.work(2);
+    assert.match(await q.advice(), /restart.*queue take-back/);
+  });
+}
+
+scenario('the record of hung workers asks for no restart after their end', {}, async (q) => {
+  await hangAll(q, { leaseMs: 100_000 });
+  await q.wait(12);
+  q.workers.push('web-5');
+  await q.work(3);
+  assert.match(await q.answer({ recorded: true }), 'Late: ');
+  assert.not.match(await q.advice({ recorded: true }), 'restart');
+  assert.not.match(await q.answer({ recorded: true }), /"web-1[^"]* hold 8 jobs/);
+});
+
+// A new leader knows only the user of a lease that it takes over.
+scenario("a user's name is not given as the name of a worker", {}, async (q) => {
+  await hangAll(q, { consumer: ann.user });
+  assert.match(await q.answer(), 'A worker of user ann has held');
+  assert.match(await q.answer(), 'Unidentified workers of user ann hold 8 jobs, and have');
+});
+
+scenario("the advice never shortens the queue's lease", { leaseMs: 60_000 }, async (q) => {
+  await q.send(4);
+  const taken = await q.take(4, { leaseMs: 1_000 });
+  await q.wait(3);
+  await q.ack(taken);
+  assert.match(await q.advice(), /The queue's lease is long enough/);
+  assert.not.match(await q.advice(), 'queue update');
+});
+
 test.run();

@@ -225,7 +225,7 @@ test('workers that hold jobs and finish none are named, and the others are not',
       late!.details!.join(),
       /Workers fell|run time (is|and workers are) as before/i,
     );
-    assert.match(adviceOf(late!, anyQueue).text, /^Find out whether these workers hang/);
+    assert.match(adviceOf(late!, anyQueue).text, /^If jobs hang, restart their workers/);
     assert.not.match(
       JSON.stringify(await router.overview.why(publisher, 'queue', 'q', { compare: true })),
       'web-3',

@@ -4,7 +4,7 @@ import { errorLine, firstLine } from '../../../proto/diagnosis/error-pattern.ts'
 import { dyingMs } from '../../../proto/diagnosis/failed-attempts.ts';
 import { fullness, type Symptoms } from '../../../proto/diagnosis/health.ts';
 import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
-import { workerName } from '../../../proto/diagnosis/worker-name.ts';
+import { isNamed, workerName } from '../../../proto/diagnosis/worker-name.ts';
 import { limits } from '../../../proto/limits.ts';
 import { FailureShare } from '../../core/diagnosis/failure-share.ts';
 import type { Lease } from '../../core/dispatch/lease.ts';
@@ -252,7 +252,8 @@ function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms
   const message = formatMessageId(partition, offset);
   const worker = workerName(lease);
   return {
-    held: { consumer, message, since, ...hidden },
+    held: { consumer, message, since, ...hidden, ...(!isNamed(lease) && { user: lease.user }) },
+    ...(leader!.waitingFor(lease.group).length === 0 && { areConsumersBusy: true }),
     ...(worker !== consumer && { holders: { [message]: worker } }),
   };
 }

@@ -42,7 +42,7 @@ const expected: Readonly<Record<string, OnScreen>> = {
     answer: /1,440 messages ready now in 120 queues/,
   },
   'a hung worker': {
-    names: /holds a message too long.*:\d+ has held/,
+    names: /holds a message too long.*:\d+ has held.*restart their workers/,
     keys: 'b<down><enter>',
     answer: /cannot ack it/,
     finishes: 'reports',

@@ -82,7 +82,7 @@ const killedWorkers: Incident = {
         why.says(/Start the workers/);
         const { text } = await why.follow('queue browse');
         scene.work('tasks');
-        why.says(/take them back/);
+        why.says(/return when their leases end/);
         for (const [id] of text.matchAll(/\b\d+-\d+\b(?!-|T)/g)) {
           await type('queue', 'take-back', 'tasks', id, '--yes');
         }

@@ -39,7 +39,9 @@ const hungWorker: Incident = {
     const held = `${hostname()}:${process.pid} has held ${id} for`;
     return {
       causes: [
-        new RegExp(`^A worker holds a message too long: 1 queue.*\n +queue reports: ${held}`),
+        new RegExp(
+          `^A worker holds a message too long: 1 queue.*\n +queue reports: ${held}[^]*take-back`,
+        ),
       ],
       async repair(why) {
         const advice = await why.follow('queue why');

@@ -99,7 +99,7 @@ test('why names a sick worker, and the list of workers shows its failures', () =
     assert.equal((await run('queue consumers q')).rows[0].processes, [ownProcess]);
   }));
 
-test('a hung worker is named by its process, and the advice takes its message back', () =>
+test('a hung worker is named by its process, and is told to restart', () =>
   withCommands(async ({ run }) => {
     await run('queue create q --lease 1s');
     const [{ id }] = (await run('queue send q 1')).rows;
@@ -113,10 +113,17 @@ test('a hung worker is named by its process, and the advice takes its message ba
       const held = await waitUntil('the message is held too long', async () =>
         (await run('queue why q')).rows.find(({ cause }) => cause === 'held_too_long'),
       );
-      assert.equal(held.facts, { consumer: 'ana', message: id, worker: ownProcess });
+      assert.equal(held.facts, {
+        consumer: 'ana',
+        user: 'ana',
+        message: id,
+        worker: ownProcess,
+        freeSlots: 0,
+      });
       assert.match(held.sentence, `${ownProcess} has held ${id}`);
       assert.is(held.command, `chasqui message status ${id}`);
-      assert.is((await run(wordsOf(held.afterRepair))).rows[0].state, 'ready');
+      assert.match(held.advice, 'restart their workers');
+      assert.is(held.afterRepair, undefined);
     } finally {
       stop.abort();
       finish.resolve();

@@ -67,6 +67,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
   },
   lease_too_short: {
     health: {
+      options: { leaseMs: 5_000 },
       symptoms: {
         tries: [{ failed: 5, acked: 5, isReturned: false, errors: [] }],
         lateAcks: [{ count: 6, runMs: 8_020, leaseMs: 5_000 }],

@@ -488,6 +488,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   const storageKind = settings.store.slice(0, settings.store.indexOf(':'));
   const webhookGuard = new AddressGuard(settings.webhookAllow);
   const router = new NodeRouter(runtime, storageKind, webhookGuard);
+  connectExaminer(router, node);
   const time = {
     now: () => clock.now(),
     earliest: () => clock.earliest(),
@@ -558,6 +559,15 @@ async function serve(node: NodeParts): Promise<RunningNode> {
       return closing;
     },
   };
+}
+
+/** Gives the examiner the log and the broker's causes, and shows its findings in the metrics. */
+function connectExaminer(router: NodeRouter, { log, metrics }: NodeParts): void {
+  const { examiner } = router;
+  const query = { nodesOnly: true, limit: Number.POSITIVE_INFINITY };
+  examiner.failures.log = log;
+  examiner.listBrokerCauses = (actor) => router.causes(actor, query);
+  metrics.examiner = examiner;
 }
 
 /** The settings that decide which MQTT clients may connect. */

@@ -32,6 +32,19 @@ export const nodeMetricTable = {
     help: 'Has a series with the value 1 for each node that chasqui why names as unhealthy. The label problem is store_hung, store_slow, node_pauses, link_flaps, clock_wrong or clocks_differ, and peer names the other nodes of link_flaps and clocks_differ. Each node reports the whole cluster.',
     labels: ['node', 'problem', 'peer'],
   },
+  chasqui_broker_trouble: {
+    type: 'gauge',
+    help: 'Has a series with the value 1 for each cause that chasqui why finds in the broker, such as node_down. The label node is empty if the cause lies in no node. Each node reports the whole cluster, as it saw it at its last survey.',
+    labels: ['cause', 'node'],
+  },
+  chasqui_examiner_survey_age_seconds: {
+    type: 'gauge',
+    help: 'Time since the node last judged all its queues and subscriptions, or since its start. Surveys are 5 to 60 s apart. Above about three minutes, health is unknown.',
+  },
+  chasqui_examiner_failures_total: {
+    type: 'counter',
+    help: 'Errors and timeouts while the node judged queues and nodes, or examined incidents. Its log has the stack frames.',
+  },
   chasqui_partitions: {
     type: 'gauge',
     help: 'Partitions with a copy on this node, including the catalog.',
@@ -272,8 +285,13 @@ export const queueMetricTable = {
   },
   chasqui_queue_late: {
     type: 'gauge',
-    help: '1 while messages wait longer than the option lateAfterMs allows. If that is not set, a backlog without consumers, or one that drains while nothing arrives, is not late. Left out for the name private.',
+    help: '1 while chasqui why calls the queue or subscription late, as of the last survey. Left out while that is unknown. The names private and other appear only with the value 1.',
     labels: groupLabels,
+  },
+  chasqui_queue_trouble: {
+    type: 'gauge',
+    help: 'Has a series with the value 1 for each warning and failure that chasqui why finds in the queue or subscription, as of the last survey. A node names up to 2,000 troubled ones. The rest share the kind and name other.',
+    labels: [...groupLabels, 'cause'],
   },
   chasqui_queue_consumers: {
     type: 'gauge',

@@ -1,7 +1,11 @@
 import { createRequire } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type * as Prometheus from '@prometheus-io/client';
-import type { QueueFigures, QueueMetricsQuery } from '../runtime/figures/queue-figures.ts';
+import type {
+  QueueFigures,
+  QueueMetricsQuery,
+  TroubleFigures,
+} from '../runtime/figures/queue-figures.ts';
 import type { NodeFigures } from '../runtime/node-runtime.ts';
 import type { ExpiryWatch } from '../runtime/time/expiry-watch.ts';
 import { Histogram } from './histogram.ts';
@@ -55,6 +59,16 @@ interface HealthFigures {
   readonly expiries: Pick<ExpiryWatch, 'earliestEnds' | 'expiringTokens'>;
 }
 
+interface ExaminerFigures {
+  readonly failures: { readonly count: number };
+  readonly surveyAgeMs: number;
+  readonly brokerTrouble: readonly Readonly<Record<'cause' | 'node', string>>[];
+  queueTrouble(
+    listed: readonly QueueFigures[],
+    caller: QueueMetricsQuery['caller'],
+  ): TroubleFigures[];
+}
+
 const delayResolutionMs = 20;
 
 /** The Prometheus metrics of one node, as `metric-table.ts` declares them. */
@@ -62,6 +76,8 @@ export class NodeMetrics {
   readonly mqtt = new MqttCounts();
   /** The node's webhooks. Undefined until the node serves. */
   webhooks: WebhookFigures | undefined;
+  /** The node's examiner. Undefined until the node serves. */
+  examiner: ExaminerFigures | undefined;
   /** The quotas of users. Undefined until the node serves. */
   quotas: { readonly fullCounts: object } | undefined;
   /**
@@ -111,12 +127,18 @@ export class NodeMetrics {
   async page(
     query: QueueMetricsQuery = {},
   ): Promise<{ readonly contentType: string; readonly text: string }> {
-    const queues = await queueMetricsText(await this.#queues(query));
+    const listed = await this.#queues(query);
+    const trouble = listed.length > 0 ? this.examiner?.queueTrouble(listed, query.caller) : [];
+    const queues = await queueMetricsText(listed, trouble);
+
     const figures = this.#figures();
     this.#updateNode(figures);
     this.#updateMqtt(figures);
     if (this.health !== undefined) {
       this.#updateHealth(this.health);
+    }
+    if (this.examiner !== undefined) {
+      this.#updateExaminer(this.examiner);
     }
     this.#updateProcess();
     return {
@@ -200,6 +222,16 @@ export class NodeMetrics {
     setTotal(this.#metrics.chasqui_log_lines_dropped_total, logOutput.droppedLines);
   }
 
+  #updateExaminer({ failures, surveyAgeMs, brokerTrouble }: ExaminerFigures): void {
+    const metrics = this.#metrics;
+    setTotal(metrics.chasqui_examiner_failures_total, failures.count);
+    metrics.chasqui_examiner_survey_age_seconds.set(surveyAgeMs / 1000);
+    metrics.chasqui_broker_trouble.reset();
+    for (const labels of brokerTrouble) {
+      metrics.chasqui_broker_trouble.set(labels, 1);
+    }
+  }
+
   #updateProcess(): void {
     const metrics = this.#metrics;
     const { user, system } = process.cpuUsage();
@@ -248,7 +280,10 @@ function setByLabel(metric: Counter | Gauge, label: string, values: object): voi
  * Renders the metrics of single queues. Each scrape gets a new registry, because callers may see
  * different queues.
  */
-export async function queueMetricsText(queues: readonly QueueFigures[]): Promise<string> {
+export async function queueMetricsText(
+  queues: readonly QueueFigures[],
+  trouble: readonly TroubleFigures[] = [],
+): Promise<string> {
   if (queues.length === 0) {
     return '';
   }
@@ -263,7 +298,7 @@ export async function queueMetricsText(queues: readonly QueueFigures[]): Promise
     runnable,
     consumers,
     oldestAgeSeconds,
-    wait,
+    waitSeconds,
     runSeconds,
     totals,
   } of queues) {
@@ -278,14 +313,22 @@ export async function queueMetricsText(queues: readonly QueueFigures[]): Promise
     setIfKnown(metrics.chasqui_queue_messages_runnable, runnable);
     setIfKnown(metrics.chasqui_queue_consumers, consumers);
     setIfKnown(metrics.chasqui_queue_oldest_message_age_seconds, oldestAgeSeconds);
-    setIfKnown(metrics.chasqui_queue_wait_seconds, wait?.seconds);
-    setIfKnown(metrics.chasqui_queue_late, wait && Number(wait.isLate));
+    setIfKnown(metrics.chasqui_queue_wait_seconds, waitSeconds);
     setIfKnown(metrics.chasqui_queue_run_seconds, runSeconds);
     if (totals === undefined) {
       continue;
     }
     metrics.chasqui_queue_messages_accepted_total.inc(labels, totals.accepted);
     metrics.chasqui_queue_messages_acked_total.inc(labels, totals.acked);
+  }
+
+  for (const { kind, name, causes, isLate } of trouble) {
+    if (isLate !== undefined) {
+      metrics.chasqui_queue_late.set({ kind, name }, Number(isLate));
+    }
+    for (const cause of causes) {
+      metrics.chasqui_queue_trouble.set({ kind, name, cause }, 1);
+    }
   }
   return registry.metrics();
 }

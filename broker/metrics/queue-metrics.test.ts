@@ -106,6 +106,23 @@ test('private queues are named only for a token that may see them, and added up 
     assert.is(owner.get('messages{kind="private",name="private",state="ready"}'), 0);
   }));
 
+test('a survey puts the trouble of queues into the metrics', () =>
+  withNode({}, async (node) => {
+    await call(node, '/queues', { name: 'bills', lateAfterMs: 1 });
+    await call(node, '/queues', { name: 'idle' });
+    await send(node, 'bills', 1);
+    const idle = 'late{kind="queue",name="idle"}';
+    const trouble = 'trouble{kind="queue",name="bills",cause="no_consumers"}';
+    await waitUntil('the survey has run', async () => {
+      const found = await scrape(node.address);
+      return found.get(trouble) === 1 && found.get(idle) === 0;
+    });
+
+    const page = await (await fetch(`${node.address}/metrics`)).text();
+    assert.match(page, 'chasqui_queue_late{kind="queue",name="bills"} 1');
+    assert.match(page, 'chasqui_examiner_failures_total 0');
+  }));
+
 test('an invalid token is refused, and a password for a proxy is ignored', () =>
   withNode({}, async ({ address }) => {
     const answer = await fetch(`${address}/metrics`, {

@@ -133,7 +133,7 @@ export class NodeRouter implements Router {
       takeOver: (connections) => this.sessions.takenOver(connections),
       tickSessions: () => this.sessions.tick(),
       tickQuotas: () => this.quotas.tick(),
-      tickIncidents: () => void this.examiner.tick(),
+      tickIncidents: () => this.examiner.tick(),
       moveDeadLetters: (runner) => moveDeadLetters(this.#directory, runner),
     });
   }

@@ -169,6 +169,8 @@ export const deletedWithTopicFeatureLevel = 9;
 export const lossCountFeatureLevel = 9;
 /** The feature level from which leaders examine incidents, and keep a record of them. */
 export const incidentsFeatureLevel = 9;
+/** The feature level from which the figures of a backlog are stored before it is late. */
+export const backlogRecordFeatureLevel = 10;
 /** The feature level from which every leader knows the state `postponed`. */
 export const postponedStateFeatureLevel = 9;
 

@@ -1,119 +1,81 @@
-// The rules that say when an incident begins and ends, and how long its record is kept.
-import { failedPercent, isDying, isFailing } from '../../../proto/diagnosis/failed-attempts.ts';
-import type { Health } from '../../../proto/diagnosis/health.ts';
-import { latenessOf } from '../../../proto/diagnosis/lateness.ts';
-import type { Cause, Reason } from '../../../proto/diagnosis/verdict.ts';
-import {
-  lateness,
-  unserved,
-  unservedWait,
-  waitingCount,
-} from '../../../proto/diagnosis/waiting-messages.ts';
+// The rules that say when the record of an incident is written, and how long it is kept.
 import { limits } from '../../../proto/limits.ts';
+import { backlogRecordFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   changeOf,
   type IncidentChange,
   type IncidentKind,
+  isListed,
   openIncident,
   type StoredIncident,
 } from '../groups/incident-records.ts';
-
-export const incidentKinds: readonly IncidentKind[] = ['late', 'failing'];
+import { type GroupTrouble, incidentKinds, incidentOf, problemOf } from './group-trouble.ts';
+import { encodeFigures } from './known-findings.ts';
 
 /** Trouble that returns within this time continues its incident, so that it uses up no others. */
 const pauseMsMax = 60_000;
-/** A new leader needs up to this time to learn the waits of a backlog. */
-const learningMs = 60_000;
 /** The worst figure is written again when it has grown by this factor, and at the end. */
 const worstStep = 1.25;
 /** The size of a record without its texts, in memory. */
 const recordBytes = 300;
 
-/**
- * The figure of a group's trouble: a wait in ms, or a percentage of failed attempts, or 0 if it is
- * unknown. Undefined if the group has no trouble of this kind.
- */
-export function troubleOf(kind: IncidentKind, health: Health): number | undefined {
-  if (kind === 'late') {
-    return waitOf(lateness(health));
-  }
-  const fails = isFailing(health) || isDying(health) || health.symptoms.webhookDown !== undefined;
-  return fails ? failedPercent(health.symptoms) || 0 : undefined;
+/** The changes by which the records of a group follow its trouble. */
+export function changesAfter(
+  group: Keeper,
+  trouble: GroupTrouble,
+  featureLevel: number,
+): IncidentChange[] {
+  return incidentKinds
+    .filter((kind) => kind !== 'backlog' || featureLevel >= backlogRecordFeatureLevel)
+    .flatMap((kind) => changeAfter(group, trouble, kind) ?? []);
 }
 
-/**
- * Like `troubleOf`, for an incident that has begun. It lasts while messages wait too long, even if
- * nothing arrives any more or the workers have left.
- */
-export function lastingTroubleOf(
+function changeAfter(
+  { id: group, incidents }: Keeper,
+  trouble: GroupTrouble,
   kind: IncidentKind,
-  health: Health,
-  leaderSince: number,
-): number | undefined {
-  if (kind !== 'late') {
-    return troubleOf(kind, health);
-  }
-  const { options, now } = health;
-  const lateAfterMs = options.lateAfterMs ?? limits.lateAfterMsDefault;
-  const isUnsure = waitingCount(unserved(health)) > 0 && now - leaderSince < learningMs;
-  const late = latenessOf(unservedWait(health), lateAfterMs, true, now);
-  return waitOf(late) ?? (isUnsure ? 0 : undefined);
-}
-
-/** The wait that a message has really had. After a cure, nobody has the one that was foreseen. */
-const waitOf = (late: ReturnType<typeof lateness>): number | undefined =>
-  late && Math.round(late.waitedMs);
-
-/** The causes of a verdict that say more about an incident than its kind does. */
-const problems: Record<IncidentKind, readonly Cause[]> = {
-  late: [
-    'sick_node',
-    'webhook_down',
-    'webhook_stopped',
-    'webhook_waiting',
-    'paused',
-    'no_consumers',
-    'held_too_long',
-    'blocked_key',
-    'key_at_limit',
-    'rate_limited',
-  ],
-  failing: ['webhook_down', 'lease_too_short'],
-};
-
-/** The worst cause of a verdict that explains an incident of this kind. Empty if none does. */
-export const problemOf = (kind: IncidentKind, reasons: readonly Reason[]): string =>
-  reasons.find(({ cause }) => problems[kind].includes(cause as Cause))?.cause ?? '';
-
-/** The present state of one kind of trouble in a group. */
-export interface Observation extends Pick<StoredIncident, 'kind' | 'problem' | 'figures'> {
-  readonly group: number;
-  readonly isTroubled: boolean;
-  /** The worst figure that this node has seen since the incident began. */
-  readonly worst: number;
-  readonly now: number;
-}
-
-/** The change by which the records follow an observation. Undefined if they need none. */
-export function changeAfter(
-  incidents: readonly StoredIncident[],
-  { isTroubled, now, ...seen }: Observation,
 ): IncidentChange | undefined {
-  const open = openIncident(incidents, seen.kind);
-  const latest = open ?? incidents.findLast(({ kind }) => kind === seen.kind);
-  const continued = latest && {
-    ...changeOf(seen.group, latest),
-    worst: Math.max(latest.worst, seen.worst),
-  };
+  const open = openIncident(incidents, kind);
+  const seen = incidentOf(trouble, kind);
+  if (seen === undefined) {
+    return open && endOf(group, open, trouble);
+  }
 
-  if (!isTroubled) {
-    return open && { ...continued!, until: Math.max(now, open.since) };
+  const problem = problemOf(seen);
+  const latest = open ?? incidents.findLast((incident) => incident.kind === kind);
+  const isResumed = latest && !latest.isErased && seen.since - latest.until < pauseMsMax;
+  const known = open ?? (isResumed ? latest : undefined);
+  if (known === undefined) {
+    const since = Math.max(seen.since, (latest?.until ?? 0) + 1);
+    return { group, kind, since, worst: seen.worst, problem, figures: encodeFigures(seen.changes) };
   }
-  if (open) {
-    return seen.worst > worstStep * open.worst ? continued : undefined;
+
+  // After a pause, a cause must outlast the earlier part of the incident to replace its cause.
+  const earlierMs = known.problem ? seen.since - known.since : 0;
+  const isNewProblem = problem !== known.problem && (seen.problemMs[problem] ?? -1) >= earlierMs;
+  if (open && !isNewProblem && seen.worst <= worstStep * open.worst) {
+    return undefined;
   }
-  const isResumed = latest && !latest.isErased && Math.abs(now - latest.until) < pauseMsMax;
-  return isResumed ? { ...continued!, until: 0 } : { ...seen, since: now };
+  return {
+    ...changeOf(group, known),
+    until: 0,
+    worst: Math.max(known.worst, seen.worst),
+    ...(isNewProblem && { problem }),
+    // The looks update the figures of the other kinds.
+    ...(kind === 'backlog' && { figures: encodeFigures(seen.changes, known) }),
+  };
+}
+
+function endOf(group: number, open: StoredIncident, { at, ended }: GroupTrouble): IncidentChange {
+  if (open.kind === 'backlog') {
+    return droppingOf(group, open);
+  }
+  const { until = at, worst = 0 } = ended?.find(({ kind }) => kind === open.kind) ?? {};
+  return {
+    ...changeOf(group, open),
+    until: Math.max(until, open.since),
+    worst: Math.max(worst, open.worst),
+  };
 }
 
 /** The node's facts that decide how long records are kept. */
@@ -139,7 +101,7 @@ export function mustBeErased(incident: StoredIncident, { now, historyMs }: Keepi
   return historyMs < incident.historyMs || now - incident.examinedAt > keptMs;
 }
 
-/** The members of a `DeliveryGroup` that the budget needs. */
+/** The members of a `DeliveryGroup` that these rules need. */
 interface Keeper {
   readonly id: number;
   readonly incidents: readonly StoredIncident[];
@@ -148,7 +110,8 @@ interface Keeper {
 /** The changes that drop the old records of a group, and erase findings. */
 export function tidyingOf({ id, incidents }: Keeper, keeping: Keeping): IncidentChange[] {
   const ended = incidents.filter(({ until }) => until > 0);
-  const surplus = ended.slice(0, Math.max(0, incidents.length - limits.incidentsKept));
+  const listed = incidents.filter(isListed);
+  const surplus = ended.slice(0, Math.max(0, listed.length - limits.incidentsKept));
   return incidents.flatMap((incident): IncidentChange[] => {
     if (surplus.includes(incident) || isExpired(incident, keeping)) {
       return [droppingOf(id, incident)];

@@ -10,12 +10,14 @@ import type { StoredIncident } from '../groups/incident-records.ts';
 import { type Findings, figuresIn, findingsIn, termsOfCause } from './known-findings.ts';
 import { withWords } from './trait-words.ts';
 
+const namedWorkersMax = 3;
+
 /** `mayRead` says whether the caller may browse the messages. */
 export function incidentView(incident: StoredIncident, mayRead: boolean): Incident {
   const { kind, since, until, worst, examinedAt, isErased } = incident;
   const found = mayRead ? findingsIn(incident) : undefined;
   const publicCause = publicWords(incident);
-  const summary = (found && culpritWords(found)) || publicCause;
+  const summary = (found && culpritWords(incident, found)) || publicCause;
 
   return {
     kind,
@@ -38,11 +40,21 @@ function extentWords({ kind, worst }: StoredIncident): string {
   return worst > 0 ? `Up to ${worst}% of attempts failed` : 'Messages failed';
 }
 
+function problemWords({ problem }: StoredIncident): string | undefined {
+  const title = rowOf(problem)?.title;
+  return title && title[0]!.toLowerCase() + title.slice(1);
+}
+
+/** Whether the live answer names an incident's problem alone, without saying what has changed. */
+function standsAlone({ problem }: StoredIncident): boolean {
+  const row = rowOf(problem);
+  return row !== undefined && !('arrivalsRoseAt' in row.facts);
+}
+
 function publicWords(incident: StoredIncident): string {
-  const figures = figuresIn(incident);
-  const title = rowOf(incident.problem)?.title;
+  const figures = standsAlone(incident) ? undefined : figuresIn(incident);
   const causes = [
-    title && title[0]!.toLowerCase() + title.slice(1),
+    problemWords(incident),
     figures?.arrivalsRoseAt && 'more arrivals',
     figures?.runTimeRoseAt && 'slower jobs',
     figures?.workersFellAt && 'fewer workers',
@@ -50,14 +62,30 @@ function publicWords(incident: StoredIncident): string {
   return listWords(causes.filter((words) => words !== undefined));
 }
 
-function culpritWords(found: Findings): string {
+/** The reason why jobs did not run at all. It goes before a flood, which only adds to the wait. */
+function standstillWords(incident: StoredIncident, { findings = [] }: Findings) {
+  // A slow kind of job explains the workers that hold it.
+  if (findings.some(({ kind }) => kind === 'slow')) {
+    return standsAlone(incident) ? problemWords(incident) : undefined;
+  }
+
+  const stuck = findings.find(({ workers }) => workers)?.workers;
+  if (stuck) {
+    return `${stuck.length > namedWorkersMax ? 'several workers' : listWords(stuck)} finished no jobs`;
+  }
+  const isStandstill = standsAlone(incident) || incident.problem === 'held_too_long';
+  return isStandstill ? problemWords(incident) : undefined;
+}
+
+function culpritWords(incident: StoredIncident, found: Findings): string {
   const [cause] = found.causes ?? [];
   if (cause === undefined) {
-    return culpritsIn([found])
-      .map(
-        ({ kind, search }) => `${kind === 'flood' ? 'a flood' : 'slow jobs'} ${withWords(search)}`,
-      )
-      .join(' and ');
+    const culprits = culpritsIn([found]).map(
+      ({ kind, search }) => `${kind === 'flood' ? 'a flood' : 'slow jobs'} ${withWords(search)}`,
+    );
+    return [standstillWords(incident, found), culprits.join(' and ')]
+      .filter(Boolean)
+      .join(', and ');
   }
 
   const places = cause.workers.map(({ name }) => `on ${name}`);

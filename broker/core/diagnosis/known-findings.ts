@@ -1,14 +1,8 @@
 // Chooses between the findings of a new look and those of an incident's record. Evidence only ever
 // fades: messages leave the history, and a new leader knows no earlier run times. So a look that
 // names fewer culprits is taken to know less, and not to prove them innocent.
-import {
-  type Changes,
-  changeDates,
-  changeFacts,
-  changesIn,
-} from '../../../proto/diagnosis/changes.ts';
+import { type Changes, changeDates, changeFacts } from '../../../proto/diagnosis/changes.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
-import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { StoredIncident } from '../groups/incident-records.ts';
@@ -40,10 +34,10 @@ export function encodeFindings({ findings, causes }: Findings): string {
       );
 }
 
-/** Encodes the figures of "before" and "after" in a verdict, unless the record's say more. */
-export function encodeFigures(reasons: readonly Reason[], incident?: StoredIncident): string {
-  const [changes = {}] = reasons.flatMap(({ facts }) => changesIn(facts) ?? []);
-  const names = Object.keys(changes).filter((name) => name in changeFacts);
+/** Encodes the figures of "before" and "after", unless the record's say more. */
+export function encodeFigures(changes: Changes | undefined, incident?: StoredIncident): string {
+  const known = Object.entries(changes ?? {}).filter(([, value]) => value !== undefined);
+  const names = known.map(([name]) => name).filter((name) => name in changeFacts);
   const recorded = figuresIn(incident);
   const knowsAll = changeDates.every((name) => names.includes(name) || !recorded?.[name]);
   return names.length > 0 && knowsAll ? JSON.stringify(changes, names) : (incident?.figures ?? '');
@@ -98,12 +92,21 @@ export function mergeFindings(
   return { merged, hasOld: (merged.causes ?? merged.findings).some((one) => old.has(one)) };
 }
 
+const shareOf = ({ having = 0, of }: WaitFinding): number => having / Math.max(1, of);
+
+/** Whether a culprit has lost over half of its share of the messages, as it does after a cure. */
+const hasFaded = (fresh: WaitFinding, recorded: WaitFinding): boolean =>
+  fresh.kind === recorded.kind &&
+  fresh.search === recorded.search &&
+  2 * shareOf(fresh) < shareOf(recorded);
+
 function mergeWaits(fresh: readonly WaitFinding[], recorded: readonly WaitFinding[]) {
   if (knowsLessOfWait(fresh, recorded)) {
     return recorded;
   }
   const named = culpritsOf(fresh);
-  return [...fresh, ...recorded.filter((one) => lacking(culpritsOf([one]), named).length > 0)];
+  const best = fresh.map((one) => recorded.find((old) => hasFaded(one, old)) ?? one);
+  return [...best, ...recorded.filter((one) => lacking(culpritsOf([one]), named).length > 0)];
 }
 
 /** Keeps one cause for each error. Those with a culprit come first, so the limit spares them. */

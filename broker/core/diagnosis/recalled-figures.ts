@@ -2,6 +2,7 @@
 // inside the incident, so it would find nothing, or take the trouble for the usual state.
 import type { Changes } from '../../../proto/diagnosis/changes.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
+import { msOf } from '../../../proto/diagnosis/words.ts';
 import { openIncident, type StoredIncident } from '../groups/incident-records.ts';
 import { figuresIn } from './known-findings.ts';
 import { presentFigures, type Work } from './what-changed.ts';
@@ -22,19 +23,31 @@ const figureNames = [
 export const openIncidentsIn = (reports: Reports): StoredIncident[] =>
   reports.flatMap(({ openIncidents = [] }) => openIncidents);
 
-/** The recorded figures of a group that is late, if a leader has begun to count since then. */
+function recordOfWait(reports: Reports): StoredIncident | undefined {
+  const open = openIncidentsIn(reports);
+  return openIncident(open, 'late') ?? openIncident(open, 'backlog');
+}
+
+/** The recorded figures of a group's backlog, if a leader has begun to count since it began. */
 export function forgottenFigures(reports: Reports): Changes | undefined {
-  const incident = openIncident(openIncidentsIn(reports), 'late');
-  const starts = reports.flatMap(({ work }) => work?.readings[0] ?? []);
-  const isRemembered = starts.length > 0 && Math.max(...starts) <= (incident?.since ?? 0);
-  return isRemembered ? undefined : figuresIn(incident);
+  const incident = recordOfWait(reports);
+  const figures = figuresIn(incident);
+  if (incident === undefined || figures === undefined) {
+    return undefined;
+  }
+
+  // The record may be younger than the leader, and have its figures from an earlier record.
+  const beganAt = figures.troubleSince ? msOf(figures.troubleSince) : incident.since;
+  const starts = reports.flatMap(({ work }) => work?.readings[0] ?? []).map(Math.floor);
+  const isRemembered = Math.min(...starts) <= beganAt && Math.max(...starts) <= incident.since;
+  return isRemembered ? undefined : figures;
 }
 
 /** The changes that the leaders have found, completed from the record of a lasting incident. */
 export function recalledChanges(reports: Reports, live: Symptoms): Symptoms {
   const recorded = forgottenFigures(reports);
   if (recorded === undefined) {
-    return { changes: live.changes ?? figuresIn(openIncident(openIncidentsIn(reports), 'late')) };
+    return { changes: live.changes ?? figuresIn(recordOfWait(reports)) };
   }
   const present = presentFigures(reports.flatMap(({ work }) => work ?? []));
   return {

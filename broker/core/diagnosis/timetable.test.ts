@@ -8,7 +8,7 @@ function follow(groups: number, minutes: number, costs: { survey: number; look: 
   const lasting = Array.from({ length: groups }, (_, group) => ({ group, kind: 'late' as const }));
   const tasks: { group: number; at: number; ms: number }[] = [];
   for (let at = 0; at < minutes * 60_000; ) {
-    const task = timetable.due(at);
+    const task = timetable.isSurveyDue(at) ? 'survey' : timetable.dueLook(at);
     if (task === undefined) {
       at += 50;
       continue;

@@ -3,17 +3,20 @@
 import { sumOf } from '../../../proto/sum.ts';
 import type { IncidentKind } from '../groups/incident-records.ts';
 
-/** A survey begins at least `ms` after the last, and so late that surveys take 1 % of the time. */
-const surveyPause = { ms: 5_000, factor: 100, msMax: 300_000 };
+/**
+ * A survey begins at least `ms` after the last, and so late that surveys take 1 % of the time. But
+ * alerts rest on the surveys, so the pause is never longer than `msMax`.
+ */
+const surveyPause = { ms: 5_000, factor: 100, msMax: 60_000 };
 /** The pause after a look doubles from `ms` up to `msMax`. */
 const lookPause = { ms: 10_000, msMax: 300_000 };
 /**
- * No look begins if the tasks of the last minute have cost this much. The rest of 5 % is left for
+ * No look begins if the looks of the last minute have cost this much. The rest of 5 % is left for
  * the look that runs, the surveys, and the store's thread.
  */
-const budget = { ms: 1_800, inMs: 60_000 };
+const budget = { ms: 1_500, inMs: 60_000 };
 
-interface Trouble {
+export interface Trouble {
   readonly group: number;
   readonly kind: IncidentKind;
 }
@@ -23,13 +26,9 @@ export interface Look extends Trouble {
   dueAt: number;
   /** The pause before this look. 0 for the first one. */
   pauseMs: number;
-  /** The worst figure that the surveys have seen. */
-  worst: number;
   /** The state of the group at the last look whose result is in the record. */
   state?: string;
 }
-
-export type Task = 'survey' | Look;
 
 const keyOf = ({ group, kind }: Trouble): string => `${group} ${kind}`;
 
@@ -44,11 +43,12 @@ export class Timetable {
     this.#surveyAt = now + surveyPause.ms;
   }
 
-  /** The task to do now. An incident without a look goes before those that have had one. */
-  due(now: number): Task | undefined {
-    if (now >= this.#surveyAt) {
-      return 'survey';
-    }
+  isSurveyDue(now: number): boolean {
+    return now >= this.#surveyAt;
+  }
+
+  /** The look to take now. An incident without a look goes before those that have had one. */
+  dueLook(now: number): Look | undefined {
     if (now < this.#lookAt || this.#spentBy(now) >= budget.ms) {
       return undefined;
     }
@@ -65,14 +65,15 @@ export class Timetable {
   }
 
   /** Charges a task, and sets the time of its repetition. */
-  done(task: Task, beganAt: number, costMs: number): void {
-    if (costMs > 0) {
-      this.#costs.push({ at: beganAt + costMs, ms: costMs });
-    }
+  done(task: 'survey' | Look, beganAt: number, costMs: number): void {
     if (task === 'survey') {
       const { ms, factor, msMax } = surveyPause;
       this.#surveyAt = beganAt + Math.min(Math.max(ms, factor * costMs), msMax);
       return;
+    }
+
+    if (costMs > 0) {
+      this.#costs.push({ at: beganAt + costMs, ms: costMs });
     }
     task.pauseMs = Math.min(2 * task.pauseMs || lookPause.ms, lookPause.msMax);
     task.dueAt = beganAt + task.pauseMs;
@@ -81,19 +82,9 @@ export class Timetable {
   /** Plans looks at these incidents, and forgets all others. */
   keep(lasting: readonly Trouble[]): void {
     const lookOf = (trouble: Trouble): Look =>
-      this.#looks.get(keyOf(trouble)) ?? { ...trouble, dueAt: 0, pauseMs: 0, worst: 0 };
+      this.#looks.get(keyOf(trouble)) ?? { ...trouble, dueAt: 0, pauseMs: 0 };
     this.#looks = new Map(lasting.map((trouble) => [keyOf(trouble), lookOf(trouble)]));
     this.#lookAt = 0;
-  }
-
-  /** Notes the present figure of a trouble, and returns the worst one of its incident. */
-  noteFigure(trouble: Trouble, figure: number): number {
-    const look = this.#looks.get(keyOf(trouble));
-    if (look === undefined) {
-      return figure;
-    }
-    look.worst = Math.max(look.worst, figure);
-    return look.worst;
   }
 
   #spentBy(now: number): number {

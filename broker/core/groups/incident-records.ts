@@ -2,7 +2,13 @@
 // `router/diagnosis/examiner.ts` explains how they come about.
 import type { IIncident } from '../../../proto/log/log-messages.ts';
 
-export type IncidentKind = 'late' | 'failing';
+/**
+ * The kinds of records. A `backlog` is no incident yet: it only keeps the figures of "before" for
+ * the next leader, while messages pile up that are not late.
+ */
+export type IncidentKind = 'late' | 'failing' | 'backlog';
+
+export const isListed = ({ kind }: StoredIncident): boolean => kind !== 'backlog';
 
 /** The stored form of an incident. log.proto explains the fields. */
 export interface StoredIncident {

@@ -3,21 +3,17 @@ import * as assert from 'uvu/assert';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { limits } from '../../../proto/limits.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';
-import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
-import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
+import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
-import { ann, type Builds, buildsOf, drain, flood, watcher } from '../test/troubled-queue.ts';
-
-type Body = (q: Builds, rig: RuntimeRig) => Promise<void>;
-
-/** Runs each body in a new process of one node, which has the queue `q`. */
-async function withQueue(...bodies: Body[]): Promise<void> {
-  const kept = { storage: new MemoryStorageAdapter(), clock: new TestClock() };
-  await withRuntime(({ router }) => router.createQueue(ann, 'q', {}), kept);
-  for (const body of bodies) {
-    await withRuntime((rig) => body(buildsOf(rig), rig), kept);
-  }
-}
+import {
+  ann,
+  type Builds,
+  buildsOf,
+  drain,
+  flood,
+  watcher,
+  withQueue,
+} from '../test/troubled-queue.ts';
 
 /** Creates the topic `t` with one partition, and a subscription of builds. */
 async function subscribe(rig: RuntimeRig, filter: string): Promise<Builds> {
@@ -349,15 +345,10 @@ test('a deleted queue takes its records with it', () =>
     assert.equal([stored(rig), rig.failures], [[], []]);
   }));
 
-test('a healthy queue and a backlog without consumers write nothing, and are not compared', () =>
+test('a healthy queue writes nothing, and is not compared', () =>
   withQueue(async (q, rig) => {
-    const types = await queriesOf(rig, async () => {
-      await q.work(70);
-      await q.pass(10_000);
-      await q.send(500);
-      await q.pass(600_000);
-    });
-    assert.equal([[...new Set(types)], stored(rig)], [['suspects'], []]);
+    const types = await queriesOf(rig, () => q.work(70));
+    assert.equal([[...new Set(types)], stored(rig)], [['suspects', 'groups'], []]);
   }));
 
 test('a late queue in which nothing moves writes ever more seldom', () =>

@@ -11,265 +11,291 @@
 //
 // So the node that leads a group's first partition looks by itself, and stores only the conclusion:
 //
-//     every 5 s      survey:  suspects → verdicts → begin, worst figure, end ─┐
-//     10 s, 20 s, …  look:    today's comparison → merge with the record ─────┴→ log → fold
+//     every 5 s      survey:  suspects → verdicts → open trouble ─┬→ metrics
+//                                                                 └→ begin, cause, end ─┐
+//     10 s, 20 s, …  look:    today's comparison → merge with the record ───────────────┴→ log
 //
-// 1. A survey asks the leaders for groups that seem to be in trouble (`incident-queries.ts`), and
-//    judges them and the lasting incidents by `incident-rules.ts`. A new incident is stored at
-//    once, with the figures of "before". The survey also drops old records, and erases findings.
+// 1. A survey (`survey-groups.ts`) follows each group's live verdict, and keeps its trouble in
+//    memory. Alerts rest on that, so a survey waits for no write and no look. The records follow
+//    when they can be written. That step also drops old records, and erases findings.
 // 2. A look compares the messages of one incident. It keeps each culprit that it cannot see any
 //    more (`known-findings.ts`).
 // 3. The records are part of the fold (`incident-records.ts`), so replicas and checkpoints have
 //    them. A new leader continues each lasting incident, and `recalled-figures.ts` gives it the
 //    figures that it never saw. `explain-group.ts` answers from the records.
 //
-// The examiner's own memory is only a timetable, and no write is repeated. After a refusal or an
-// error, the next survey or look finds the same difference between the group and its record.
+// No write is repeated. After a refusal or an error, the next survey or look finds the same
+// difference between the group and its record.
 
+import { changesIn } from '../../../proto/diagnosis/changes.ts';
 import { dyingMs } from '../../../proto/diagnosis/failed-attempts.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import {
-  changeAfter,
-  incidentKinds,
-  lastingTroubleOf,
-  problemOf,
-  tidyingOf,
-  troubleOf,
-  withinBudget,
-} from '../../core/diagnosis/incident-rules.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { figureOf } from '../../core/diagnosis/group-trouble.ts';
+import { changesAfter, tidyingOf, withinBudget } from '../../core/diagnosis/incident-rules.ts';
 import {
   encodeFigures,
   encodeFindings,
   findingsIn,
   mergeFindings,
 } from '../../core/diagnosis/known-findings.ts';
-import { type Look, type Task, Timetable } from '../../core/diagnosis/timetable.ts';
+import { type Look, Timetable, type Trouble } from '../../core/diagnosis/timetable.ts';
 import {
   changeOf,
   type IncidentChange,
-  type IncidentKind,
-  isOpen,
+  isSameIncident,
   openIncident,
   type StoredIncident,
 } from '../../core/groups/incident-records.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
+import { OpenTrouble } from '../../runtime/diagnosis/open-trouble.ts';
+import type { QueueFigures } from '../../runtime/figures/queue-figures.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
-import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { WorkMeter } from '../../runtime/queries/work-meter.ts';
 import type { Directory } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/views.ts';
+import { ExaminerFailures } from './examiner-failures.ts';
 import { explainFailures } from './explain-failures.ts';
 import { askForErrors, compareWaitsOf, type Judged } from './explain-group.ts';
 import { keepingOf } from './list-incidents.ts';
+import { examinerActor, ledRunners, runnerOf, surveyGroups } from './survey-groups.ts';
+import { troubleFigures } from './trouble-figures.ts';
 
-/** The examiner reads everything. The answers decide who sees the values. */
-const broker = { user: '$examiner', admin: true };
 /** A task is given up after this time, so that one slow leader does not stop all others. */
 const taskMsMax = 120_000;
-/** The most new suspects that one survey judges, so that it stays within the budget. */
-const suspectsMax = 500;
+/** The most changes of records in one log entry. The others follow after the next survey. */
+const changesMax = 2_000;
+
+/** The kinds of tasks. One of each kind may run at a time. */
+type Task = 'survey' | 'nodes' | 'records' | 'look';
+
+/** A cause of the broker, as `GET /v1/why` lists it. */
+type BrokerCause = {
+  readonly kind: string;
+  readonly severity: string;
+  readonly facts?: Readonly<Record<string, unknown>>;
+};
+
+class TaskTimeoutError extends Error {}
 
 /** Finds, examines and records the incidents of the groups whose first partition is led here. */
 export class Examiner {
+  readonly failures = new ExaminerFailures();
+  /** Lists the causes that lie in the broker. It is set only on a node that has metrics. */
+  listBrokerCauses: ((actor: Actor) => Promise<{ causes: readonly BrokerCause[] }>) | undefined;
+  /** The broker's causes at the last survey. */
+  brokerTrouble: readonly { readonly cause: string; readonly node: string }[] = [];
   readonly #directory: Directory;
   readonly #timetable: Timetable;
-  #running: Promise<void> | undefined;
+  readonly #running = new Map<Task, Promise<void>>();
+  /** The last write to each partition. A leader takes one at a time. */
+  readonly #writes = new WeakMap<QueueRunner, Promise<unknown>>();
+  #completedAt: number;
 
   constructor(directory: Directory) {
     this.#directory = directory;
-    this.#timetable = new Timetable(directory.runtime.steadyNow);
+    this.#completedAt = directory.runtime.steadyNow;
+    this.#timetable = new Timetable(this.#completedAt);
   }
 
-  /** Begins the work that is due. Resolves when none is left, and never rejects. */
-  tick(): Promise<void> | undefined {
-    if (this.#running === undefined && this.#due() !== undefined) {
-      this.#running = this.#run().finally(() => {
-        this.#running = undefined;
-      });
+  /** The time since the last survey that judged every group, or else since the node's start. */
+  get surveyAgeMs(): number {
+    return this.#directory.runtime.steadyNow - this.#completedAt;
+  }
+
+  queueTrouble(listed: readonly QueueFigures[], caller?: Actor) {
+    return troubleFigures(this.#directory, listed, caller);
+  }
+
+  /** Begins the work that is due. */
+  tick(): void {
+    const { notServing, steadyNow } = this.#directory.runtime;
+    const timetable = this.#timetable;
+    if (!notServing && !this.#running.has('survey') && timetable.isSurveyDue(steadyNow)) {
+      const charge = (ms: number) => timetable.done('survey', steadyNow, ms);
+      this.#start('survey', (survey) => this.#survey(survey), charge);
+      this.#start('nodes', () => this.#surveyNodes());
     }
-    return this.#running;
+
+    const look = this.#mayWrite && !this.#running.has('look') && timetable.dueLook(steadyNow);
+    if (look) {
+      const charge = (ms: number) => timetable.done(look, steadyNow, ms);
+      this.#start('look', (survey) => this.#look(survey, look), charge);
+    }
   }
 
-  #due(): Task | undefined {
+  /** Resolves when no work is due or running. */
+  async settled(): Promise<void> {
+    this.tick();
+    while (this.#running.size > 0) {
+      await Promise.all(this.#running.values());
+    }
+  }
+
+  get #mayWrite(): boolean {
     const { runtime, catalog } = this.#directory;
-    const mayWork =
-      !runtime.notServing && !runtime.isStoreAway && catalog.featureLevel >= incidentsFeatureLevel;
-    return mayWork ? this.#timetable.due(runtime.steadyNow) : undefined;
+    const hasLevel = catalog.featureLevel >= incidentsFeatureLevel;
+    return hasLevel && !runtime.notServing && !runtime.isStoreAway;
   }
 
-  async #run(): Promise<void> {
-    const { runtime } = this.#directory;
-    for (let task = this.#due(); task !== undefined; task = this.#due()) {
-      const beganAt = runtime.steadyNow;
-      const timeout = new AbortController();
-      const stopTimer = runtime.after(taskMsMax, () => timeout.abort());
-      const meter = new WorkMeter(timeout.signal, () => runtime.cpuMs);
-
-      // A group may be deleted, or a leader may move, at any step. An error's text may hold values,
-      // so it is not logged. A fault of the comparison shows in `queue why` too.
-      await this.#perform(task, timeout.signal).catch(() => {});
-      stopTimer();
-      this.#timetable.done(task, beganAt, meter.ms);
-    }
-  }
-
-  async #perform(task: Task, signal: AbortSignal): Promise<void> {
-    const survey = new LeaderSurvey(this.#directory, undefined, signal);
-    // The node's tick goes on first.
-    await Promise.resolve();
-    await survey.pace.giveWay();
-
-    if (task === 'survey') {
-      await this.#survey(survey);
-    } else {
-      await this.#look(survey, task);
-    }
-  }
-
-  async #survey(survey: LeaderSurvey): Promise<void> {
-    const { runtime, ports } = this.#directory;
-    const led = runtime.queueRunners.filter(({ isServing }) => isServing);
-    await Promise.all(led.map((runner) => this.#tidy(runner)));
-
-    const records = led.length > 0 ? await this.#suspects(survey, led) : [];
-    const [parts] = await askGroups(ports, records, false, survey, { symptoms: true });
-
-    const changes = new Map(led.map((runner) => [runner, [] as IncidentChange[]]));
-    for (const record of records) {
-      await survey.pace.giveWay();
-      const ownParts = parts.get(record.id) ?? [];
-      // A partition that does not answer may be the one in trouble.
-      const haveAllAnswered = ownParts.length === ports.ofRecord(record).length;
-      if (haveAllAnswered) {
-        const runner = this.#runnerOf(record)!;
-        changes.get(runner)?.push(...this.#follow(survey, record, ownParts));
-      }
-    }
-
-    await Promise.all(led.map((runner) => this.#write(runner, changes.get(runner)!)));
-    this.#timetable.keep(led.flatMap(lastingIn));
-  }
-
-  /** The groups to judge: those that a leader suspects, and those whose incident lasts. */
-  async #suspects(survey: LeaderSurvey, led: readonly QueueRunner[]): Promise<GroupRecord[]> {
-    const { catalog, ports } = this.#directory;
-
-    // A subscription may be in trouble in a partition of another node, while its first one is calm.
-    const hasSubscriptions = catalog.subscriptions.size > 0;
-    const asked = ports.all
-      .filter(({ isLedHere, lacksLeader }) => isLedHere || (hasSubscriptions && !lacksLeader))
-      .map((port) => survey.ask(port, { type: 'suspects', onlySubscriptions: !port.isLedHere }));
-    const answers = await Promise.all(asked);
-    const suspected = new Set(answers.flatMap((ids) => ids ?? []));
-
-    const groupsLedHere = (ids: readonly number[]) =>
-      ids.flatMap((id) => catalog.groupById(id) ?? []).filter((record) => this.#runnerOf(record));
-    const lasting = new Set(led.flatMap(lastingIn).map(({ group }) => group));
-    const others = groupsLedHere([...suspected].filter((id) => !lasting.has(id)));
-    return [...groupsLedHere([...lasting]), ...others.slice(0, suspectsMax)];
-  }
-
-  /** The changes that bring a group's records up to date with its health. */
-  #follow(survey: LeaderSurvey, record: GroupRecord, parts: readonly GroupPart[]) {
-    const runner = this.#runnerOf(record)!;
-    const incidents = incidentsOf(runner, record.id);
-    const health = survey.health(record, parts);
-
-    return incidentKinds.flatMap((kind) => {
-      const open = openIncident(incidents, kind);
-      const figure = open
-        ? lastingTroubleOf(kind, health, runner.machine!.activity.since)
-        : troubleOf(kind, health);
-      const isTroubled = figure !== undefined;
-      const isNew = isTroubled && !open;
-
-      const reasons = isNew ? reasonsOf(survey, broker, record, parts) : [];
-      const worst = this.#timetable.noteFigure({ group: record.id, kind }, figure ?? 0);
-      const seen = { ...publicFacts(kind, reasons), group: record.id, kind, isTroubled, worst };
-      return changeAfter(incidents, { ...seen, now: health.now }) ?? [];
-    });
-  }
-
-  #tidy(runner: QueueRunner): Promise<boolean> {
-    const keeping = keepingOf(this.#directory);
-    const groups = [...runner.log.fold.incidents.groups];
-    const changes = groups.flatMap((group) => tidyingOf(group, keeping));
-    return this.#write(runner, changes);
-  }
-
-  async #look(survey: LeaderSurvey, look: Look): Promise<void> {
-    const { catalog, ports, runtime } = this.#directory;
-    const record = catalog.groupById(look.group);
-    const runner = record && this.#runnerOf(record);
-    const incident = runner && openIncident(incidentsOf(runner, look.group), look.kind);
-    if (!record || !runner || !incident) {
+  /** Starts a task, unless one of its kind runs. `charge` gets the CPU time that it has used. */
+  #start(task: Task, work: (survey: LeaderSurvey) => Promise<void>, charge?: (ms: number) => void) {
+    if (this.#running.has(task)) {
       return;
     }
 
+    const { runtime } = this.#directory;
+    const timeout = new AbortController();
+    const stopTimer = runtime.after(taskMsMax, () => timeout.abort());
+    const meter = new WorkMeter(timeout.signal, () => runtime.cpuMs);
+    const survey = new LeaderSurvey(this.#directory, undefined, timeout.signal);
+
+    // The node's tick goes on first.
+    const running = Promise.resolve()
+      .then(() => survey.pace.giveWay())
+      .then(() => work(survey))
+      .catch((error) => this.#failed(task, survey, error))
+      .then(() => {
+        stopTimer();
+        charge?.(meter.ms);
+        this.#running.delete(task);
+        this.tick();
+      });
+    this.#running.set(task, running);
+  }
+
+  #failed(task: Task, { signal }: LeaderSurvey, error: unknown): void {
+    const { steadyNow } = this.#directory.runtime;
+    this.failures.note(task, signal?.aborted ? new TaskTimeoutError() : error, steadyNow);
+  }
+
+  async #survey(survey: LeaderSurvey): Promise<void> {
+    const onError = (error: unknown) => this.#failed('survey', survey, error);
+    const { comparable, isComplete } = await surveyGroups(survey, onError);
+    if (isComplete) {
+      this.#completedAt = this.#directory.runtime.steadyNow;
+    }
+    if (this.#mayWrite) {
+      this.#start('records', (writing) => this.#updateRecords(writing, comparable));
+    }
+  }
+
+  async #surveyNodes(): Promise<void> {
+    const { causes = [] } = (await this.listBrokerCauses?.(examinerActor)) ?? {};
+    this.brokerTrouble = causes
+      .filter(({ severity }) => severity !== 'fine')
+      .map(({ kind, facts }) => ({ cause: kind, node: String(facts?.node ?? '') }));
+  }
+
+  /** Brings the records up to date with the open trouble, and plans the looks at them. */
+  async #updateRecords({ pace }: LeaderSurvey, comparable: readonly Trouble[]): Promise<void> {
+    const directory = this.#directory;
+    const updates = ledRunners(directory).map(async (runner) => {
+      await pace.giveWay();
+      await this.#write(runner, () => tidyingIn(directory, runner));
+      await pace.giveWay();
+      await this.#write(runner, () => changesOf(directory, runner));
+    });
+    await Promise.all(updates);
+
+    this.#timetable.keep(comparable.filter((trouble) => this.#stored(trouble)));
+  }
+
+  /** The open record of a trouble, if this node leads its partition. */
+  #stored({ group, kind }: Trouble) {
+    const record = this.#directory.catalog.groupById(group);
+    const runner = record && runnerOf(this.#directory, record);
+    const incident = runner && openIncident(incidentsOf(runner, group), kind);
+    return record && runner && incident && { record, runner, incident };
+  }
+
+  async #look(survey: LeaderSurvey, look: Look): Promise<void> {
+    const { ports, runtime } = this.#directory;
+    const stored = this.#stored(look);
+    if (!stored) {
+      return;
+    }
+
+    const { record, runner, incident } = stored;
     const taken = { examinedAt: runtime.now, historyMs: runtime.historyLimits.ms };
     const [byId] = await askGroups(ports, [record], false, survey, { symptoms: true });
     const parts = byId.get(record.id) ?? [];
-    const judged = { record, parts, reasons: reasonsOf(survey, broker, record, parts) };
+    const judged = { record, parts, reasons: reasonsOf(survey, examinerActor, record, parts) };
 
     // A group in which nothing moves has nothing new to tell, so an idle node stops writing.
     const state = stateOf(judged);
-    if (survey.missing.size > 0 || state === look.state) {
+    const isCured = figureOf(look.kind, survey.health(record, parts)) === undefined;
+    if (survey.missing.size > 0 || state === look.state || (isCured && incident.findings)) {
       return;
     }
 
     survey.waitForSlowLeaders();
     const fresh = incident.isErased ? {} : await compare(survey, judged, incident);
-    const { merged, hasOld } = mergeFindings(fresh, findingsIn(incident));
-    const change = {
-      ...changeOf(record.id, incident),
-      ...publicFacts(look.kind, judged.reasons, incident),
-      ...taken,
-      ...(hasOld && { examinedAt: incident.examinedAt, historyMs: incident.historyMs }),
-      findings: encodeFindings(merged),
-    };
-
-    const isNews = isDifferent(change, incident);
     if (survey.missing.size > 0) {
       return;
     }
-    const isUpToDate = !isNews || (await this.#write(runner, [change]));
+
+    const { merged, hasOld } = mergeFindings(fresh, findingsIn(incident));
+    const [changes] = judged.reasons.flatMap(({ facts }) => changesIn(facts) ?? []);
+    const found = {
+      ...taken,
+      ...(hasOld && { examinedAt: incident.examinedAt, historyMs: incident.historyMs }),
+      figures: look.kind === 'late' ? encodeFigures(changes, incident) : '',
+      findings: encodeFindings(merged),
+    };
+
+    // A survey may have ended the incident during the comparison.
+    const isUpToDate = await this.#write(runner, () =>
+      incidentsOf(runner, record.id)
+        .filter((present) => isSameIncident(present, incident) && isDifferent(found, present))
+        .map((present) => ({ ...changeOf(record.id, present), ...found })),
+    );
     if (isUpToDate) {
       look.state = state;
     }
   }
 
-  /** Resolves with whether anything was stored. */
-  async #write(runner: QueueRunner, wanted: readonly IncidentChange[]): Promise<boolean> {
-    if (wanted.length === 0) {
-      return false;
-    }
+  /** Calls `decide` after the earlier writes, and stores its changes. False after a refusal. */
+  #write(runner: QueueRunner, decide: () => readonly IncidentChange[]): Promise<boolean> {
+    const write = async () => {
+      const wanted = runner.isServing ? decide() : [];
+      if (wanted.length === 0) {
+        return true;
+      }
 
-    const bytesMax = limits.incidentBytesMax / this.#directory.ports.all.length;
-    const changes = withinBudget(runner.log.fold.incidents.groups, wanted, bytesMax);
-    const reply = await runner.request({ type: 'recordIncidents', changes });
-    return reply.type === 'done' && reply.count > 0;
-  }
+      const bytesMax = limits.incidentBytesMax / this.#directory.ports.all.length;
+      const fitting = withinBudget(runner.log.fold.incidents.groups, wanted, bytesMax);
+      const changes = fitting.slice(0, changesMax);
+      const reply = await runner.request({ type: 'recordIncidents', changes });
+      return reply.type === 'done' && reply.count > 0;
+    };
 
-  /** The runner of a group's first partition, if this node leads it. */
-  #runnerOf(record: GroupRecord): QueueRunner | undefined {
-    const { ports, runtime } = this.#directory;
-    const [first] = ports.ofRecord(record);
-    const runner = first && runtime.runner(first.partition);
-    return runner?.isServing ? runner : undefined;
+    const written = Promise.resolve(this.#writes.get(runner)).then(write, write);
+    this.#writes.set(runner, written);
+    return written;
   }
 }
 
 const incidentsOf = (runner: QueueRunner, group: number): readonly StoredIncident[] =>
   runner.log.fold.groups.get(group)?.incidents ?? [];
 
-const lastingIn = (runner: QueueRunner) =>
-  [...runner.log.fold.incidents.groups].flatMap(({ id: group, incidents }) =>
-    incidents.filter(isOpen).map(({ kind }) => ({ group, kind })),
+function tidyingIn(directory: Directory, { log }: QueueRunner): IncidentChange[] {
+  const keeping = keepingOf(directory);
+  return [...log.fold.incidents.groups].flatMap((group) => tidyingOf(group, keeping));
+}
+
+/** The differences between the open trouble of a partition and its records. */
+function changesOf({ catalog }: Directory, runner: QueueRunner): IncidentChange[] {
+  const open = OpenTrouble.of(runner);
+  const { groups, incidents } = runner.log.fold;
+  const troubled = [...open.groups.keys()].flatMap((id) => groups.get(id) ?? []);
+  return [...new Set([...incidents.groups, ...troubled])].flatMap((group) =>
+    changesAfter(group, open.get(group.id), catalog.featureLevel),
   );
+}
 
 async function compare(survey: LeaderSurvey, judged: Judged, { kind, since }: StoredIncident) {
   if (kind === 'late') {
@@ -292,12 +318,6 @@ async function compare(survey: LeaderSurvey, judged: Judged, { kind, since }: St
   return { causes: allCauses.filter((cause) => !isOld(cause)) };
 }
 
-/** The part of a verdict that a record keeps for everyone who sees the group. */
-function publicFacts(kind: IncidentKind, reasons: Judged['reasons'], incident?: StoredIncident) {
-  const problem = incident?.problem ?? problemOf(kind, reasons);
-  return { problem, figures: kind === 'late' ? encodeFigures(reasons, incident) : '' };
-}
-
 /** A text that changes when messages come, end or fail, or the verdict changes. */
 const stateOf = ({ parts, reasons }: Judged): string =>
   JSON.stringify([
@@ -306,7 +326,7 @@ const stateOf = ({ parts, reasons }: Judged): string =>
     reasons.map(({ cause }) => cause),
   ]);
 
-function isDifferent(change: IncidentChange, incident: StoredIncident): boolean {
+function isDifferent(change: Partial<StoredIncident>, incident: StoredIncident): boolean {
   if (change.figures !== incident.figures) {
     return true;
   }

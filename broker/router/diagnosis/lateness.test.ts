@@ -2,9 +2,9 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviceOf } from '../../../proto/diagnosis/advice.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
-import { queueFigures } from '../../runtime/figures/queue-figures.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { MessageToSend } from '../messages/message-types.ts';
+import { metricsOf } from '../test/troubled-queue.ts';
 
 const ann = { user: 'ann', admin: false };
 const { signal } = new AbortController();
@@ -57,7 +57,14 @@ function tools({ router, runtime, clock }: RuntimeRig) {
     causes: async () => (await reasons()).map(({ cause }) => cause),
     why: async () =>
       (await reasons()).flatMap(({ sentence, details = [] }) => [sentence, ...details]).join('\n'),
-    metrics: async () => (await queueFigures(runtime, 10, {}))[0]!,
+    metrics: () => metricsOf({ router, runtime }),
+    /** The metric of lateness after the next survey. */
+    async isLate() {
+      await router.examiner.settled();
+      clock.tick(5_000);
+      await router.examiner.settled();
+      return (await metricsOf({ router, runtime })).isLate;
+    },
   };
 }
 
@@ -86,8 +93,8 @@ scenario(
     );
     await rig.work(45, 2, 5);
     assert.match(await rig.why(), /^Late: the oldest message has waited 1m\./);
-    const { wait, runSeconds } = await rig.metrics();
-    assert.equal([wait, runSeconds], [{ seconds: 65, isLate: true }, 1]);
+    const { waitSeconds, runSeconds } = await rig.metrics();
+    assert.equal([waitSeconds, runSeconds], [65, 1]);
     const { waitMs, runMs } = await rig.router.overview.history(
       ann,
       {},
@@ -129,10 +136,12 @@ scenario(
     await rig.send(500);
     await rig.work(70, 0, 1);
     assert.match(await rig.why(), /^Catching up: 430 waiting/);
-    assert.equal((await rig.metrics()).wait, { seconds: 70, isLate: false });
+    assert.is((await rig.metrics()).waitSeconds, 70);
+    await rig.take(1);
+    assert.is(await rig.isLate(), false);
     await rig.router.updateQueue(ann, 'q', { lateAfterMs: 60_000 });
     assert.match(await rig.why(), /^Late: the oldest message has waited 1m\./);
-    assert.is((await rig.metrics()).wait!.isLate, true);
+    assert.is(await rig.isLate(), true);
     const { options } = await rig.router.updateQueue(ann, 'q', { lateAfterMs: -1 });
     assert.equal([options.lateAfterMs, await rig.causes()], [undefined, ['keeping_up']]);
   },
@@ -144,13 +153,10 @@ scenario(
   async (rig) => {
     await rig.send(3);
     rig.clock.tick(120_000);
-    assert.equal(
-      [await rig.causes(), (await rig.metrics()).wait!.isLate],
-      [['no_consumers'], true],
-    );
+    assert.equal([await rig.causes(), await rig.isLate()], [['no_consumers'], true]);
     await rig.router.updateQueue(ann, 'q', { lateAfterMs: 90_000 });
     assert.equal(
-      [await rig.causes(), (await rig.metrics()).wait!.isLate],
+      [await rig.causes(), await rig.isLate()],
       [['no_consumers', 'falling_behind'], true],
     );
 
@@ -177,7 +183,7 @@ scenario(
 
 scenario('0 turns lateness and the early warning off', { lateAfterMs: 0 }, async (rig) => {
   await rig.work(100, 10, 1);
-  assert.equal([await rig.causes(), (await rig.metrics()).wait!.isLate], [['keeping_up'], false]);
+  assert.equal([await rig.causes(), await rig.isLate()], [['keeping_up'], false]);
   assert.is((await rig.router.getQueue(ann, 'q')).options.lateAfterMs, 0);
 });
 
@@ -207,10 +213,7 @@ scenario(
     rig.clock.tick(20_000);
     await rig.send(1);
     rig.clock.tick(2_000);
-    assert.equal(
-      [await rig.causes(), (await rig.metrics()).wait],
-      [['keeping_up'], { seconds: 2, isLate: false }],
-    );
+    assert.equal([await rig.causes(), (await rig.metrics()).waitSeconds], [['keeping_up'], 2]);
   },
 );
 
@@ -324,11 +327,7 @@ test('a subscription has waited as long as its slowest partition, and that alone
       assert.equal([await waitingPartitions(), await late()], [3, undefined]);
       clock.tick(20_000);
       const { waitedMs, ready } = (await late())!.facts;
-      assert.equal(
-        [waitedMs, ready, (await metrics()).wait],
-        [70_000, 7, { seconds: 70, isLate: true }],
-        oldKey,
-      );
+      assert.equal([waitedMs, ready, (await metrics()).waitSeconds], [70_000, 7, 70], oldKey);
       const request = { max: 10, waitMs: 0, leaseMs: 60_000, consumer: 'web-1' };
       while ((await waitingPartitions()) > 0) {
         const ack = (await router.subscriptions.receive(ann, 'q', request, signal)).map(

@@ -11,7 +11,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
 import { isExpired, type Keeping, mustBeErased } from '../../core/diagnosis/incident-rules.ts';
 import { incidentView } from '../../core/diagnosis/incident-view.ts';
-import { erased, type StoredIncident } from '../../core/groups/incident-records.ts';
+import { erased, isListed, type StoredIncident } from '../../core/groups/incident-records.ts';
 import type { Directory } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 
@@ -29,6 +29,7 @@ export function keptOf(directory: Directory, stored: readonly StoredIncident[]):
   const isShown = (incident: StoredIncident, index: number) =>
     incident.until === 0 || (index < limits.incidentsKept && !isExpired(incident, keeping));
   return stored
+    .filter(isListed)
     .toReversed()
     .filter(isShown)
     .map((incident) => (mustBeErased(incident, keeping) ? erased(incident) : incident));

@@ -6,7 +6,7 @@ import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { postponedIn } from '../groups/routed-matches.ts';
-import { ann, type Builds, buildsOf } from '../test/troubled-queue.ts';
+import { ann, type Builds, buildsOf, metricsOf } from '../test/troubled-queue.ts';
 
 /** Runs the body with an empty queue `q` that is late after 5 s, and whose rule covers a flood. */
 const withRule = (
@@ -28,7 +28,6 @@ async function flood(q: Builds, { router }: RuntimeRig): Promise<void> {
 }
 
 const causesOf = async (q: Builds) => (await q.why()).map(({ cause }) => cause);
-const metricsOf = async ({ runtime }: RuntimeRig) => (await queueFigures(runtime, 1, {}))[0]!;
 const calm = ['keeping_up', 'postponed'];
 
 for (const [conditions, runnable] of [
@@ -49,7 +48,7 @@ for (const [conditions, runnable] of [
 
       const metrics = await metricsOf(rig);
       assert.equal([metrics.messages.ready, metrics.runnable], [0, runnable]);
-      assert.equal(metrics.wait, { seconds: 0, isLate: true });
+      assert.equal([metrics.waitSeconds, metrics.isLate], [0, true]);
     }));
 
   test(`a flood under ${rule} is calm while workers run, and waits from when they leave`, () =>

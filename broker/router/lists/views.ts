@@ -83,6 +83,18 @@ export function reasonsOf(
   record: GroupRecord,
   own: readonly GroupPart[],
 ): Reason[] {
+  const mayRead = isAllowed(survey.directory.catalog, actor, 'browse', record);
+  return verdict(diagnosedHealth(survey, actor, record, own), mayRead);
+}
+
+/** The facts for a verdict: the leaders' reports, a full quota, and what has changed. */
+export function diagnosedHealth(
+  survey: LeaderSurvey,
+  actor: Actor,
+  record: GroupRecord,
+  own: readonly GroupPart[],
+  needsChanges: (health: Health) => boolean = () => true,
+): Health {
   const { directory } = survey;
   const health = survey.health(record, own);
   const quotaFull = fullQuotaOf(directory, actor, record, own);
@@ -90,15 +102,13 @@ export function reasonsOf(
     health.symptoms.quotaFull = quotaFull;
   }
   const work = own.flatMap((part) => part.work ?? []);
-  if (work.length > 0) {
+  if (work.length > 0 && needsChanges(health)) {
     Object.assign(health.symptoms, changesOf(work, health));
   }
   if (own.some(({ openIncidents }) => openIncidents)) {
     Object.assign(health.symptoms, recalledChanges(own, health.symptoms));
   }
-  const { catalog } = directory;
-  const mayRead = isAllowed(catalog, actor, 'browse', record);
-  return verdict({ ...health, featureLevel: catalog.featureLevel }, mayRead);
+  return { ...health, featureLevel: directory.catalog.featureLevel };
 }
 
 function changesOf(work: readonly Work[], { counts, symptoms: { held } }: Health): Symptoms {

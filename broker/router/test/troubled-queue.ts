@@ -1,5 +1,7 @@
+import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import type { RuntimeRig } from '../../runtime/test/with-runtime.ts';
+import { queueFigures } from '../../runtime/figures/queue-figures.ts';
+import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 
 export const ann = { user: 'ann', admin: false };
 /** A token of `token create --see`: it sees the queue, but none of its messages. */
@@ -39,7 +41,7 @@ export function buildsOf(
 
   async function pass(ms: number): Promise<void> {
     clock.tick(ms);
-    await router.examiner.tick();
+    await router.examiner.settled();
   }
 
   async function run(consumer: string, max: number, job: Job) {
@@ -87,3 +89,21 @@ export async function flood(builds: Builds, project = 'wonka'): Promise<void> {
 
 /** Works the backlog off, and waits until the examiner has seen that. */
 export const drain = (builds: Builds): Promise<void> => builds.work(10, undefined, 100);
+
+/** The metrics of the first queue or subscription, with its trouble at the last survey. */
+export async function metricsOf({ runtime, router }: Pick<RuntimeRig, 'runtime' | 'router'>) {
+  const listed = await queueFigures(runtime, 10, {});
+  const trouble = router.examiner.queueTrouble(listed).find(({ name }) => name === listed[0]!.name);
+  return { ...listed[0]!, isLate: trouble?.isLate, causes: trouble?.causes };
+}
+
+type Body = (q: Builds, rig: RuntimeRig) => Promise<void>;
+
+/** Runs each body in a new process of one node, which has the queue `q`. */
+export async function withQueue(...bodies: Body[]): Promise<void> {
+  const kept = { storage: new MemoryStorageAdapter(), clock: new TestClock() };
+  await withRuntime(({ router }) => router.createQueue(ann, 'q', {}), kept);
+  for (const body of bodies) {
+    await withRuntime((rig) => body(buildsOf(rig), rig), kept);
+  }
+}

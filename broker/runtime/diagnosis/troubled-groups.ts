@@ -8,6 +8,10 @@ import { countErrors } from './count-errors.ts';
 import type { ErrorCounts } from './error-counts.ts';
 import { isCalm, loadHealth } from './group-health.ts';
 
+/** Whether a group needs a verdict. A webhook can have trouble without any message. */
+export const isSuspect = (source: QuerySource, group: DeliveryGroup): boolean =>
+  !isCalm(source, group) || group.definition.webhook !== undefined;
+
 /**
  * Returns the counts, symptoms and errors of the requested groups, except those that are plainly
  * healthy.
@@ -19,7 +23,7 @@ export async function troubledGroups(
   const groups = ids
     .map((id) => source.log.fold.groups.get(id))
     .filter((group) => group !== undefined)
-    .filter((group) => !isCalm(source, group) || group.definition.webhook !== undefined);
+    .filter((group) => isSuspect(source, group));
   await loadHealth(source, groups);
   const errors = await source.unlessStoreHangs(() => countErrors(source, groups));
   return groups.map((group) =>

@@ -17,15 +17,14 @@ type Leader = NonNullable<QuerySource['leader']>;
 interface FirstReady {
   readonly offset: number;
   readonly publishedAt: number;
-  readonly readAt: number;
 }
 
 const firstReadyCache = new WeakMap<DeliveryGroup, FirstReady>();
 /**
- * A message that was read so recently stands for its successor, because a busy queue moves on
- * during the query.
+ * The publish times that each query has seen. Such a message stands for its successor, because a
+ * busy queue moves on during the query.
  */
-const freshMs = 1_000;
+const seenByQuery = new WeakMap<QuerySource, Map<DeliveryGroup, number>>();
 
 /** Reads and caches the messages by which lateness is judged. `loadOldest` must have run. */
 export async function loadWaits(
@@ -44,10 +43,15 @@ async function loadFirstReady(
   if (leader === undefined) {
     return;
   }
+
+  const seen = new Map<DeliveryGroup, number>();
+  seenByQuery.set(source, seen);
+  for (const group of groups.filter((one) => isCurrent(leader, one))) {
+    seen.set(group, firstReadyCache.get(group)!.publishedAt);
+  }
+
   const needsRead = (group: DeliveryGroup) =>
-    !isUntouched(leader, group) &&
-    !isCurrent(leader, group) &&
-    readyCounts(leader, group).inOrder > 0;
+    !isUntouched(leader, group) && !seen.has(group) && readyCounts(leader, group).inOrder > 0;
   const wanted = groups.filter(needsRead).slice(0, healthReadsMax);
   const offsets = await Promise.all(
     wanted.map(async (group) => {
@@ -67,7 +71,8 @@ async function loadFirstReady(
     if (publishedAt === undefined) {
       firstReadyCache.delete(group);
     } else {
-      firstReadyCache.set(group, { offset, publishedAt, readAt: source.now });
+      firstReadyCache.set(group, { offset, publishedAt });
+      seen.set(group, publishedAt);
     }
   }
 }
@@ -110,7 +115,8 @@ function readyCounts(leader: Leader, group: DeliveryGroup) {
  * When a group's oldest ready message became ready, or the latest possible time. Undefined if none
  * is ready.
  */
-function readySince({ leader, now }: QuerySource, group: DeliveryGroup): number | undefined {
+function readySince(source: QuerySource, group: DeliveryGroup): number | undefined {
+  const { leader, now } = source;
   if (leader === undefined) {
     return undefined;
   }
@@ -118,7 +124,8 @@ function readySince({ leader, now }: QuerySource, group: DeliveryGroup): number 
   const times: number[] = [];
   // A subscription that starts in the past gets old messages, which have not waited for it.
   if (inOrder > 0) {
-    times.push(Math.max(firstPublishedBy(leader, group, now), group.definition.createdAt));
+    const publishedAt = seenByQuery.get(source)?.get(group) ?? firstPublishedBy(leader, group);
+    times.push(Math.max(publishedAt, group.definition.createdAt));
   }
   if (again > 0) {
     times.push(leader.timekeeping.of(group.id)?.returns?.readyBy(again) ?? leader.activity.since);
@@ -127,10 +134,9 @@ function readySince({ leader, now }: QuerySource, group: DeliveryGroup): number 
 }
 
 /** The publish time of the first ready message, or of the last message if that one was not read. */
-function firstPublishedBy(leader: Leader, group: DeliveryGroup, now: number): number {
-  const first = firstReadyCache.get(group);
-  if (first && (isCurrent(leader, group) || Math.abs(now - first.readAt) < freshMs)) {
-    return first.publishedAt;
+function firstPublishedBy(leader: Leader, group: DeliveryGroup): number {
+  if (isCurrent(leader, group)) {
+    return firstReadyCache.get(group)!.publishedAt;
   }
   const oldestAt = isUntouched(leader, group) ? cachedOldest(group) : undefined;
   return oldestAt ?? (leader.activity.meters.get(group.id)?.in.lastAt || leader.activity.since);

@@ -16,6 +16,7 @@ import { withinTime } from '../time/clock.ts';
 
 /** The metrics of one group, or the sum over all that the caller may not see. */
 export interface QueueFigures {
+  readonly id?: number;
   readonly kind: 'queue' | 'subscription' | 'private';
   readonly name: string;
   readonly messages: Readonly<Record<'ready' | 'leased' | 'scheduled' | 'dead', number>>;
@@ -29,13 +30,22 @@ export interface QueueFigures {
    */
   readonly oldestAgeSeconds?: number | undefined;
   /** The wait of the oldest ready message. It is undefined when `oldestAgeSeconds` is. */
-  readonly wait?: { readonly seconds: number; readonly isLate: boolean } | undefined;
+  readonly waitSeconds?: number | undefined;
   readonly runSeconds?: number | undefined;
   /**
    * Lifetime message counters. A sum over several queues has none: they would shrink when a queue
    * is deleted.
    */
   readonly totals?: Readonly<Record<'accepted' | 'acked', number>>;
+}
+
+/** The open trouble of one group, or of several that share a name in the metrics. */
+export interface TroubleFigures {
+  readonly kind: string;
+  readonly name: string;
+  readonly causes: readonly string[];
+  /** Absent if it is not known. */
+  readonly isLate?: boolean;
 }
 
 /** How long a scrape waits for the store to read the ages of messages. */
@@ -65,7 +75,7 @@ export async function queueFigures(
     const own = parts.get(id);
     return own === undefined
       ? []
-      : [{ kind, name, ...figuresOfParts(own, oldest.get(id), runtime.now) }];
+      : [{ id, kind, name, ...figuresOfParts(own, oldest.get(id), runtime.now) }];
   });
   return [...figures, hidden];
 }
@@ -99,7 +109,6 @@ function figuresOfParts(
   };
   const isEmpty = messages.ready + messages.leased + messages.scheduled === 0;
   const runnable = sumOf(parts, (part) => part.runnable ?? 0);
-  const isWaiting = messages.ready + runnable > 0;
   const runMs = meanRunMsOf(parts);
   return {
     messages,
@@ -108,7 +117,7 @@ function figuresOfParts(
     runnable,
     consumers: new Set(parts.flatMap(({ consumers }) => consumers)).size,
     oldestAgeSeconds: isEmpty ? 0 : oldest && ageOf(oldest, now),
-    wait: isWaiting ? oldest && waitOf(oldest, now) : { seconds: 0, isLate: false },
+    waitSeconds: messages.ready === 0 ? 0 : oldest && waitOf(oldest, now),
     runSeconds: runMs === undefined ? undefined : runMs / 1000,
     totals: { accepted: sum('accepted'), acked: sum('acked') },
   };
@@ -118,9 +127,9 @@ function ageOf(oldest: readonly OldestMessage[], now: number): number {
   return Math.max(0, now - Math.min(...oldest.map(({ publishedAt }) => publishedAt))) / 1000;
 }
 
-function waitOf(oldest: readonly OldestMessage[], now: number): QueueFigures['wait'] {
+function waitOf(oldest: readonly OldestMessage[], now: number): number {
   const since = Math.min(now, ...oldest.map(({ readySince = now }) => readySince));
-  return { seconds: (now - since) / 1000, isLate: oldest.some(({ isLate }) => isLate) };
+  return (now - since) / 1000;
 }
 
 export interface QueueMetricsQuery {
@@ -153,6 +162,13 @@ interface Load {
 
 const anyone: Actor = { user: '', admin: false };
 
+/** Returns a test of whether the metrics may name a group to this caller. */
+export function isNamedFor(catalog: Parameters<typeof isShownTo>[0], caller = anyone) {
+  const isOpen = isShownTo(catalog, anyone);
+  const isShown = isShownTo(catalog, caller);
+  return (record: GroupRecord) => isOpen(record) || isShown(record);
+}
+
 /**
  * Chooses the groups that get their own metrics: the `max` busiest, those with retries or a
  * backlog, and those named by `query`. Also returns one sum over all that the caller may not see.
@@ -165,8 +181,7 @@ async function chooseGroups(
 ) {
   const { now } = runtime;
   const catalog = runtime.catalog.log.fold;
-  const isOpen = isShownTo(catalog, anyone);
-  const isShown = isShownTo(catalog, query.caller ?? anyone);
+  const isNamed = isNamedFor(catalog, query.caller);
   const matches = query.match === undefined ? undefined : nameMatcher(query.match);
   const busiest = new Nearest(max, isHigher);
   const unconsumed = new Nearest(extraMax, isHigher);
@@ -203,7 +218,7 @@ async function chooseGroups(
     const consumers = consumerNames(machine, group.id, now);
     const leased = dispatcher?.leases.size ?? 0;
     const ready = readyCount(group, dispatcher?.leases);
-    if (!isOpen(record) && !isShown(record)) {
+    if (!isNamed(record)) {
       messages.ready += ready;
       messages.leased += leased;
       messages.scheduled += scheduledCount(group, dispatcher?.leases);

@@ -404,13 +404,8 @@ export interface OldestMessage {
   /** The id of the message's group. */
   readonly id: number;
   readonly publishedAt: number;
-  /** When the oldest ready message became ready. Absent if none is ready. */
+  /** When the oldest ready message became ready. Absent if none is, and before release 0.5.0. */
   readonly readySince?: number;
-  /**
-   * Whether the group is late in this partition. Releases before 0.5.0 omit it, and
-   * `readySince` too.
-   */
-  readonly isLate?: boolean;
 }
 
 /** The statistics of a topic within one partition. */

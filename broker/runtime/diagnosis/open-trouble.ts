@@ -1,0 +1,49 @@
+import { type GroupTrouble, inheritedTrouble } from '../../core/diagnosis/group-trouble.ts';
+import type { QueueRunner } from '../partition/partition-runner.ts';
+
+/**
+ * The present trouble of the groups that have their first partition here. It begins with the stored
+ * open incidents, and ends with the leader's term. Surveys update it, and the metrics show it.
+ */
+export class OpenTrouble {
+  static readonly #byTerm = new WeakMap<object, OpenTrouble>();
+  /** The groups by id. One that is known to be healthy has no entry. */
+  readonly groups = new Map<number, GroupTrouble>();
+  readonly leaderSince: number;
+  /** The date at which the last finished survey began, or 0. */
+  surveyedAt = 0;
+
+  /** The trouble in a partition that this node leads. */
+  static of(runner: QueueRunner): OpenTrouble {
+    const known = OpenTrouble.#byTerm.get(runner.machine!) ?? new OpenTrouble(runner);
+    OpenTrouble.#byTerm.set(runner.machine!, known);
+    return known;
+  }
+
+  private constructor({ machine, log }: QueueRunner) {
+    this.leaderSince = machine!.activity.since;
+    for (const group of log.fold.incidents.groups) {
+      this.set(group.id, inheritedTrouble(group, this.leaderSince));
+    }
+  }
+
+  get(id: number): GroupTrouble {
+    const at = this.surveyedAt;
+    return this.groups.get(id) ?? { at, causes: [], incidents: [], isUnsure: at === 0 };
+  }
+
+  set(id: number, trouble: GroupTrouble): void {
+    const { isUnsure, causes, incidents, ended = [] } = trouble;
+    if (isUnsure || causes.length + incidents.length + ended.length > 0) {
+      this.groups.set(id, trouble);
+    } else {
+      this.groups.delete(id);
+    }
+  }
+
+  /** Keeps the last state of a group that could not be judged, and adds the reason if it is known. */
+  setUnsure(id: number, ...causes: string[]): void {
+    const last = this.get(id);
+    this.set(id, { ...last, causes: [...new Set([...last.causes, ...causes])], isUnsure: true });
+  }
+}

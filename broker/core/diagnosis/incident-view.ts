@@ -64,17 +64,22 @@ function publicWords(incident: StoredIncident): string {
 
 /** The reason why jobs did not run at all. It goes before a flood, which only adds to the wait. */
 function standstillWords(incident: StoredIncident, { findings = [] }: Findings) {
-  // A slow kind of job explains the workers that hold it.
-  if (findings.some(({ kind }) => kind === 'slow')) {
-    return standsAlone(incident) ? problemWords(incident) : undefined;
+  const stuck = findings.find(({ workers }) => workers)?.workers;
+
+  // Workers that hang make no calls, so they count as no consumers.
+  if (standsAlone(incident) && !(stuck && incident.problem === 'no_consumers')) {
+    return problemWords(incident);
   }
 
-  const stuck = findings.find(({ workers }) => workers)?.workers;
-  if (stuck) {
-    return `${stuck.length > namedWorkersMax ? 'several workers' : listWords(stuck)} finished no jobs`;
+  // A slow kind of job explains the workers that hold it.
+  if (findings.some(({ kind }) => kind === 'slow')) {
+    return undefined;
   }
-  const isStandstill = standsAlone(incident) || incident.problem === 'held_too_long';
-  return isStandstill ? problemWords(incident) : undefined;
+  if (stuck) {
+    const workers = stuck.length > namedWorkersMax ? 'several workers' : listWords(stuck);
+    return `${workers} finished no jobs`;
+  }
+  return incident.problem === 'held_too_long' ? problemWords(incident) : undefined;
 }
 
 function culpritWords(incident: StoredIncident, found: Findings): string {

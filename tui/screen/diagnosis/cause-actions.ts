@@ -123,7 +123,8 @@ export function openAction(screen: Screen, cause: BrokerCause): Action {
   return open('go there', () => showResource(screen, noun, name));
 }
 
-function actionsOnWorst(screen: Screen, cause: BrokerCause): Action[] {
+/** The actions on the queue or subscription that a cause affects most. */
+export function actionsOnWorst(screen: Screen, cause: BrokerCause): Action[] {
   const { value, error } = readWorstGroup(screen, cause) ?? {};
   const isGone = hasCode(error, 'queue_not_found') || hasCode(error, 'subscription_not_found');
   return value && !isGone ? groupActions(screen, groupNameOf(cause.affected[0]!).noun, value) : [];

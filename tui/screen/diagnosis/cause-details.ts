@@ -22,8 +22,9 @@ import { textWidth, truncateText } from '../terminal/text-width.ts';
 import { safetyOf } from '../views/cluster/safety.ts';
 import { readChart } from '../views/queues/chart-pane.ts';
 import { openAction, readExamined, repairsOf } from './cause-actions.ts';
-import { isOfCluster } from './causes.ts';
+import { isOfCluster, scopeText } from './causes.ts';
 import { severityLooks } from './verdict.ts';
+import { withCapital, withoutTitle } from './without-title.ts';
 
 /** Rows that belong together. In a small pane, the parts with the lowest `need` get the rows. */
 interface Part {
@@ -35,6 +36,7 @@ interface Part {
 const roomyHeight = 14;
 const groupsShown = 3;
 const chartRowsMin = 6;
+/** The interval of the search for an error's example. Other examples need no search. */
 const exampleEveryMs = 10_000;
 
 /** The parts up to this need say what the cause is, and what to do. Home makes room for them. */
@@ -42,7 +44,7 @@ const essential = 2;
 
 /** The rows that a cause needs at a width: for its essential parts, and for all with the curve. */
 export function detailRows(screen: Screen, cause: BrokerCause, width: number) {
-  const parts = partsOf(screen, cause, width);
+  const parts = partsOf(screen, cause, width, false);
   const rowsOf = (some: readonly Part[]) => some.flatMap(({ lines }) => lines).length;
   return {
     least: rowsOf(parts.filter(({ need }) => need <= essential)),
@@ -50,8 +52,16 @@ export function detailRows(screen: Screen, cause: BrokerCause, width: number) {
   };
 }
 
-/** Draws the details of a cause. They name its keys only while the causes have the focus. */
-export function detailsBox(screen: Screen, cause: BrokerCause, size: Size, hasFocus: boolean): Box {
+/**
+ * Draws the details of a cause. They name its keys only while the causes have the focus.
+ * `isTitleListed` says that the list beside them shows the whole title.
+ */
+export function detailsBox(
+  screen: Screen,
+  cause: BrokerCause,
+  size: Size,
+  { hasFocus, isTitleListed = false }: { hasFocus: boolean; isTitleListed?: boolean },
+): Box {
   const { sign, token } = severityLooks[cause.severity];
   const [worst] = cause.affected;
   const chart = worst && readChart(screen, undefined, worst);
@@ -61,22 +71,34 @@ export function detailsBox(screen: Screen, cause: BrokerCause, size: Size, hasFo
   // The sentence above the curve counts the messages already.
   const waitingText = worst?.messages === undefined ? undefined : '';
   const curve = chart && { ...chart, series: series!, waitingText };
+  const { title, scope } = headingOf(cause, size.width, isTitleListed);
+  const parts = partsOf(screen, cause, size.width, isTitleListed);
 
   return {
-    title: [
-      span(`${sign} `, token),
-      span(isTitleCut(cause, size.width) ? 'Cause' : cause.title, 'title'),
-    ],
-    lines: arranged(partsOf(screen, cause, size.width), curve, worst?.name ?? '', size),
+    title: [span(`${sign} `, token), span(title, 'title'), span(scope && `  ${scope}`)],
+    lines: arranged(parts, curve, cause.affected.length > 1 ? worst!.name : '', size),
     foot: hasFocus
       ? keysLine(screen, cause, size.width - 2)
       : [span('0', 'key'), span(' goes to the causes', 'muted')],
   };
 }
 
-const isTitleCut = ({ title }: BrokerCause, width: number): boolean => textWidth(title) + 6 > width;
+/** The words on the pane's border. The text below has the title or the scope that does not fit. */
+function headingOf(cause: BrokerCause, width: number, isTitleListed: boolean) {
+  const fits = (text: string) => textWidth(text) + 6 <= width;
+  const isTitleCut = !isTitleListed && !fits(cause.title);
+  const title = isTitleListed || isTitleCut ? 'Cause' : cause.title;
+  const scope = scopeText(cause);
+  return { title, isTitleCut, scope: fits(`${title}  ${scope}`) ? scope : '' };
+}
 
-function partsOf(screen: Screen, listed: BrokerCause, width: number): Part[] {
+function partsOf(
+  screen: Screen,
+  listed: BrokerCause,
+  width: number,
+  isTitleListed: boolean,
+): Part[] {
+  const { isTitleCut, scope } = headingOf(listed, width, isTitleListed);
   const { cause, worst: examined } = readExamined(screen, listed);
   const [worst] = cause.affected;
   const isError = cause.kind === 'error';
@@ -92,9 +114,10 @@ function partsOf(screen: Screen, listed: BrokerCause, width: number): Part[] {
   const measured = cause.details ? paragraph(cause.details.join(' '), width) : [];
   const start =
     since && `Since ${timeOfDayText(Date.parse(since))}, ${agoText(screen, since)} ago.`;
-  const summary = paragraph([summaryText(cause), start].filter(Boolean).join(' '), width);
+  const totals = summaryText(cause, scope === '');
+  const summary = paragraph([totals, start].filter(Boolean).join(' '), width);
   return [
-    { need: 2, lines: isTitleCut(cause, width) ? paragraph(cause.title, width) : [] },
+    { need: 2, lines: isTitleCut ? paragraph(cause.title, width) : [] },
     { need: 0, lines: measured },
     { need: 0, lines: summary },
     { need: 2, lines: safetyLines(screen, cause, width) },
@@ -167,8 +190,13 @@ function fitted(parts: readonly Part[], height: number): Line[] {
 }
 
 /** The totals of a cause. One without queues has its advice in their place. */
-function summaryText(cause: BrokerCause): string {
+function summaryText(cause: BrokerCause, needsScope: boolean): string {
   const { queues, subscriptions, messages, affected } = cause;
+  const [worst] = affected;
+  if (worst === undefined) {
+    return cause.advice;
+  }
+
   const isMany = queues + subscriptions > 1;
   const amounts =
     cause.kind === 'error'
@@ -176,15 +204,14 @@ function summaryText(cause: BrokerCause): string {
       : [
           isMany
             ? messages && counted(messages, 'message')
-            : affected[0]?.sentence.replace(/\.$/, ''),
+            : withoutTitle(worst.sentence, cause.title).replace(/\.$/, ''),
         ];
   const counts =
     amounts.filter(Boolean).join(', ') ||
     (cause.kind === 'error' && 'the failed messages are ready again');
-  const subject = [isMany ? groupsText(queues, subscriptions) : affected[0]?.name, counts]
-    .filter(Boolean)
-    .join(': ');
-  return subject ? `${subject}.` : cause.advice;
+  const scope = isMany ? groupsText(queues, subscriptions) : worst.name;
+  const text = [needsScope && scope, counts].filter(Boolean).join(': ');
+  return text && `${withCapital(text)}.`;
 }
 
 /** The messages of an error in each state. A state without messages has no text. */
@@ -213,7 +240,7 @@ function safetyLines({ connection }: Screen, cause: BrokerCause, width: number):
 
 /** The worst queues and subscriptions of a cause that has several. */
 function groupLines(
-  { queues, subscriptions, affected: listed }: BrokerCause,
+  { title, queues, subscriptions, affected: listed }: BrokerCause,
   width: number,
 ): Line[] {
   const affected = listed.slice(0, groupsShown);
@@ -223,7 +250,7 @@ function groupLines(
   }
   const lines = affected.map(({ name, sentence }) => [
     span(` ${name}  `, 'accent'),
-    span(truncateText(sentence, Math.max(1, width - name.length - 4))),
+    span(truncateText(withoutTitle(sentence, title), Math.max(1, width - name.length - 4))),
   ]);
   return more > 0 ? [...lines, [span(` and ${thousandsText(more)} more`, 'muted')]] : lines;
 }
@@ -249,7 +276,7 @@ function exampleLines(
     (
       await groupClient(screen, groupNameOf(worst)).browse({ ...query, limit: 1 }, call)
     ).messages.map(toMessage);
-  const options = { delayMs: 60, everyMs: exampleEveryMs };
+  const options = { delayMs: 60, ...(kind === 'error' && { everyMs: exampleEveryMs }) };
   const [message] =
     screen.read(`example ${id} ${worst.kind} ${worst.name} ${query.state}`, fetch, options).value ??
     [];

@@ -4,7 +4,7 @@ import { List } from '../lists/list.ts';
 import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
-import { fitLine, type Line, lineWidth, span } from '../terminal/line.ts';
+import { fitLine, type Line, lineText, span } from '../terminal/line.ts';
 import { textWidth, truncateName } from '../terminal/text-width.ts';
 import { causeActions, readWorstGroup } from './cause-actions.ts';
 import { detailsBox } from './cause-details.ts';
@@ -49,6 +49,8 @@ class ShownCauses {
 export class CauseList extends List<BrokerCause> {
   readonly #screen: Screen;
   readonly #shown: ShownCauses;
+  /** The width at which the rows were drawn last. */
+  #rowWidth = wholeWidth;
 
   constructor(screen: Screen, onMove: () => void) {
     const shown = new ShownCauses(screen);
@@ -63,7 +65,13 @@ export class CauseList extends List<BrokerCause> {
       total: () =>
         this.search === '' ? this.all.length + (readCauses(screen).value?.unlisted ?? 0) : 0,
       searchText: ({ title, affected }) => `${title} ${affected.map(({ name }) => name).join(' ')}`,
-      lines: { line: rowLine, spoken: spokenRow },
+      lines: {
+        line: (cause, width) => {
+          this.#rowWidth = width;
+          return rowLine(cause, width);
+        },
+        spoken: spokenRow,
+      },
       empty: () => [],
       copy: ({ title }) => [title, 'the cause'],
       onMove: (by) => {
@@ -112,13 +120,16 @@ export class CauseList extends List<BrokerCause> {
       return super.draw(size, isFocused);
     }
 
-    const cause = this.selected!;
-    const box = detailsBox(this.#screen, cause, size, isFocused);
-    const title = [span(isFocused ? '▸ ' : ''), ...box.title];
-    const scope = span(`  ${scopeText(cause)}`.trimEnd());
-    const hasRoom = lineWidth([...title, scope]) <= size.width - 2;
+    const box = detailsBox(this.#screen, this.selected!, size, { hasFocus: isFocused });
     const age = readCauses(this.#screen).error === undefined ? [] : [span('  not current', 'warn')];
-    return { ...box, title: [...title, ...(hasRoom ? [scope] : []), ...age] };
+    return { ...box, title: [span(isFocused ? '▸ ' : ''), ...box.title, ...age] };
+  }
+
+  /** Draws the details of the selected cause, for the pane beside the list. */
+  drawDetails(size: Size, hasFocus: boolean): Box {
+    const cause = this.selected!;
+    const isTitleListed = lineText(rowLine(cause, this.#rowWidth)).includes(cause.title);
+    return detailsBox(this.#screen, cause, size, { hasFocus, isTitleListed });
   }
 }
 

@@ -18,6 +18,7 @@ import { keysOf } from '../keys.ts';
 import { lineText } from '../terminal/line.ts';
 import { detailsOf, TestScreen } from '../test/with-screen.ts';
 import { calmQueue, nodeCases, queueCases, secret } from './test/cause-cases.ts';
+import { withCapital, withoutTitle } from './without-title.ts';
 
 const onTerminal = { terminal: { stdout: true } };
 const reference = readFileSync('docs/rules/why.md', 'utf8').split('\n');
@@ -93,7 +94,13 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
     }
   }
   const { home, map } = await lookAtScreen();
-  expectParts('home', home, listed[0].title, says, text);
+  const { title } = listed[0];
+  expectParts('home', home, title, withCapital(withoutTitle(says, title)), text);
+  expectParts('home', home, ...(says.match(/\d+/g) ?? []));
+  const start = says.split(/[ :,]+/, 2).join(' ');
+  for (const once of [title, start, /\bq\b/]) {
+    assert.ok(home.split(once).length <= 2, `home repeats "${once}":\n${home}`);
+  }
   expectParts('the map', map, says, text, key ? `${keysOf(key[0])[0]} ${key[1]}` : '');
 }
 

@@ -28,14 +28,14 @@ export const severityLooks: Readonly<Record<Severity, VerdictLook>> = {
   fine: { sign: '✔', token: 'ok' },
 };
 
-/** The look of a trouble that is over. */
-export const pastTrouble: VerdictLook = { sign: '·', token: 'muted' };
+/** The look of a harmless fact, or of a trouble that is over. */
+export const harmlessLook: VerdictLook = { sign: '·', token: 'muted' };
 
 /** The sign and colour of a finding. */
 export function lookOf(reason: Reason): VerdictLook {
   const severity = severityOf(reason);
-  return severity === 'fine' && ['dead_letters', 'messages_lost'].includes(reason.cause)
-    ? pastTrouble
+  return severity === 'fine' && reason.cause !== 'keeping_up'
+    ? harmlessLook
     : severityLooks[severity];
 }
 

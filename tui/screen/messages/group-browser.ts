@@ -1,5 +1,6 @@
 import type { BrowseState, Queue, Subscription } from '../../client/client.ts';
 import { counted, thousandsText, zoneSuffix } from '../../text/numbers.ts';
+import { countToken } from '../diagnosis/verdict.ts';
 import { askIfProtected } from '../dialogs/question.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
@@ -267,12 +268,14 @@ export class GroupBrowser {
   #tabs() {
     const { selected } = this.#parent;
     const hasLive = this.#tab === 'live' || (selected !== undefined && isFlowing(selected, 5));
+    const why = selected?.why ?? [];
     return messageTabs<GroupTab>(
       { ...(hasLive && { live: undefined }), ...this.#counts },
       this.#tab,
       (tab) => {
         this.#choice = { name: this.#group.name, tab };
       },
+      { retrying: countToken(why, 'retrying'), dead: countToken(why, 'dead') },
     );
   }
 

@@ -437,19 +437,18 @@ export function messageColumns({ connection }: Screen) {
   } satisfies Record<string, MessageColumn>;
 }
 
-const alarms: Readonly<Record<string, Token>> = { retrying: 'warn', dead: 'danger' };
-
 /** The tabs in the title of a message list, and the keys that switch between them. */
 export function messageTabs<Tab extends string>(
   counts: Partial<Record<Tab, number | undefined>>,
   open: Tab,
   choose: (tab: Tab) => void,
+  tokens: Partial<Record<Tab, Token | undefined>> = {},
 ) {
   const tabs = Object.keys(counts) as Tab[];
   const line = (shown: readonly Tab[], format: (count: number) => string): Line =>
     shown.flatMap((tab) => {
       const text = counts[tab] === undefined ? tab : `${tab} ${format(counts[tab])}`;
-      const closed = span(` ${text} `, (counts[tab] && alarms[tab]) || 'muted');
+      const closed = span(` ${text} `, (counts[tab] && tokens[tab]) || 'muted');
       return clickable([tab === open ? span(`[${text}]`, 'title') : closed], () => choose(tab));
     });
   const used = tabs.filter((tab) => tab === open || counts[tab] !== 0);

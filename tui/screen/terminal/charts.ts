@@ -101,6 +101,8 @@ const timeLooks = {
   waitMs: { label: 'wait', token: 'chart-backlog' },
   runMs: { label: 'run', token: 'chart-out' },
 } as const;
+/** The lowest top of a backlog's scale, so that a few messages do not fill a chart. */
+const backlogTopMin = 20;
 const timeUnits = [3_600_000, 60_000, 1_000, 1];
 /**
  * The columns beside a curve: before it for its name and present value, and after it for its scale.
@@ -157,7 +159,7 @@ function describe({ stepSeconds, waitingText }: Chart, { name, samples }: Chart[
   const isRate = name !== 'backlog';
   const unit = isRate ? '/s' : '';
   const now = mean(samples.slice(isRate && stepSeconds === 1 ? -5 : -1));
-  const top = roundUp(highest(samples) || 1);
+  const top = roundUp(Math.max(highest(samples), isRate ? 0 : backlogTopMin) || 1);
   const nowText = now === null ? '?' : shortText(now, isRate) + unit;
   return {
     label: isRate ? name : 'backlog',

@@ -38,7 +38,9 @@ export function detailsOf({ frame }: TestScreen): string {
   const [first, second] = frame.picture.panes;
   const hasList = lineText(first!.title).startsWith('Needs attention');
   const { title, lines, foot = [] } = hasList ? second! : first!;
-  return [title, ...lines, foot].map(lineText).join(' ').replace(/ +/g, ' ');
+  // The details leave a short title to the list.
+  const row = first!.lines.filter((line) => hasList && lineText(line).startsWith('▸'));
+  return [...row, title, ...lines, foot].map(lineText).join(' ').replace(/ +/g, ' ');
 }
 
 /**

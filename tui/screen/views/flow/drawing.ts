@@ -42,6 +42,8 @@ export interface Scene {
    * boxes.
    */
   readonly laneRows: number;
+  /** Whether a trouble has words. Otherwise it has only its sign and its colour. */
+  readonly explains: boolean;
   /** The number of steps that the dots have made. */
   readonly phase: number;
   readonly hasAllSubscriptions: boolean;
@@ -326,7 +328,7 @@ export class Drawing {
     edge: Edge,
   ): void {
     const { receivers } = this.#columns;
-    const { width } = this.#scene;
+    const { width, explains } = this.#scene;
     const { worst, dead } = troublesByEdge(lane);
     this.#edge(row, [start, receivers[0]], left, edge);
     this.#put(row, receivers, [
@@ -339,10 +341,10 @@ export class Drawing {
     const noteAt =
       left + Math.max(2 + rateLabel(edge).text.length, width - left < 24 ? 0 : rateWidth);
     if (hasNote) {
-      this.#put(row - 1, [noteAt, width], [troubleLabel(worst, width - noteAt)]);
+      this.#put(row - 1, [noteAt, width], [troubleLabel(worst, width - noteAt, explains)]);
     }
     const branchAt = left + (this.#isBoxed ? 1 : rateWidth - 1);
-    const label = deadLabel(group, dead, width - branchAt - 4);
+    const label = deadLabel(group, dead, width - branchAt - 4, explains);
     if (label === undefined || (hasNote && !this.#isBoxed)) {
       return;
     }
@@ -384,11 +386,12 @@ export class Drawing {
   /** The worst trouble, or the dead letters if they are the only trouble or have the cursor. */
   #flatNote(lane: Lane, group: ListedGroup, width: number): Line {
     const { worst, dead } = troublesByEdge(lane);
+    const { explains } = this.#scene;
     const isAtDead = this.#isAt(lane, 'dead');
     if (worst && !isAtDead) {
-      return [span(' '), troubleLabel(worst, width)];
+      return [span(' '), troubleLabel(worst, width, explains)];
     }
-    const label = (dead || isAtDead) && deadLabel(group, dead, width - 2);
+    const label = (dead || isAtDead) && deadLabel(group, dead, width - 2, explains);
     return label
       ? this.#stop(
           lane,

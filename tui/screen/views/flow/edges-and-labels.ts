@@ -5,7 +5,7 @@ import { errorWords } from '../../../../proto/diagnosis/words.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
 import { timingText } from '../../../text/schedule-text.ts';
-import { knownText, lookOf, severityLooks } from '../../diagnosis/verdict.ts';
+import { knownText, lookOf } from '../../diagnosis/verdict.ts';
 import { clamp } from '../../terminal/box.ts';
 import { type Line, type Span, span } from '../../terminal/line.ts';
 import { textWidth, truncateName, truncateText } from '../../terminal/text-width.ts';
@@ -106,8 +106,12 @@ const fitting = (texts: readonly string[], width: number): string =>
   truncateText(texts.find((text) => textWidth(text) <= width) ?? texts.at(-1)!, width);
 
 /** The error of a trouble. Without one, the node's sentence, or its first words. */
-export function troubleLabel(reason: Reason, width: number): Span {
+export function troubleLabel(reason: Reason, width: number, explains: boolean): Span {
   const { sign, token } = lookOf(reason);
+  if (!explains) {
+    return span(sign, token);
+  }
+
   const { facts, sentence } = reason;
   const starts = [/\.$/, /, .*/s, /[:,] .*/s].map((end) => sentence.replace(end, ''));
   const texts = facts.error && !facts.errorPercent ? [errorWords(String(facts.error))] : starts;
@@ -168,7 +172,7 @@ export function receiverLabel(group: ListedGroup, { names, sick }: Workers, widt
     return span(fitting([webhookText(options.webhook), 'webhook'], width));
   }
   if (sick) {
-    const { sign, token } = severityLooks[sick.isFailure ? 'failure' : 'warning'];
+    const { sign, token } = lookOf(sick.reason);
     return span(`${sign} ${truncateName(sick.name, width - 2)}`, token);
   }
   if (names.length > 0) {
@@ -191,6 +195,7 @@ export function deadLabel(
   group: ListedGroup,
   trouble: Reason | undefined,
   width: number,
+  explains: boolean,
 ): Span | undefined {
   if (!hasDeadBranch(group)) {
     return undefined;
@@ -199,11 +204,13 @@ export function deadLabel(
   const { deadTo } = group.options;
   const { error, errorPercent, moved = 0 } = trouble?.facts ?? {};
   const all = dead + Number(moved);
-  const counts = [counted(all, 'dead letter'), `${shortText(all)} dead`];
+  const short = `${shortText(all)} dead`;
+  const counts = explains ? [counted(all, 'dead letter'), short] : [short];
   const share = errorPercent ? `, ${errorPercent}%` : '';
-  const withError = error
-    ? counts.map((count) => `${count}${share}: ${errorWords(String(error))}`)
-    : [];
+  const withError =
+    error && explains
+      ? counts.map((count) => `${count}${share}: ${errorWords(String(error))}`)
+      : [];
   const texts =
     all > 0 ? [...withError, ...counts] : [`dead letters to ${deadTo}`, `dead to ${deadTo}`];
   return span(fitting(texts, width), trouble ? lookOf(trouble).token : 'muted');

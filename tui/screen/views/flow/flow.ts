@@ -3,14 +3,9 @@ import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, thousandsText } from '../../../text/numbers.ts';
 import { errorText } from '../../broker-connection.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
-import {
-  knownText,
-  lookOf,
-  reasonText,
-  severityLooks,
-  signedLines,
-} from '../../diagnosis/verdict.ts';
+import { knownText, lookOf, reasonText, signedLines } from '../../diagnosis/verdict.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
+import { publishAction } from '../../messages/topic-browser.ts';
 import { type Action, moveActions, type Pane, reactionMs, withSpare } from '../../page.ts';
 import type { Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
@@ -19,7 +14,7 @@ import { type Line, paragraph, span } from '../../terminal/line.ts';
 import { chartPane } from '../queues/chart-pane.ts';
 import { groupActions, nounOf } from '../queues/queues.ts';
 import { type Noun, showResource, words } from '../resource-page.ts';
-import { Drawing, type DrawnLane, type Stop } from './drawing.ts';
+import { Drawing, type DrawnLane, type Scene, type Stop } from './drawing.ts';
 import { hasDeadBranch, namesText, receiverLabel, sendersOf } from './edges-and-labels.ts';
 import {
   byNeed,
@@ -38,8 +33,8 @@ import { readNeighbours } from './neighbours.ts';
 /** The shortest time between two steps of the dots. The frames of keys come more often. */
 const stepMs = 200;
 
-/** The map as a pane. It fits any size from 56×5 on. */
-export const flowPane = (screen: Screen): Pane => new FlowMap(screen);
+/** The map as a pane of home, whose causes explain its signs. It fits any size from 56×5 on. */
+export const flowPane = (screen: Screen): Pane => new FlowMap(screen, { explains: false });
 
 const mapPages = new WeakSet<object>();
 
@@ -48,7 +43,7 @@ export function openFlow(screen: Screen): void {
   if (mapPages.has(screen.page)) {
     return;
   }
-  const map = new FlowMap(screen);
+  const map = new FlowMap(screen, { explains: true });
   const chartOf = ({ noun, name }: Lane) => chartPane(screen, { kind: words[noun], name });
   screen.open({
     layout: (area) =>
@@ -59,6 +54,7 @@ export function openFlow(screen: Screen): void {
 
 class FlowMap implements Pane {
   readonly #screen: Screen;
+  readonly #explains: boolean;
   /** The lanes of the last frame. */
   #lanes: readonly DrawnLane[] = [];
   #cursor: { id: string; stop: Stop } = { id: '', stop: 'group' };
@@ -74,8 +70,9 @@ class FlowMap implements Pane {
   /** The number of things in the broker, which decides how often the node is asked to rank them. */
   #size = 0;
 
-  constructor(screen: Screen) {
+  constructor(screen: Screen, { explains }: Pick<Scene, 'explains'>) {
     this.#screen = screen;
+    this.#explains = explains;
   }
 
   get selected(): DrawnLane | undefined {
@@ -117,6 +114,7 @@ class FlowMap implements Pane {
       lanes: this.#lanes,
       width,
       laneRows,
+      explains: this.#explains,
       phase: this.#phase,
       hasAllSubscriptions: value.hasAllSubscriptions,
       cursor: isFocused ? { lane: this.selected!, stop: this.#stop } : undefined,
@@ -133,9 +131,10 @@ class FlowMap implements Pane {
       rows === height ? 0 : Math.max(1, rows - drawing.lines.length),
     );
     const map = [...headings, ...drawing.lines];
-    const verdict = isFocused
-      ? verdictLines(this.#screen, this.selected!, width).slice(0, height - map.length)
-      : [];
+    const verdict =
+      isFocused && this.#explains
+        ? verdictLines(this.#screen, this.selected!, width).slice(0, height - map.length)
+        : [];
     return {
       title,
       foot:
@@ -277,12 +276,15 @@ function goTo(
 
 function laneActions(screen: Screen, { group, name }: Lane): Action[] {
   const copy: Action = { key: 'copy', label: 'copy', run: () => screen.copy(name, name) };
-  return [...(group ? groupActions(screen, nounOf(group), group) : []), copy];
+  return [
+    ...(group ? groupActions(screen, nounOf(group), group) : [publishAction(screen, name)]),
+    copy,
+  ];
 }
 
 /** The troubles of a lane in whole sentences, for the rows that the map does not need. */
 function verdictLines(screen: Screen, lane: DrawnLane, width: number): Line[] {
-  const sick = lane.workers.sick?.sentence;
+  const { sick } = lane.workers;
   const lines = troublesOf(lane).flatMap((reason) => {
     const compared = readCompared(
       screen,
@@ -292,9 +294,9 @@ function verdictLines(screen: Screen, lane: DrawnLane, width: number): Line[] {
     const text = reasonText(reason, compared);
     return signedLines(lookOf(reason), `${lane.name}: ${text}`, width);
   });
-  return sick === undefined
+  return sick?.sentence === undefined
     ? lines
-    : [...lines, ...signedLines(severityLooks.failure, `${lane.name}: ${sick}`, width)];
+    : [...lines, ...signedLines(lookOf(sick.reason), `${lane.name}: ${sick.sentence}`, width)];
 }
 
 /** Counts the things that are not on the map. */

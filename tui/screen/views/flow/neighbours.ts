@@ -2,8 +2,9 @@
 // and subscribers.
 import { sumOf } from '../../../../proto/sum.ts';
 import { topicOfMqttFilter } from '../../../../proto/text/mqtt-names.ts';
-import type { Schedule, Topic } from '../../../client/client.ts';
+import type { Reason, Schedule, Topic } from '../../../client/client.ts';
 import { readComparison } from '../../diagnosis/comparison.ts';
+import { troublesIn } from '../../diagnosis/verdict.ts';
 import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { type ListedGroup, nounOf } from '../queues/queues.ts';
@@ -30,7 +31,7 @@ export interface Neighbours {
 export interface Workers {
   readonly names: readonly string[];
   readonly sick?:
-    | { readonly name: string; readonly isFailure: boolean; readonly sentence?: string }
+    | { readonly name: string; readonly reason: Reason; readonly sentence?: string }
     | undefined;
 }
 
@@ -122,15 +123,18 @@ function readWorkers(screen: Screen, group: ListedGroup): Workers {
   const all = screen.read(`flow workers ${noun} ${name}`, fetch, { everyMs }).value ?? [];
   const names = distinct(all.filter(({ hasLeft }) => !hasLeft).map((worker) => worker.name));
   const isSuspect = all.length > 1 && all.some(({ failures }) => failures > 0);
-  const compared = isSuspect
-    ? (readComparison(screen, { noun, name }).value ?? []).flatMap(({ causes = [] }) => causes)
-    : [];
-  const failing = compared.flatMap(({ workers }) => workers).find(({ isFailing }) => isFailing);
-  if (failing) {
-    return { names, sick: { ...failing, isFailure: true } };
+  const compared = isSuspect ? (readComparison(screen, { noun, name }).value ?? []) : [];
+  for (const reason of troublesIn(compared)) {
+    const workers = (reason.causes ?? []).flatMap((cause) => cause.workers);
+    const failing = workers.find(({ isFailing }) => isFailing);
+    if (failing) {
+      return { names, sick: { ...failing, reason } };
+    }
   }
-  const held = why.find(({ cause }) => cause === 'held_too_long')?.facts;
-  return { names, sick: held && { name: String(held.worker ?? held.consumer), isFailure: false } };
+
+  const reason = troublesIn(why).find(({ cause }) => cause === 'held_too_long');
+  const holder = reason?.facts.worker ?? reason?.facts.consumer;
+  return { names, sick: reason && { name: String(holder), reason } };
 }
 
 /** Reads the user and the MQTT client of each of a topic's latest messages. */

@@ -1,18 +1,20 @@
 // Home: the causes of trouble on top, and below it the queues, the topics and a feed of both.
 import { groupNameOf } from '../../../operations/examine-group.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
-import { repairsOf } from '../../diagnosis/cause-actions.ts';
-import { detailRows, detailsBox } from '../../diagnosis/cause-details.ts';
+import { actionsOnWorst, repairsOf } from '../../diagnosis/cause-actions.ts';
+import { detailRows } from '../../diagnosis/cause-details.ts';
 import { CauseList } from '../../diagnosis/cause-list.ts';
 import { knownText, troublesIn, waitingToken } from '../../diagnosis/verdict.ts';
 import type { Meaning } from '../../keys.ts';
 import { type Column, countColumn, countText } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { feedAction } from '../../messages/feed-page.ts';
+import { leasesOf } from '../../messages/leases.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Action, Page, Pane, Placed } from '../../page.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import type { Area } from '../../terminal/box.ts';
+import { truncateName } from '../../terminal/text-width.ts';
 import { flowPane } from '../flow/flow.ts';
 import { chartPane } from '../queues/chart-pane.ts';
 import {
@@ -68,16 +70,8 @@ function queueColumns(screen: Screen, visible: readonly ListedGroup[]): Column<L
   ];
 }
 
-const footerKeys: readonly Meaning[] = [
-  'retry',
-  'resume',
-  'create',
-  'send',
-  'receive',
-  'subscribe',
-  'nextPane',
-  'flow',
-];
+/** The screen's width from which the footer has room for a long name, also beside `a ack`. */
+const wideFooterMin = 110;
 
 class Home implements Page {
   readonly #screen: Screen;
@@ -125,8 +119,7 @@ class Home implements Page {
     });
     this.#causes = new CauseList(screen, narrow);
     this.#details = {
-      draw: (size) =>
-        detailsBox(screen, this.#causes.selected!, size, screen.focused(this) === this.#causes),
+      draw: (size) => this.#causes.drawDetails(size, screen.focused(this) === this.#causes),
     };
     this.#feed = new LatestFeed(screen, () => (this.#isNarrowed ? this.#subject : undefined));
     this.#map = flowPane(screen);
@@ -143,7 +136,8 @@ class Home implements Page {
   get footerKeys(): readonly Meaning[] {
     const cause = this.#screen.focused(this) === this.#causes ? this.#causes.selected : undefined;
     const repairs = cause && repairsOf(this.#screen, cause).map(({ key }) => key!);
-    return repairs ? [...repairs, 'open', 'receive', 'send', 'nextPane', 'flow'] : footerKeys;
+    const own: Meaning[] = repairs ? [...repairs, 'open'] : ['retry', 'resume', 'subscribe'];
+    return ['create', 'send', 'receive', ...own, 'nextPane', 'flow'];
   }
 
   layout(area: Area): Placed[] {
@@ -200,7 +194,46 @@ class Home implements Page {
     const inFeed = isOwnFeed ? this.#chosen.actions!() : [];
     const isForFeed = ({ key }: Action) =>
       key === 'send' || key === 'receive' || key === 'subscribe' || key === 'retry';
-    return [...actions.filter((action) => action !== false), ...inFeed.filter(isForFeed)];
+    const own = [...actions.filter((action) => action !== false), ...inFeed.filter(isForFeed)];
+    return [...own, ...this.#borrowedActions([...(focused?.actions?.() ?? []), ...own])];
+  }
+
+  /**
+   * Sending and receiving for a pane whose `present` actions lack them. They act on the nearest
+   * selection. The footer names the source of a receive, and the form names the target of a send.
+   */
+  #borrowedActions(present: readonly Action[]): Action[] {
+    const screen = this.#screen;
+    const cause = this.#chosen === this.#causes ? this.#causes.selected : undefined;
+    const queue = this.#queues.selected;
+    const row = this.#topics.selected;
+    const sub =
+      row?.sub ?? this.#topics.rows.find((each) => each.sub && each.topic === row?.topic)?.sub;
+    const lists = [
+      queue && { name: queue.name, actions: this.#rowActions(queue) },
+      row && { name: sub?.name, actions: this.#treeActions(sub ? { ...row, sub } : row) },
+    ];
+    const selections = [
+      cause && { name: cause.affected[0]?.name, actions: actionsOnWorst(screen, cause) },
+      ...(this.#chosen === this.#topics ? lists.toReversed() : lists),
+    ];
+
+    const offered = selections
+      .filter((selection) => selection !== undefined)
+      .flatMap(({ name = '', actions }) => actions.map((action) => this.#withSource(action, name)));
+    return ['send', 'receive']
+      .filter((wanted) => !present.some(({ key }) => key === wanted))
+      .flatMap((wanted) => offered.find(({ key }) => key === wanted) ?? []);
+  }
+
+  /** Adds the name of the source to the label of a receive, if the footer has room for it. */
+  #withSource(action: Action, name: string): Action {
+    const isWide = this.#screen.size.width >= wideFooterMin;
+    const isSettling = () => this.#screen.keep(leasesOf).actionsOnNewest().length > 0;
+    if (action.key !== 'receive' || (!isWide && isSettling())) {
+      return action;
+    }
+    return { ...action, label: `receive from ${truncateName(name, isWide ? 24 : 11)}` };
   }
 
   /** Selects something that the user has just created, such as `queue orders`. */
@@ -311,12 +344,9 @@ class Home implements Page {
     const ofTopic = topicActions(screen, name, row.sub === undefined);
     const own: Action[] = [
       { key: 'open', label: 'go there', run: () => showResource(screen, 'topic', name) },
+      publishAction(screen, name),
       feedAction(screen, { filter: `${name}/#` }),
     ];
-    return [
-      publishAction(screen, name),
-      ...(row.sub ? this.#rowActions(row.sub) : own),
-      ...ofTopic,
-    ];
+    return [...(row.sub ? this.#rowActions(row.sub) : own), ...ofTopic];
   }
 }

@@ -14,6 +14,7 @@ import type { Screen } from '../../screen.ts';
 import type { Size } from '../../terminal/box.ts';
 import { type Chart, chartLines } from '../../terminal/charts.ts';
 import { type Line, lineWidth, overlayLine, paragraph, span, spread } from '../../terminal/line.ts';
+import type { Token } from '../../terminal/theme.ts';
 
 const chosen = () => ({ span: '2m' as ChartSpan });
 const spanWords = { '2m': '2 minutes', '1h': 'hour', '1d': 'day' };
@@ -146,12 +147,13 @@ function withEarlier(next: History, earlier: History | null | undefined): Histor
 
 /**
  * The failed attempts by cause, each with its first time. A cause that has ended also has its last
- * time.
+ * time. The counts of the others have the colour `token`.
  */
 export function errorLines(
   { connection }: Screen,
   errors: History['errors'],
   width: number,
+  token: Token = 'plain',
 ): Line[] {
   return errors.flatMap(({ error, count, firstAt, lastAt }) => {
     const first = Date.parse(firstAt);
@@ -167,7 +169,7 @@ export function errorLines(
     ];
     const times = `${shortText(count)}×`;
     const [line = [], ...more] = paragraph(`${times} ${error}`, width).slice(0, 2);
-    const rows = [overlayLine(line, 1, [span(times, isOver ? 'plain' : 'danger')]), ...more];
+    const rows = [overlayLine(line, 1, [span(times, isOver ? 'plain' : token)]), ...more];
     const end = lineWidth(rows.at(-1)!) + lineWidth(when) + 3 <= width ? rows.pop()! : [];
     return [...rows, spread(end, when, width - 1)];
   });

@@ -1,6 +1,7 @@
 import type { Cluster } from '../../../client/client.ts';
 import type { Listed } from '../../../operations/lists-and-totals.ts';
 import { partitionsOf, placementText, placementTexts } from '../../../operations/placement.ts';
+import { countToken } from '../../diagnosis/verdict.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { sparkLine } from '../../terminal/charts.ts';
@@ -53,9 +54,10 @@ export function detailsBox(
     cells.filter((_, cell) => cell % rows === line).flat(),
   );
   const gap = height < 18 ? [] : [[]];
+  const errorToken = countToken('why' in row ? row.why : [], 'retrying', 'dead');
   const upper = [
     ...verdict,
-    ...errorLines(screen, chart.errors.slice(0, height < 30 ? 3 : 5), width),
+    ...errorLines(screen, chart.errors.slice(0, height < 30 ? 3 : 5), width, errorToken),
   ];
   const places = placementLines(cluster, partitionsOf(row), { width, height });
   const lower = [...gap, ...numbers, ...places, ...wrapFacts(factLines, width), ...gap];

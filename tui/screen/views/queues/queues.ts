@@ -52,6 +52,7 @@ import {
   postponementFacts,
   undoPostponeAction,
 } from '../../messages/postpone-actions.ts';
+import { publishAction } from '../../messages/topic-browser.ts';
 import type { Action, Page } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
@@ -231,10 +232,12 @@ export function groupActions(
 ): Action[] {
   const leases = screen.keep(leasesOf);
   const named = { noun, name: group?.name ?? '' };
+  // A filter that starts with a wildcard names no topic.
+  const topic = group && 'filter' in group && /^[^/*+#]+/.exec(group.filter)?.[0];
   return [
     ...leases.actions(named, leases.of(named).slice(0, 1)),
     retryAction(screen, named, group?.retrying),
-    sendAction(screen, named),
+    topic ? publishAction(screen, topic) : sendAction(screen, named),
     receiveAction(screen, named, group),
     ...watchActions(screen, noun, group),
     ...manageActions(screen, noun, group),

@@ -1,0 +1,79 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Chasqui } from '../../../client/client.ts';
+import { detailsOf, type TestScreen, withScreen } from '../../test/with-screen.ts';
+
+const sizes = [
+  [80, 24],
+  [120, 40],
+] as const;
+
+/** Creates a topic, and queues whose messages are late at once. */
+const lateQueues =
+  (names: readonly string[], messages = 1) =>
+  async (client: Chasqui) => {
+    for (const name of names) {
+      await client.queues.create({ name, lateAfterMs: 1, leaseMs: 600_000 });
+      await client.queue(name).send(Array.from({ length: messages }, () => ({ payload: 'job' })));
+    }
+    await client.topics.create({ name: 'news' });
+  };
+
+/** Runs a check with the focus in each pane, in a small and in a large terminal. */
+async function inEachPane(ui: TestScreen, check: () => unknown): Promise<void> {
+  for (const [width, height] of sizes) {
+    await ui.resize(width, height);
+    for (const _ of ui.screen.focusable(ui.screen.page)) {
+      await check();
+      await ui.press('<tab>');
+    }
+  }
+}
+
+test('home names a cause once, with one queue, with three, and beside another cause', async () => {
+  for (const names of [['bills'], ['bills', 'mails', 'orders']]) {
+    await withScreen({ given: lateQueues(names) }, async (ui, client) => {
+      const expectOnce = (text: string) => assert.is(ui.text.split(text).length, 2, ui.text);
+      await ui.until(/No consumers/);
+      await inEachPane(ui, () => expectOnce('No consumers'));
+
+      await client.queues.create({ name: 'held', lateAfterMs: 1 });
+      await client.queues.pause('held');
+      await client.queue('held').send({ payload: 1 });
+      await ui.press('<ctrl-r>');
+      await ui.until(/! Paused/);
+      await ui.press('0G');
+      await inEachPane(ui, () => ['No consumers', 'Paused'].map(expectOnce));
+    });
+  }
+});
+
+test('creating, sending and receiving are offered and work in each pane, while a cause is shown', () =>
+  withScreen({ given: lateQueues(['bills', 'mails', 'orders'], 10) }, async (ui) => {
+    const offer = /c create +p (send|publish) +r receive.*$/;
+    await ui.until(/No consumers +3 queues.*r receive from bills/s);
+    await inEachPane(ui, async () => {
+      assert.match(ui.text, offer, ui.text);
+      assert.match(await ui.press('c'), /chasqui (queue|topic) create/);
+      assert.match(await ui.press('<escape>p'), /(Send|Publish) to/);
+      assert.match(await ui.press('<escape>r'), 'Received', ui.text);
+      assert.match(ui.text, offer, ui.text);
+      assert.match(await ui.press('a'), 'Acked');
+    });
+  }));
+
+test('r on a paused queue takes no message from another one', () =>
+  withScreen({ given: lateQueues(['bills', 'orders']) }, async (ui, client) => {
+    await client.queues.pause('orders');
+    await ui.until(/▸ ! Paused/);
+    assert.match(await ui.press('r'), 'orders is paused');
+  }));
+
+test('a backlog of one is a low bar', () =>
+  withScreen({ given: lateQueues(['bills']) }, async (ui) => {
+    await ui.resize(80, 24);
+    await ui.until(/│ backlog [·▁]*[▂-▇]/);
+    assert.not.match(detailsOf(ui), /[▃-▇]/);
+  }));
+
+test.run();

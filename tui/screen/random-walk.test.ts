@@ -128,7 +128,14 @@ class Walk {
   async #pressOffered(): Promise<void> {
     const offered = this.#roll(3) === 0 ? this.#helpKeys : this.#shownKeys;
     const key = this.#pick(offered.filter((each) => !avoided.includes(each)));
-    const marked = this.#marked;
+    // A row without messages to receive leaves `r` to another row.
+    const isBorrowed =
+      key === 'r' &&
+      !this.#ui.screen
+        .focused()
+        ?.actions?.()
+        .some((each) => each.key === 'receive');
+    const marked = isBorrowed && this.#ui.screen.view?.name === 'home' ? [] : this.#marked;
     this.#check(this.#helpKeys.includes(key), `${key} is shown, but is refused`);
 
     const touched = await this.#press(key);
@@ -203,10 +210,12 @@ const changeNames = Object.keys(changes) as (keyof typeof changes)[];
 async function createAll(client: Chasqui): Promise<void> {
   const ifMissing = (error: { code: string }) => assert.match(error.code, /exists|name_taken/);
   for (const name of queues) {
-    await client.queues.create({ name, leaseMs: 600_000 }).catch(ifMissing);
+    await client.queues.create({ name, leaseMs: 600_000, lateAfterMs: 1 }).catch(ifMissing);
   }
   await client.topics.create({ name: 'news' }).catch(ifMissing);
-  await client.subscriptions.put(subscription, { filter: 'news/#' }).catch(ifMissing);
+  await client.subscriptions
+    .put(subscription, { filter: 'news/#', lateAfterMs: 1 })
+    .catch(ifMissing);
 }
 
 for (const [width, height] of [

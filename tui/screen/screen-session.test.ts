@@ -17,11 +17,7 @@ test('keys that are typed ahead act in order, and are dropped after an error', (
       await ui.press('corders<enter>d<enter>'),
       /┃ orders .*exists.*Keys typed since were dropped/s,
     );
-    assert.match(
-      await ui.press('<alt-z>'),
-      /! Paused +orders/,
-      'Esc and z arrive together as Alt-Z',
-    );
+    assert.match(await ui.press('<alt-z>'), /▸ ‖ +orders/, 'Esc and z arrive together as Alt-Z');
     ui.session.input([{ pasted: 'd\rq' }]);
     assert.match(ui.text, 'Pasted text was ignored');
     await ui.press('qZ');

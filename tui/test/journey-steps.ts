@@ -33,11 +33,9 @@ async function send(user: UserAtTerminal, verb: 'send' | 'publish', text: string
   await user.sees(/✔ (Sent|Published).*\? all keys/);
 }
 
-/** Receives one message on home, and acks it. Receiving ends the cause "No consumers". */
-async function receiveFromCause(user: UserAtTerminal, name: string, text: string): Promise<void> {
-  await user.sees(new RegExp(`! No consumers ${name}`));
-  await user.presses('home');
-  await user.sees(new RegExp(`▸ ! No consumers ${name}`));
+/** Receives one message on home, and acks it. A short wait is no trouble. */
+async function receiveCalmly(user: UserAtTerminal, name: string, text: string): Promise<void> {
+  await user.marks(name);
   await user.presses('receive');
   await user.sees(new RegExp(`Nothing needs attention.*▸ (└ )?${name} .*Received .*${text}`));
   await user.presses('ack');
@@ -76,7 +74,7 @@ export async function useQueues(ana: UserAtTerminal, leo: UserAtTerminal): Promi
   await ana.sees(/bills .*▸ orders/);
 
   await send(ana, 'send', 'first order');
-  await receiveFromCause(leo, 'orders', 'first order');
+  await receiveCalmly(leo, 'orders', 'first order');
 
   await leo.presses('subscribe');
   await ackPushed(leo, 'second order', () => send(ana, 'send', 'second order'));
@@ -93,7 +91,7 @@ export async function createTopics(ana: UserAtTerminal, leo: UserAtTerminal): Pr
 export async function useTopics(
   ana: UserAtTerminal,
   leo: UserAtTerminal,
-  receive = receiveFromCause,
+  receive = receiveCalmly,
 ): Promise<void> {
   await leo.marks('news');
   await leo.presses('subscribe');

@@ -16,6 +16,7 @@ test('one queue among 2,000 is found by its trouble, by paging, by a search and 
       chasqui,
       Array.from({ length: count }, (_, index) => nameOf(index)),
     );
+    await chasqui.queues.update(nameOf(707), { lateAfterMs: 1 });
     for (let index = 0; index < 3; index += 1) {
       await chasqui.queue(nameOf(707)).send({ payload: index });
     }

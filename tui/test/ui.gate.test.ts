@@ -204,7 +204,7 @@ test('control characters in a message do not reach the terminal', () =>
     });
     await terminal.until(/Live feed.*hostile +1b 5b 3f/s);
     await terminal.type('1');
-    await terminal.until(/▸ ! +hostile[\s\S]*␛\[8m[\s\S]*·\[\?1049l/);
+    await terminal.until(/▸ [ !] +hostile[\s\S]*␛\[8m[\s\S]*·\[\?1049l/);
     await terminal.press('Tab', 'Enter');
     await terminal.until(/x-a: ␛c/);
     assert.is(await terminal.format('#{alternate_on} #{wrap_flag}'), '1 0');

@@ -93,11 +93,16 @@ export function repairsOf(screen: Screen, listed: BrokerCause): Action[] {
   }));
 }
 
-/** All actions on a cause. A cause with one queue also has the other keys of that queue. */
+/**
+ * All actions on a cause. A cause with one queue also has the other keys of that queue. A cause
+ * with several has the options of the worst one.
+ */
 export function causeActions(screen: Screen, cause: BrokerCause): Action[] {
   const repairs = repairsOf(screen, cause);
   const isRepair = ({ key }: Action) => repairs.some((each) => each.key === key);
-  const others = hasOneGroup(cause) ? actionsOnWorst(screen, cause) : [];
+  const others = actionsOnWorst(screen, cause).filter(
+    ({ key }) => hasOneGroup(cause) || key === 'options',
+  );
   return [...repairs, openAction(screen, cause), ...others.filter((action) => !isRepair(action))];
 }
 

@@ -23,7 +23,7 @@ import { safetyOf } from '../views/cluster/safety.ts';
 import { readChart } from '../views/queues/chart-pane.ts';
 import { openAction, readExamined, repairsOf } from './cause-actions.ts';
 import { isOfCluster, scopeText } from './causes.ts';
-import { severityLooks } from './verdict.ts';
+import { allowLines, severityLooks } from './verdict.ts';
 import { withCapital, withoutTitle } from './without-title.ts';
 
 /** Rows that belong together. In a small pane, the parts with the lowest `need` get the rows. */
@@ -125,6 +125,7 @@ function partsOf(
     { need: 2, lines: age ? paragraph(age, width, 'muted') : [] },
     { need: isError ? 6 : 3, lines: groupLines(cause, width) },
     { need: 1, lines: worst ? adviceLines(cause, examined, width) : [] },
+    { need: 2, lines: worst?.mayChange ? allowLines(examined?.advice ?? [], width) : [] },
     { need: 5, lines: worst ? exampleLines(screen, cause, worst, width) : [] },
   ];
 }

@@ -35,7 +35,7 @@ test('one error in many queues is one row, and R shows their number before it re
       /▸ ✖ smtp 421 try later +5 queues.*Queues.*Topics.*Live feed/s,
     );
     const details =
-      /5 queues: 10 waiting for a retry\. Since \d\d:.*ada@example.test.*failed .*R retry 10/;
+      /5 queues 10 waiting for a retry\. Since \d\d:.*ada@example.test.*failed .*R retry 10/;
     await waitUntil('the details are complete', () => details.test(detailsOf(ui)), {
       seen: () => ui.text,
     });
@@ -58,7 +58,12 @@ test('R on an error of a single queue leaves its other errors waiting', () =>
 
 test('R on a blocked key retries only the message that blocks it', async () => {
   const given = async (client: Chasqui) => {
-    await client.queues.create({ name: 'steps', ordered: 'key', retryDelayMs: 600_000 });
+    await client.queues.create({
+      name: 'steps',
+      ordered: 'key',
+      retryDelayMs: 600_000,
+      lateAfterMs: 1,
+    });
     await client
       .queue('steps')
       .send(['order-7', 'order-7', 'order-8'].map((key) => ({ key, payload: 1 })));

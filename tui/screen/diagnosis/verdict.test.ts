@@ -22,14 +22,12 @@ const withDeadLetter = (ageMs: number): Health => ({
 });
 
 test('the order of causes, their signs and their colours agree', () => {
-  // A past loss is grey, like old dead letters.
   const looks = causes
-    .filter((cause) => cause !== 'messages_lost')
     .map((cause) => lookOf(reason(cause)))
     .map(({ sign, token }) => `${sign} ${token}`);
   assert.equal(
     looks.filter((look, index) => look !== looks[index - 1]),
-    ['✖ danger', '! warn', '✔ ok'],
+    ['✖ danger', '! warn', '· muted', '✔ ok'],
   );
 });
 

@@ -1,4 +1,5 @@
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
+import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
 import { missingComparisonText } from '../../../proto/diagnosis/missing-comparison.ts';
 import {
   type Reason,
@@ -12,7 +13,7 @@ import type { Queue, Subscription } from '../../client/client.ts';
 import { findingAgeText } from '../../text/incident-text.ts';
 import { keysOf } from '../keys.ts';
 import { isLeaderless } from '../messages/message.ts';
-import { type Line, span } from '../terminal/line.ts';
+import { type Line, paragraph, span } from '../terminal/line.ts';
 import { wrapWords } from '../terminal/text-width.ts';
 import type { Token } from '../terminal/theme.ts';
 
@@ -93,7 +94,17 @@ export function reasonText(reason: Reason, verdict: readonly Reason[] = [reason]
   const finding = culpritOf(compared)?.sentence ?? missingComparisonText(compared);
   const age = findingAgeText(compared.examinedAt, Date.now());
   const hint = key && `${keysOf(key[0])[0]} ${key[1]}`;
-  return [reason.sentence, finding, finding && age, text, hint].filter(Boolean).join(' ');
+  // A harmless fact asks for nothing, but its advice may say what to check before its key.
+  const advice = (severityOf(reason) !== 'fine' || hint) && text;
+  return [reason.sentence, finding, finding && age, advice, hint].filter(Boolean).join(' ');
+}
+
+/** The lines that say how to declare a state normal, one for each option in the advice. */
+export function allowLines(advice: readonly Advice[], width: number): Line[] {
+  const offers = advice.flatMap(({ allow }) => allow?.slice(-2).join(' ') ?? []);
+  return [...new Set(offers)].flatMap((offer) =>
+    paragraph(`If normal: ${keysOf('options')[0]} sets ${offer}`, width, 'muted'),
+  );
 }
 
 /** The findings that need attention, worst first. An older node lists them in another order. */

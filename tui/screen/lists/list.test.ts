@@ -8,7 +8,9 @@ const nameOf = (index: number): string => `q-${String(index).padStart(3, '0')}`;
 
 async function createMany(client: Chasqui): Promise<void> {
   await Promise.all(
-    Array.from({ length: 300 }, (_, index) => client.queues.create({ name: nameOf(index) })),
+    Array.from({ length: 300 }, (_, index) =>
+      client.queues.create({ name: nameOf(index), lateAfterMs: 1 }),
+    ),
   );
 }
 
@@ -86,6 +88,7 @@ test('long names that differ only in the middle still look different at 80 colum
     for (const verb of ['import', 'export']) {
       const { name } = await client.queues.create({
         name: `billing.invoices.monthly.${verb}.europe-west.primary.00`,
+        lateAfterMs: 1,
       });
       await client.queue(name).send({ payload: 1 });
     }
@@ -114,7 +117,7 @@ test('an unused cursor returns to the worst row, and a key meant for the old row
       await ui.resize(80, 24);
       await ui.press('5');
       for (let index = 0; index < 12; index++) {
-        await client.queues.create({ name: nameOf(index) });
+        await client.queues.create({ name: nameOf(index), lateAfterMs: 1 });
         await client.queue(nameOf(index)).send({ payload: 1 });
       }
       assert.match(await ui.press('1z'), /▸ ! +q-000.* 1 of 13 .*The cursor has just moved/s);

@@ -14,8 +14,8 @@ export const orders = (count: number) =>
  */
 export async function createShop(client: Chasqui): Promise<void> {
   for (const [queue, count] of [
-    [{ name: 'ledger.export', maxLength: 5 }, 5],
-    [{ name: 'mail.notify' }, 9],
+    [{ name: 'ledger.export', maxLength: 5, lateAfterMs: 1 }, 5],
+    [{ name: 'mail.notify', lateAfterMs: 1 }, 9],
     [{ name: 'orders', description: 'From the web shop', leaseMs: 600_000 }, 15],
     [{ name: 'media.thumbnails.large.us-east-1a.04' }, 0],
     [{ name: 'media.thumbnails.large.us-east-1a.05' }, 0],
@@ -36,7 +36,7 @@ export async function createShop(client: Chasqui): Promise<void> {
   const keepLease = () => received[3]!.extend(600_000).catch(() => clearInterval(timer));
   const timer = setInterval(keepLease, 10_000).unref();
   await client.topics.create({ name: 'sales' });
-  await client.subscriptions.put('eu-dashboard', { filter: 'sales/eu/#' });
+  await client.subscriptions.put('eu-dashboard', { filter: 'sales/eu/#', lateAfterMs: 1 });
   await client.subscriptions.put('refunds', { filter: 'sales/*/refunded' });
   for (const order of orders(6)) {
     await client.topic('sales').publish('eu/paid', order);

@@ -35,7 +35,7 @@ test('home blames the queue that dead letters have left, and not their target', 
     );
   };
   return withScreen({ given, view: 'home' }, async (ui) => {
-    const frame = await ui.until(/tasks: 2 dead letters moved to graves/);
+    const frame = await ui.until(/no IBAN +tasks.*2 dead letters moved to graves/s);
     assert.not.match(detailsOf(ui), 'Start the workers');
     assert.not.match(frame, 'No consumers');
   });

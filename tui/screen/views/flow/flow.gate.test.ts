@@ -8,7 +8,6 @@ import { toAscii } from '../../terminal/ascii.ts';
 import { lineText, lineWidth } from '../../terminal/line.ts';
 import { createShop, orders } from '../../test/shop.ts';
 import { TestScreen, withScreen } from '../../test/with-screen.ts';
-import { flowPane } from './flow.ts';
 
 /** Creates a queue whose messages have all failed once, and wait an hour for their retry. */
 async function createFailing(
@@ -66,9 +65,8 @@ test('the pane fits every size from 56×5 on, at each place of the cursor, also 
     await createFailing(client, 'x'.repeat(60), `${'山田'.repeat(60)}\u001b[2J\nend`);
     await client.topics.create({ name: 'y'.repeat(60) });
     await client.subscriptions.put('z'.repeat(60), { filter: '#', deadTo: 'orders' });
-    const pane = flowPane(ui.screen);
-    ui.screen.open({ layout: (area) => [[pane, area]] });
-    await ui.press('');
+    await ui.press('F');
+    const pane = ui.screen.focused()!;
     for (const keys of ['g', 'hh', 'jjjjjll', 'Gll', 'hh']) {
       await ui.press(keys);
       for (const width of [56, 57, 71, 72, 95, 96, 99, 100, 159, 160, 400]) {
@@ -167,6 +165,7 @@ test('among many queues the map shows the troubled and the busiest, counts the r
     };
     assert.equal(laneNames(await ui.press('<ctrl-r>')), laneNames(text));
     client.queues.list = list;
+    await client.queues.update('q-200', { lateAfterMs: 1 });
     await client.queue('q-200').send(orders(1));
     await ui.until(/q-200.*No consumers/);
   }));

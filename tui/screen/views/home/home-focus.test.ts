@@ -12,7 +12,7 @@ import { keyEvents, type TestScreen, withScreen } from '../../test/with-screen.t
 function withHome(waiting: readonly string[], body: Parameters<typeof withScreen>[1]) {
   const given = async (client: Chasqui) => {
     for (const name of ['bills', 'mails', 'orders']) {
-      await client.queues.create({ name, leaseMs: 600_000 });
+      await client.queues.create({ name, leaseMs: 600_000, lateAfterMs: 1 });
     }
     for (const name of waiting) {
       await client.queue(name).send({ payload: `for ${name}` });
@@ -191,7 +191,7 @@ test('a cause that has ended and come back takes its repair key at the first pre
 test('a key for a queue does not reach a subscription of the same name', () =>
   withHome(['orders'], async (ui, client) => {
     await client.topics.create({ name: 'shop' });
-    await client.subscriptions.put('orders', { filter: 'shop/#' });
+    await client.subscriptions.put('orders', { filter: 'shop/#', lateAfterMs: 1 });
     await client.queues.purge('orders');
     await client.topic('shop').publish('paid', { payload: 1 });
     await client.topic('shop').publish('paid', { payload: 2 });

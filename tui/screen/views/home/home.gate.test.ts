@@ -9,7 +9,7 @@ const feedOf = (text: string): string => text.slice(text.indexOf('Live feed'));
 
 async function createTraffic(client: Chasqui): Promise<void> {
   for (const name of ['bills', 'orders']) {
-    await client.queues.create({ name });
+    await client.queues.create({ name, lateAfterMs: 1 });
     await client.queue(name).send({ payload: `for ${name}` });
     for (const message of await client.queue(name).receiveBatch({ max: 1 })) {
       await message.ack();
@@ -64,7 +64,7 @@ test('a red cause stands above a yellow one, with its whole error, and R retries
   const error = 'connect ECONNREFUSED: the database of the payment service is down';
   const given = async (client: Chasqui) => {
     for (const name of ['a', 'b', 'c', 'd', 'payments']) {
-      await client.queues.create({ name, retryDelayMs: 600_000 });
+      await client.queues.create({ name, retryDelayMs: 600_000, lateAfterMs: 1 });
       await client.queue(name).send([{ payload: 1 }, { payload: 2 }]);
     }
     for (const message of await client.queue('payments').receiveBatch({ max: 2 })) {
@@ -123,7 +123,7 @@ test('a new cause does not take a used cursor, and a key for a solved cause hits
     await ui.resize(80, 24);
     await ui.press('y');
     for (const name of ['one', 'two']) {
-      await client.queues.create({ name });
+      await client.queues.create({ name, lateAfterMs: 1 });
       await client.queue(name).send({ payload: 1 });
     }
     await ui.press('<ctrl-r>');

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../client/client.ts';
+import { lineText } from '../../terminal/line.ts';
 import { detailsOf, type TestScreen, withScreen } from '../../test/with-screen.ts';
 
 const sizes = [
@@ -54,7 +55,7 @@ test('creating, sending and receiving are offered and work in each pane, while a
     await ui.until(/No consumers +3 queues.*r receive from bills/s);
     await inEachPane(ui, async () => {
       assert.match(ui.text, offer, ui.text);
-      assert.match(await ui.press('c'), /chasqui (queue|topic) create/);
+      assert.match(await ui.press('c'), /Create a (queue|topic)/);
       assert.match(await ui.press('<escape>p'), /(Send|Publish) to/);
       assert.match(await ui.press('<escape>r'), 'Received', ui.text);
       assert.match(ui.text, offer, ui.text);
@@ -75,5 +76,47 @@ test('a backlog of one is a low bar', () =>
     await ui.until(/│ backlog [·▁]*[▂-▇]/);
     assert.not.match(detailsOf(ui), /[▃-▇]/);
   }));
+
+test('home stays calm while a user sends three messages and receives them by hand', () =>
+  withScreen({}, async (ui) => {
+    await ui.resize(80, 24);
+    for (const keys of ['corders<enter>', ...Array(3).fill('pjob<enter>'), ...'rarara']) {
+      await ui.press(keys);
+      assert.match(await ui.press('<ctrl-r>'), /Nothing needs.*c create +p send +r receive/s);
+      assert.not.match(ui.text, /[!✖]|No consumers/);
+    }
+  }));
+
+test('a warning says how to declare it normal, and O opens that option of the worst queue', () =>
+  withScreen({ given: lateQueues(['bills', 'orders']) }, async (ui) => {
+    const offer = /If normal: O sets --late-after \w+/;
+    await ui.resize(80, 24);
+    await ui.until(offer);
+    assert.is((await ui.press('1')).split(offer).length, 2, ui.text);
+
+    assert.match(await ui.press('0O'), 'Options of bills');
+    await ui.press('<ctrl-u>1h<enter>');
+    await ui.until(/No consumers +orders/);
+  }));
+
+test('allowed waits and failures have no colour of trouble, and the details still state them', () => {
+  const given = async (client: Chasqui) => {
+    await client.queues.create({ name: 'bills', allowFailuresPercent: 100, lateAfterMs: 0 });
+    await client.queue('bills').send([{ payload: 1 }, { payload: 2 }]);
+    const [message] = await client.queue('bills').receiveBatch({ max: 1 });
+    await message!.reject('not valid');
+    await client.queues.pause('bills');
+  };
+  return withScreen({ given }, async (ui) => {
+    for (const view of '0F1') {
+      await ui.press(view);
+      const alarms = ui.frame.rows
+        .flat()
+        .filter(({ token }) => token === 'warn' || token === 'danger');
+      assert.is(lineText(alarms), '', ui.text);
+    }
+    assert.match(ui.text, /· Paused, 1 waiting.*Z resumes.*· 1 dead letter/s, ui.text);
+  });
+});
 
 test.run();

@@ -1,6 +1,7 @@
 // The views of queues and of subscriptions. Both are called groups, and they differ in little more
 // than a filter.
 
+import { adviceOf } from '../../../../proto/diagnosis/advice.ts';
 import { failureCauses } from '../../../../proto/diagnosis/missing-comparison.ts';
 import { runTimeWords } from '../../../../proto/diagnosis/words.ts';
 import { groupOptions } from '../../../../proto/options.ts';
@@ -20,6 +21,7 @@ import { optionDetails } from '../../../text/option-text.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/incidents.ts';
 import {
+  allowLines,
   countToken,
   knownText,
   lookOf,
@@ -244,12 +246,21 @@ export function groupActions(
   ];
 }
 
+/** The option at which the form opens: a limit that is reached, or one that allows the trouble. */
+function helpfulOption(group: ListedGroup): string | undefined {
+  if (isFull(group)) {
+    return group.options.maxLength ? 'maxLength' : 'maxBytes';
+  }
+
+  const offer = troublesIn(group.why)[0]?.allowWith;
+  return offer && (offer.startsWith('--late-after') ? 'lateAfterMs' : 'allowFailuresPercent');
+}
+
 function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {
   const { name = '', paused, options } = group ?? {};
   const refusal = group === undefined && `No ${words[noun]} is selected.`;
   const values = { name };
-  const focus =
-    group && isFull(group) ? (options?.maxLength ? 'maxLength' : 'maxBytes') : undefined;
+  const focus = group && helpfulOption(group);
   const consume: Action = {
     key: 'consume',
     label: 'consume',
@@ -391,9 +402,10 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
   const present = [...new Set([...troublesIn(why), ...why])].flatMap((reason) =>
     signedLines(lookOf(reason), reasonText(reason, compared), width),
   );
+  const advice = why.map((reason) => adviceOf(reason, named));
   const past = lastIncidentLines(screen, named, troublesIn(why).length === 0, width);
   return {
-    verdict: [...present, ...past],
+    verdict: [...present, ...allowLines(advice, width), ...past],
     counts: Object.entries(states).map(([state, count]) => [
       state,
       knownText(group, thousandsText(count)),

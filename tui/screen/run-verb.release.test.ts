@@ -73,10 +73,11 @@ test('the key in a verdict helps, on home and in the list, and a form sends only
     assert.match(ui.text, /▸ ✖ Full +ledger\.export.*5 of 5, refuses new.*O options/s);
     await ui.press('O10');
     await client.queues.update('ledger.export', { maxAttempts: 9 });
-    assert.not.match(await ui.press('<enter>'), 'Full:');
+    assert.not.match(await ui.press('<enter>'), '✖ Full');
     assert.equal((await client.queues.info('ledger.export')).options, {
       ...withDefaults(groupOptions),
       maxLength: 10,
+      lateAfterMs: 1,
       maxAttempts: 9,
     });
     assert.match(await ui.press('gj<enter>'), /\[1 queues.*│ ! Paused, 9 waiting\..*Z resumes/s);

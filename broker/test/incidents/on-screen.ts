@@ -37,7 +37,7 @@ const expected: Readonly<Record<string, OnScreen>> = {
     finishes: 'payments',
   },
   'one error in 120 queues': {
-    names: /smtp 421 try later.*120 queues: 1,440 waiting for a retry, 120 on the last attempt/,
+    names: /smtp 421 try later.*120 queues 1,440 waiting for a retry, 120 on the last attempt/,
     keys: 'R<enter>',
     answer: /1,440 messages ready now in 120 queues/,
   },
@@ -48,13 +48,13 @@ const expected: Readonly<Record<string, OnScreen>> = {
     finishes: 'reports',
   },
   'no workers': {
-    names: /No consumers, 50 waiting.*Start the workers/,
+    names: /No consumers.* 50 waiting.*Start the workers/,
     keys: '<enter>',
     answer: /▸ ! +invoices/,
   },
   'a blocked key': { names: /Blocked key "order-7"/, keys: 'R', answer: /1 message ready now/ },
   'a key at its limit': {
-    names: /Key "acme" is at its limit.*O options/,
+    names: /Key "acme" has \d+ leased.*O options/,
     keys: 'O',
     answer: /queue update exports/,
   },

@@ -115,6 +115,11 @@ export class CauseList extends List<BrokerCause> {
     return super.isLoading() || (worst?.isLoading === true && worst.error === undefined);
   }
 
+  /** A single cause has no other row. Home judges a key that was meant for an ended cause. */
+  override holdCursor(): boolean {
+    return super.holdCursor() || this.isSingle;
+  }
+
   override draw(size: Size, isFocused: boolean): Box {
     if (!this.isSingle) {
       return super.draw(size, isFocused);

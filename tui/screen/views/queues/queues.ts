@@ -253,7 +253,7 @@ function helpfulOption(group: ListedGroup): string | undefined {
   }
 
   const offer = troublesIn(group.why)[0]?.allowWith;
-  return offer && (offer.startsWith('--late-after') ? 'lateAfterMs' : 'allowFailuresPercent');
+  return offer && (offer.startsWith('--late-after') ? 'lateAfter' : 'allowFailures');
 }
 
 function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {

@@ -1,5 +1,7 @@
 # Alert rules for Prometheus. Each runbook names the section of the manual that says what to do.
 # The severity critical means that messages are refused or stuck, or soon may be, or that nothing watches them. A warning can wait for the morning.
+# The nodes judge, and the rules only show the result. Each rule names its rows of docs/rules/why.md#causes.
+# max_over_time bridges a failed scrape or a change of leader, which would otherwise restart the time in `for`.
 groups:
   - name: chasqui
     rules:
@@ -9,6 +11,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} is down, is not ready, or refuses the token of Prometheus. The page of targets in Prometheus says which.'
+          causes: node_down node_cut_off node_stopped
           runbook: docs/troubleshooting.md#node-down
       - alert: ChasquiNodeHasVanished
         # Service discovery drops the target of a machine or pod that is gone. Its series up then ends without ever being 0.
@@ -17,6 +20,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} is no longer a target of Prometheus. If you have removed it on purpose, this alert ends within an hour.'
+          causes: none, because only Prometheus knows its targets
           runbook: docs/troubleshooting.md#prometheus-sees-too-little
       - alert: ChasquiIsNotWatched
         expr: absent(up{job="chasqui"})
@@ -24,13 +28,15 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Prometheus has no target in the job chasqui, so no other alert can fire.'
+          causes: none, because only Prometheus knows its targets
           runbook: docs/troubleshooting.md#prometheus-sees-too-little
       - alert: ChasquiQueuesAreHidden
         expr: sum(chasqui_queue_messages{kind="private"}) > 0 or sum(chasqui_queue_consumers{kind="private"}) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Prometheus may not see some private queues that are in use, so no alert can fire for them. Its token is missing or too narrow.'
+          summary: 'Prometheus may not see some private queues that are in use, so alerts cannot name them. Its token is missing or too narrow.'
+          causes: none, because it is about the token of Prometheus
           runbook: docs/troubleshooting.md#prometheus-sees-too-little
       - alert: ChasquiLinkIsBroken
         expr: chasqui_broken_links > 0
@@ -38,6 +44,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot reach a node that runs. chasqui cluster status names the link.'
+          causes: link_broken
           runbook: docs/troubleshooting.md#a-link-is-broken
       # Each node reports the sick nodes of the whole cluster, so these alerts also fire while a sick node cannot be read.
       - alert: ChasquiStoreHangs
@@ -46,6 +53,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The store of {{ $labels.node }} hangs. Check its disk or database server.'
+          causes: store_hung
           runbook: docs/troubleshooting.md#the-store-is-slow-or-away
       - alert: ChasquiStoreIsSlow
         expr: max by (node) (chasqui_sick_nodes{problem="store_slow"})
@@ -53,6 +61,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The store of {{ $labels.node }} is slow. Check its disk or database server.'
+          causes: store_slow
           runbook: docs/troubleshooting.md#the-store-is-slow-or-away
       - alert: ChasquiNodeKeepsPausing
         expr: max by (node) (chasqui_sick_nodes{problem="node_pauses"})
@@ -60,6 +69,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.node }} keeps pausing. Check its machine for swapping, a CPU limit or an overloaded host.'
+          causes: node_pauses
           runbook: docs/troubleshooting.md#a-node-keeps-pausing
       - alert: ChasquiLinkComesAndGoes
         expr: max by (node, peer) (chasqui_sick_nodes{problem="link_flaps"})
@@ -67,6 +77,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The network from {{ $labels.node }} to {{ $labels.peer }} comes and goes.'
+          causes: link_flaps
           runbook: docs/troubleshooting.md#a-link-comes-and-goes
       - alert: ChasquiClockIsWrong
         expr: max by (node) (chasqui_sick_nodes{problem="clock_wrong"})
@@ -74,6 +85,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The clock of {{ $labels.node }} differs from that of most nodes.'
+          causes: clock_wrong
           runbook: docs/troubleshooting.md#the-clock-is-wrong
       - alert: ChasquiClocksDiffer
         expr: max by (node, peer) (chasqui_sick_nodes{problem="clocks_differ"})
@@ -81,6 +93,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The clock of {{ $labels.node }} differs from that of {{ $labels.peer }}, and no time has a majority.'
+          causes: clocks_differ
           runbook: docs/troubleshooting.md#the-clock-is-wrong
       - alert: ChasquiRefusesSends
         expr: sum by (lack) (chasqui_partitions_refusing_sends) > 0
@@ -88,39 +101,79 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} partitions refuse sends. What they lack: {{ $labels.lack }}.'
+          causes: sends_refused no_leader not_enough_copies
           runbook: docs/troubleshooting.md#sends-are-refused
       - alert: ChasquiQueueNotConsumed
-        # A worker that polls only now and then may be absent at every scrape. So the rule also requires that no message was acked.
-        expr: |
-          sum by (kind, name) (chasqui_queue_messages{state="ready", kind!="private"} or chasqui_queue_messages_runnable) > 0
-            unless sum by (kind, name) (chasqui_queue_consumers) > 0
-            unless sum by (kind, name) (increase(chasqui_queue_messages_acked_total[5m])) > 0
+        expr: max by (kind, name) (max_over_time(chasqui_queue_trouble{cause="no_consumers"}[1m]))
         for: 10m
         labels: { severity: critical }
         annotations:
-          summary: 'The {{ $labels.kind }} {{ $labels.name }} has had no consumers for 10 minutes. {{ $value }} messages wait for a worker.'
+          summary: 'The {{ $labels.kind }} {{ $labels.name }} has no consumers, and its messages wait longer than --late-after allows.'
+          causes: no_consumers
           runbook: docs/troubleshooting.md#messages-are-not-consumed
       - alert: ChasquiQueueIsLate
-        # The option --late-after of each queue says which wait is too long.
-        expr: max by (kind, name) (chasqui_queue_wait_seconds) and max by (kind, name) (chasqui_queue_late) == 1
+        expr: max by (kind, name) (max_over_time(chasqui_queue_late[1m])) == 1
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'The {{ $labels.kind }} {{ $labels.name }} is late. {{ if $value }}Its oldest ready message has waited {{ $value | humanizeDuration }}.{{ else }}Its postponed messages have no worker.{{ end }} chasqui why says what changed.'
+          summary: 'The {{ $labels.kind }} {{ $labels.name }} is late: messages wait longer than --late-after allows. chasqui why names the cause.'
+          causes: falling_behind no_consumers paused rate_limited key_at_limit blocked_key deadlock webhook_waiting sick_node
           runbook: docs/troubleshooting.md#a-queue-is-late
       - alert: ChasquiQueueFailing
-        expr: sum by (kind, name) (chasqui_queue_messages_retrying) > sum by (kind, name) (increase(chasqui_queue_messages_acked_total[5m]))
+        expr: max by (kind, name) (max_over_time(chasqui_queue_trouble{cause=~"failing|lease_too_short|webhook_down"}[1m]))
         for: 10m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $value }} messages of the {{ $labels.kind }} {{ $labels.name }} wait for another attempt. That is more than its consumers have acked in the last 5 minutes.'
+          summary: 'Too many attempts of the {{ $labels.kind }} {{ $labels.name }} fail. chasqui why names the errors. If they are normal, set --allow-failures.'
+          causes: failing lease_too_short webhook_down
           runbook: docs/troubleshooting.md#messages-keep-failing
+      - alert: ChasquiQueueLosesMessages
+        expr: max by (kind, name) (max_over_time(chasqui_queue_trouble{cause=~"full|expiring|messages_lost"}[1m]))
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The {{ $labels.kind }} {{ $labels.name }} is full, or its messages expire. If drops and expiries are normal, set --allow-failures.'
+          causes: full expiring messages_lost
+          runbook: docs/troubleshooting.md#a-message-is-missing-or-arrives-twice
+      - alert: ChasquiQueueNeedsAttention
+        expr: max by (kind, name, cause) (max_over_time(chasqui_queue_trouble{cause=~"webhook_stopped|dead_not_moved|dead_letters_wait|held_too_long|dedup_full"}[1m]))
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The {{ $labels.kind }} {{ $labels.name }} has the problem {{ $labels.cause }}. chasqui why gives advice.'
+          causes: webhook_stopped dead_not_moved dead_letters_wait held_too_long dedup_full
+          runbook: docs/rules/why.md#causes
+      - alert: ChasquiBrokerNeedsAttention
+        expr: max by (cause, node) (max_over_time(chasqui_broker_trouble{cause=~"node_overloaded|memory_used_up|replica_stalled|zone_risk|zone_missing"}[1m]))
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ or $labels.node "The broker" }} has the problem {{ $labels.cause }}. chasqui why gives advice.'
+          causes: node_overloaded memory_used_up replica_stalled zone_risk zone_missing
+          runbook: docs/rules/why.md#causes
+      - alert: ChasquiDevicesAreInTrouble
+        expr: max by (cause) (max_over_time(chasqui_broker_trouble{cause=~"device_logins_fail|dropped_publishes|subscriber_not_acking|client_id_shared"}[1m]))
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'MQTT devices have the problem {{ $labels.cause }}. chasqui why names them to their user and to admins.'
+          causes: device_logins_fail dropped_publishes subscriber_not_acking client_id_shared
+          runbook: docs/troubleshooting.md#devices-are-in-trouble
+      - alert: ChasquiHealthIsUnknown
+        expr: chasqui_examiner_survey_age_seconds > 180 and chasqui_ready == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has not judged all its queues for {{ $value | humanizeDuration }}, so their alerts may be wrong. Read its log.'
+          causes: none, because it is about the metrics of the causes
+          runbook: docs/troubleshooting.md#prometheus-sees-too-little
       - alert: ChasquiLacksCopies
         expr: sum(chasqui_partitions_lacking_copies) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} partitions are missing a copy.'
+          causes: copies_missing
           runbook: docs/troubleshooting.md#copies-are-missing
       - alert: ChasquiHasNoCoordinator
         expr: min(chasqui_coordinator_reachable) == 0
@@ -128,6 +181,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'A node cannot reach ZooKeeper. If a node fails now, the partitions that have a copy on it refuse sends.'
+          causes: coordinator
           runbook: docs/troubleshooting.md#zookeeper-is-unreachable
       - alert: ChasquiCoordinatorLacksServer
         expr: max(chasqui_coordinator_servers{state="down"}) > 0
@@ -135,13 +189,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} ZooKeeper servers are down. ZooKeeper stops when half of its servers are down.'
+          causes: coordinator
           runbook: docs/troubleshooting.md#a-zookeeper-server-is-down
       - alert: ChasquiDiskFillsUp
-        expr: chasqui_storage_free_bytes < 1e9
+        expr: max by (node) (max_over_time(chasqui_broker_trouble{cause=~"disk_low|disk_full"}[1m]))
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk space left. A full disk refuses sends.'
+          summary: '{{ $labels.node }} has little disk space left. A full disk refuses sends.'
+          causes: disk_low disk_full
           runbook: docs/troubleshooting.md#the-disk-is-full
       - alert: ChasquiQuotaIsFull
         expr: max(sum by (instance) (chasqui_quotas_full)) > 0
@@ -149,12 +205,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} users have a full quota, so their queues and topics refuse new messages. chasqui cluster events names these users.'
+          causes: quota_full
           runbook: docs/troubleshooting.md#a-quota-is-full
       - alert: ChasquiDeadLetters
-        expr: sum(increase(chasqui_messages_failed_total{outcome="dead"}[15m])) > 0
+        expr: max by (kind, name) (max_over_time(chasqui_queue_trouble{cause="dead_letters"}[1m]))
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value | humanize }} messages became dead letters in the last 15 minutes.'
+          summary: 'The {{ $labels.kind }} {{ $labels.name }} has new dead letters. If some are normal, set --allow-failures.'
+          causes: dead_letters
           runbook: docs/troubleshooting.md#dead-letters-pile-up
       - alert: ChasquiDiskIsSlow
         # This finds a store that stalls only now and then. A sick node has its own alert, and its pauses look like slow writes.
@@ -165,18 +223,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The p99 of writes on {{ $labels.instance }} is {{ $value | humanizeDuration }}. Every confirmation waits for a write.'
+          causes: none, because only Prometheus keeps the write times of several minutes
           runbook: docs/troubleshooting.md#the-store-is-slow-or-away
       - alert: ChasquiCertificateExpires
         expr: chasqui_certificate_expiry_time_seconds - time() < 30 * 86400
         labels: { severity: warning }
         annotations:
           summary: 'A certificate in --{{ $labels.use }} of {{ $labels.instance }} expires within 30 days, or has expired.'
+          causes: certificate_expires
           runbook: docs/troubleshooting.md#a-certificate-expires
       - alert: ChasquiTokenExpires
         expr: max by (use) (chasqui_tokens_expiring) > 0
         labels: { severity: warning }
         annotations:
           summary: 'A token in use ({{ $labels.use }}) expires soon, or has expired. chasqui cluster events names it.'
+          causes: token_expires
           runbook: docs/troubleshooting.md#a-token-expires
       - alert: ChasquiDropsLogLines
         # The second condition finds lines that a node dropped while it started, before the first scrape.
@@ -186,4 +247,5 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot write its log, and drops lines.'
+          causes: none, because it is about the log, and no message is affected
           runbook: docs/troubleshooting.md#log-lines-are-dropped

@@ -84,6 +84,11 @@ async function untilFiring(ask: AskPrometheus, expected: readonly string[]): Pro
   await waitUntil(`these alerts fire: ${expected}`, isReached, { ...slowly, seen: () => firing });
 }
 
+const hiddenAlerts = [
+  'ChasquiQueueIsLate private',
+  'ChasquiQueueNotConsumed private',
+  'ChasquiQueuesAreHidden',
+];
 const queueAlerts = [
   'ChasquiQueueFailing failing',
   'ChasquiQueueIsLate late',
@@ -123,13 +128,13 @@ test('an alert fires if the token is missing, empty, too narrow or revoked, or e
       await untilFiring(ask, ['ChasquiNodeDoesNotServe']);
 
       writeFileSync(join(folder, 'prometheus.token'), '');
-      await untilFiring(ask, ['ChasquiQueuesAreHidden']);
+      await untilFiring(ask, ['ChasquiQueueFailing private', ...hiddenAlerts]);
 
       rmSync(join(folder, 'prometheus.token'));
       await untilFiring(ask, ['ChasquiNodeDoesNotServe']);
 
       await create('narrow --for failing');
-      await untilFiring(ask, ['ChasquiQueueFailing failing', 'ChasquiQueuesAreHidden']);
+      await untilFiring(ask, ['ChasquiQueueFailing failing', ...hiddenAlerts]);
 
       await create('brief --expires 86405s');
       await untilFiring(ask, [...queueAlerts, 'ChasquiTokenExpires']);

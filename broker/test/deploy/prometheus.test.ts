@@ -3,6 +3,9 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
+import { deviceRows } from '../../../proto/diagnosis/device-causes.ts';
+import { nodeRows } from '../../../proto/diagnosis/node-causes.ts';
+import { queueRows } from '../../../proto/diagnosis/verdict.ts';
 import { readEnvironmentFile } from './read-unit.ts';
 
 const {
@@ -42,6 +45,24 @@ test('every alert rule has the severity critical or warning', () => {
   for (const { alert, labels } of groups[0].rules) {
     assert.ok(['critical', 'warning'].includes(labels?.severity), alert);
   }
+});
+
+test('each alert names its rows or says why it has none, and each row of trouble has an alert', () => {
+  const { groups } = parse(readFileSync('deploy/alerts.yaml', 'utf8'));
+  const named = new Set(['keeping_up', 'postponed']);
+  for (const { alert, expr, annotations } of groups[0].rules) {
+    const causes = /^none, because \w/.test(annotations.causes)
+      ? []
+      : annotations.causes.split(' ');
+    const selected = /cause=~?"([^"]+)"/.exec(expr)?.[1]?.split('|');
+    assert.equal(selected ?? causes, causes, alert);
+    for (const cause of causes) {
+      named.add(cause);
+    }
+  }
+
+  const rows = [...queueRows, ...nodeRows, ...deviceRows].map(({ cause }) => cause);
+  assert.equal([...named].sort(), rows.sort());
 });
 
 test.run();

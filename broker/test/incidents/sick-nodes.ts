@@ -34,14 +34,18 @@ export interface SickIncident {
 export const periodMs = 6_000;
 
 /** Repeats a fault that lasts `forMs` once in each period. Returns the function that ends this. */
-function repeat(forMs: number, begin: () => () => void): () => Promise<void> {
+export function repeat(
+  forMs: number,
+  begin: () => () => void,
+  everyMs = periodMs,
+): () => Promise<void> {
   let isOver = false;
   const run = async () => {
     while (!isOver) {
       const end = begin();
       await lastFor(forMs);
       end();
-      await lastFor(periodMs - forMs);
+      await lastFor(everyMs - forMs);
     }
   };
   const running = run();

@@ -29,11 +29,10 @@ function configFor(nodes: readonly string[]) {
 }
 
 /** The rules of `deploy/alerts.yaml`, which fire after seconds instead of minutes. */
-export const hurriedRules = (): string =>
-  readFileSync('deploy/alerts.yaml', 'utf8').replace(
-    /^( +for:) \w+$/gm,
-    `$1 ${scrapesUntilFiring * scrapeMs}ms`,
-  );
+export const hurriedRules = (forMs = scrapesUntilFiring * scrapeMs, bridgeMs = 4 * scrapeMs) =>
+  readFileSync('deploy/alerts.yaml', 'utf8')
+    .replace(/^( +for:) \w+$/gm, `$1 ${forMs}ms`)
+    .replaceAll('[1m]', `[${bridgeMs}ms]`);
 
 /**
  * Runs `body` with a Prometheus that reads these nodes, and evaluates the rules of
@@ -42,9 +41,10 @@ export const hurriedRules = (): string =>
 export function withPrometheus(
   nodes: readonly string[],
   body: (ask: AskPrometheus) => Promise<void>,
+  rules = hurriedRules(),
 ): Promise<void> {
   return withTemporaryFolder((folder) => {
-    writeFileSync(join(folder, 'alerts.yaml'), hurriedRules());
+    writeFileSync(join(folder, 'alerts.yaml'), rules);
     writeFileSync(join(folder, 'prometheus.yml'), JSON.stringify(configFor(nodes)));
     return withPrometheusIn(folder, [], body);
   });

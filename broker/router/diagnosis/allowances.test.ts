@@ -76,7 +76,12 @@ scenario(
     const { queues } = rig.router;
     await buildsOf(rig, 'queue', 'q', { queue: 'q', key: 'k' }).send(3);
     for (let attempt = 0; attempt < 7; attempt++) {
-      const [job] = await queues.receive(ann, 'q', { max: 1, waitMs: 0, consumer: 'w' }, signal);
+      const [job] = await queues.receive(
+        ann,
+        'q',
+        { max: 1, waitMs: 0, consumer: 'w', leaseMs: 30_000 },
+        signal,
+      );
       await pass(10_000);
       if (attempt < 6) {
         await queues.settle(ann, 'q', {

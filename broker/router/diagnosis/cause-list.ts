@@ -1,6 +1,5 @@
 import type { Severity } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
-import { hashText } from '../../../proto/log/partition-hash.ts';
 import { sumOf } from '../../../proto/sum.ts';
 
 /** A cause without its totals. */
@@ -11,9 +10,6 @@ export interface Subject
   /** The least severity of a cause that is listed even if it affects no queue. */
   readonly severity?: Severity;
 }
-
-/** The id of a cause that is not an error. */
-export const idOf = (name: string): string => hashText(name).toString(16).padStart(8, '0');
 
 interface Collected {
   subject: Subject;

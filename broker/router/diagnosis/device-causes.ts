@@ -4,8 +4,9 @@ import {
   deviceFacts,
   deviceRows,
 } from '../../../proto/diagnosis/device-causes.ts';
+import { idOf } from '../../../proto/diagnosis/node-causes.ts';
 import { queueRows } from '../../../proto/diagnosis/verdict.ts';
-import { idOf, type Subject } from './cause-list.ts';
+import type { Subject } from './cause-list.ts';
 
 /** Makes one cause of all devices with one problem. In many fleets, each device has its own user. */
 export function subjectOfDevices(finding: DeviceFinding): Subject {

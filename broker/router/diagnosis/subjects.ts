@@ -3,9 +3,10 @@
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import { throttlingAdvice } from '../../../proto/diagnosis/failure-advice.ts';
+import { idOf } from '../../../proto/diagnosis/node-causes.ts';
 import { causes, type Reason, rowOf } from '../../../proto/diagnosis/verdict.ts';
 import { errorWords } from '../../../proto/diagnosis/words.ts';
-import { idOf, type Subject } from './cause-list.ts';
+import type { Subject } from './cause-list.ts';
 
 /** The cause under which a finding is listed, if no node and no error explains it. */
 export function subjectOfReason({ cause, facts }: Pick<Reason, 'cause' | 'facts'>): Subject {

@@ -80,11 +80,15 @@ test('a token for 7 or 30 days is not reported while it is new', () => {
       },
     ];
     assert.equal([eventsAt(lifetime), watch.expiringTokens], [[], { client: 0 }]);
+    assert.equal(watch.near, []);
     assert.equal(
       [7, 2, 1].filter((day) => eventsAt(day).length > 0),
       reported,
     );
     assert.equal(watch.expiringTokens, { client: 1 });
+    assert.equal(watch.near, [
+      { kind: 'token', usedBy: 'a client', ...named, validTo: '2030-01-31T00:00:00.000Z' },
+    ]);
   }
 });
 

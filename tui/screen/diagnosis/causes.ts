@@ -1,5 +1,4 @@
-// The rows of "Needs attention": the broker's causes, and the few problems that only the screen's
-// other data shows.
+// The rows of "Needs attention": the causes that `chasqui why` lists.
 
 import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
 import { rankOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
@@ -50,7 +49,6 @@ export function identityOf(cause: BrokerCause): string {
 
 /** Reads the causes that need attention, the worst first. */
 export function readCauses(screen: Screen): Reading<Causes> {
-  const { droppedPublishes = [] } = screen.connection.totals().value ?? {};
   const reading = readListed(screen);
   const { value, error } = reading;
   if (value === undefined && error === undefined) {
@@ -60,16 +58,7 @@ export function readCauses(screen: Screen): Reading<Causes> {
   // The status of the cluster may still come while the node cannot list its causes.
   const cluster = screen.connection.cluster().value;
   const listed = value?.causes.filter(({ kind }) => error === undefined || !nodeRowOf(kind)) ?? [];
-  const dropped = droppedPublishes.map(({ user, sentence }, index) =>
-    ownCause({
-      id: `dropped ${user} ${index}`,
-      kind: 'dropped_publishes',
-      title: 'Dropped MQTT publishes',
-      advice: sentence,
-      facts: { user },
-    }),
-  );
-  const causes = [...(cluster === undefined ? listed : withCausesOf(cluster, listed)), ...dropped];
+  const causes = cluster === undefined ? listed : withCausesOf(cluster, listed);
   return { ...reading, value: { unlisted: 0, ...value, causes } };
 }
 
@@ -137,39 +126,28 @@ async function fetchFindings(screen: Screen, call: PollCall): Promise<Causes> {
       items.flatMap((group) => troublesIn(group.why).map((reason) => ({ group, reason }))),
     )
     .sort((a, b) => rankOf(a.reason) - rankOf(b.reason));
-  const causes = findings.map(({ group, reason }) => {
+  const causes = findings.map(({ group, reason }): BrokerCause => {
     const { name, paused } = group;
     const kind = words[nounOf(group)];
     const severity = severityOf(reason);
-    return ownCause({
+    return {
       id: `${kind} ${name} ${reason.cause}`,
       kind: reason.cause,
       severity,
       title: reason.sentence,
-      [`${kind}s`]: 1,
+      advice: '',
+      facts: {},
+      queues: Number(kind === 'queue'),
+      subscriptions: Number(kind !== 'queue'),
       affected: [
         { kind, name, severity, problem: reason.cause, sentence: '', paused, mayChange: true },
       ],
-    });
+    };
   });
   const isCut = lists.some(
     ({ items, total }) => total > items.length && troublesIn(items.at(-1)!.why).length > 0,
   );
   return { causes, unlisted: isCut ? undefined : 0 };
-}
-
-function ownCause(
-  given: Pick<BrokerCause, 'id' | 'kind' | 'title'> & Partial<BrokerCause>,
-): BrokerCause {
-  return {
-    severity: 'warning',
-    advice: '',
-    facts: {},
-    queues: 0,
-    subscriptions: 0,
-    affected: [],
-    ...given,
-  };
 }
 
 /**

@@ -1,5 +1,5 @@
-import type { Expiry } from '../../proto/diagnosis/expiries.ts';
 import type { Symptoms } from '../../proto/diagnosis/health.ts';
+import type { Expiry } from '../../proto/diagnosis/node-problems.ts';
 import type { ClientsQuestion, NewConnection, PeerCall } from '../cluster/peer-network.ts';
 import type { QueueRunner } from './partition/partition-runner.ts';
 

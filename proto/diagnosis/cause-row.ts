@@ -7,11 +7,10 @@
 // queue-failures.ts, queue-warnings.ts and node-causes.ts, or in the files that these import.
 
 import type { ReplicaCatchUp } from '../catch-up.ts';
-import type { Expiry } from './expiries.ts';
 import type { FailureCause } from './failure-causes.ts';
 import type { Health } from './health.ts';
 import type { Incident } from './incidents.ts';
-import type { NodeProblem, Sickness } from './node-problems.ts';
+import type { Expiry, NodeProblem, Sickness } from './node-problems.ts';
 import type { WaitFinding } from './wait-findings.ts';
 
 /** One finding about a queue or subscription. */

@@ -4,18 +4,6 @@
 import { type ClusterHealth, type NodeRow, nodeRow } from './cause-row.ts';
 import { checkNodes } from './sick-nodes.ts';
 
-/** A certificate or a token in use that expires soon, or has ended. */
-export interface Expiry {
-  /** `certificate` or `token`. */
-  readonly kind: string;
-  /** The option that names the certificate's file, or a thing that depends on the token. */
-  readonly usedBy: string;
-  /** The end (RFC 3339). A deleted token has no end, name or user. */
-  readonly validTo?: string;
-  readonly name?: string;
-  readonly user?: string;
-}
-
 const expiriesOf = (wanted: string, { expiries = [] }: ClusterHealth['nodes'][number]) =>
   expiries.filter(({ kind }) => kind === wanted).map(({ kind: _, ...facts }) => facts);
 

@@ -50,6 +50,18 @@ export type NodeProblem = {
  */
 export type Sickness = NodeProblem & { readonly node: string; readonly peers?: string };
 
+/** A certificate or a token in use that expires soon, or has ended. */
+export interface Expiry {
+  /** `certificate` or `token`. */
+  readonly kind: string;
+  /** The option that names the certificate's file, or a thing that depends on the token. */
+  readonly usedBy: string;
+  /** The end (RFC 3339). A deleted token has no end, name or user. */
+  readonly validTo?: string;
+  readonly name?: string;
+  readonly user?: string;
+}
+
 export interface ReportingNode {
   readonly name: string;
   readonly problems?: readonly NodeProblem[] | undefined;

@@ -1,6 +1,5 @@
 import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
-import type { Expiry } from '../../../proto/diagnosis/expiries.ts';
-import type { NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
+import type { Expiry, NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';

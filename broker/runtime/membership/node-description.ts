@@ -1,5 +1,5 @@
 import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
-import type { Expiry } from '../../../proto/diagnosis/expiries.ts';
+import type { Expiry } from '../../../proto/diagnosis/node-problems.ts';
 import type { AbsentNodes, Coordinator } from '../../cluster/coordinator.ts';
 import type { NodeReport } from '../../core/controller/controller-view.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';

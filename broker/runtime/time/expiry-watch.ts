@@ -1,4 +1,4 @@
-import type { Expiry } from '../../../proto/diagnosis/expiries.ts';
+import type { Expiry } from '../../../proto/diagnosis/node-problems.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { Clock } from './clock.ts';

@@ -1,6 +1,7 @@
 // The keys of a cause. Each acts on the cause's own messages and queues.
 
 import { deviceRowOf } from '../../../proto/diagnosis/device-causes.ts';
+import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import type { BrokerCause } from '../../client/client.ts';
 import {
   adviceOfBroker,
@@ -217,12 +218,13 @@ function errorRepairs(screen: Screen, cause: BrokerCause): Action[] {
   );
   const withDead = groupNameOf(affected.find((group) => group.dead) ?? affected[0]!);
   const showDead = () => openDeadLetters(screen, withDead.noun, withDead.name, search);
+  const burst = isThrottling(cause.title) && 'A retry would repeat the burst. Set a rate instead.';
   const isPaused = affected.some(({ paused }) => paused);
   return [
     repair(
       'retry',
       `retry ${about}${thousandsText(retrying)}`,
-      !retrying && 'No message of this cause waits for a retry.',
+      retrying ? burst : 'No message of this cause waits for a retry.',
     ),
     { key: 'deadLetters', label: 'dead letters', inFooter: true, refusal: noDead, run: showDead },
     isOne

@@ -92,4 +92,19 @@ test('an answer or a pane has the numbers of one reading, although a message fai
     }
   }));
 
+test('after HTTP 429, home names the rate and offers no retry', () => {
+  const given = async (client: Chasqui) => {
+    await client.queues.create({ name: 'sync', retryDelayMs: 600_000 });
+    await client.queue('sync').send({ payload: 1 });
+    const [message] = await client.queue('sync').receiveBatch({ max: 1 });
+    await message!.nack({ error: 'HTTP 429' });
+  };
+
+  return withScreen({ given }, async (ui) => {
+    await ui.until(/--rate/);
+    assert.not.match(ui.text, 'R retry');
+    assert.match(await ui.press('R'), 'A retry would repeat the burst');
+  });
+});
+
 test.run();

@@ -326,7 +326,8 @@ function takeBackActions(
   noun: GroupNoun,
   group: ListedGroup | undefined,
 ): Action[] {
-  const id = group?.why.find(({ cause }) => cause === 'held_too_long')?.facts.message?.toString();
+  const held = group?.why.find(({ cause }) => cause === 'held_too_long')?.facts;
+  const id = held?.message?.toString();
   if (id === undefined) {
     return [];
   }
@@ -335,7 +336,7 @@ function takeBackActions(
     label: `take back ${id}`,
     values: { name: group!.name, id },
   } as const;
-  return [verbAction(screen, { ...use, key: 'release', inFooter: true })];
+  return [verbAction(screen, { ...use, key: 'release', inFooter: held?.freeSlots !== 0 })];
 }
 
 /**

@@ -59,8 +59,8 @@ const namedMax = 3;
 const totalOf = (symptoms: readonly DeviceSymptom[]): number =>
   sumOf(symptoms, ({ count }) => count);
 
-function listOfUser(noun: string, { clientUser }: Reason['facts']): Command {
-  return [noun, 'ls', '--user', `${clientUser}`];
+function clientList({ clientUser }: Reason['facts']): Command {
+  return ['client', 'ls', '--user', `${clientUser}`];
 }
 
 function clientInfo({ client, clientUser }: Reason['facts']): Command {
@@ -76,8 +76,7 @@ export const deviceRows: readonly DeviceRow[] = [
     title: 'Devices cannot log in',
     counted: 'Failed logins',
     advise: (facts) => ({
-      look: listOfUser('client', facts),
-      alsoLook: listOfUser('token', facts),
+      look: clientList(facts),
       text: 'Give the devices valid credentials and permissions, or turn off the retired ones.',
     }),
   },
@@ -87,7 +86,7 @@ export const deviceRows: readonly DeviceRow[] = [
     title: 'Dropped MQTT publishes',
     counted: 'Dropped MQTT publishes',
     advise: (facts) => ({
-      look: listOfUser('client', facts),
+      look: clientList(facts),
       alsoLook: ['grant', 'ls', `${facts.clientUser}`],
       text: 'Grant the permission, or correct the topic or the message. The devices may not notice the loss.',
     }),

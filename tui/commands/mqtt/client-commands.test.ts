@@ -1,9 +1,12 @@
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { RoutedClients } from '../../../broker/router/mqtt/routed-clients.ts';
+import { replace } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
 import { adminToken } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { deviceRows } from '../../../proto/diagnosis/device-causes.ts';
 import { type CommandRig, password, withCommands } from '../test/with-commands.ts';
 
 const settings = { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] };
@@ -110,6 +113,35 @@ test('rm deletes many clients or none, and prune deletes only the ones that have
     assert.equal(await ids('client prune 1h --yes'), []);
     assert.equal(await ids('client prune 1ms --yes'), ['c', 'd']);
     assert.equal([await ids('client ls'), await ids('client ls --context bob')], [['here'], ['e']]);
+  }, settings));
+
+test('a user who is no admin can run each command that why advises for devices', () =>
+  withCommands(async (rig) => {
+    await connect(rig, 'ana', 'lamp');
+    using _symptoms = replace(RoutedClients.prototype, 'symptoms', () =>
+      deviceRows.map(({ cause }) => ({
+        cause,
+        user: 'ana',
+        client: 'lamp',
+        count: 9,
+        ageMs: 0,
+        problem: 'Odd \x1b[2J.',
+      })),
+    );
+
+    const { rows } = await rig.run('why');
+    assert.equal(
+      rows.map(({ kind }) => kind),
+      deviceRows.map(({ cause }) => cause),
+    );
+    for (const command of rows.flatMap(({ commands }) => commands)) {
+      assert.is((await rig.run(command.replace('chasqui ', ''))).code, 0, command);
+    }
+    for (const line of [`why ${rows[0].id}`, 'client info lamp']) {
+      const { out } = await rig.run(line, terminal);
+      assert.match(out, 'Failed logins: 9. Odd');
+      assert.not.match(out, '\x1b[2J');
+    }
   }, settings));
 
 test.run();

@@ -16,6 +16,7 @@ import type { TlsFiles } from './listeners/listener.ts';
 import { NodeMetrics } from './metrics/node-metrics.ts';
 import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
 import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
+import { subjectOfDevices } from './router/diagnosis/device-causes.ts';
 import { NodeRouter } from './router/node-router.ts';
 import { keepCharts } from './runtime/charts/keep-charts.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
@@ -566,7 +567,13 @@ function connectExaminer(router: NodeRouter, { log, metrics }: NodeParts): void 
   const { examiner } = router;
   const query = { nodesOnly: true, limit: Number.POSITIVE_INFINITY };
   examiner.failures.log = log;
-  examiner.listBrokerCauses = (actor) => router.causes(actor, query);
+  examiner.listBrokerCauses = async (actor) => {
+    const [{ causes }, findings] = await Promise.all([
+      router.causes(actor, query),
+      router.clients.causes(actor),
+    ]);
+    return { causes: [...causes, ...findings.map(subjectOfDevices)] };
+  };
   metrics.examiner = examiner;
 }
 

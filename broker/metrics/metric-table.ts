@@ -34,7 +34,7 @@ export const nodeMetricTable = {
   },
   chasqui_broker_trouble: {
     type: 'gauge',
-    help: 'Has a series with the value 1 for each cause that chasqui why finds in the broker, such as node_down. The label node is empty if the cause lies in no node. Each node reports the whole cluster, as it saw it at its last survey.',
+    help: 'Has a series with the value 1 for each cause that chasqui why finds in the broker or in MQTT clients, such as node_down. The label node is empty if the cause lies in no node. Each node reports the whole cluster, as it saw it at its last survey.',
     labels: ['cause', 'node'],
   },
   chasqui_examiner_survey_age_seconds: {

@@ -9,7 +9,7 @@ import { queueRows } from '../../../proto/diagnosis/verdict.ts';
 import type { Subject } from './cause-list.ts';
 
 /** Makes one cause of all devices with one problem. In many fleets, each device has its own user. */
-export function subjectOfDevices(finding: DeviceFinding): Subject {
+export function subjectOfDevices(finding: DeviceFinding): Required<Subject> {
   const { row } = finding;
   const facts = deviceFacts(finding);
 

@@ -3,6 +3,7 @@ import { mock } from 'node:test';
 import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { deviceRowOf } from '../../../proto/diagnosis/device-causes.ts';
 import { connect } from '../../../tui/client/client.ts';
 import { rememberedMax } from '../../router/mqtt/known-devices.ts';
 import { trackedMax } from '../../router/mqtt/recent-symptoms.ts';
@@ -14,17 +15,16 @@ import type { PacketClient } from './packet-client.ts';
 
 let aheadMs = 0;
 
-test.before(() => {
-  const { steady, date } = machineClock;
-  machineClock.steady = () => steady() + aheadMs;
-  machineClock.date = () => date() + aheadMs;
-});
+const { steady, date } = machineClock;
+machineClock.steady = () => steady() + aheadMs;
+machineClock.date = () => date() + aheadMs;
 
 const scenario = (title: string, body: (node: MqttNode) => Promise<void>) =>
   test(title, () => withMqttNode({ store: 'memory:' }, body));
 
+/** The causes of devices. The moved clock may also look like a pause of the node. */
 const causesOf = async (node: MqttNode, actor = admin) =>
-  (await node.router.causes(actor, {})).causes;
+  (await node.router.causes(actor, {})).causes.filter(({ kind }) => deviceRowOf(kind));
 
 /** The kinds of the causes, each with its number of clients. */
 const troubleOf = async (node: MqttNode, actor = admin) =>
@@ -253,5 +253,22 @@ scenario(
     assert.is((await causesOf(node))[0]!.details!.at(-1), 'More clients may be affected.');
   },
 );
+
+scenario('the gauge has the causes of devices while they last, and names nobody', async (node) => {
+  const seriesAfter = async (ms: number) => {
+    await node.router.examiner.settled();
+    aheadMs += ms;
+    await node.router.examiner.settled();
+    const text = await (await fetch(`${node.url('http')}/metrics`)).text();
+    return text.match(/^chasqui_broker_trouble.*dropped.*/gm);
+  };
+  await node.call('POST', '/topics', { name: 'vault', private: true });
+  await (await node.connect()).publish('vault/door', 'open');
+
+  assert.equal(await seriesAfter(61_000), [
+    'chasqui_broker_trouble{cause="dropped_publishes",node=""} 1',
+  ]);
+  assert.is(await seriesAfter(300_000), null);
+});
 
 test.run();

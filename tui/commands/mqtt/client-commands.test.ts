@@ -135,7 +135,7 @@ test('a user who is no admin can run each command that why advises for devices',
       deviceRows.map(({ cause }) => cause),
     );
     for (const command of rows.flatMap(({ commands }) => commands)) {
-      assert.is((await rig.run(command.replace('chasqui ', ''))).code, 0, command);
+      assert.is((await rig.run(command.replace('chasqui ', ''))).exitCode, 0, command);
     }
     for (const line of [`why ${rows[0].id}`, 'client info lamp']) {
       const { out } = await rig.run(line, terminal);

@@ -144,12 +144,12 @@ groups:
           causes: webhook_stopped dead_not_moved dead_letters_wait held_too_long dedup_full
           runbook: docs/rules/why.md#causes
       - alert: ChasquiBrokerNeedsAttention
-        expr: max by (cause, node) (max_over_time(chasqui_broker_trouble{cause=~"node_overloaded|memory_used_up|replica_stalled|zone_risk|zone_missing"}[1m]))
+        expr: max by (cause, node) (max_over_time(chasqui_broker_trouble{cause=~"node_overloaded|memory_used_up|replica_stalled|zone_risk|zone_missing|coordinator_zone_risk"}[1m]))
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: '{{ or $labels.node "The broker" }} has the problem {{ $labels.cause }}. chasqui why gives advice.'
-          causes: node_overloaded memory_used_up replica_stalled zone_risk zone_missing
+          causes: node_overloaded memory_used_up replica_stalled zone_risk zone_missing coordinator_zone_risk
           runbook: docs/rules/why.md#causes
       - alert: ChasquiDevicesAreInTrouble
         expr: max by (cause) (max_over_time(chasqui_broker_trouble{cause=~"device_logins_fail|dropped_publishes|subscriber_not_acking|client_id_shared"}[1m]))

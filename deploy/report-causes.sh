@@ -16,15 +16,19 @@ if ! answer=$(chasqui why --count 500 2>&1); then
 fi
 rm -f "$reported/no-answer"
 
+group='"kind":"(queue|subscription)","name":"[^"/]*"'
+text_field=',"[a-z]+":"([^"\\]|\\.)*"'
+in_trouble='"severity":"(failure|warning)"'
+
 # Prints one name for a cause, and one for each of its queues and subscriptions that is in trouble.
 troubles_of() {
   echo "$1"
   chasqui why "$1" 2>/dev/null |
-    grep -oE '"kind":"(queue|subscription)","name":"[^"/]*","severity":"(failure|warning)"' |
+    grep -oE "$group($text_field)*,$in_trouble" |
     awk -F '"' -v id="$1" '{ print id "." $4 "." $8 }'
 }
 
-for id in $(printf '%s\n' "$answer" | grep -E '"severity":"(failure|warning)"' | cut -d '"' -f 4); do
+for id in $(printf '%s\n' "$answer" | grep -E "$in_trouble" | cut -d '"' -f 4); do
   troubles=$(troubles_of "$id")
   for trouble in $troubles; do
     [ ! -e "$reported/$trouble" ] || continue

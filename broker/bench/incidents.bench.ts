@@ -43,12 +43,22 @@ async function shareOfCore({ processes }: BenchBroker, ms: number): Promise<numb
   return (100 * (cpuMs() - before)) / ms;
 }
 
+/** Resolves with the time at which so many incidents are stored, or the measurement ends. */
+async function untilRecorded({ client }: BenchBroker, count: number): Promise<number> {
+  const endAt = Date.now() + minutes * minuteMs;
+  while (Date.now() < endAt && (await client.incidents({ limit: 1 })).total < count) {
+    await pause(5_000);
+  }
+  return Date.now();
+}
+
 async function answer(scale: Scale): Promise<Answer> {
   await using node = await startBroker(scale);
   const names = Array.from({ length: scale.queues }, (_, n) => `q-${n}`);
   const late = names.slice(0, scale.queues / 10);
   scale.note(`creating ${names.length} queues, and flooding ${late.length} of them`);
   await createQueues(node.client, names);
+  await forEach(late, (queue) => node.client.queues.update(queue, { lateAfterMs: 0 }));
   await flood(node, late);
 
   await pause(minuteMs / 4); // The node is still busy with checkpoints.
@@ -56,6 +66,7 @@ async function answer(scale: Scale): Promise<Answer> {
 
   const lateAt = Date.now();
   await forEach(late, (queue) => node.client.queues.update(queue, { lateAfterMs: 1_000 }));
+  const recorded = untilRecorded(node, late.length);
   const shares: number[] = [];
   for (let minute = 1; minute <= minutes; minute++) {
     shares.push(await shareOfCore(node, minuteMs));
@@ -78,6 +89,7 @@ async function answer(scale: Scale): Promise<Answer> {
       unit: '% of a core',
       atMost: 5,
     },
+    { what: 'until all have a record', value: ((await recorded) - lateAt) / 1_000, unit: 's' },
     ...figuresOf(records, late.length, lateAt),
   ];
   return { rows: [], findings, durability: node.durability };
@@ -91,7 +103,6 @@ function figuresOf(records: readonly Incident[], queues: number, lateAt: number)
     );
   }
 
-  const recordedMs = Math.max(...records.map(({ since }) => Date.parse(since))) - lateAt;
   const measuredMs = Date.now() - lateAt;
   const lately = examined.filter(
     ({ examinedAt }) => Date.parse(examinedAt) > lateAt + measuredMs / 2,
@@ -99,7 +110,6 @@ function figuresOf(records: readonly Incident[], queues: number, lateAt: number)
   const leftMs = ((queues - examined.length) * measuredMs) / 2 / lately.length;
   const bytes = (queues * JSON.stringify(examined).length) / examined.length;
   return [
-    { what: 'until all have a record', value: recordedMs / 1_000, unit: 's' },
     {
       what: 'until all have findings, at this pace',
       value: (measuredMs + leftMs) / 1_000,

@@ -572,7 +572,7 @@ function connectExaminer(router: NodeRouter, { log, metrics }: NodeParts): void 
       router.causes(actor, query),
       router.clients.causes(actor),
     ]);
-    return { causes: [...causes, ...findings.map(subjectOfDevices)] };
+    return { causes: [...causes, ...findings.map((found) => subjectOfDevices(found, actor))] };
   };
   metrics.examiner = examiner;
 }

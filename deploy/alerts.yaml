@@ -153,7 +153,7 @@ groups:
           runbook: docs/rules/why.md#causes
       - alert: ChasquiDevicesAreInTrouble
         expr: max by (cause) (max_over_time(chasqui_broker_trouble{cause=~"device_logins_fail|dropped_publishes|subscriber_not_acking|client_id_shared"}[1m]))
-        for: 5m
+        for: 10m
         labels: { severity: warning }
         annotations:
           summary: 'MQTT devices have the problem {{ $labels.cause }}. chasqui why names them to their user and to admins.'

@@ -60,11 +60,11 @@ const totalOf = (symptoms: readonly DeviceSymptom[]): number =>
   sumOf(symptoms, ({ count }) => count);
 
 function clientList({ clientUser }: Reason['facts']): Command {
-  return ['client', 'ls', '--user', `${clientUser}`];
+  return clientUser ? ['client', 'ls', '--user', `${clientUser}`] : ['client', 'ls'];
 }
 
 function clientInfo({ client, clientUser }: Reason['facts']): Command {
-  return ['client', 'info', `${client}`, '--user', `${clientUser}`];
+  return clientUser ? ['client', 'info', `${client}`, '--user', `${clientUser}`] : clientList({});
 }
 
 export const deviceRows: readonly DeviceRow[] = [
@@ -87,7 +87,7 @@ export const deviceRows: readonly DeviceRow[] = [
     counted: 'Dropped MQTT publishes',
     advise: (facts) => ({
       look: clientList(facts),
-      alsoLook: ['grant', 'ls', `${facts.clientUser}`],
+      ...(facts.clientUser && { alsoLook: ['grant', 'ls', `${facts.clientUser}`] }),
       text: 'Grant the permission, or correct the topic or the message. The devices may not notice the loss.',
     }),
   },

@@ -40,6 +40,9 @@ export function typedText(spec: OptionSpec, value: unknown): string {
   if (type === 'headers') {
     return headerLines(value as Record<string, string>).replaceAll('\n', ', ');
   }
+  if (spec.placeholder === 'percent') {
+    return `${value}%`;
+  }
   if (type === 'boolean') {
     return value ? 'yes' : 'no';
   }

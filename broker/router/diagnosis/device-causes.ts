@@ -6,18 +6,20 @@ import {
 } from '../../../proto/diagnosis/device-causes.ts';
 import { idOf } from '../../../proto/diagnosis/node-causes.ts';
 import { queueRows } from '../../../proto/diagnosis/verdict.ts';
+import { type Actor, may } from '../../core/catalog/may.ts';
 import type { Subject } from './cause-list.ts';
 
 /** Makes one cause of all devices with one problem. In many fleets, each device has its own user. */
-export function subjectOfDevices(finding: DeviceFinding): Required<Subject> {
+export function subjectOfDevices(finding: DeviceFinding, actor: Actor): Required<Subject> {
   const { row } = finding;
-  const facts = deviceFacts(finding);
+  const mayName = may(actor, 'manageOwnClients');
+  const facts = mayName ? deviceFacts(finding) : {};
 
   return {
     id: idOf(row.cause),
     kind: row.cause,
     title: row.title,
-    details: deviceDetails(finding),
+    details: mayName ? deviceDetails(finding) : ['Log in to see the devices. A token may not.'],
     advice: row.advise(facts).text,
     facts,
     // These causes rank after those of a verdict.

@@ -83,7 +83,7 @@ export async function listCauses(
   }
   await sorter.addSuspects();
   for (const finding of ofDevices) {
-    sorter.list.add(subjectOfDevices(finding));
+    sorter.list.add(subjectOfDevices(finding, actor));
   }
   return {
     ...selectCauses(sorter.list, query),

@@ -219,12 +219,15 @@ export class RoutedClients implements ClientCalls {
       : this.#sessions.remove(record));
   }
 
-  /** Finds the causes that lie in the clients that the actor may see, on all nodes. */
-  async causes(actor: Actor): Promise<DeviceFinding[]> {
-    if (!may(actor, 'manageOwnClients')) {
+  /**
+   * Finds the causes that lie in the clients that the actor may see, on all nodes. A token for all
+   * names gets those of its user, so that monitoring can report them.
+   */
+  async causes({ scope, user, admin }: Actor): Promise<DeviceFinding[]> {
+    if (scope !== undefined && scope.pattern !== '*') {
       return [];
     }
-    return this.#findCauses(may(actor, 'manageClients') ? undefined : actor.user);
+    return this.#findCauses(may({ user, admin }, 'manageClients') ? undefined : user);
   }
 
   /** Lists the symptoms in this node's memory: of all clients, of one user's, or of one client. */

@@ -57,9 +57,8 @@ test('each cause is reported once, and so is each outage, also across a restart 
     await node.restart();
     assert.is(await report(), '');
 
-    await admin.queues.create({ name: 'bills', lateAfterMs: 1 });
+    await admin.queues.create({ name: 'bills', maxLength: 1, lateAfterMs: 0 });
     await admin.queue('bills').send({ payload: 1 });
-    await admin.queue('bills').pause();
     const second = await report();
     assert.match(second, 'queue bills');
     assert.not.match(second, 'orders');

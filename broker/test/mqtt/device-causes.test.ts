@@ -271,4 +271,20 @@ scenario('the gauge has the causes of devices while they last, and names nobody'
   assert.is(await seriesAfter(300_000), null);
 });
 
+scenario(
+  'a token for monitoring gets the cause without names, and a narrow one nothing',
+  async (node) => {
+    const { password, revoke } = await createToken(node);
+    await node.connect({ clientId: 'meter', password });
+    await revoke();
+    await fail(node, { clientId: 'meter', password });
+
+    const tokenFor = (pattern: string) => ({ ...admin, scope: { pattern, rights: [] } });
+    const [cause] = await causesOf(node, tokenFor('*'));
+    assert.is(cause!.kind, 'device_logins_fail');
+    assert.not.match(JSON.stringify(cause), /meter|admin/);
+    assert.equal(await causesOf(node, tokenFor('orders')), []);
+  },
+);
+
 test.run();

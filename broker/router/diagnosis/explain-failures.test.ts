@@ -308,6 +308,16 @@ test('a sick worker is a cause even if the others have finished its messages', (
     assert.equal([name, failures, hasLeft], ['web-3:7', 19, true]);
   }));
 
+test('a sick worker is still named, but is no trouble, if the owner allows its failures', () =>
+  withRuntime(async (rig) => {
+    const { send, workWithSickWorker, why } = tools(rig);
+    await rig.router.createQueue(ann, 'q', { allowFailuresPercent: 50 });
+    await send(60);
+    await workWithSickWorker();
+    const [reason] = await why();
+    assert.equal([reason!.sentence, reason!.severity], ['Failing: EROFS.', 'fine']);
+  }));
+
 test('an SQS worker that gives a first attempt back may be stopping, so that is no failure', () =>
   withRuntime(async (rig) => {
     const { send, work } = tools(rig);

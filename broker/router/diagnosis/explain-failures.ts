@@ -1,5 +1,5 @@
 import { movedCount } from '../../../proto/diagnosis/failed-attempts.ts';
-import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import { type Reason, rankOf } from '../../../proto/diagnosis/verdict.ts';
 import {
   comparisonFeatureLevel,
   exactSearchFeatureLevel,
@@ -46,7 +46,13 @@ export async function explainFailures(
   if (survey.missing.size > 0) {
     return reasons;
   }
-  return withCauses(reasons, await survey.pace.finish(compareFailures(samples)), sick, workers);
+
+  // A sick worker adds a reason below the share that the table warns of. The owner may allow that.
+  const severity = record.options.allowFailuresPercent ? 'fine' : 'failure';
+  const causes = await survey.pace.finish(compareFailures(samples));
+  return withCauses(reasons, causes, sick, workers)
+    .map((reason): Reason => ({ ...reason, severity: reason.severity ?? severity }))
+    .sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** Fetches the recent attempts from the leaders' memory, and finds the sick workers in them. */

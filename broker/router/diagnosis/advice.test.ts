@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
@@ -25,7 +24,6 @@ function tools(rig: RuntimeRig) {
   async function wait(seconds: number): Promise<void> {
     for (let step = 0; step < 4 * seconds; step++) {
       await builds.pass(250);
-      await nextTurn();
     }
   }
 

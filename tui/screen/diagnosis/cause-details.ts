@@ -32,6 +32,13 @@ interface Part {
   readonly lines: readonly Line[];
 }
 
+interface Surroundings {
+  /** Whether the causes have the focus. Only then do the details name their keys. */
+  readonly hasFocus: boolean;
+  /** Whether the list beside the details shows the whole title. */
+  readonly isTitleListed?: boolean;
+}
+
 /** The height from which the parts stand apart, and the curve is a chart. */
 const roomyHeight = 14;
 const groupsShown = 3;
@@ -44,7 +51,7 @@ const essential = 2;
 
 /** The rows that a cause needs at a width: for its essential parts, and for all with the curve. */
 export function detailRows(screen: Screen, cause: BrokerCause, width: number) {
-  const parts = partsOf(screen, cause, width, false);
+  const parts = partsOf(screen, cause, width, { hasFocus: true });
   const rowsOf = (some: readonly Part[]) => some.flatMap(({ lines }) => lines).length;
   return {
     least: rowsOf(parts.filter(({ need }) => need <= essential)),
@@ -52,15 +59,12 @@ export function detailRows(screen: Screen, cause: BrokerCause, width: number) {
   };
 }
 
-/**
- * Draws the details of a cause. They name its keys only while the causes have the focus.
- * `isTitleListed` says that the list beside them shows the whole title.
- */
+/** Draws the details of a cause. */
 export function detailsBox(
   screen: Screen,
   cause: BrokerCause,
   size: Size,
-  { hasFocus, isTitleListed = false }: { hasFocus: boolean; isTitleListed?: boolean },
+  { hasFocus, isTitleListed = false }: Surroundings,
 ): Box {
   const { sign, token } = severityLooks[cause.severity];
   const [worst] = cause.affected;
@@ -72,7 +76,7 @@ export function detailsBox(
   const waitingText = worst?.messages === undefined ? undefined : '';
   const curve = chart && { ...chart, series: series!, waitingText };
   const { title, scope } = headingOf(cause, size.width, isTitleListed);
-  const parts = partsOf(screen, cause, size.width, isTitleListed);
+  const parts = partsOf(screen, cause, size.width, { hasFocus, isTitleListed });
 
   return {
     title: [span(`${sign} `, token), span(title, 'title'), span(scope && `  ${scope}`)],
@@ -96,7 +100,7 @@ function partsOf(
   screen: Screen,
   listed: BrokerCause,
   width: number,
-  isTitleListed: boolean,
+  { hasFocus, isTitleListed = false }: Surroundings,
 ): Part[] {
   const { isTitleCut, scope } = headingOf(listed, width, isTitleListed);
   const { cause, worst: examined } = readExamined(screen, listed);
@@ -125,7 +129,7 @@ function partsOf(
     { need: 2, lines: age ? paragraph(age, width, 'muted') : [] },
     { need: isError ? 6 : 3, lines: groupLines(cause, width) },
     { need: 1, lines: worst ? adviceLines(cause, examined, width) : [] },
-    { need: 2, lines: worst?.mayChange ? allowLines(examined?.advice ?? [], width) : [] },
+    { need: 2, lines: worst?.mayChange ? allowLines(examined?.advice ?? [], width, hasFocus) : [] },
     { need: 5, lines: worst ? exampleLines(screen, cause, worst, width) : [] },
   ];
 }

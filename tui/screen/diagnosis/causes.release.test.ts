@@ -34,6 +34,7 @@ test('one error in many queues is one row, and R shows their number before it re
       await ui.resize(80, 24),
       /▸ ✖ smtp 421 try later +5 queues.*Queues.*Topics.*Live feed/s,
     );
+    await ui.resize(120, 50);
     const details =
       /5 queues 10 waiting for a retry\. Since \d\d:.*ada@example.test.*failed .*R retry 10/;
     await waitUntil('the details are complete', () => details.test(detailsOf(ui)), {

@@ -100,10 +100,11 @@ export function reasonText(reason: Reason, verdict: readonly Reason[] = [reason]
 }
 
 /** The lines that say how to declare a state normal, one for each option in the advice. */
-export function allowLines(advice: readonly Advice[], width: number): Line[] {
+export function allowLines(advice: readonly Advice[], width: number, hasKey = true): Line[] {
+  const verb = hasKey ? `${keysOf('options')[0]} sets` : 'Set';
   const offers = advice.flatMap(({ allow }) => allow?.slice(-2).join(' ') ?? []);
   return [...new Set(offers)].flatMap((offer) =>
-    paragraph(`If normal: ${keysOf('options')[0]} sets ${offer}`, width, 'muted'),
+    paragraph(`Normal? ${verb} ${offer}`, width, 'muted'),
   );
 }
 

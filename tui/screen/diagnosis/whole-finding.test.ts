@@ -1,6 +1,7 @@
 import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { Timetable } from '../../../broker/core/diagnosis/timetable.ts';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
@@ -20,6 +21,10 @@ async function pay(client: Chasqui, name: string, error: string, bad = 'JPY'): P
   await Promise.all(messages.map((message, n) => (n % 3 ? message.ack() : message.reject(error))));
 }
 
+// In a slow run, the node would record findings. The answers would then use those, for any queue.
+test.before.each(() => {
+  mock.method(Timetable.prototype, 'isSurveyDue', () => false);
+});
 test.after.each(() => mock.restoreAll());
 
 test('home shows a long error, its finding and its advice whole, also on a small screen', () => {

@@ -89,9 +89,10 @@ test('home stays calm while a user sends three messages and receives them by han
 
 test('a warning says how to declare it normal, and O opens that option of the worst queue', () =>
   withScreen({ given: lateQueues(['bills', 'orders']) }, async (ui) => {
-    const offer = /If normal: O sets --late-after \w+/;
+    const offer = /Normal\? O sets --late-after \w+/;
     await ui.resize(80, 24);
     await ui.until(offer);
+    assert.match(await ui.press('<tab>'), 'Normal? Set --late-after');
     assert.is((await ui.press('1')).split(offer).length, 2, ui.text);
 
     assert.match(await ui.press('0O'), 'Options of bills');

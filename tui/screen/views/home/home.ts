@@ -182,7 +182,8 @@ class Home implements Page {
       this.#isNarrowed && {
         key: 'back',
         label: 'show all',
-        inFooter: true,
+        // The feed names this key too.
+        inFooter: screen.size.width >= wideFooterMin,
         isInstant: true,
         run: showAll,
       },
@@ -233,7 +234,7 @@ class Home implements Page {
     if (action.key !== 'receive' || (!isWide && isSettling())) {
       return action;
     }
-    return { ...action, label: `receive from ${truncateName(name, isWide ? 24 : 11)}` };
+    return { ...action, label: `receive from ${truncateName(name, isWide ? 24 : 9)}` };
   }
 
   /** Selects something that the user has just created, such as `queue orders`. */

@@ -21,10 +21,9 @@ async function pay(client: Chasqui, name: string, error: string, bad = 'JPY'): P
   await Promise.all(messages.map((message, n) => (n % 3 ? message.ack() : message.reject(error))));
 }
 
-// In a slow run, the node would record findings. The answers would then use those, for any queue.
-test.before.each(() => {
-  mock.method(Timetable.prototype, 'isSurveyDue', () => false);
-});
+/** Keeps the node from recording findings in a slow run. The answers would use those instead. */
+const stopRecording = () => mock.method(Timetable.prototype, 'isSurveyDue', () => false);
+
 test.after.each(() => mock.restoreAll());
 
 test('home shows a long error, its finding and its advice whole, also on a small screen', () => {
@@ -33,6 +32,7 @@ test('home shows a long error, its finding and its advice whole, also on a small
     .trim();
   const given = (client: Chasqui) =>
     pay(client, 'payments.europe.cards.settlement', error, 'Japanese yen');
+  stopRecording();
   return withScreen({ given }, async (ui) => {
     for (const [width, height] of [
       [80, 24],
@@ -55,6 +55,7 @@ test('home shows a long error, its finding and its advice whole, also on a small
 
 test('chasqui why gives each of the ten worst queues its own finding', () =>
   withCommands(async ({ run }) => {
+    stopRecording();
     await using client = await connect({ context: 'ana' });
     const currencies = [...'ABCDEFGHIJK'].map((letter) => `XX${letter}`);
     await Promise.all(
@@ -69,6 +70,7 @@ test('chasqui why gives each of the ten worst queues its own finding', () =>
 
 test('an answer or a pane has the numbers of one reading, although a message failed between two', () =>
   withCommands(async ({ run }) => {
+    stopRecording();
     await using client = await connect({ context: 'ana' });
     await pay(client, 'pay', 'amount is not valid');
     // The first reading of each answer counts one dead letter less than the comparison.
@@ -105,6 +107,7 @@ test('after HTTP 429, home names the rate and offers no retry', () => {
     await message!.nack({ error: 'HTTP 429' });
   };
 
+  stopRecording();
   return withScreen({ given }, async (ui) => {
     await ui.until(/--rate/);
     assert.not.match(ui.text, 'R retry');

@@ -18,6 +18,9 @@ export const incidentKinds: readonly IncidentKind[] = ['late', 'failing', 'backl
 /** A new leader needs up to this time to learn the waits and the failures of a group. */
 const learningMs = 60_000;
 
+/** A cause must last for this share of the unexplained time, unlike a restart of the workers. */
+const problemShareMin = 0.25;
+
 /** The causes of a verdict that say more about an incident than its kind does. */
 const problems: Record<IncidentKind, readonly Cause[]> = {
   late: [
@@ -40,7 +43,7 @@ const problems: Record<IncidentKind, readonly Cause[]> = {
 
 /** An incident that lasts, whether or not it is stored. */
 export interface OpenIncident extends Pick<StoredIncident, 'kind' | 'since' | 'worst'> {
-  /** The time for which each cause has explained the incident. */
+  /** The time for which each cause has explained the incident. The empty one has the rest. */
   readonly problemMs: Readonly<Record<string, number>>;
   readonly changes?: Changes | undefined;
   /** The cause in the record, as long as only an earlier leader has seen the incident. */
@@ -74,8 +77,10 @@ export const incidentOf = ({ incidents }: GroupTrouble, kind: IncidentKind) =>
   incidents.find((incident) => incident.kind === kind);
 
 /** The cause that has explained an incident for the longest time. Empty if none has. */
-export const problemOf = ({ problemMs }: OpenIncident): string =>
-  Object.keys(problemMs).sort((a, b) => problemMs[b]! - problemMs[a]!)[0] ?? '';
+export function problemOf({ problemMs }: OpenIncident): string {
+  const weightOf = (problem: string) => problemMs[problem]! * (problem ? 1 : problemShareMin);
+  return Object.keys(problemMs).sort((a, b) => weightOf(b) - weightOf(a))[0] ?? '';
+}
 
 /** The trouble that a new leader takes over from the records of a group. */
 export function inheritedTrouble(group: DeliveryGroup, now: number): GroupTrouble {
@@ -85,7 +90,7 @@ export function inheritedTrouble(group: DeliveryGroup, now: number): GroupTroubl
     kind,
     since,
     worst,
-    problemMs: problem ? { [problem]: now - since } : {},
+    problemMs: { [problem]: now - since },
     inheritedCause: problem || usualCauses[kind],
   }));
   const at = incidents.length > 0 ? now : 0;
@@ -126,14 +131,9 @@ function incidentAfter(
   }
 
   const since = open?.since ?? Math.min(health.now, Math.max(before.at, beginOf(kind, health)));
-  const problem = causes.find((cause) => problems[kind].includes(cause as Cause));
+  const problem = causes.find((cause) => problems[kind].includes(cause as Cause)) ?? '';
   const problemMs = { ...open?.problemMs };
-
-  // A later cause counts from its second survey, so that a restart of workers explains nothing.
-  if (problem && (!open || before.causes.includes(problem))) {
-    const from = Math.max(since, before.at);
-    problemMs[problem] = (problemMs[problem] ?? 0) + health.now - from;
-  }
+  problemMs[problem] = (problemMs[problem] ?? 0) + health.now - Math.max(since, before.at);
 
   const changes = kind === 'failing' ? undefined : health.symptoms.changes;
   return { kind, since, worst: Math.max(open?.worst ?? 0, figure), problemMs, changes };

@@ -65,6 +65,7 @@ test('a short absence of the workers does not become the cause of a flood', () =
     await flood(q);
     await q.work(60);
     await q.pass(6_000);
+    await q.pass(6_000);
     assert.is((await q.why())[0]!.cause, 'no_consumers');
     await q.work(10);
     assert.equal(await summariesOf(q), ['a flood with project wonka']);

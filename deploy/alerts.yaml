@@ -101,7 +101,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} partitions refuse sends. What they lack: {{ $labels.lack }}.'
-          causes: sends_refused no_leader not_enough_copies
+          causes: no_leader not_enough_copies
           runbook: docs/troubleshooting.md#sends-are-refused
       - alert: ChasquiQueueNotConsumed
         expr: max by (kind, name) (max_over_time(chasqui_queue_trouble{cause="no_consumers"}[1m]))

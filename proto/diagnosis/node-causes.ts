@@ -15,7 +15,13 @@ import {
 } from './cause-row.ts';
 import { expiryRows } from './expiries.ts';
 import { byCommonNode, sickNodesOf, unsteadyNodes } from './node-problems.ts';
-import { copiesMissingRow, lackOf, refusesWrites, sendsRefusedRow } from './replica-causes.ts';
+import {
+  copiesMissingRow,
+  lackOf,
+  noLeaderRow,
+  refusesWrites,
+  tooFewCopiesRow,
+} from './replica-causes.ts';
 import { checkNodes, sicknessRows } from './sick-nodes.ts';
 import { partitionsWords, stalledReplicaRow } from './stalled-replicas.ts';
 import { wayOutOf } from './ways-out.ts';
@@ -207,7 +213,8 @@ export const nodeRows: readonly NodeRow[] = [
     },
     breaks: 'network',
   }),
-  sendsRefusedRow,
+  noLeaderRow,
+  tooFewCopiesRow,
   ...sicknessRows,
   nodeRow({
     cause: 'node_overloaded',
@@ -313,7 +320,8 @@ export const idOf = (name: string): string => hashText(name).toString(16).padSta
 
 /** The rows of effects, each with the partitions that it gets: those that no cause explains. */
 const effectRows = new Map<NodeRow, (effects: Effects) => boolean>([
-  [sendsRefusedRow, ({ refuses, refusedBy }) => refuses && refusedBy.length === 0],
+  [noLeaderRow, ({ lack, refusedBy }) => lack === 'without a leader' && !refusedBy.length],
+  [tooFewCopiesRow, ({ lack, refusedBy }) => lack === 'with too few copies' && !refusedBy.length],
   [stalledReplicaRow, ({ canCatchUp }) => canCatchUp],
   [copiesMissingRow, ({ refuses, canCatchUp, lags }) => lags && canCatchUp && !refuses],
 ]);
@@ -379,9 +387,11 @@ function effectsOn(
   const isShaken = causes.some(
     ({ facts, nodes }) => facts.outages && nodes.every((node) => replicas.includes(node)),
   );
-  const refuses = refusesWrites(lackOf(partition, complete, cluster.copies));
+  const lack = lackOf(partition, complete, cluster.copies);
+  const refuses = refusesWrites(lack);
   return {
     partition: { ...partition, catchUps },
+    lack,
     refuses,
     refusedBy: refuses ? blamedFor(causes, wanted, false) : [],
     lacksBy: missing.map(causeOf),
@@ -409,8 +419,7 @@ export function blamedFor<Cause extends Pick<FoundCause, 'row' | 'nodes'>>(
   if (lacksDisk) {
     return disk;
   }
-  const unexplained = causes.filter(({ row }) => row === sendsRefusedRow);
-  return [[...node, ...disk], network].find(({ length }) => length > 0) ?? unexplained;
+  return node.length + disk.length > 0 ? [...node, ...disk] : network;
 }
 
 const nodesIn = (facts: Facts): string[] =>

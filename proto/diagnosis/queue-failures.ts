@@ -19,7 +19,7 @@ import {
 import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
 import { allowedLosses } from './lost-messages.ts';
 import { makeRoomOnDisk } from './node-causes.ts';
-import { checkNodes } from './sick-nodes.ts';
+import { noLeaderRow, tooFewCopiesRow } from './replica-causes.ts';
 import { deliverable, waitingFacts, waitingText } from './waiting-messages.ts';
 import {
   ageWords,
@@ -60,8 +60,7 @@ export const failureRows = [
       return `No leader: partition ${partition} cannot accept or deliver messages.`;
     },
     title: 'No leader',
-    advise: () =>
-      checkNodes('Wait a few seconds for the election. If it takes longer, check the nodes.'),
+    advise: () => noLeaderRow.advise({}),
     edge: 'in',
     lacks: () => 'copies',
   }),
@@ -74,7 +73,7 @@ export const failureRows = [
     facts: { partition: 'public' },
     sentence: ({ partition }) => `Not enough copies: partition ${partition} refuses new messages.`,
     title: 'Not enough copies',
-    advise: () => checkNodes('Wait until the copies have caught up, and stop no node until then.'),
+    advise: () => tooFewCopiesRow.advise({}),
     edge: 'in',
     lacks: () => 'copies',
   }),

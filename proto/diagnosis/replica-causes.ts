@@ -31,18 +31,36 @@ export const refusesWrites = (lack: string | undefined): boolean =>
 const findUnexplained = ({ partitions }: ClusterHealth) =>
   partitions.length === 0 ? [] : [{ partitions: listText(partitions.map((one) => one.partition)) }];
 
-export const sendsRefusedRow = nodeRow({
-  cause: 'sends_refused',
+const awaitCopies = () =>
+  checkNodes('Wait until the copies have caught up, and stop no node until then.');
+
+// The next two rows have the ids of the queues' rows, so the affected queues are listed under them.
+
+export const noLeaderRow = nodeRow({
+  cause: 'no_leader',
   severity: 'failure',
-  meaning: 'Partitions have no leader or too few copies in sync, and no other cause explains that.',
+  meaning: 'Partitions have no leader, and no other cause explains that.',
   find: findUnexplained,
   facts: { partitions: 'public' },
-  title: () => 'Sends are refused',
+  identity: () => 'no_leader',
+  title: () => 'No leader',
+  short: () => 'no leader',
+  details: ({ partitions }) => [`Nothing is sent or received in ${partitionsWords(partitions)}.`],
+  advise: () =>
+    checkNodes('Wait a few seconds for the election. If it takes longer, check the nodes.'),
+});
+
+export const tooFewCopiesRow = nodeRow({
+  cause: 'not_enough_copies',
+  severity: 'failure',
+  meaning: 'Partitions have too few copies in sync, and no other cause explains that.',
+  find: findUnexplained,
+  facts: { partitions: 'public' },
+  identity: () => 'not_enough_copies',
+  title: () => 'Not enough copies',
   short: () => 'sends refused',
-  details: ({ partitions }) => [
-    `The leader or too many copies are missing in ${partitionsWords(partitions)}.`,
-  ],
-  advise: () => checkNodes('Wait for the election and the copies, and stop no node until then.'),
+  details: ({ partitions }) => [`Sends are refused in ${partitionsWords(partitions)}.`],
+  advise: awaitCopies,
 });
 
 export const copiesMissingRow = nodeRow({
@@ -54,7 +72,7 @@ export const copiesMissingRow = nodeRow({
   title: () => 'Copies are missing',
   short: () => 'copies missing',
   details: ({ partitions }) => [`Not all copies are in sync in ${partitionsWords(partitions)}.`],
-  advise: () => checkNodes('Wait until the copies have caught up, and stop no node until then.'),
+  advise: awaitCopies,
 });
 
 /** A risk to the data that the operator has chosen. It is a harmless fact, and no cause. */

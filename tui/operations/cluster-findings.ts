@@ -27,7 +27,8 @@ export interface Finding {
 const kinds: Readonly<Record<string, Finding['kind']>> = {
   node_cut_off: 'link',
   link_broken: 'link',
-  sends_refused: 'partitions',
+  no_leader: 'partitions',
+  not_enough_copies: 'partitions',
   copies_missing: 'partitions',
   coordinator: 'coordinator',
   token_expires: 'token',

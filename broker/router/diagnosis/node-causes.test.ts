@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert';
 import { blamedFor } from '../../../proto/diagnosis/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { nodeCauses } from './node-causes.ts';
+import { subjectOfReason } from './subjects.ts';
 
 type NodeChanges = Record<string, Partial<ClusterView['nodes'][number]>>;
 
@@ -116,8 +117,10 @@ test('refused sends are a cause only if no node with a replica explains them', (
   const stopped = { live: false, stopped: true };
   for (const partition of [{ ...partitionOf(...three), leader: '' }, partitionOf('n1')]) {
     const apart = causesOf({ n4: stopped }, true, [partition]);
-    assert.equal(titlesOf(apart), ['Sends are refused', 'n4 is stopped']);
-    assert.equal(titlesOf(blamedFor(apart, three, false)), ['Sends are refused']);
+    const cause = partition.leader ? 'not_enough_copies' : 'no_leader';
+    const { id, title } = subjectOfReason({ cause, facts: {} });
+    assert.equal(titlesOf(apart), [title, 'n4 is stopped']);
+    assert.is(apart[0]!.id, id, 'the queues are listed under this id');
 
     const explained = causesOf({ n3: stopped }, true, [partition]);
     assert.equal(titlesOf(explained), ['n3 is stopped']);

@@ -62,7 +62,7 @@ test('each alert names its rows or says why it has none, and each row of trouble
   }
 
   const rows = [...queueRows, ...nodeRows, ...deviceRows].map(({ cause }) => cause);
-  assert.equal([...named].sort(), rows.sort());
+  assert.equal([...named].sort(), [...new Set(rows)].sort());
 });
 
 test.run();

@@ -29,7 +29,7 @@ const cases = [
   'node_overloaded',
   'coordinator',
   'disk_low',
-  'sends_refused',
+  'no_leader',
   'copies_missing',
   'token_expires',
   'zone_risk',

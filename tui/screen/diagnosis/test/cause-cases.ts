@@ -240,9 +240,13 @@ export const nodeCases: Readonly<Record<string, NodeCase>> = {
     n3: { usedUpBudgets: ['uploads'] },
     says: `A user's share of the memory budget "uploads" of n3 is used up`,
   },
-  sends_refused: {
+  no_leader: {
     cluster: { partitions: [{ ...calmPartition, leader: '' }] },
-    says: 'Sends are refused',
+    says: 'No leader',
+  },
+  not_enough_copies: {
+    cluster: { partitions: [{ ...calmPartition, inSync: ['n2'], minInSync: 2 }] },
+    says: 'Not enough copies',
   },
   copies_missing: {
     cluster: { partitions: [{ ...calmPartition, inSync: ['n2'] }] },

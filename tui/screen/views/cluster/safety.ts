@@ -14,7 +14,7 @@ export interface Safety {
 const absences = ['node_down', 'node_stopped'];
 
 /** The causes that the sentence names, so that they need no line of their own. */
-export const causesOfSafety = [...absences, 'sends_refused', 'copies_missing'];
+export const causesOfSafety = [...absences, 'no_leader', 'not_enough_copies', 'copies_missing'];
 
 /** Says how many copies the data has, and adds the causes that take copies away. */
 export function safetyOf(cluster: Cluster): Safety {

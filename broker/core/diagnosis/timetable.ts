@@ -14,7 +14,7 @@ const lookPause = { ms: 10_000, msMax: 300_000 };
  * No look begins if the looks of the last minute have cost this much. The rest of 5 % is left for
  * the look that runs, the surveys, and the store's thread.
  */
-const budget = { ms: 1_500, inMs: 60_000 };
+const budget = { ms: 1_300, inMs: 60_000 };
 
 export interface Trouble {
   readonly group: number;

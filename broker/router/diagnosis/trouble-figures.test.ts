@@ -86,6 +86,8 @@ test('a restart does not interrupt the metrics of a late queue', () =>
   withQueue(
     (q) => flood(q),
     async (q, rig) => {
+      assert.equal(await troubleOf(rig), [true, 'falling_behind']);
+      await q.pass(10_000);
       for (let second = 0; second < 70; second++) {
         assert.equal(await troubleOf(rig), [true, 'falling_behind']);
         await q.work(1);

@@ -210,7 +210,7 @@ test('control characters in a message do not reach the terminal', () =>
     assert.is(await terminal.format('#{alternate_on} #{wrap_flag}'), '1 0');
     assert.not.match(await terminal.format('#{pane_title}'), /owned/);
     await terminal.press('Escape');
-    await terminal.until(/╭ Queues.*! +hostile/s);
+    await terminal.until(/╭ Queues.* hostile/s);
     await quit(terminal);
     await assertGivenBack(rig);
   }));

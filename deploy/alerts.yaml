@@ -208,10 +208,13 @@ groups:
           causes: quota_full
           runbook: docs/troubleshooting.md#a-quota-is-full
       - alert: ChasquiDeadLetters
-        expr: max by (kind, name) (max_over_time(chasqui_queue_trouble{cause="dead_letters"}[1m]))
+        # The second condition is for nodes with --queue-metrics 0.
+        expr: |
+          max by (kind, name) (max_over_time(chasqui_queue_trouble{cause="dead_letters"}[1m]))
+            or (sum(increase(chasqui_messages_failed_total{outcome="dead"}[15m])) > 0 unless on () count_over_time(chasqui_queue_consumers{kind="private"}[15m]))
         labels: { severity: warning }
         annotations:
-          summary: 'The {{ $labels.kind }} {{ $labels.name }} has new dead letters. If some are normal, set --allow-failures.'
+          summary: 'The {{ or $labels.kind "broker" }} {{ $labels.name }} has new dead letters. If some are normal, set --allow-failures.'
           causes: dead_letters
           runbook: docs/troubleshooting.md#dead-letters-pile-up
       - alert: ChasquiDiskIsSlow

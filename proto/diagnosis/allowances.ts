@@ -13,6 +13,8 @@ const hourMs = 3_600_000;
 const offeredHours = [1, 6, 24, 168];
 const offeredPercents = [5, 10, 25, 50, 75, 90];
 
+const heldMs = ({ symptoms: { held }, now }: Health): number => now - (held?.since ?? now);
+
 export const allowedWait: Allowance = {
   flag: '--late-after',
   isChosen: ({ options }) => options.lateAfterMs !== undefined,
@@ -23,9 +25,21 @@ export const allowedWait: Allowance = {
   },
   offer(health) {
     const { since = health.now, newWaitMs = 0 } = unservedWait(health) ?? {};
-    const waitMs = Math.max(health.now - since, newWaitMs);
+    const waitMs = Math.max(health.now - since, newWaitMs, heldMs(health));
     const hours = offeredHours.find((hours) => hours * hourMs > 2 * waitMs);
     return hours === undefined ? '0' : `${hours}h`;
+  },
+};
+
+/** The allowed wait without its default. It covers the time in a worker's hands too. */
+export const chosenWait: Allowance = {
+  ...allowedWait,
+  covers(health) {
+    const { lateAfterMs } = health.options;
+    if (lateAfterMs === undefined) {
+      return false;
+    }
+    return allowedWait.covers(health) && heldMs(health) <= (lateAfterMs || Infinity);
   },
 };
 

@@ -1,7 +1,7 @@
 // The warnings about a queue or subscription: messages wait, or a limit is reached. The worst comes
 // first. cause-row.ts explains a row.
 
-import { allowedWait } from './allowances.ts';
+import { allowedWait, chosenWait } from './allowances.ts';
 import { type Advice, queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts } from './changes.ts';
@@ -93,10 +93,7 @@ export const warningRows = [
     },
     facts: { ...waitingFacts, arrivedAt: 'public' },
     isHarmless: ({ arrivedAt }) => arrivedAt !== undefined,
-    allowance: () => ({
-      ...allowedWait,
-      covers: (health) => allowedWait.isChosen(health) && allowedWait.covers(health),
-    }),
+    allowance: () => chosenWait,
     countedBy: 'ready',
     sentence: (facts) => `Holds dead letters of other queues: ${waitingText(facts)}.`,
     title: 'Moved dead letters wait',
@@ -209,6 +206,7 @@ export const warningRows = [
       longestRunMs: 'public',
       ...changeFacts,
     },
+    allowance: () => chosenWait,
     sentence({ worker, user, consumer, message }, { ageMs }) {
       const holder = worker ?? (user ? `A worker of user ${user}` : consumer);
       return `${holder} has held ${message} for ${ageWords(ageMs!)}.`;

@@ -94,6 +94,14 @@ scenario(
   },
 );
 
+scenario('a long job is no trouble within a chosen wait', { lateAfterMs: 600_000 }, async (q) => {
+  await q.work(1, () => 'hold');
+  await q.pass(590_000);
+  assert.is(await q.judged(), 'held_too_long fine');
+  await q.pass(20_000);
+  assert.is(await q.judged(), 'held_too_long warning --late-after 1h');
+});
+
 const brief = { ttlMs: 30_000, lateAfterMs: 0 };
 
 scenario('messages warn before they expire, and for a minute afterwards', brief, async (q) => {

@@ -40,9 +40,21 @@ export const diagnosisMutants: readonly Mutant[] = [
   },
   {
     name: 'diagnosis: a queue that is catching up is late',
-    find: 'const isCatchingUp = isDraining && !isArriving;',
+    find: 'const isCatchingUp = isMoving && waiting.isDraining && !waiting.isArriving;',
     replace: 'const isCatchingUp = false;',
     killer: { test: 'router/diagnosis/lateness.test' },
+  },
+  {
+    name: 'diagnosis: the time without workers counts towards their pace',
+    find: 'ready === 0 || workerMs === readings[index - 1]?.workerMs',
+    replace: 'ready === 0 || workerMs < -index',
+    killer: { test: 'diagnosis/allowances.test' },
+  },
+  {
+    name: 'diagnosis: an allowed share covers any failures',
+    find: 'return percent <= allowed ||',
+    replace: 'return percent <= 100 ||',
+    killer: { test: 'healthy-controls.test' },
   },
   {
     name: 'diagnosis: a look that knows less replaces a finding',

@@ -72,7 +72,9 @@ function presentText(reason: AdvisedReason): string {
     const about = causes.some(({ isEstimate }) => isEstimate) ? 'About ' : '';
     blocks.push(`${about}${thousandsText(others)} more with other errors.`);
   }
-  return [blocks.join('\n'), ...allowLines(reason).map(safeText)].join('\n  ');
+
+  const notes = [...(reason.details ?? []), ...allowLines(reason)];
+  return [blocks.join('\n'), ...notes.map(safeText)].join('\n  ');
 }
 
 /** A sentence with indented lines below it. All of it is escaped. */

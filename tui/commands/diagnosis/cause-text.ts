@@ -184,6 +184,7 @@ export function causeText(cause: AdvisedCause): string {
   ]);
   return [
     `${heading} (cause ${id})`,
+    ...(cause.severity === 'fine' ? ['  No trouble: these dead letters are old or allowed.'] : []),
     ...[...details, ...ofGroups, ...lines].map((line) => `  ${line}`),
   ]
     .map(safeText)

@@ -210,4 +210,18 @@ test('why tells only a user who may browse to do so', async () => {
   await mustAdvise(['publish'], /^none$/);
 });
 
+test('the printed option ends a warning, and both commands then call the state allowed', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --max-attempts 1');
+    await run('queue send q 1');
+    await run(`queue nack q ${(await run('queue receive q')).rows[0].lease}`);
+    const { allow } = (await run('queue why q')).rows[0];
+    await run(allow.replace('chasqui ', ''));
+
+    assert.match((await run('queue why q --table')).out, /1 dead.*within --allow-failures/s);
+    const { out, err } = await run('why --table');
+    assert.match(out, 'No trouble');
+    assert.match(err, 'No problem found.');
+  }));
+
 test.run();

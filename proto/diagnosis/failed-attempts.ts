@@ -55,8 +55,19 @@ function areEnough(failures: number, symptoms: Symptoms): boolean {
   return failures > 1 && failures > Math.round(recentCount(symptoms, 'acked'));
 }
 
-/** Whether `allowFailuresPercent` covers the recent failures. An unknown share is not covered. */
-export function areFailuresAllowed({ options, symptoms }: Health, atRisk = 0): boolean {
+/**
+ * The share of failures by the stored counts, for a leader that has seen no attempt. Old acks say
+ * nothing about many waiting retries, so these count as 100 %.
+ */
+function storedFailedPercent({ counts, retrying = 0, symptoms }: Health): number {
+  const acked = sumOf(symptoms.tries ?? [], ({ ackedEver = 0 }) => ackedEver);
+  const failed = counts.dead + retrying;
+  return retrying >= failingMin.failures ? 100 : (100 * failed) / Math.max(1, failed + acked);
+}
+
+/** Whether `allowFailuresPercent` covers the recent failures. */
+export function areFailuresAllowed(health: Health, atRisk = 0): boolean {
+  const { options, symptoms } = health;
   const allowed = options.allowFailuresPercent;
   if (!allowed) {
     return false;
@@ -64,7 +75,7 @@ export function areFailuresAllowed({ options, symptoms }: Health, atRisk = 0): b
 
   const percent = failedOrLostPercent(symptoms, atRisk);
   if (Number.isNaN(percent)) {
-    return allowed === 100;
+    return storedFailedPercent(health) <= allowed;
   }
   return percent <= allowed || !areEnough(Math.round(failedOrLost(symptoms, atRisk)), symptoms);
 }

@@ -133,6 +133,8 @@ interface Tries {
   readonly recent?: { readonly failed: number; readonly acked: number; readonly lost?: number };
   /** Whether any message was ever acked. */
   readonly hasAcked?: boolean;
+  /** The number of all acks. Releases before 0.7.0 omit it. */
+  readonly ackedEver?: number;
   /** Whether a failed message is ready again. */
   readonly isReturned: boolean;
   readonly errors: readonly string[];

@@ -1,7 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { GroupOptions } from '../../../proto/options.ts';
-import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
+import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
+import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { ann, buildsOf } from '../test/troubled-queue.ts';
 
@@ -181,5 +182,24 @@ scenario(
     assert.is(await q.judged(), 'full failure, no_consumers fine');
   },
 );
+
+for (const [seconds, severity] of [
+  [1, 'fine'],
+  [10, 'failure'],
+] as const) {
+  test(`the dead letters of ${seconds} s keep the severity ${severity} across a restart`, async () => {
+    const kept = { storage: new MemoryStorageAdapter(), clock: new TestClock() };
+    const check = async (rig: RuntimeRig) =>
+      assert.match(await toolsOf(rig).judged(), `dead_letters ${severity}`);
+
+    await withRuntime(async (rig) => {
+      await rig.router.createQueue(ann, 'q', { allowFailuresPercent: 5 });
+      await buildsOf(rig).work(30);
+      await buildsOf(rig).work(seconds, rejectAll);
+      await check(rig);
+    }, kept);
+    await withRuntime(check, kept);
+  });
+}
 
 test.run();

@@ -136,7 +136,8 @@ function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: 
   const latest = errors.length === 0 ? [errorLine(meters?.lastError ?? '')] : errors;
   const share = meters?.share ?? new FailureShare(meters?.out.total ?? 0, acked, now);
   const recent = { failed: share.failed, acked: share.acked, lost: share.lost };
-  const tries = { failed, acked, recent, hasAcked: group.acked > 0, isReturned, errors: latest };
+  const ever = { hasAcked: group.acked > 0, ackedEver: group.acked };
+  const tries = { failed, acked, recent, ...ever, isReturned, errors: latest };
   return { ...(keys && { keys }), tries: [tries] };
 }
 

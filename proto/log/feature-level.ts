@@ -171,6 +171,8 @@ export const lossCountFeatureLevel = 9;
 export const incidentsFeatureLevel = 9;
 /** The feature level from which the figures of a backlog are stored before it is late. */
 export const backlogRecordFeatureLevel = 10;
+/** Every node lists the causes that lie in disks, replicas and zones. */
+export const clusterCausesFeatureLevel = 10;
 /** The feature level from which every leader knows the state `postponed`. */
 export const postponedStateFeatureLevel = 9;
 

@@ -1,4 +1,5 @@
-import { describeCause, nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
+import { describeCause, type FoundCause, nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
+import { clusterCausesFeatureLevel } from '../../proto/log/feature-level.ts';
 import type {
   BrokerCause,
   BrokerCauses,
@@ -8,7 +9,7 @@ import type {
 } from '../client/client.ts';
 import { counted } from '../text/numbers.ts';
 import { causesIn } from './cluster-findings.ts';
-import { type ClusterReport, clusterReport } from './cluster-report.ts';
+import { clusterReport } from './cluster-report.ts';
 
 /**
  * Lists the broker's causes. A node cannot tell a dead peer from one that is cut off or waits, so
@@ -24,7 +25,12 @@ export async function brokerCauses(
   const isCutOff = report.nodes.some(({ name, cutOff }) => name === report.node && cutOff);
   const answer = await client.why(isCutOff ? { ...query, nodesOnly: true } : query, call);
 
-  const all = withCausesOf(report, answer.causes);
+  // The report is older than the answer, so it adds only what the node cannot know.
+  const hasAllRows = (report.featureLevel ?? 0) >= clusterCausesFeatureLevel;
+  const isAboutReach = ({ row }: FoundCause) => row.breaks === 'node' || row.breaks === 'network';
+  const own = causesIn(report).filter((found) => !hasAllRows || isAboutReach(found));
+
+  const all = withCauses(answer.causes, own);
   if (query.cause !== undefined) {
     return { ...answer, causes: all.filter(({ id }) => id === query.cause) };
   }
@@ -36,11 +42,14 @@ export async function brokerCauses(
  * Completes a node's list with the causes in the client's report. The report knows the absent nodes
  * that answer the client, and the rows that an older node lacks.
  */
-export function withCausesOf(report: ClusterReport, listed: readonly BrokerCause[]): BrokerCause[] {
+export function withCauses(
+  listed: readonly BrokerCause[],
+  own: readonly FoundCause[],
+): BrokerCause[] {
   const causes = new Map(listed.map((cause) => [cause.id, cause]));
   // Two views may give one outage different names. It is listed only under the node's name for it.
   const hasOutage = listed.some(({ kind }) => nodeRowOf(kind)?.breaks);
-  for (const found of causesIn(report)) {
+  for (const found of own) {
     const words = describeCause(found, true);
     const known = causes.get(found.id);
     if (known && (words.kind === 'node_cut_off' || words.facts.waiting)) {

@@ -187,7 +187,7 @@ const killedWorker: Incident = {
       async () => (await countsOf(scene, 'images')).dead === 1,
     );
     return {
-      causes: [/^the lease ran out: 1 queue, 1 message.*The workers crashed/is],
+      causes: [/^the lease ran out: 1 queue, 1 message.*crash or hang their workers/is],
       async repair(why) {
         scene.work('images');
         await why.follow('queue redrive');

@@ -361,7 +361,7 @@ test('a list of only the nodes names no queue, and says that no partition was co
 test('a name in place of an id, and a cause that is no error, are refused with the way out', () =>
   withBroker(async (run, client) => {
     assert.match((await run('why orders')).err, 'run chasqui queue why orders');
-    await client.queues.create({ name: 'orders' });
+    await client.queues.create({ name: 'orders', lateAfterMs: 1 });
     await client.queue('orders').send({ payload: 1 });
     const [{ id }] = (await run('why')).rows;
     assert.match(

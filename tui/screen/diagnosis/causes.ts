@@ -3,7 +3,8 @@
 import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
 import { rankOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { BrokerCause } from '../../client/client.ts';
-import { brokerCauses, withCausesOf } from '../../operations/broker-causes.ts';
+import { brokerCauses, withCauses } from '../../operations/broker-causes.ts';
+import { causesIn } from '../../operations/cluster-findings.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { counted } from '../../text/numbers.ts';
 import type { PollCall, PollOptions, Reading } from '../polls.ts';
@@ -58,7 +59,7 @@ export function readCauses(screen: Screen): Reading<Causes> {
   // The status of the cluster may still come while the node cannot list its causes.
   const cluster = screen.connection.cluster().value;
   const listed = value?.causes.filter(({ kind }) => error === undefined || !nodeRowOf(kind)) ?? [];
-  const causes = cluster === undefined ? listed : withCausesOf(cluster, listed);
+  const causes = cluster === undefined ? listed : withCauses(listed, causesIn(cluster));
   return { ...reading, value: { unlisted: 0, ...value, causes } };
 }
 

@@ -71,11 +71,11 @@ function clusterWith(view: ClusterView, pair: readonly string[]) {
   };
 }
 
-function stage(pair: readonly string[]): void {
+function stage(pair: readonly string[], changes = {}): void {
   mock.reset();
   const describe = NodeRouter.prototype.cluster;
   mock.method(NodeRouter.prototype, 'cluster', async function (this: NodeRouter, actor: never) {
-    return clusterWith(await describe.call(this, actor), pair);
+    return clusterWith({ ...(await describe.call(this, actor)), ...changes }, pair);
   });
   mock.method(LeaderSurvey.prototype, 'health', ({ name }: { name: string }) => ({
     ...calmQueue,
@@ -121,10 +121,18 @@ test('for each pair of cases, why, home, the top line and the status show the sa
     }
   }, withMqtt));
 
+const nothing = { causes: [], total: 0, sampled: 0, missingPartitions: 0 };
+
+test("the client's earlier status adds no cause that the node no longer lists", () =>
+  withCommands(async ({ run }) => {
+    stage(['disk_low', 'copies_missing']);
+    mock.method(NodeRouter.prototype, 'causes', async () => nothing);
+    assert.equal((await run('why')).rows, []);
+  }));
+
 test('why also lists the causes that an older node has no row for', () =>
   withCommands(async ({ run }) => {
-    stage(['disk_low', 'zone_risk']);
-    const nothing = { causes: [], total: 0, sampled: 0, missingPartitions: 0 };
+    stage(['disk_low', 'zone_risk'], { featureLevel: 9 });
     mock.method(NodeRouter.prototype, 'causes', async () => nothing);
 
     const { rows } = await run('why');

@@ -139,7 +139,7 @@ test('history that is over is trimmed once, and a node at rest writes nothing mo
   const maintenance = { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 256, ms: 2_000 } };
   await withRuntime(
     async ({ router, runtime, clock }) => {
-      const { partition } = await router.createQueue(ann, 'orders', {});
+      const { partition } = await router.createQueue(ann, 'orders', { lateAfterMs: 0 });
       const { log } = runtime.runner(partition)!;
       const pass = async (seconds: number) => {
         for (let second = 0; second < seconds; second++) {

@@ -1,4 +1,4 @@
-// The rows of "Needs attention": the causes that `chasqui why` lists.
+// The rows of "Needs attention": the causes that the command `why` lists.
 
 import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
 import { rankOf, severityOf } from '../../../proto/diagnosis/verdict.ts';

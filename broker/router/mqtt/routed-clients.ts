@@ -184,8 +184,8 @@ export class RoutedClients implements ClientCalls {
     const shared = await dropsOfShares(this.#directory, view);
     const causes = findings.map((found) => `${deviceSentence(found)} ${found.row.advise({}).text}`);
     const why = [
-      ...causes,
       ...view.why,
+      ...causes,
       ...shared.reasons,
       ...(await explainFilters(this.#directory, view)),
     ];

@@ -123,7 +123,7 @@ scenario('a node without its memory knows stored sessions and signed tokens', as
   await fail(node, { clientId: 'b', password: wrong });
   await fail(node, { clientId: 'c', password: signed.password });
   assert.equal(await troubleOf(node), ['device_logins_fail 3']);
-  assert.match((await node.router.clients.get(admin, 'ana', 'b')).why[0]!, 'Failed logins: 3.');
+  assert.match((await node.router.clients.get(admin, 'ana', 'b')).why.join(), 'Failed logins: 3.');
 });
 
 scenario('the failed logins of strangers are not even remembered', async (node) => {
@@ -186,7 +186,7 @@ scenario(
     assert.match((await causesOf(node))[0]!.details![0]!, '2 clients of ana: hung, stored.');
     assert.equal(await troubleOf(node, { user: 'bob', admin: false }), []);
     assert.match(
-      (await node.router.clients.get(admin, 'ana', 'hung')).why[0]!,
+      (await node.router.clients.get(admin, 'ana', 'hung')).why.join(),
       'No ack has arrived',
     );
 

@@ -24,7 +24,7 @@ test('a snapshot is one frame of the screen, in the size that was asked for, wit
       for (const part of [
         /● live/,
         /\[1 queues/,
-        /▸ ! +orders +1 /,
+        /▸ +orders +1 /,
         /\[ready 1\]/,
         /order-42.*"n": 1/s,
       ]) {
@@ -38,7 +38,7 @@ test('--view says what the list shows: topics with who reads them, subscriptions
   withCommands(async ({ run }) => {
     await using chasqui = await connect({ context: 'ana' });
     await chasqui.topics.create({ name: 'orders' });
-    await chasqui.subscriptions.put('eu-dashboard', { filter: 'orders/eu/#' });
+    await chasqui.subscriptions.put('eu-dashboard', { filter: 'orders/eu/#', lateAfterMs: 1 });
     await chasqui.topic('orders').publish('eu/paid', { payload: { n: 0 } });
     await chasqui.topic('orders').publish('eu/created', { payload: { n: 1 } });
     const topics = await run('ui --snapshot --view topics --size 120x40');
@@ -61,7 +61,7 @@ test('--view says what the list shows: topics with who reads them, subscriptions
 
     assert.match(
       home.out,
-      /▸ ! No consumers +eu-dashboard[\s\S]*No consumers, 2 waiting[\s\S]*└ eu-dashboard +2 /,
+      /▸ ! No consumers +eu-dashboard[\s\S]*2 waiting[\s\S]*└ eu-dashboard +2 /,
     );
     const users = await run('ui users --snapshot --size 80x24');
     assert.match(users.out, /Users [\s\S]*(★ admin|Only admins see)/);

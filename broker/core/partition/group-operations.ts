@@ -49,6 +49,8 @@ export class GroupOperations extends PartitionPart {
    * another queue.
    */
   readonly #copiedUpTo = new WeakMap<DeliveryGroup, number>();
+  /** The groups whose dead letters are being copied right now, and will be deleted next. */
+  readonly #copying = new WeakSet<DeliveryGroup>();
 
   constructor(leader: LeaderState, seeking: Seeking, unique: UniqueSends) {
     super(leader);
@@ -180,9 +182,11 @@ export class GroupOperations extends PartitionPart {
       definition.ttlMs > 0 && this.leader.featureLevel() < lifetimesFeatureLevel;
     const hasDeadlineSpace =
       !needsDeadlines || expiries.count + chosen.length <= limits.expiriesMax;
+    // SQS returns dead letters when a policy ends. A move that has begun must finish first.
+    const mustWaitForMove = input.keepsAttempts && this.#copying.has(dispatcher.group);
     if (offsets?.some((offset) => !dead.has(offset))) {
       this.leader.refuse(id, 'not_dead');
-    } else if (chosen.length === 0) {
+    } else if (chosen.length === 0 || mustWaitForMove) {
       this.leader.done(id, 0);
     }
     // Whether a running seek skips the redriven messages would depend on its progress.
@@ -332,7 +336,13 @@ export class GroupOperations extends PartitionPart {
       return false;
     }
     this.#copiedUpTo.set(group, Math.max(at, this.#copiedUpTo.get(group) ?? 0));
+    this.#copying.add(group);
     return true;
+  }
+
+  /** Notes that each copy from a group has failed, or that its dead letter is deleted. */
+  endCopies(group: DeliveryGroup): void {
+    this.#copying.delete(group);
   }
 
   /** Whether a lease that has ended may still ack its message. */

@@ -107,6 +107,7 @@ export class QueuePartition {
     this.#leader.rateLimits.allowance(group, now) === 0;
   readonly beginCopy: GroupOperations['beginCopy'] = (group, letter) =>
     this.#parts.operations.beginCopy(group, letter);
+  readonly endCopies = (group: DeliveryGroup) => this.#parts.operations.endCopies(group);
   readonly postponeProgress: Postponing['progress'] = (group) =>
     this.#parts.postponing.progress(group);
   readonly runnablePostponed: Staging['runnable'] = (group, now) =>

@@ -44,8 +44,8 @@ async function kill({ router }: RuntimeRig, queue = 'q', reason = 'bad'): Promis
 
 const ready = async ({ router }: RuntimeRig, queue = 'failed') =>
   (await router.queues.browse(ana, queue, { state: 'ready', limit: 500 })).items;
-const texts = async (rig: RuntimeRig) =>
-  (await ready(rig)).map(({ payload }) => Buffer.from(payload).toString());
+const texts = async (rig: RuntimeRig, queue?: string) =>
+  (await ready(rig, queue)).map(({ payload }) => Buffer.from(payload).toString());
 
 function tickUntil({ clock }: RuntimeRig, what: string, isDone: () => boolean | Promise<boolean>) {
   return waitUntil(what, () => {
@@ -218,6 +218,37 @@ test('a letter that is redriven during its move and dies again is moved again', 
     await kill(rig);
     await tickUntil(rig, 'both deaths arrive', async () => (await ready(rig)).length === 2);
     await deadAre(rig, 0);
+  }));
+
+test('SQS does not return a letter whose policy is removed during its move, but returns later ones', () =>
+  withRuntime(async (rig) => {
+    const { router } = rig;
+    const exhaust = async (text: string) => {
+      await send(rig, text);
+      const request = { max: 1, waitMs: 0, leaseMs: undefined, consumer: '' };
+      const [taken] = await router.queues.receive(ana, 'q', request, forever);
+      const nack = [{ lease: taken!.lease, delayMs: 0, error: '' }];
+      await router.queues.settle(ana, 'q', { ...none, nack });
+    };
+    await createQueues(rig);
+    await router.updateQueue(ana, 'q', { maxAttempts: 1 });
+    const isRemoved = Promise.withResolvers<void>();
+    interceptDeletion(rig, async () => {
+      await exhaust('later');
+      await router.updateQueue(ana, 'q', { deadTo: '', maxAttempts: limits.maxAttemptsMax });
+      await router.sqsDeliveries.returnLetters(ana, 'q');
+      return void isRemoved.resolve();
+    });
+
+    await exhaust('moving');
+    rig.clock.tick(500);
+    await isRemoved.promise;
+    await tickUntil(rig, 'no letter stays', async () => {
+      await router.sqsDeliveries.returnLetters(ana, 'q');
+      return (await router.getQueue(ana, 'q')).counts.dead === 0;
+    });
+
+    assert.equal([await texts(rig), await texts(rig, 'q')], [['moving'], ['later']]);
   }));
 
 test('a letter that is purged after it was read is not moved', () =>

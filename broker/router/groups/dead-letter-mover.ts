@@ -50,7 +50,8 @@ export function moveDeadLetters(directory: Directory, runner: QueueRunner): void
  * Starts a sweep for each group that has dead letters to move, unless one runs or has just failed.
  */
 function startSweeps(directory: Directory, runner: QueueRunner): void {
-  const { moves, movesAgain } = runner.machine!.activity;
+  const machine = runner.machine!;
+  const { moves, movesAgain } = machine.activity;
   movesAgain.reason = undefined;
   for (const group of runner.log.fold.moving) {
     if (!needsDeadTo(group) || directory.runtime.steadyNow < (moves.get(group)?.resumeAt ?? 0)) {
@@ -68,7 +69,9 @@ function startSweeps(directory: Directory, runner: QueueRunner): void {
         reason,
         resumeAt: reason ? directory.runtime.steadyNow + retryMs + unfit.length : 0,
       });
-    sweep(directory, runner, group, unfit).then(end, ({ code }) => end(code ?? 'internal'));
+    sweep(directory, runner, group, unfit)
+      .finally(() => machine.endCopies(group))
+      .then(end, ({ code }) => end(code ?? 'internal'));
   }
 }
 

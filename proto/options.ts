@@ -221,6 +221,17 @@ export const groupOptions = {
     details:
       'Counted over all consumers. 0 removes the limit. Needs delivery that is fair by key, and turns that on at creation. Needs a single partition',
   },
+  maxHoldMs: {
+    type: 'duration',
+    min: 0,
+    max: limits.delayMsMax,
+    level: 10,
+    singlePartition: true,
+    heading: 'Limits',
+    summary: 'How long a worker may hold back delivery',
+    details:
+      'A temporary nack can then hold the queue or its key, such as after HTTP 429. If absent or 0, it cannot. Needs a single partition',
+  },
   lateAfterMs: {
     type: 'duration',
     min: 0,

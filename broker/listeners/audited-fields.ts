@@ -70,6 +70,7 @@ export const fieldForms: Readonly<Record<string, keyof typeof forms>> = {
   rate: 'value',
   maxLeased: 'value',
   maxLeasedPerKey: 'value',
+  maxHoldMs: 'value',
   lateAfterMs: 'value',
   allowFailuresPercent: 'value',
   webhook: 'origin',

@@ -71,6 +71,7 @@ export const queueOptionRules: {
     forbids: (model, job) =>
       isReached(leasedWith(model, job).length, model.options.maxLeasedPerKey),
   },
+  maxHoldMs: { noEffect: 'Only a nack with `hold` reads it.' },
   private: { noEffect: 'The router checks rights.' },
   description: forPeople,
   labels: forPeople,

@@ -80,7 +80,7 @@ export type OptionSpec = OptionBase &
         readonly default?: never;
       }
     | { readonly type: 'choice'; readonly choices: readonly string[]; readonly default?: string }
-    | { readonly type: 'boolean'; readonly default: boolean }
+    | { readonly type: 'boolean'; readonly default?: boolean }
     | { readonly type: 'headers'; readonly max?: number; readonly default?: never }
   );
 

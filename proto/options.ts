@@ -128,6 +128,15 @@ export const groupOptions = {
     details:
       'Only for queues, and cannot be changed. The id is free once its message is acked, dead, expired or dropped. The dedup window does not apply',
   },
+  keepAckedIds: {
+    type: 'boolean',
+    level: 10,
+    subscriptionValue: false,
+    heading: 'Limits',
+    summary: "Keep an acked job's dedup id as long as its result",
+    details:
+      'Only for queues with dedup until set to end. A send with that id is a duplicate, and can get the stored result. Turning it off frees the kept ids',
+  },
   maxLength: {
     type: 'integer',
     min: 0,

@@ -56,6 +56,7 @@ export const fieldForms: Readonly<Record<string, keyof typeof forms>> = {
   deadTo: 'value',
   dedupWindowMs: 'value',
   dedupUntil: 'value',
+  keepAckedIds: 'value',
   maxLength: 'value',
   maxBytes: 'value',
   overflow: 'value',

@@ -106,7 +106,10 @@ function toPublish({ messages, producer }: InputOf<'publish'>): IPublish {
   const encoded = encodeEach(messages, ({ message }, writer) => Message.encode(message, writer));
   return {
     messages: messages.map(
-      ({ sequence, ttlMs, replace, ownFrom, maxDelayMs, passesQuota, keepsKeyOrder }, index) => ({
+      (
+        { sequence, ttlMs, replace, ownFrom, maxDelayMs, passesQuota, keepsKeyOrder, readsQueue },
+        index,
+      ) => ({
         message: encoded[index]!,
         sequence,
         ...(ttlMs !== undefined && { ttlMs }),
@@ -115,6 +118,7 @@ function toPublish({ messages, producer }: InputOf<'publish'>): IPublish {
         ...(maxDelayMs && { maxDelayMs }),
         ...(passesQuota && { passesQuota }),
         ...(keepsKeyOrder && { keepsKeyOrder }),
+        ...(readsQueue && { readsQueue }),
       }),
     ),
     ...(producer !== undefined && { producer }),
@@ -269,6 +273,7 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
         maxDelayMs,
         passesQuota,
         keepsKeyOrder,
+        readsQueue,
       }): PublishMessage => ({
         message: Message.decode(message ?? new Uint8Array()),
         sequence: numberOf(sequence),
@@ -278,6 +283,7 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
         ...(numberOf(maxDelayMs) > 0 && { maxDelayMs: numberOf(maxDelayMs) }),
         ...(passesQuota && { passesQuota }),
         ...(keepsKeyOrder && { keepsKeyOrder }),
+        ...(readsQueue && { readsQueue }),
       }),
     ),
     producer: producer

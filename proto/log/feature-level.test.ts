@@ -24,6 +24,7 @@ const optionSamples: Sample[] = [
   [8, { lateAfterMs: 1 }],
   [10, { maxHoldMs: 1 }],
   [10, { allowFailuresPercent: 1 }],
+  [10, { keepAckedIds: true }],
   [3, { rate: '10/s' }],
   [4, { webhook: { url: 'https://example.com' } }],
   [5, { rate: '1000/d' }],

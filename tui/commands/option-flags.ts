@@ -74,7 +74,7 @@ export function forUpdate(
       return [flagKey(name), { ...flag, shellOnly: true }];
     }
     const isRemovable =
-      spec.default === undefined && spec.type !== 'text' && spec.type !== 'headers';
+      spec.default === undefined && !['text', 'headers', 'boolean'].includes(spec.type);
     const removal = spec.unset === undefined ? '0' : unsetWord;
     return [
       flagKey(name),

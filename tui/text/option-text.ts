@@ -31,6 +31,9 @@ export const unsetWord = 'default';
 /** Formats an option's value as a user would type it, such as `yes`, `30s` or `64KiB`. */
 export function typedText(spec: OptionSpec, value: unknown): string {
   const { type } = spec;
+  if (type === 'boolean') {
+    return value ? 'yes' : 'no';
+  }
   if (value === undefined) {
     return type === 'choice' ? spec.choices[0]! : '';
   }
@@ -42,9 +45,6 @@ export function typedText(spec: OptionSpec, value: unknown): string {
   }
   if (spec.placeholder === 'percent') {
     return `${value}%`;
-  }
-  if (type === 'boolean') {
-    return value ? 'yes' : 'no';
   }
   if (type === 'duration' && value !== 0) {
     return durationText(value as number);

@@ -1,14 +1,7 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
-import type { SipKey } from '../dispatch/sip-hash.ts';
 import { GroupBlocks } from '../groups/group-blocks.ts';
-import {
-  type BlockObserver,
-  SortedTable,
-  sortPositions,
-  type TableBlock,
-  type TableRow,
-} from '../packed/sorted-table.ts';
-import { hashId } from './packed-dedup-ids.ts';
+import type { BlockObserver, TableBlock, TableRow } from '../packed/sorted-table.ts';
+import { hashOf, IdTable, idIn } from './id-table.ts';
 
 /**
  * The first key under which a checkpoint stores blocks of unique ids: above queue ids, and below
@@ -16,17 +9,6 @@ import { hashId } from './packed-dedup-ids.ts';
  */
 const firstPart = 2 ** 49;
 const rowWidth = 9;
-
-/**
- * The keys of the hash, which are part of the stored format. They need no secrecy: a sender gains
- * nothing from an id that collides with another, because that sender may also use the other id
- * itself.
- */
-const keys: readonly SipKey[] = [
-  { k0: [1, 2], k1: [3, 4] },
-  { k0: [5, 6], k1: [7, 8] },
-];
-const hashOf = (text: string | null | undefined): TableRow => hashId(keys, 0, text ?? '');
 
 /** A ready, leased or scheduled message that has a unique id. */
 export interface UniqueIdHolder {
@@ -44,7 +26,6 @@ export const jobOwnerOf = ({ jobOwner, publishedBy }: IMessage): string =>
 
 export const senderOf = (message: IMessage): string => hashOf(jobOwnerOf(message)).join();
 
-const idIn = (row: TableRow): TableRow => row.slice(3, 6);
 const holderIn = (row: TableRow): UniqueIdHolder => ({
   offset: row[0]!,
   from: row[0]! - row[1]!,
@@ -64,19 +45,12 @@ export class UniqueIds {
    * Rows of offset, distance to `from`, size, three words of the id's hash, and three of the
    * sender's.
    */
-  readonly #rows: SortedTable;
-  /** The first word of the id's hash, and the offset. It is rebuilt at a start. */
-  readonly #byId = new SortedTable(2);
+  readonly #rows: IdTable;
+  /** The rows of the freed ids, while `freedBy` runs. */
+  #freed: TableRow[] | undefined;
 
   constructor(observer: BlockObserver, blocks?: readonly TableBlock[]) {
-    this.#rows = new SortedTable(rowWidth, 1, observer);
-    if (blocks === undefined) {
-      return;
-    }
-    this.#rows.restore(blocks);
-    const hashes = this.#rows.column(3);
-    const positions = new Uint32Array(this.count).map((_, index) => index);
-    this.#byId.load(sortPositions(positions, hashes), hashes, this.#rows.column(0));
+    this.#rows = new IdTable(rowWidth, observer, blocks);
   }
 
   get count(): number {
@@ -84,22 +58,22 @@ export class UniqueIds {
   }
 
   get memoryBytes(): number {
-    return this.#rows.memoryBytes + this.#byId.memoryBytes;
+    return this.#rows.memoryBytes;
   }
 
   get(offset: number): UniqueIdHolder | undefined {
-    const row = this.#rows.get([offset]);
+    const row = this.#rows.get(offset);
     return row && holderIn(row);
   }
 
   /** The offset of the first message with an id, at or after this offset. */
   firstFrom(offset: number): number | undefined {
-    return this.#rows.first([offset])?.[0];
+    return this.#rows.firstFrom(offset)?.[0];
   }
 
   /** The messages that hold an id, oldest first. */
   holdersOf(id: string): UniqueIdHolder[] {
-    return this.#rowsOf(hashOf(id)).map(holderIn);
+    return this.#rows.withId(hashOf(id)).map(holderIn);
   }
 
   /**
@@ -107,8 +81,8 @@ export class UniqueIds {
    * one.
    */
   blockerOf(offset: number): number | undefined {
-    const row = this.#rows.get([offset]);
-    const first = row && this.#rowsOf(idIn(row))[0]![0];
+    const row = this.#rows.get(offset);
+    const first = row && this.#rows.withId(idIn(row))[0]![0];
     return first === offset ? undefined : first;
   }
 
@@ -117,50 +91,44 @@ export class UniqueIds {
    * one.
    */
   successorOf(offset: number): number | undefined {
-    const row = this.#rows.get([offset]);
-    const last = row && this.#rowsOf(idIn(row)).at(-1)![0];
+    const row = this.#rows.get(offset);
+    const last = row && this.#rows.withId(idIn(row)).at(-1)![0];
     return last === offset ? undefined : last;
   }
 
   add({ offset, from, size }: Omit<UniqueIdHolder, 'sender'>, message: IMessage): void {
     const id = hashOf(message.dedupId);
-    this.#rows.set([offset, offset - from, size, ...id, ...hashOf(jobOwnerOf(message))]);
-    this.#byId.set([id[0]!, offset]);
+    this.#rows.add([offset, offset - from, size, ...id, ...hashOf(jobOwnerOf(message))]);
   }
 
   /** Frees the ids of the messages at offsets [from, to). */
   end(from: number, to: number): void {
     for (
-      let row = this.#rows.first([from]);
+      let row = this.#rows.firstFrom(from);
       row !== undefined && row[0]! < to;
-      row = this.#rows.first([from])
+      row = this.#rows.firstFrom(from)
     ) {
       this.#rows.remove(row);
-      this.#byId.remove([row[3]!, row[0]!]);
-      const [next] = this.#rowsOf(idIn(row));
-      if (next !== undefined && next[0]! > row[0]!) {
+      const [next] = this.#rows.withId(idIn(row));
+      if (next === undefined) {
+        this.#freed?.push(row);
+      } else if (next[0]! > row[0]!) {
         this.unblocked.push(next[0]!);
       }
     }
   }
 
-  clear(): void {
-    this.#rows.clear();
-    this.#byId.clear();
+  /** Runs a change, and returns the row of the last holder of each id that it has freed. */
+  freedBy(change: () => void): TableRow[] {
+    const freed: TableRow[] = [];
+    this.#freed = freed;
+    change();
+    this.#freed = undefined;
+    return freed;
   }
 
-  #rowsOf(id: TableRow): TableRow[] {
-    const rows: TableRow[] = [];
-    for (const [word, offset] of this.#byId.from([id[0]!])) {
-      if (word !== id[0]) {
-        break;
-      }
-      const row = this.#rows.get([offset!])!;
-      if (row[4] === id[1] && row[5] === id[2]) {
-        rows.push(row);
-      }
-    }
-    return rows;
+  clear(): void {
+    this.#rows.clear();
   }
 }
 

@@ -19,6 +19,7 @@ interface Parts {
   readonly retained: RetainedIndex;
   readonly orderIndexes: GroupBlocks;
   readonly uniqueIds: GroupBlocks;
+  readonly keptIds: GroupBlocks;
   readonly exceptionParts: ExceptionParts;
   readonly packedIds: PackedDedupIds | undefined;
 }
@@ -59,12 +60,45 @@ export function encodePart(
   if (uniqueIds !== undefined) {
     return PartState.encode({ uniqueIds }).finish();
   }
+  const keptIds = fold.keptIds.encode(id);
+  if (keptIds !== undefined) {
+    return PartState.encode({ keptIds }).finish();
+  }
   const dedup = fold.packedIds?.parts.get(id)?.encode();
   if (dedup !== undefined) {
     return PartState.encode({ dedup }).finish();
   }
   const topic = fold.topics.get(id);
   return topic && PartState.encode({ topic: topic.encode(storedUntil) }).finish();
+}
+
+/** Loads a part of a checkpoint into its table. Returns false if the part is a group or a topic. */
+export function restoreTablePart(
+  fold: Parts,
+  id: number,
+  part: ReturnType<typeof PartState.decode>,
+): boolean {
+  const { retained, inbox, order, schedule, dedup, uniqueIds, keptIds, exceptions } = part;
+  if (inbox) {
+    fold.inboxes.restore(id, inbox);
+  } else if (retained) {
+    fold.retained.restore(id, retained);
+  } else if (schedule) {
+    fold.schedules.restore(schedule);
+  } else if (order) {
+    fold.orderIndexes.restore(id, order);
+  } else if (uniqueIds) {
+    fold.uniqueIds.restore(id, uniqueIds);
+  } else if (keptIds) {
+    fold.keptIds.restore(id, keptIds);
+  } else if (exceptions?.length) {
+    fold.exceptionParts.restore(id, exceptions);
+  } else if (dedup?.length) {
+    fold.packedIds!.restorePart(id, dedup);
+  } else {
+    return false;
+  }
+  return true;
 }
 
 /** Continues the hash of a fold's header over all its parts. */
@@ -78,6 +112,7 @@ export function hashParts(fold: Parts, headerHash: number): number {
     ...fold.retained.parts.keys(),
     ...fold.orderIndexes.parts.keys(),
     ...fold.uniqueIds.parts.keys(),
+    ...fold.keptIds.parts.keys(),
     ...(fold.packedIds?.parts.keys() ?? []),
   ].sort((a, b) => a - b)) {
     const state = encodePart(fold, id, 0, true)!;

@@ -31,17 +31,18 @@ type MeasuredFold = {
   readonly senders: { readonly size: number; readonly packedBytes: number };
   readonly dedup: { readonly size: number };
   readonly packedIds: { readonly size: number; readonly memoryBytes: number } | undefined;
+  readonly keptIds: { readonly count: number; readonly memoryBytes: number };
   readonly groups: ReadonlyMap<number, { addSize(size: FoldSize): void }>;
 };
 
 /** Adds the memory use of one partition's state to `size`. Visits every group. */
 export function addFoldSize(
   size: FoldSize,
-  { groups, senders, dedup, packedIds }: MeasuredFold,
+  { groups, senders, dedup, packedIds, keptIds }: MeasuredFold,
 ): void {
   size.groups += groups.size;
-  size.senders += senders.size + (packedIds ?? dedup).size;
-  size.packedBytes += senders.packedBytes + (packedIds?.memoryBytes ?? 0);
+  size.senders += senders.size + (packedIds ?? dedup).size + keptIds.count;
+  size.packedBytes += senders.packedBytes + (packedIds?.memoryBytes ?? 0) + keptIds.memoryBytes;
   for (const group of groups.values()) {
     group.addSize(size);
   }

@@ -11,11 +11,13 @@ import {
   type IMessage,
   type IRedriven,
   type ITopicDefined,
+  Outcome,
   PartState,
   PurgeScope,
 } from '../../../proto/log/log-messages.ts';
 import { assert, fail } from '../assert.ts';
 import { DedupTable, type KnownId } from '../dedup/dedup-table.ts';
+import { KeptIds } from '../dedup/kept-ids.ts';
 import { PackedDedupIds } from '../dedup/packed-dedup-ids.ts';
 import { SenderTables } from '../dedup/sender-tables.ts';
 import { UniqueIdTables } from '../dedup/unique-ids.ts';
@@ -29,9 +31,10 @@ import { SubscriptionRoutes } from '../topics/subscription-routes.ts';
 import { decodeTopicDefinition, TopicStream } from '../topics/topic-stream.ts';
 import { DeliveryGroup } from './delivery-group.ts';
 import { ExceptionParts, isExceptionPart } from './exception-parts.ts';
-import { encodePart, hashParts } from './fold-parts.ts';
+import { encodePart, hashParts, restoreTablePart } from './fold-parts.ts';
 import { type EndObserver, Garbage } from './garbage.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
+import { fillGroup } from './group-fill.ts';
 import { advanceSeek, beginSeek } from './group-seek.ts';
 import { decodeGroupState } from './group-state.ts';
 import { IncidentTable } from './incident-table.ts';
@@ -105,6 +108,7 @@ export class GroupFold implements Fold {
   readonly #dirty = new Set<number>();
   readonly orderIndexes = new OrderIndexes(this.#dirty);
   readonly uniqueIds = new UniqueIdTables(this.#dirty);
+  readonly keptIds = new KeptIds(this.#dirty);
   readonly exceptionParts = new ExceptionParts(this.#dirty);
   readonly inboxes = new Inboxes(this.garbage, this.#dirty);
   readonly schedules = new ScheduleTable(this.#dirty);
@@ -176,7 +180,10 @@ export class GroupFold implements Fold {
 
   #settle(offset: number, { settled, returned }: IEntry): void {
     const group = this.#group((settled ?? returned)!.group);
-    if (settled) {
+    if (group.definition.keepAckedIds && group.uniqueIds && settled?.outcome === Outcome.ACKED) {
+      const freed = group.uniqueIds.freedBy(() => group.settle(settled, offset));
+      this.keptIds.keep(freed, settled, offset, this.trimmed);
+    } else if (settled) {
       group.settle(settled, offset);
     } else {
       group.giveBack(returned!, offset);
@@ -201,6 +208,7 @@ export class GroupFold implements Fold {
     for (const job of redriven.jobs ?? []) {
       const { offset, size } = group.returned.get(job.offset ?? 0)!;
       this.uniqueIds.of(group).add({ offset, from: offset, size }, job);
+      this.keptIds.forget(group.id, job.dedupId ?? '');
     }
   }
 
@@ -344,6 +352,7 @@ export class GroupFold implements Fold {
       dedupRule: this.packedIds?.rule ?? null,
       orderBlocks: this.orderIndexes.created || null,
       uniqueBlocks: this.uniqueIds.created || null,
+      keptBlocks: this.keptIds.created || null,
       qos0Rule: this.inboxes.qos0Rule || null,
     }).finish();
   }
@@ -371,6 +380,7 @@ export class GroupFold implements Fold {
     }
     this.orderIndexes.created = state.orderBlocks;
     this.uniqueIds.created = state.uniqueBlocks;
+    this.keptIds.created = state.keptBlocks;
     this.inboxes.qos0Rule = state.qos0Rule;
 
     const { blocks = [], others = [] } = Object.groupBy(parts, (one) =>
@@ -383,38 +393,27 @@ export class GroupFold implements Fold {
     this.exceptionParts.endRestore();
     this.orderIndexes.attach(this.groups);
     this.uniqueIds.attach(this.groups);
+    this.keptIds.attach();
     this.packedIds?.attach();
   }
 
   #restorePart(id: number, state: Uint8Array): void {
-    const { topic, group, retained, inbox, order, schedule, dedup, uniqueIds, exceptions } =
-      PartState.decode(state);
-    if (inbox) {
-      this.inboxes.restore(id, inbox);
-    } else if (retained) {
-      this.retained.restore(id, retained);
-    } else if (schedule) {
-      this.schedules.restore(schedule);
-    } else if (order) {
-      this.orderIndexes.restore(id, order);
-    } else if (uniqueIds) {
-      this.uniqueIds.restore(id, uniqueIds);
-    } else if (exceptions?.length) {
-      this.exceptionParts.restore(id, exceptions);
-    } else if (dedup?.length) {
-      this.packedIds!.restorePart(id, dedup);
+    const part = PartState.decode(state);
+    if (restoreTablePart(this, id, part)) {
+      return;
+    }
+
+    const { topic, group } = part;
+    const decoded = topic
+      ? TopicStream.decode(topic)
+      : decodeGroupState(group ?? new Uint8Array(), this.#observerOf, this.exceptionParts);
+    if ('topic' in decoded) {
+      this.topics.set(decoded.topic.id, decoded.topic);
     } else {
-      const decoded = topic
-        ? TopicStream.decode(topic)
-        : decodeGroupState(group ?? new Uint8Array(), this.#observerOf, this.exceptionParts);
-      if ('topic' in decoded) {
-        this.topics.set(decoded.topic.id, decoded.topic);
-      } else {
-        this.#add(decoded.group);
-      }
-      if (decoded.storedUntil > 0) {
-        this.knownOffsets.setStored(id, decoded.storedUntil);
-      }
+      this.#add(decoded.group);
+    }
+    if (decoded.storedUntil > 0) {
+      this.knownOffsets.setStored(id, decoded.storedUntil);
     }
   }
 
@@ -473,6 +472,7 @@ export class GroupFold implements Fold {
     if (queue?.definition.dedupUntil) {
       const place = { offset, from: queue.nextMatchFrom, size: messageSize(message) };
       this.uniqueIds.of(queue).add(place, message);
+      this.keptIds.forget(queue.id, message.dedupId!);
     } else {
       this.recordDedupId(this.packedIds ?? this.dedup, offset, message, timestamp);
     }
@@ -571,6 +571,9 @@ export class GroupFold implements Fold {
     if (known !== undefined) {
       this.#subscriptions.redefine(known, definition, offset);
       this.#classify(known);
+      if (!definition.keepAckedIds) {
+        this.keptIds.clear(known.id);
+      }
     } else {
       const group = new DeliveryGroup(definition, this.#observerOf(definition));
       // A fill lowers `start` to the first message that it finds.
@@ -607,25 +610,10 @@ export class GroupFold implements Fold {
     include(this.moving, group.definition.deadTo !== undefined);
   }
 
-  #fill(offset: number, { group: id, messages, until, done }: IFilled): void {
-    const group = this.#group(id);
-    assert(group.fillFrom !== undefined, `subscription ${id} is filled already`);
-
-    for (const message of messages ?? []) {
-      const { size, dueAt, publishedAt } = message;
-      const filled = message.offset ?? 0;
-      group.start = Math.min(group.start, filled);
-      this.knownOffsets.add(group.id, group.nextMatchFrom, filled);
-      this.orderIndexes.add(group, message, group.nextMatchFrom);
-      group.accept(filled, size ?? 0, dueAt ?? 0, message, publishedAt ?? 0);
-    }
-
-    group.fillFrom = done ? undefined : (until ?? 0);
-    if (!done) {
-      return;
-    }
-    group.start = Math.min(group.start, offset + 1);
-    this.filling.delete(group);
+  #fill(offset: number, filled: IFilled): void {
+    const group = this.#group(filled.group);
+    fillGroup(this, group, filled, offset);
+    this.#classify(group);
   }
 
   #seek(offset: number, { seekBegun, sought }: IEntry): void {
@@ -688,6 +676,7 @@ export class GroupFold implements Fold {
     const topic = this.topics.get(id);
     if (group !== undefined) {
       group.end();
+      this.keptIds.clear(id);
       this.incidents.remove(group);
       this.#subscriptions.remove(group);
       for (const set of [this.filling, this.seeking, this.sealed, this.leasing, this.moving]) {
@@ -710,6 +699,7 @@ export class GroupFold implements Fold {
   #trim(below: number): void {
     assert(below >= this.trimmed, `history trimmed below ${below} after ${this.trimmed}`);
     this.trimmed = below;
+    this.keptIds.trim(below);
     for (const group of this.groups.values()) {
       if (group.ended.isEmpty) {
         continue;

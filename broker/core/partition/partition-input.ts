@@ -55,6 +55,8 @@ export interface PublishMessage {
    * account.
    */
   readonly ownFrom?: number;
+  /** The sender may read all results of the queue. Set only if the queue has `keepAckedIds`. */
+  readonly readsQueue?: boolean;
   /** The longest time for which sends with `replace` may put the job off. */
   readonly maxDelayMs?: number;
   /** Set by the leader: the date at which the `maxDelayMs` of this message's series ends. */

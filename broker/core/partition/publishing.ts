@@ -372,7 +372,7 @@ export class Publishing extends PartitionPart {
       // The dedup id is checked before a stale sequence is refused: the first try may have been
       // answered as a duplicate.
       const mayBeDuplicate = item.message.dedupId && !item.replace && !item.message.replaces;
-      const duplicate = mayBeDuplicate && this.#asDuplicate(item.message, unconfirmed);
+      const duplicate = mayBeDuplicate && this.#asDuplicate(item, unconfirmed);
       if (duplicate) {
         return duplicate;
       }
@@ -397,12 +397,12 @@ export class Publishing extends PartitionPart {
   }
 
   /** The answer to a message whose dedup id is in use. Undefined if the id is free. */
-  #asDuplicate(message: IMessage, unconfirmed: Set<PublishOutcome>): PublishOutcome | undefined {
-    const queue = this.unique.queueOf(message);
+  #asDuplicate(item: PublishMessage, unconfirmed: Set<PublishOutcome>): PublishOutcome | undefined {
+    const queue = this.unique.queueOf(item.message);
     const { earliest } = this.leader;
     const original = queue
-      ? this.unique.newestWith(queue, message)?.offset
-      : this.#findDuplicate(message, earliest);
+      ? this.unique.originalOf(queue, item)
+      : this.#findDuplicate(item.message, earliest);
     if (original === undefined) {
       return undefined;
     }

@@ -4,6 +4,7 @@ import { senderOf, type UniqueIdHolder } from '../dedup/unique-ids.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import { scheduledAt } from '../groups/postponed-messages.ts';
+import { firstKept } from '../log/first-kept.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { PublishMessage, Refused } from './partition-input.ts';
 
@@ -50,6 +51,9 @@ const tooManyIds: Refused = {
  * A job whose `maxDelayMs` is over counts as leased for a replacement. A crash ends a lease, and
  * `next` stays behind that job.
  *
+ * With `keepAckedIds`, a plain send is also a duplicate of an acked job (kept-ids.ts). In every
+ * other respect, such an id has no holders.
+ *
  * A dead letter holds nothing. A redrive or a correction gives it its id back if nobody holds that,
  * and otherwise it runs without one.
  *
@@ -80,6 +84,25 @@ export class UniqueSends {
   /** The newest live message with the id of this one. */
   newestWith(queue: DeliveryGroup, message: IMessage): Known | undefined {
     return this.#holders(queue, message).at(-1);
+  }
+
+  /** The offset of the job of which a send is a duplicate: the holder of its id, or an acked job. */
+  originalOf(queue: DeliveryGroup, { message, readsQueue }: PublishMessage): number | undefined {
+    const holder = this.newestWith(queue, message);
+    if (holder !== undefined) {
+      return holder.offset;
+    }
+
+    const { fold, log } = this.#leader;
+    const acked = fold.keptIds.find(queue.id, message.dedupId!);
+    if (acked === undefined) {
+      return undefined;
+    }
+
+    // Only the message names its sender. Without it, an ack is found by its result, and is shown
+    // only to the readers of the queue (message-ends.ts).
+    const neededFrom = acked.hasResult && readsQueue ? acked.ackOffset : acked.offset;
+    return neededFrom >= firstKept(log) ? acked.offset : undefined;
   }
 
   /**

@@ -80,6 +80,7 @@ export function toGroupOptions(
     retryContradiction(merged) ??
     (before && fixedFault(kind, before, merged)) ??
     keyLimitFault(kind, merged) ??
+    keptIdsFault(merged) ??
     partitionsFault(partitions, merged);
   if (detail !== undefined) {
     throw new BrokerError('invalid_options', { detail });
@@ -203,6 +204,13 @@ function keyLimitFault(
     return undefined;
   }
   return `maxLeasedPerKey needs fairBy: key, which only a new ${kind} can get. Create one with maxLeasedPerKey.`;
+}
+
+function keptIdsFault({ keepAckedIds, dedupUntil }: LoggedOptions): string | undefined {
+  if (!keepAckedIds || dedupUntil === 'end') {
+    return undefined;
+  }
+  return 'keepAckedIds needs dedupUntil: end, which only a new queue can get. Create one with both options.';
 }
 
 function fixedFault(

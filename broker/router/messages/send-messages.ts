@@ -227,6 +227,7 @@ interface MessageDestination {
   readonly address: string;
   readonly isPrivate: boolean;
   readonly replace?: PublishMessage['replace'];
+  readonly readsQueue?: boolean;
 }
 
 function routeOf(directory: Directory, actor: Actor, message: MessageToSend): MessageDestination {
@@ -244,10 +245,13 @@ function routeToQueue(
   const port = queue ? ports.ofQueue(queue) : ports.ofName(name);
   const stream = queue !== undefined && may(actor, 'send', queue) ? queue.id : 0;
   const route = { port, stream, address: '', isPrivate: false };
-  if (!replace || !queue) {
-    return route;
+  if (replace && queue) {
+    return { ...route, replace: may(actor, 'deleteMessage', queue) ? 'any' : 'own' };
   }
-  return { ...route, replace: may(actor, 'deleteMessage', queue) ? 'any' : 'own' };
+  if (queue?.options.keepAckedIds) {
+    return { ...route, readsQueue: may(actor, 'browse', queue) };
+  }
+  return route;
 }
 
 /**
@@ -307,13 +311,23 @@ function splitByPartition(
     const { ttlMs, keepsKeyOrder, maxDelayMs } = message;
     const item = { message: toEntry(message, route, actor.user), sequence, ttlMs, keepsKeyOrder };
 
-    batch.messages.push(
-      route.replace ? { ...item, replace: route.replace, ...(maxDelayMs && { maxDelayMs }) } : item,
-    );
+    batch.messages.push(withPermissions(item, route, maxDelayMs));
     batch.replacesOwn ||= route.replace === 'own';
     batch.indexes.push(index);
   }
   return [...batches.values()];
+}
+
+/** Tells the leader what the sender may do with an earlier job that has the same dedup id. */
+function withPermissions(
+  item: PublishMessage,
+  { replace, readsQueue }: MessageDestination,
+  maxDelayMs: number | undefined,
+): PublishMessage {
+  if (replace) {
+    return { ...item, replace, ...(maxDelayMs && { maxDelayMs }) };
+  }
+  return readsQueue ? { ...item, readsQueue } : item;
 }
 
 /**

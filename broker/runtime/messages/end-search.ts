@@ -1,8 +1,9 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import { Entry, type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
 import type { MessageEnd } from '../queries/partition-query.ts';
-import { firstKept, type QuerySource } from '../queries/query-source.ts';
+import type { QuerySource } from '../queries/query-source.ts';
 import { droppedReasons, listsMessage } from './message-event.ts';
 
 /** An acked, expired or dropped message, whose final log entry is needed. */

@@ -1,6 +1,7 @@
 import { BrokerError } from '../../core/broker-error.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
 import type { Answers, QueryOf } from '../queries/partition-query.ts';
-import { firstKept, groupIn, type QuerySource } from '../queries/query-source.ts';
+import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { HistoryIdSearch } from './history-ids.ts';
 import { findOldDeadJob } from './old-dead-jobs.ts';
 import { polledJobsOf } from './polled-jobs.ts';

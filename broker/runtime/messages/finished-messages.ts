@@ -1,15 +1,10 @@
 import { Entry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
 import { pacedSearch, type RowSearch } from '../queries/paced-search.ts';
 import type { Answers, FinishedRow, QueryOf } from '../queries/partition-query.ts';
-import {
-  buildPage,
-  firstKept,
-  groupIn,
-  type QuerySource,
-  readAtOnce,
-} from '../queries/query-source.ts';
+import { buildPage, groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
 import { readLast } from '../topics/topic-pages.ts';
 import { endOfOutcome } from './end-search.ts';
 import { isOwnRow, lastCandidates } from './history-offsets.ts';

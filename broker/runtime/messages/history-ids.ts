@@ -6,7 +6,8 @@
 import { limits } from '../../../proto/limits.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
-import { firstKept, groupIn, type QuerySource } from '../queries/query-source.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
+import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { readLast } from '../topics/topic-pages.ts';
 import type { Range } from './find-offsets.ts';
 import { type LastCandidates, lastCandidates } from './history-offsets.ts';

@@ -4,7 +4,8 @@ import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { firstKept, groupIn, type QuerySource } from '../queries/query-source.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
+import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { lastOffsets, type Range } from './find-offsets.ts';
 
 /** The most log entries in one read, and in one call of `lastCandidates`. */

@@ -3,13 +3,9 @@ import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { digestOfNumbered, digestOfTime } from '../../../proto/log/message-digest.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
 import type { EndReport, QueryOf } from '../queries/partition-query.ts';
-import {
-  firstKept,
-  type QuerySource,
-  readDeadLetterCauses,
-  readEntries,
-} from '../queries/query-source.ts';
+import { type QuerySource, readDeadLetterCauses, readEntries } from '../queries/query-source.ts';
 import { EndSearch, endOfOutcome } from './end-search.ts';
 import { type AwaitedMessage, EndWaits, isLive } from './end-waits.ts';
 

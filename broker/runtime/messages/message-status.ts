@@ -5,6 +5,7 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/groups/group-fold.ts';
 import { isStaged, scheduledAt } from '../../core/groups/postponed-messages.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
 import type {
   Answers,
@@ -14,7 +15,6 @@ import type {
   StatusInGroup,
 } from '../queries/partition-query.ts';
 import {
-  firstKept,
   groupIn,
   type QuerySource,
   readDeadLetterCauses,

@@ -2,9 +2,10 @@
 // dead letters but not their ids, so they are read. The leader remembers a hash of each id that it
 // has read, which makes the next search quick.
 import { hashText } from '../../../proto/log/partition-hash.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
 import { PacedReader } from '../queries/paced-reader.ts';
 import type { Answers, QueryOf } from '../queries/partition-query.ts';
-import { firstKept, groupIn, type QuerySource } from '../queries/query-source.ts';
+import { groupIn, type QuerySource } from '../queries/query-source.ts';
 
 /** The most hashes that a leader remembers. Further dead letters are read at each search. */
 const hashesMax = 50_000;

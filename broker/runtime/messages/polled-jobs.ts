@@ -1,7 +1,8 @@
 // A job that is older than the history is deleted soon after its end. A page that polls it must
 // still see that end.
 import { limits } from '../../../proto/limits.ts';
-import { firstKept, type QuerySource } from '../queries/query-source.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
+import type { QuerySource } from '../queries/query-source.ts';
 
 interface Search {
   /** The newest job with the id, if there was one. */

@@ -85,13 +85,6 @@ export interface QuerySource {
   isStillLeader(): Promise<boolean>;
 }
 
-/**
- * The offset from which the log's history is complete: no later entry was pruned or left out of a
- * snapshot.
- */
-export const firstKept = ({ floor, fold }: QuerySource['log']): number =>
-  Math.max(floor, fold.trimmed);
-
 interface QueriedNode extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'earliest'> {
   readonly after: After;
   readonly outage: string | undefined;

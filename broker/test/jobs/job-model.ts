@@ -81,6 +81,8 @@ export class JobModel {
   jobs: Job[] = [];
   /** For each dedup id of a queue with a window: the stored message, and the end of its window. */
   readonly windows = new Map<string, { readonly offset: number; readonly until: number }>();
+  /** The offset of the acked job of each kept dedup id. */
+  readonly keptIds = new Map<string, number>();
   readonly deliveredAt: number[] = [];
   /** Whether the present step may make a full queue drop a message. A repair must not. */
   mayOverflow = true;
@@ -121,6 +123,9 @@ export class JobModel {
       ...patch,
     };
     this.isPaused = paused;
+    if (!this.options.keepAckedIds) {
+      this.keptIds.clear();
+    }
     this.leader.define(this.#logged);
   }
 
@@ -156,6 +161,12 @@ export class JobModel {
   }
 
   end(job: Job, state: 'dead' | 'acked' | 'expired' | 'dropped'): void {
+    if (job.holdsId && state === 'acked' && this.options.keepAckedIds && !this.hasSuccessor(job)) {
+      this.keptIds.set(job.dedupId, job.offset);
+    } else if (job.holdsId) {
+      this.keptIds.delete(job.dedupId);
+    }
+
     Object.assign(job, { state, holdsId: false, diedAt: this.now, waitedUnder: undefined });
     if (state !== 'dead') {
       this.#ended[state] += 1;

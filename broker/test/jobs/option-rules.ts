@@ -39,6 +39,7 @@ export const queueOptionRules: {
   deadTo: { values: ['', '', 'failed'] },
   dedupWindowMs: { values: [0, 5_000] },
   dedupUntil: { values: ['window', 'end', 'end', 'end'] },
+  keepAckedIds: { values: [false, true] },
   maxLength: { values: [0, 0, 4] },
   maxBytes: { values: [0, 0, 55] },
   overflow: { values: ['reject', 'drop-oldest'] },

@@ -106,7 +106,9 @@ function answerToHeldId(model: JobModel, { dedupId, replace, owner }: Drawn): st
   }
   const newest = model.holders(dedupId).at(-1);
   if (newest === undefined) {
-    return undefined;
+    const acked = model.keptIds.get(dedupId);
+    const isKept = acked !== undefined && acked >= model.leader.fold.trimmed;
+    return isKept && !replace ? `duplicate of ${acked}` : undefined;
   }
   if (!replace) {
     return `duplicate of ${newest.offset}`;

@@ -209,6 +209,9 @@ export function unsetValue(field: DefinitionField): unknown {
   if (field.type === 'choice') {
     return field.choices[0];
   }
+  if (field.type === 'boolean') {
+    return false;
+  }
   if (field.type === 'headers') {
     return {};
   }

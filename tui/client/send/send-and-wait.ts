@@ -80,13 +80,13 @@ interface JoinedSend {
 }
 
 /**
- * Waits for the earlier job with the dedup id. If that one expires first, sends the message for the
- * rest of its time.
+ * Waits for the earlier job with the dedup id. If that one expires first, or its result has left
+ * the history since the send, sends the message for the rest of its time.
  */
 async function endOfJoined(receipt: Receipt, joined: JoinedSend): Promise<EndedReceipt> {
-  const end = await joined.endOf(receipt);
-  const hasExpired = end.state === 'expired' || end.reason === 'expired';
-  const rest = hasExpired ? olderBy(performance.now() - joined.sentAt, joined.message) : undefined;
+  const end = joined.endOf(receipt);
+  const isLost = await end.then(hasExpired, isResultGone);
+  const rest = isLost ? olderBy(performance.now() - joined.sentAt, joined.message) : undefined;
   if (rest === undefined) {
     return end;
   }
@@ -97,6 +97,12 @@ async function endOfJoined(receipt: Receipt, joined: JoinedSend): Promise<EndedR
   }
   return again.duplicate ? endOfJoined(again, joined) : joined.endOf(again);
 }
+
+const hasExpired = ({ state, reason }: EndedReceipt): boolean =>
+  state === 'expired' || reason === 'expired';
+
+const isResultGone = (error: unknown): boolean =>
+  error instanceof ChasquiError && error.code === 'result_gone';
 
 /** The message with the rest of its delay and of its time to live. Undefined if it has expired. */
 function olderBy(ms: number, message: OutgoingMessage): OutgoingMessage | undefined {

@@ -1,0 +1,163 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { addFoldSize, noFold } from '../groups/fold-size.ts';
+import type { ReplyValue } from '../partition/partition-input.ts';
+import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
+import { applyOne } from '../partition/test/test-leader.ts';
+import { hashOf } from './id-table.ts';
+import { KeptIds } from './kept-ids.ts';
+
+const keeping = { dedupUntil: 'end', keepAckedIds: true } as const;
+const plain = { dedupId: 'a' } as const;
+const replacing = { dedupId: 'a', replace: 'own' } as const;
+const ack = { kind: 'ack' } as const;
+const ackWithResult = { ...ack, result: { contentType: '', payload: Uint8Array.of(1) } };
+
+/** The offset of the job of which a send was a duplicate, `stored`, or the code of a refusal. */
+function told(value: ReplyValue | undefined): number | string {
+  assert.ok(value?.type === 'published');
+  const outcome = value.outcomes[0]!;
+  if ('refused' in outcome) {
+    return outcome.refused;
+  }
+  return outcome.duplicate ? outcome.offset : 'stored';
+}
+
+/** Sends a job and acks it. Returns its offset. */
+function finishJob(leader: OneQueueLeader, action = ack): number {
+  leader.send(plain);
+  const grants = leader.receive(1);
+  leader.settle(grants, action);
+  return grants[0]!.lease.offset;
+}
+
+test('a send is a duplicate during and after the commit of the ack, and after a restart', () => {
+  const leader = new OneQueueLeader(keeping);
+  leader.send(plain);
+  const grants = leader.receive(1);
+  const { offset } = grants[0]!.lease;
+
+  leader.slowDown();
+  leader.settle(grants, ack);
+  leader.send(plain);
+  leader.store();
+  assert.is(told(leader.answer), offset);
+
+  leader.failOver();
+  assert.is(told(leader.send(plain)), offset);
+
+  const hash = leader.fold.hash();
+  leader.checkpoint();
+  leader.restart();
+  assert.is(leader.fold.hash(), hash);
+  assert.is(told(leader.send(plain)), offset);
+});
+
+const cancel = (leader: OneQueueLeader) =>
+  leader.ask({ type: 'cancel', group: 1, dedupId: 'a', by: 'u', ownFrom: undefined });
+const purge = (leader: OneQueueLeader) =>
+  leader.ask({ type: 'purge', group: 1, scope: 'waiting', by: 'u' });
+
+const otherEnds: Record<string, (leader: OneQueueLeader) => void> = {
+  dead: (leader) => leader.reject(leader.receive(1)),
+  expired: (leader) => leader.pass(20_000),
+  cancelled: cancel,
+  purged: purge,
+};
+for (const [state, end] of Object.entries(otherEnds)) {
+  test(`replace stores a job with a kept id, and the id is free when that job is ${state}`, () => {
+    const leader = new OneQueueLeader({ ...keeping, ttlMs: 10_000 });
+    finishJob(leader);
+    assert.is(told(leader.send(replacing)), 'stored');
+
+    end(leader);
+    assert.is(told(leader.send(plain)), 'stored');
+  });
+}
+
+test('a cancel and a purge leave a kept id, and turning the option off frees it for good', () => {
+  const leader = new OneQueueLeader(keeping);
+  const offset = finishJob(leader);
+  cancel(leader);
+  purge(leader);
+  assert.is(told(leader.send(plain)), offset);
+
+  leader.define({ dedupUntil: 'end' });
+  leader.define(keeping);
+  assert.is(told(leader.send(plain)), 'stored');
+});
+
+const historyCuts: Record<string, (leader: OneQueueLeader, below: number) => void> = {
+  'a trim': (leader, below) => leader.tell({ type: 'trim', below }),
+  'a snapshot': (leader, below) => {
+    leader.partition.log.floor = below;
+  },
+};
+for (const [cause, cut] of Object.entries(historyCuts)) {
+  test(`after ${cause}, an id is kept only for a sender who can still read the result`, () => {
+    const isKept = (lostEntries: number, action: typeof ack, readsQueue: boolean) => {
+      const leader = new OneQueueLeader(keeping);
+      const offset = finishJob(leader, action);
+      cut(leader, offset + lostEntries);
+      return told(leader.send({ ...plain, readsQueue })) === offset;
+    };
+
+    assert.ok(isKept(0, ack, false));
+    assert.ok(isKept(1, ackWithResult, true));
+    assert.not(isKept(1, ackWithResult, false));
+    assert.not(isKept(1, ack, true));
+    assert.not(isKept(2, ackWithResult, true));
+  });
+}
+
+test('kept ids take no place of a job, are measured, and go with their queue', () => {
+  const leader = new OneQueueLeader({ ...keeping, maxLength: 1 });
+  finishJob(leader);
+  assert.is(told(leader.send({ dedupId: 'b' })), 'stored');
+  leader.settle(leader.receive(1), ack);
+  assert.is(leader.group.uniqueIds?.count, 0);
+
+  const size = { ...noFold };
+  addFoldSize(size, leader.fold);
+  assert.is(size.senders, 2);
+  assert.ok(size.packedBytes > leader.group.uniqueIds!.memoryBytes);
+
+  leader.checkpoint();
+  leader.ask(applyOne({ type: 'remove', group: 1, catalogOffset: 9, by: 'u' }));
+  leader.checkpoint();
+  assert.equal(leader.storedParts, []);
+});
+
+/** Keeps the ids of the jobs at the offsets [from, to). The next entry acks each of them. */
+function keepAll(ids: KeptIds, group: number, from: number, to: number, trimmed = 0): void {
+  for (let offset = from; offset < to; offset++) {
+    ids.keep([[offset, 0, 0, ...hashOf(`${offset}`)]], { group }, offset + 1, trimmed);
+  }
+}
+
+test('at the limit, the queue with the most kept ids forgets its oldest ones', () => {
+  const ids = new KeptIds(new Set(), 1_000);
+  keepAll(ids, 1, 0, 10);
+  keepAll(ids, 2, 10, 3_000);
+
+  assert.ok(ids.count <= 1_000);
+  assert.ok(ids.find(1, '0'));
+  assert.ok(ids.find(2, '2500'));
+  assert.not(ids.find(2, '10'));
+  assert.not(ids.find(1, '2500'));
+});
+
+test('a trim drops stale ids in steps, later acks drop the rest, and an idle queue keeps none', () => {
+  const ids = new KeptIds(new Set());
+  keepAll(ids, 1, 0, 10_000);
+  ids.trim(5_001);
+  assert.is(ids.count, 10_000 - 4_096);
+
+  keepAll(ids, 1, 10_000, 11_000, 5_001);
+  assert.is(ids.count, 6_000);
+
+  ids.trim(12_000);
+  assert.equal([ids.count, ids.memoryBytes, ids.parts.size], [0, 0, 0]);
+});
+
+test.run();

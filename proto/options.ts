@@ -137,6 +137,15 @@ export const groupOptions = {
     details:
       'Only for queues with dedup until set to end. A send with that id is a duplicate, and can get the stored result. Turning it off frees the kept ids',
   },
+  sendersCancel: {
+    type: 'boolean',
+    level: 10,
+    subscriptionValue: false,
+    heading: 'Limits',
+    summary: 'Let senders cancel their own running jobs',
+    details:
+      'Only for queues with dedup until set to end. Senders may then also cancel their own jobs by a prefix',
+  },
   maxLength: {
     type: 'integer',
     min: 0,

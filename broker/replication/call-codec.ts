@@ -496,6 +496,13 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
     by: isText,
     ownFrom: (value) => value === undefined || isNatural(value),
   },
+  cancelMany: {
+    group: isNatural,
+    dedupIds: listOf(isText),
+    below: isNatural,
+    by: isText,
+    ownFrom: (value) => value === undefined || isNatural(value),
+  },
   takeBack: {
     group: isNatural,
     offset: isNatural,

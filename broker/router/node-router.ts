@@ -46,6 +46,7 @@ import type { QueueView } from './lists/view-types.ts';
 import { groupView, groupViews } from './lists/views.ts';
 import { type Correction, correctMessage } from './messages/correct-message.ts';
 import { cancelJob, findJob } from './messages/jobs-by-id.ts';
+import { JobsByPrefix } from './messages/jobs-by-prefix.ts';
 import type { MessageStatus, MessageToSend, SendIdentity } from './messages/message-types.ts';
 import { readLatest } from './messages/read-latest.ts';
 import { messageStatus } from './messages/read-messages.ts';
@@ -83,6 +84,7 @@ export class NodeRouter implements Router {
   readonly queues: GroupCalls;
   readonly queueDefinitions: QueueDefinitions;
   readonly sqsDeliveries: SqsDeliveries;
+  readonly jobsByPrefix: JobsByPrefix;
   readonly subscriptions: RoutedSubscriptions;
   readonly topics: TopicCalls;
   readonly schedules: Router['schedules'];
@@ -114,6 +116,7 @@ export class NodeRouter implements Router {
     this.queues = new RoutedGroups(this.#directory, 'queue');
     this.queueDefinitions = new QueueDefinitions(this.#directory);
     this.sqsDeliveries = new SqsDeliveries(this.#directory);
+    this.jobsByPrefix = new JobsByPrefix(this.#directory);
     this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
     this.shareGroups = new ShareGroups(this.#directory, this.subscriptions);
     this.#directory.isShareMember = (record, user) => this.shareGroups.hasMember(record, user);

@@ -24,6 +24,7 @@ import type {
 import type { QueueView } from './lists/view-types.ts';
 import type { Corrected, Correction } from './messages/correct-message.ts';
 import type { FoundJob } from './messages/jobs-by-id.ts';
+import type { JobsByPrefix } from './messages/jobs-by-prefix.ts';
 import type {
   MessageStatus,
   MessageToSend,
@@ -45,6 +46,7 @@ export interface Router {
   readonly queues: GroupCalls;
   readonly queueDefinitions: Pick<QueueDefinitions, 'get' | 'findKind' | 'list' | 'takesDeadTtl'>;
   readonly sqsDeliveries: Pick<SqsDeliveries, 'ackEnded' | 'returnLetters'>;
+  readonly jobsByPrefix: Pick<JobsByPrefix, 'count' | 'cancel'>;
   readonly subscriptions: SubscriptionCalls;
   readonly topics: TopicCalls;
   readonly schedules: ScheduleCalls;

@@ -49,3 +49,33 @@ export const CancelResult = component('CancelResult', {
   ),
 });
 export type CancelResult = Static<typeof CancelResult>;
+
+const prefix = Type.String({
+  ...dedupId,
+  description: 'The beginning of the dedup ids. It is case-sensitive, and has no wildcards',
+  examples: ['report-42/'],
+});
+const leased = Type.Integer({ ...Counter, description: 'The running jobs among them' });
+
+/** `GET /v1/queues/{name}/count-prefix` */
+export const PrefixQuery = exact({ prefix });
+
+export const PrefixCount = component('PrefixCount', {
+  count: Counter,
+  leased,
+  examples: Type.Array(Type.String(), { description: 'The dedup ids of the three oldest jobs' }),
+  below: Type.Integer({ ...Counter, description: 'The position at which the count ended' }),
+});
+export type PrefixCount = Static<typeof PrefixCount>;
+
+/** `POST /v1/queues/{name}/cancel-prefix` */
+export const CancelPrefixRequest = component('CancelPrefixRequest', {
+  prefix,
+  below: Type.Optional(
+    Type.Integer({ ...Counter, description: 'From a count. Jobs that were sent after it stay' }),
+  ),
+});
+export type CancelPrefixRequest = Static<typeof CancelPrefixRequest>;
+
+export const CancelPrefixResult = component('CancelPrefixResult', { cancelled: Counter, leased });
+export type CancelPrefixResult = Static<typeof CancelPrefixResult>;

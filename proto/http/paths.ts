@@ -64,6 +64,8 @@ export const queuePaths = {
   ...groupPaths('/v1/queues'),
   job: (name: string) => `/v1/queues/${segment(name)}/job`,
   cancel: (name: string) => `/v1/queues/${segment(name)}/cancel`,
+  countPrefix: (name: string) => `/v1/queues/${segment(name)}/count-prefix`,
+  cancelPrefix: (name: string) => `/v1/queues/${segment(name)}/cancel-prefix`,
   correct: (name: string, id: string) =>
     `/v1/queues/${segment(name)}/messages/${segment(id)}/correct`,
 } as const;

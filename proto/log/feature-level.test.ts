@@ -22,6 +22,7 @@ const optionSamples: Sample[] = [
   [7, { maxLeasedPerKey: 1 }],
   [8, { deadTtlMs: 1 }],
   [8, { lateAfterMs: 1 }],
+  [10, { sendersCancel: true }],
   [10, { maxHoldMs: 1 }],
   [10, { allowFailuresPercent: 1 }],
   [10, { keepAckedIds: true }],

@@ -46,7 +46,7 @@ export type {
 export type { FinishedMessage, FinishedPage, FinishedQuery } from '../../proto/http/finished.ts';
 export type { History, HistoryQuery } from '../../proto/http/history.ts';
 export type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
-export type { CancelResult } from '../../proto/http/jobs.ts';
+export type { CancelPrefixResult, CancelResult, PrefixCount } from '../../proto/http/jobs.ts';
 export type { MatchesPage, Postponement } from '../../proto/http/matches.ts';
 export type {
   BrowsedMessage,
@@ -148,7 +148,7 @@ export type { WhyOptions } from './resources/groups.ts';
 export type { SendOptions } from './resources/messages.ts';
 export type { NamedJob, NamedQueue } from './resources/named-queue.ts';
 export type { QueueClient } from './resources/queue-client.ts';
-export type { Job } from './resources/queues.ts';
+export type { CancelPrefixOptions, Job } from './resources/queues.ts';
 export type { RedriveOptions, RedriveStep } from './resources/redrive-at-rate.ts';
 export type { AckOptions, EndedMessage } from './resources/results.ts';
 export type { NewSchedule } from './resources/schedules.ts';

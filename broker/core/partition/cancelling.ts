@@ -1,61 +1,131 @@
 import { Outcome } from '../../../proto/log/log-messages.ts';
-import { senderOf } from '../dedup/unique-ids.ts';
+import { senderOf, type UniqueIdHolder } from '../dedup/unique-ids.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { settledEntry } from './settle-entries.ts';
 
-const notUnique =
+type Cancel = InputOf<'cancel' | 'cancelMany'>;
+
+export const notUnique =
   'cancel needs a queue that was created with dedupUntil: end. Any other queue forgets the dedup id of a waiting job.';
 const notOwn = 'Another user sent the job with this dedup id. Cancelling it needs the right admin.';
-const isRunning = 'A worker has the job with this dedup id. Cancelling it needs the right admin.';
+const isRunning =
+  'A worker has the job with this dedup id. Cancelling it needs the right admin, or a queue with sendersCancel.';
+
+/** Builds the test whether a user may cancel a job. `ownFrom` limits the user to their own jobs. */
+export function ownershipTest({ by, ownFrom }: Pick<Cancel, 'by' | 'ownFrom'>) {
+  const user = senderOf({ publishedBy: by });
+  return ({ sender, offset }: UniqueIdHolder): boolean =>
+    ownFrom === undefined || (sender === user && offset >= ownFrom);
+}
 
 /** Drops all unfinished jobs with a unique id in one entry. */
 export function cancel(leader: LeaderState, input: InputOf<'cancel'>): void {
-  const { id, dedupId, by, ownFrom } = input;
-  const group = leader.liveGroup(input.group);
+  const group = queueOrRefuse(leader, input);
   if (group === undefined) {
-    leader.refuse(id, 'queue_not_found');
     return;
   }
-  if (!group.definition.dedupUntil) {
-    leader.refuse(id, 'invalid_options', notUnique);
-    return;
-  }
-  const holders = group.uniqueIds?.holdersOf(dedupId) ?? [];
+
+  const holders = group.uniqueIds?.holdersOf(input.dedupId) ?? [];
   if (holders.length === 0) {
-    // A deposed leader may not know the job. The commit of this entry proves that this one still
-    // leads.
-    const proof = leader.append({ leaderConfirmed: {} });
-    leader.afterCommit(id, proof, () => leader.reply(id, { type: 'cancelled', jobs: [] }));
+    confirmNone(leader, input);
     return;
   }
+
   const dispatcher = leader.dispatcherOf(group);
   if (holders.some(({ offset }) => leader.locks.isUndecided(dispatcher, offset))) {
     leader.locks.defer(input);
     return;
   }
 
-  const leases = holders.flatMap(({ offset }) => dispatcher.leases.get(offset) ?? []);
-  if (ownFrom !== undefined) {
-    const user = senderOf({ publishedBy: by });
-    const areOwn = holders.every(({ sender, offset }) => sender === user && offset >= ownFrom);
-    if (!areOwn || leases.length > 0) {
-      leader.dropIfIdle(dispatcher);
-      leader.refuse(id, 'forbidden', areOwn ? isRunning : notOwn);
-      return;
-    }
+  const areOwn = holders.every(ownershipTest(input));
+  const mayEndLease = input.ownFrom === undefined || group.definition.sendersCancel;
+  const isLeased = holders.some(({ offset }) => dispatcher.leases.has(offset));
+  if (!areOwn || (isLeased && !mayEndLease)) {
+    leader.dropIfIdle(dispatcher);
+    leader.refuse(input.id, 'forbidden', areOwn ? isRunning : notOwn);
+    return;
   }
+
+  drop(leader, dispatcher, input, holders);
+}
+
+/**
+ * Drops the unfinished jobs with any of several unique ids. It skips jobs that an uncommitted entry
+ * may change, because busy workers always have some. The reply then says `more`.
+ */
+export function cancelMany(leader: LeaderState, input: InputOf<'cancelMany'>): void {
+  const group = queueOrRefuse(leader, input);
+  if (group === undefined) {
+    return;
+  }
+
+  const holders = [...new Set(input.dedupIds)]
+    .flatMap((dedupId) => group.uniqueIds?.holdersOf(dedupId) ?? [])
+    .filter(({ offset }) => offset < input.below)
+    .filter(ownershipTest(input));
+  if (holders.length === 0) {
+    confirmNone(leader, input);
+    return;
+  }
+
+  const dispatcher = leader.dispatcherOf(group);
+  const decided = holders.filter(({ offset }) => !leader.locks.isUndecided(dispatcher, offset));
+  if (decided.length === 0) {
+    leader.locks.defer(input);
+    return;
+  }
+
+  drop(leader, dispatcher, input, decided, decided.length < holders.length);
+}
+
+function queueOrRefuse(leader: LeaderState, input: Cancel): DeliveryGroup | undefined {
+  const group = leader.liveGroup(input.group);
+  if (group === undefined) {
+    leader.refuse(input.id, 'queue_not_found');
+    return undefined;
+  }
+  if (!group.definition.dedupUntil) {
+    leader.refuse(input.id, 'invalid_options', notUnique);
+    return undefined;
+  }
+  return group;
+}
+
+/**
+ * Answers that no job was found. A deposed leader may not know the job, so a commit first proves
+ * that this one still leads.
+ */
+function confirmNone(leader: LeaderState, { id }: Cancel): void {
+  const proof = leader.append({ leaderConfirmed: {} });
+  leader.afterCommit(id, proof, () => leader.reply(id, { type: 'cancelled', jobs: [] }));
+}
+
+function drop(
+  leader: LeaderState,
+  dispatcher: GroupDispatcher,
+  { id, by }: Cancel,
+  holders: readonly UniqueIdHolder[],
+  more = false,
+): void {
+  const { group } = dispatcher;
+  const leases = holders.flatMap(({ offset }) => dispatcher.leases.get(offset) ?? []);
   const ended = holders.map((holder) => ({
     ...holder,
     isReturned: !group.isWaitingInOrder(holder.offset),
   }));
   const jobs = holders.map(({ offset }) => ({ offset, wasLeased: dispatcher.leases.has(offset) }));
   const waiting = ended.filter(({ offset }) => !dispatcher.leases.has(offset));
+
   const last = leader.endUnleased(
     dispatcher,
     waiting,
     settledEntry(group.id, Outcome.DROPPED_DELETED, ended, by),
   );
   leader.endLeasesWith(leases, 'delete', last);
-  leader.afterCommit(id, last, () => leader.reply(id, { type: 'cancelled', jobs }));
+
+  const reply = { type: 'cancelled', jobs, ...(more && { more }) } as const;
+  leader.afterCommit(id, last, () => leader.reply(id, reply));
 }

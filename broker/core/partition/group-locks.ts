@@ -38,6 +38,7 @@ type Operation = InputOf<
   | 'seek'
   | 'settle'
   | 'cancel'
+  | 'cancelMany'
   | 'postpone'
   | 'retryPostponed'
 >;

@@ -281,10 +281,18 @@ interface Requests {
    */
   takeBack: { group: number; offset: number; attempt: number | undefined; by: string };
   /**
-   * Drops the unfinished jobs with a unique id. With `ownFrom`, only waiting jobs that `by` sent
-   * from that offset on.
+   * Drops the unfinished jobs with a unique id. With `ownFrom`, only jobs that `by` sent from
+   * that offset on. They must be waiting, unless the queue has `sendersCancel`.
    */
   cancel: { group: number; dedupId: string; by: string; ownFrom: number | undefined };
+  /** Drops the jobs with these ids below an offset, also running ones. Needs feature level 10. */
+  cancelMany: {
+    group: number;
+    dedupIds: readonly string[];
+    below: number;
+    by: string;
+    ownFrom: number | undefined;
+  };
   /** Deletes dead letters whose copies are in another queue. */
   dropMoved: { group: number; letters: readonly CopiedLetter[] };
   /**
@@ -397,6 +405,8 @@ export type ReplyValue =
   | {
       readonly type: 'cancelled';
       readonly jobs: readonly { readonly offset: number; readonly wasLeased: boolean }[];
+      /** Whether `cancelMany` has skipped jobs, and must be repeated. */
+      readonly more?: true;
     }
   | ({ readonly type: 'sought' } & Moved)
   | ({ readonly type: 'refused' } & Refused);

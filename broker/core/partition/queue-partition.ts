@@ -18,7 +18,7 @@ import type { PartitionLog } from '../log/partition-log.ts';
 import type { Tally } from '../memory/budget.ts';
 import { ScheduleRuns } from '../schedules/schedule-runs.ts';
 import { Activity } from './activity.ts';
-import { cancel } from './cancelling.ts';
+import { cancel, cancelMany } from './cancelling.ts';
 import { DeadExpiry } from './dead-expiry.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './definitions.ts';
 import { DueMessages } from './due-messages.ts';
@@ -311,6 +311,7 @@ export class QueuePartition {
     },
     endLeases: (input) => endLeases(this.#leader, input),
     cancel: (input) => cancel(this.#leader, input),
+    cancelMany: (input) => cancelMany(this.#leader, input),
     takeBack: (input) => takeBack(this.#leader, input),
     handOver: (input) => this.#parts.handOver.begin(input),
     cancelHandOver: (input) => this.#parts.handOver.giveUp(input),

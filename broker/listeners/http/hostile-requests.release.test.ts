@@ -220,6 +220,10 @@ const easyRouter: EdgeScript['router'] = {
       duplicate: false,
     })),
   findJob: async () => undefined,
+  jobsByPrefix: {
+    count: async () => ({ count: 0, leased: 0, examples: [], below: 0 }),
+    cancel: async () => ({ cancelled: 0, leased: 0 }),
+  },
   cancelJob: async () => ({ cancelled: [] }),
   messageEnds: async () => ({ ends: [], refused: [] }),
   messageStatus: async () => ({ ...message, groups: [] }),

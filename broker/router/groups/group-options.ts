@@ -80,7 +80,7 @@ export function toGroupOptions(
     retryContradiction(merged) ??
     (before && fixedFault(kind, before, merged)) ??
     keyLimitFault(kind, merged) ??
-    keptIdsFault(merged) ??
+    uniqueJobsFault(merged) ??
     partitionsFault(partitions, merged);
   if (detail !== undefined) {
     throw new BrokerError('invalid_options', { detail });
@@ -206,11 +206,12 @@ function keyLimitFault(
   return `maxLeasedPerKey needs fairBy: key, which only a new ${kind} can get. Create one with maxLeasedPerKey.`;
 }
 
-function keptIdsFault({ keepAckedIds, dedupUntil }: LoggedOptions): string | undefined {
-  if (!keepAckedIds || dedupUntil === 'end') {
+function uniqueJobsFault(options: LoggedOptions): string | undefined {
+  const name = (['keepAckedIds', 'sendersCancel'] as const).find((one) => options[one]);
+  if (name === undefined || options.dedupUntil === 'end') {
     return undefined;
   }
-  return 'keepAckedIds needs dedupUntil: end, which only a new queue can get. Create one with both options.';
+  return `${name} needs dedupUntil: end, which only a new queue can get. Create one with both options.`;
 }
 
 function fixedFault(

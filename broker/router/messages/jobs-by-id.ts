@@ -100,7 +100,7 @@ async function describe(
 
 /**
  * Drops every unfinished job with a unique id. Without the right to delete, only the actor's own
- * waiting ones.
+ * ones.
  */
 export function cancelJob(
   directory: Directory,

@@ -20,6 +20,7 @@ import { readLatest } from '../messages/latest-messages.ts';
 import { messageEnds } from '../messages/message-ends.ts';
 import { locateMessage, messageStatus } from '../messages/message-status.ts';
 import { endOfOlderJobs } from '../messages/older-jobs.ts';
+import { prefixedJobs } from '../messages/prefixed-jobs.ts';
 import { matchesAmong, matchesPage } from '../messages/search-matches.ts';
 import { inboxCounts, readInboxes } from '../mqtt/read-inboxes.ts';
 import { readRetained } from '../mqtt/retained-pages.ts';
@@ -67,6 +68,7 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   locate: locateMessage,
   endOfOlderJobs,
   job: findJob,
+  prefixedJobs,
   topicPage: readTopicPage,
   newest: readNewest,
   latest: readLatest,

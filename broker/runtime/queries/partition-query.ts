@@ -22,6 +22,7 @@ import type {
 import type { LeftAlone } from '../../core/partition/postponing.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-counts.ts';
+import type { PrefixedJobs, PrefixedJobsQuery } from '../messages/prefixed-jobs.ts';
 import type { SchedulePart } from '../schedules/schedule-parts.ts';
 import type { AddressAnswers, AddressQuery } from '../topics/address-queries.ts';
 
@@ -251,6 +252,7 @@ export type PartitionQuery =
    * level 7.
    */
   | { readonly type: 'endOfOlderJobs'; readonly group: number; readonly before: number }
+  | PrefixedJobsQuery
   /**
    * Finds the newest message of a queue with a dedup id. `below` and `at` continue a search. Needs
    * feature level 7.
@@ -650,6 +652,7 @@ export interface Answers extends AddressAnswers {
    */
   readonly locate: { readonly from: number; readonly size: number };
   readonly endOfOlderJobs: number;
+  readonly prefixedJobs: PrefixedJobs;
   /**
    * The job's offset if there is one. An unfinished search gives the offset below which it goes on,
    * and `at` which it began.

@@ -239,6 +239,16 @@ const table: Readonly<Record<string, Row>> = {
     json: () => ({ dedupId: 'a' }),
     answer: 'invalid_options',
   },
+  countPrefix: {
+    ...withBoth(mayManageAnd('consume')),
+    query: () => '?prefix=a',
+    answer: 'invalid_options',
+  },
+  cancelPrefix: {
+    ...withBoth(mayManageAnd('consume')),
+    json: () => ({ prefix: 'a' }),
+    answer: 'invalid_options',
+  },
   correctQueueMessage: { ...withBoth(mayManageAnd('publish')), json: () => messages },
   endPoll: { needs: 'an account' },
   feed: { needs: 'watch', query: ({ queue }) => `?queue=${queue}` },

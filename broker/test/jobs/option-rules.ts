@@ -73,6 +73,7 @@ export const queueOptionRules: {
       isReached(leasedWith(model, job).length, model.options.maxLeasedPerKey),
   },
   maxHoldMs: { noEffect: 'Only a nack with `hold` reads it.' },
+  sendersCancel: { values: [false, true] },
   private: { noEffect: 'The router checks rights.' },
   description: forPeople,
   labels: forPeople,

@@ -268,7 +268,9 @@ function cancel(model: JobModel): void {
     ownFrom: user === by ? undefined : 0,
   });
   const holders = model.holders(dedupId);
-  const isAllowed = user === by || holders.every((job) => job.owner === user && isWaiting(job));
+  const areOwn = holders.every((job) => job.owner === user);
+  const isAllowed =
+    user === by || (areOwn && (model.options.sendersCancel || holders.every(isWaiting)));
   if (!model.isUnique || !isAllowed) {
     return void assert.is(reply.type, 'refused');
   }

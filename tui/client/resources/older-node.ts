@@ -23,10 +23,14 @@ export function explainOlderNode(cause: unknown, state?: string): never {
 const isUnknownCondition = ({ path, message }: Issue): boolean =>
   conditionPaths.includes(path) && message === 'is not a known field';
 
-/** Throws an error again. A node that does not know past incidents gives `upgrade_needed`. */
-export function explainMissingIncidents(cause: unknown): never {
-  if (cause instanceof ChasquiError && cause.code === 'route_not_found') {
-    throw new ChasquiError('upgrade_needed', { detail: 'This node keeps no incidents.', cause });
-  }
-  throw cause;
+/** Builds a function that throws an error again. A node without the route gives `upgrade_needed`. */
+export function explainMissingRoute(detail: string): (cause: unknown) => never {
+  return (cause) => {
+    if (cause instanceof ChasquiError && cause.code === 'route_not_found') {
+      throw new ChasquiError('upgrade_needed', { detail, cause });
+    }
+    throw cause;
+  };
 }
+
+export const explainMissingIncidents = explainMissingRoute('This node keeps no incidents.');

@@ -1,4 +1,4 @@
-import type { CancelResult } from '../../../proto/http/jobs.ts';
+import type { CancelPrefixResult, CancelResult } from '../../../proto/http/jobs.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
 import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
@@ -17,7 +17,7 @@ import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Messages } from './messages.ts';
 import type { NamedQueue } from './named-queue.ts';
-import type { Job, Queues } from './queues.ts';
+import type { CancelPrefixOptions, Job, Queues } from './queues.ts';
 
 const sendUsage: Usage<Partial<SendAndWaitOptions>> = {
   call: 'send(message, …)',
@@ -74,12 +74,21 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   ): Promise<Receipt | Receipt[]> {
     const options = given && knownOptions(given, sendUsage);
     const { sender, messages } = this.#parts;
-    const send = (message: OutgoingMessage) => sender.send(this.name, message, options);
+    const { order } = sender;
+    const cancel = order.openCancel(this.name);
+    const send = (message: OutgoingMessage) => sender.send(this.name, message, options, cancel);
     const checked = this.#check?.before(send) ?? send;
+
+    const mayHaveId = Array.isArray(one) || (one as OutgoingMessage)?.dedupId !== undefined;
+    const sendWith = (sendOne: typeof send) => {
+      const sent = sendAll(sender, one, sendOne);
+      return mayHaveId ? order.track(this.name, sent) : sent;
+    };
+
     if (!(options as SendAndWaitOptions | undefined)?.wait) {
-      return sendAll(sender, one, checked);
+      return sendWith(checked);
     }
-    return withEnds(messages, checked, (sendOne) => sendAll(sender, one, sendOne), options!);
+    return withEnds(messages, checked, sendWith, options!);
   }
 
   /**
@@ -118,6 +127,19 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
    */
   cancel(dedupId: string, options?: CallOptions): Promise<CancelResult> {
     return this.#parts.groups.cancelJob(this.name, dedupId, options);
+  }
+
+  /**
+   * Drops every unfinished job whose dedup id starts with `prefix`, and counts them. It waits for
+   * this client's earlier sends to the queue, and the later ones wait for it.
+   * @throws ChasquiError `invalid_request` for an empty prefix, `upgrade_needed`, or an error of
+   * `cancel`.
+   */
+  cancelPrefix(prefix: string, options: CancelPrefixOptions = {}): Promise<CancelPrefixResult> {
+    const { sender, groups } = this.#parts;
+    return sender.order.run(this.name, options, (call) =>
+      groups.cancelPrefix(this.name, prefix, call),
+    );
   }
 
   /**

@@ -1,13 +1,20 @@
-import type { CancelResult, Job as JobJson } from '../../../proto/http/jobs.ts';
+import type {
+  CancelPrefixResult,
+  CancelResult,
+  Job as JobJson,
+  PrefixCount,
+} from '../../../proto/http/jobs.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
 import type { MessageEnd } from '../../../proto/http/results.ts';
+import { ChasquiError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
+import { explainMissingRoute } from './older-node.ts';
 import { decodeEnd } from './results.ts';
 
 /** The state of a job that was found by its dedup id. */
@@ -17,6 +24,20 @@ export interface Job<Result = unknown> extends Omit<JobJson, 'result' | 'resultB
    * none.
    */
   readonly result?: Result;
+}
+
+export interface CancelPrefixOptions extends CallOptions {
+  /** The field `below` of `countPrefix`. Jobs that were sent after that count stay. */
+  readonly below?: number | undefined;
+}
+
+const noPrefixes = explainMissingRoute('This node cannot cancel by a prefix.');
+
+function mustBePrefix(prefix: unknown): void {
+  if (typeof prefix !== 'string' || prefix === '') {
+    const detail = 'The prefix must be text, and not empty. To drop all jobs, use purge.';
+    throw new ChasquiError('invalid_request', { detail });
+  }
 }
 
 /** REST calls that manage queues. */
@@ -58,6 +79,37 @@ export class Queues extends Groups<Queue> {
       body,
       repeatable: false,
     });
+  }
+
+  /** Counts the jobs that `cancelPrefix` would drop. */
+  async countPrefix(
+    queue: string,
+    prefix: string,
+    options: CallOptions = {},
+  ): Promise<PrefixCount> {
+    mustBePrefix(prefix);
+
+    const path = `${queuePaths.countPrefix(queue)}?${new URLSearchParams({ prefix })}`;
+    return this.calls
+      .ask<PrefixCount>({ ...options, method: 'GET', path, repeatable: true, isSlowRead: true })
+      .catch(noPrefixes);
+  }
+
+  /** Drops jobs as `QueueClient.cancelPrefix` does, but keeps no order with the client's sends. */
+  async cancelPrefix(
+    queue: string,
+    prefix: string,
+    given: CancelPrefixOptions = {},
+  ): Promise<CancelPrefixResult> {
+    refuseUnknownOptions(given, 'cancelPrefix(prefix, …)', { below: true });
+    mustBePrefix(prefix);
+
+    const { below, ...options } = given;
+    const path = queuePaths.cancelPrefix(queue);
+    const body = encodeJson({ prefix, below });
+    return this.calls
+      .ask<CancelPrefixResult>({ ...options, method: 'POST', path, body, repeatable: false })
+      .catch(noPrefixes);
   }
 
   /**

@@ -6,6 +6,7 @@ import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
 import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { CancelOrder, type OpenCancel } from './cancel-order.ts';
 import {
   type EncodedMessage,
   encodeMessage,
@@ -32,6 +33,7 @@ export interface Address {
  */
 const overheadBytes = 256;
 const routesMax = 100_000;
+const behindCancel = { detail: 'An earlier cancelPrefix has not ended. The message was not sent.' };
 const namePattern = new RegExp(limits.namePattern);
 
 /** The send buffer of a client. It batches all sends into few requests. */
@@ -39,6 +41,7 @@ export class Sender {
   readonly #options: SenderOptions;
   readonly #calls: Carrier;
   #lanes: SendLanes | undefined;
+  #order: CancelOrder | undefined;
   #areLanesUsable = () => false;
   readonly #queues = new Map<string, SendRoute>();
   readonly #topics = new Map<string, SendRoute>();
@@ -49,6 +52,12 @@ export class Sender {
   constructor(calls: Carrier, options: SenderOptions) {
     this.#options = options;
     this.#calls = calls;
+  }
+
+  /** The order of the client's sends and cancels. It lasts as long as the lanes. */
+  get order(): CancelOrder {
+    this.#ownLanes();
+    return this.#order!;
   }
 
   /** Whether the send buffer can take another message. */
@@ -67,10 +76,19 @@ export class Sender {
    * Adds a message for a queue to the send buffer. Resolves with the broker's receipt.
    * @throws (rejects with) ChasquiError; `limit_reached` when too much is waiting to be sent.
    */
-  send(queue: string, message: OutgoingMessage, options?: CallOptions): Promise<Receipt> {
+  send(
+    queue: string,
+    message: OutgoingMessage,
+    options?: CallOptions,
+    earlier?: OpenCancel,
+  ): Promise<Receipt> {
     try {
       const route = this.#queues.get(queue) ?? this.#newRoute(queue, false);
       const encoded = encodeMessage(route.start, message, traceHeaders());
+      this.#mustAccept();
+      if (earlier?.waiting !== undefined) {
+        return this.#takeLater(earlier.waiting, route, encoded, options);
+      }
       return this.#take(route, '', encoded, options);
     } catch (error) {
       return Promise.reject(error);
@@ -86,6 +104,7 @@ export class Sender {
     try {
       const route = this.#topics.get(topic) ?? this.#newRoute(topic, true);
       const encoded = encodeMessage(route.start + encodePath(path), message, traceHeaders());
+      this.#mustAccept();
       return this.#take(route, message.key || path, encoded, options);
     } catch (error) {
       return Promise.reject(error);
@@ -96,8 +115,9 @@ export class Sender {
    * Waits for pending sends. Refuses new ones, or a program that keeps sending would never finish
    * closing.
    */
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.#isClosed = true;
+    await this.order.idle();
     return this.#ownLanes().idle();
   }
 
@@ -108,6 +128,7 @@ export class Sender {
     }
 
     this.#areLanesUsable = markRequest();
+    this.#order = new CancelOrder(this.#options.timeoutMs);
     this.#lanes = new SendLanes(this.#calls, {
       ...this.#options,
       onDone: (item) => this.#release(item),
@@ -142,12 +163,7 @@ export class Sender {
     return route;
   }
 
-  #take(
-    route: SendRoute,
-    key: string,
-    message: EncodedMessage,
-    options: CallOptions | undefined,
-  ): Promise<Receipt> {
+  #mustAccept(): void {
     if (this.#isClosed) {
       throw closedError();
     }
@@ -156,7 +172,44 @@ export class Sender {
         detail: `${this.#options.unsentBytesMax} bytes wait to be sent already: await some sends first.`,
       });
     }
+  }
 
+  /** Keeps a message in the send buffer until an earlier cancel has ended. */
+  #takeLater(
+    waiting: Set<() => void>,
+    route: SendRoute,
+    message: EncodedMessage,
+    options: CallOptions = {},
+  ): Promise<Receipt> {
+    const { signal, timeoutMs = this.#options.timeoutMs } = options;
+    signal?.throwIfAborted();
+
+    const bytes = message.fields.length + message.size;
+    this.#unsentBytes += bytes + overheadBytes;
+
+    return new Promise((resolve) => {
+      const end = (outcome: Promise<Receipt>) => {
+        waiting.delete(start);
+        cancelTimeout();
+        stopListening?.();
+        this.#release({ bytes });
+        resolve(outcome);
+      };
+      const start = () => end(this.#take(route, '', message, options));
+      const timeOut = () => end(Promise.reject(new ChasquiError('timed_out', behindCancel)));
+
+      const cancelTimeout = after(timeoutMs, timeOut);
+      const stopListening = signal && onAbort(signal, () => end(Promise.reject(signal.reason)));
+      waiting.add(start);
+    });
+  }
+
+  #take(
+    route: SendRoute,
+    key: string,
+    message: EncodedMessage,
+    options: CallOptions | undefined,
+  ): Promise<Receipt> {
     const { fields, payload, size } = message;
     const bytes = fields.length + size;
     const promise = new Promise<Receipt>(keepDecision);
@@ -220,7 +273,7 @@ export class Sender {
     }
   }
 
-  #release(item: Unsent): void {
+  #release(item: Pick<Unsent, 'bytes'>): void {
     this.#unsentBytes -= item.bytes + overheadBytes;
     if (this.#capacityWaiters.length > 0 && this.hasCapacity) {
       for (const resolve of this.#capacityWaiters.splice(0)) {

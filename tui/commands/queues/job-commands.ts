@@ -1,10 +1,11 @@
-import type { CancelResult, Job } from '../../client/client.ts';
-import { ageText, countText } from '../../text/numbers.ts';
+import type { CancelPrefixResult, CancelResult, Job } from '../../client/client.ts';
+import { ageText, counted, countText, thousandsText } from '../../text/numbers.ts';
 import { stateWord } from '../../text/postponement-text.ts';
-import { defineCommand } from '../command.ts';
-import { CommandError } from '../command-error.ts';
+import { type CommandContext, defineCommand } from '../command.ts';
+import { CommandError, usageError } from '../command-error.ts';
+import { confirmFlag, planOnce } from '../confirm.ts';
 import { noteRemains } from '../groups/remains.ts';
-import { one } from '../option.ts';
+import { one, optional, text as textOption } from '../option.ts';
 import { text } from '../print/view.ts';
 
 const jobArguments = {
@@ -58,18 +59,84 @@ function cancelledText({ cancelled }: CancelResult): string {
   return `Cancelled ${cancelled.map(({ id }) => id).join(' and ')}.${warning}`;
 }
 
+const jobsText = (count: number, leased: number): string =>
+  `${counted(count, 'job')}${leased > 0 ? ` (${thousandsText(leased)} running)` : ''}`;
+
+const cancelledPrefixText = ({ cancelled, leased }: CancelPrefixResult): string =>
+  cancelled === 0
+    ? 'No unfinished job that you may cancel has this prefix.'
+    : `Cancelled ${jobsText(cancelled, leased)}.`;
+
+interface CancelArguments {
+  readonly name: string;
+  readonly dedupId: string | undefined;
+}
+
+function mustNameJobs({ dedupId }: CancelArguments, prefix: string | undefined): void {
+  if ((dedupId === undefined) === (prefix === undefined)) {
+    throw usageError('Give either a dedup id or --prefix.');
+  }
+  if (prefix === '') {
+    throw usageError('The prefix is empty. To drop all jobs, use queue purge.');
+  }
+}
+
+async function countPrefix(args: CancelArguments, prefix: string, context: CommandContext) {
+  const { queues } = await context.client();
+  return planOnce(args, () => queues.countPrefix(args.name, prefix, context.call));
+}
+
+/** Asks the user, and cancels only the jobs that the question has counted. */
+async function cancelCounted(args: CancelArguments, prefix: string, context: CommandContext) {
+  const { count, below } = await countPrefix(args, prefix, context);
+  if (count === 0) {
+    return { cancelled: 0, leased: 0 };
+  }
+
+  await context.confirm();
+  const { queues } = await context.client();
+  const result = await queues.cancelPrefix(args.name, prefix, { ...context.call, below });
+  await noteRemains('queue', context);
+  return result;
+}
+
 export const cancel = defineCommand({
   name: 'queue cancel',
-  summary: 'Drop the unfinished jobs with a dedup id',
+  summary: 'Drop the unfinished jobs with a dedup id, or with a prefix of it',
   details:
-    'The queue needs --dedup-until end. A sender may cancel its own waiting job, and the owner also a running one.',
-  arguments: jobArguments,
-  options: {},
-  examples: ['chasqui queue cancel reminders remind-42'],
+    'The queue needs --dedup-until end. A sender may cancel its own waiting job. With --senders-cancel on the queue, it may also cancel its running jobs, and use --prefix.',
+  arguments: { ...jobArguments, dedupId: optional('Dedup id of the job') },
+  options: {
+    prefix: textOption('text', 'All jobs whose dedup id starts with this; asks first'),
+    yes: confirmFlag,
+  },
+  examples: [
+    'chasqui queue cancel reminders remind-42',
+    'chasqui queue cancel pages --prefix report-42/',
+  ],
   client: true,
-  view: () => text(cancelledText),
-  async run({ args: { name, dedupId }, context }) {
-    const result = await (await context.client()).queue(name).cancel(dedupId, context.call);
+  async question({ args, options: { prefix }, context }) {
+    mustNameJobs(args, prefix);
+    const found = prefix === undefined ? undefined : await countPrefix(args, prefix, context);
+    if (!found?.count) {
+      return undefined;
+    }
+    const jobs = jobsText(found.count, found.leased);
+    return `Cancel ${jobs} of queue ${args.name}, such as ${found.examples.join(', ')}?`;
+  },
+  view: () =>
+    text((result: CancelResult | CancelPrefixResult) =>
+      'leased' in result ? cancelledPrefixText(result) : cancelledText(result),
+    ),
+  async run({ args, options: { prefix }, context }) {
+    mustNameJobs(args, prefix);
+    if (prefix !== undefined) {
+      return cancelCounted(args, prefix, context);
+    }
+
+    const result = await (await context.client())
+      .queue(args.name)
+      .cancel(args.dedupId!, context.call);
     if (result.cancelled.length > 0) {
       await noteRemains('queue', context);
     }

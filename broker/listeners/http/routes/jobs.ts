@@ -6,6 +6,9 @@ import { endJson } from '../result-json.ts';
 
 const route = routesOf('queues');
 
+const prefixPermission =
+  'a user who may delete and read the messages of the queue; with `sendersCancel`, also a sender for its own jobs';
+
 /** The REST routes that reach a job by its dedup id. */
 export const jobRoutes = [
   route('GET /v1/queues/:name/job', 'findJob', {
@@ -31,7 +34,8 @@ export const jobRoutes = [
     summary: 'Cancel the unfinished jobs with a dedup id',
     description:
       'Drops them in one step, which frees the id. The queue must have `dedupUntil: end`.',
-    permission: 'the sender of a waiting job, the owner of the queue or an admin',
+    permission:
+      'the owner of the queue, an admin, or the sender of a waiting job; with `sendersCancel`, also of a running one',
     body: schemas.CancelRequest,
     answers: { 200: { description: 'The jobs that were dropped', schema: schemas.CancelResult } },
     errors: ['invalid_options', 'upgrade_needed'],
@@ -40,5 +44,30 @@ export const jobRoutes = [
       reply.request.droppedIds = result.cancelled.map(({ id }) => id);
       return result;
     },
+  }),
+
+  route('GET /v1/queues/:name/count-prefix', 'countPrefix', {
+    summary: 'Count the unfinished jobs whose dedup ids share a prefix',
+    description: 'Shows the jobs that `cancel-prefix` would drop.',
+    permission: prefixPermission,
+    querystring: schemas.PrefixQuery,
+    answers: { 200: { description: 'The number of jobs', schema: schemas.PrefixCount } },
+    errors: ['invalid_options', 'upgrade_needed'],
+    handle: ({ router }, { identity, params, query }, reply) =>
+      router.jobsByPrefix.count(identity, params.name, query.prefix, whenClientLeaves(reply)),
+  }),
+
+  route('POST /v1/queues/:name/cancel-prefix', 'cancelPrefix', {
+    summary: 'Cancel the unfinished jobs whose dedup ids share a prefix',
+    description:
+      'Drops them in batches, oldest first. Jobs that are sent meanwhile stay. The queue must have `dedupUntil: end`.',
+    permission: prefixPermission,
+    body: schemas.CancelPrefixRequest,
+    answers: {
+      200: { description: 'The number of dropped jobs', schema: schemas.CancelPrefixResult },
+    },
+    errors: ['invalid_options', 'upgrade_needed'],
+    handle: ({ router }, { identity, params, body }, reply) =>
+      router.jobsByPrefix.cancel(identity, params.name, body, whenClientLeaves(reply)),
   }),
 ];

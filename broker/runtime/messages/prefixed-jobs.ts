@@ -1,0 +1,77 @@
+// Finds the unfinished jobs whose dedup ids share a prefix. A queue keeps only hashes of its ids in
+// memory, so the ids are read from the log.
+import { Entry } from '../../../proto/log/log-messages.ts';
+import { ownershipTest } from '../../core/partition/cancelling.ts';
+import { batchSize } from '../queries/paced-reader.ts';
+import { groupIn, type QuerySource } from '../queries/query-source.ts';
+
+/** Lists a page of the jobs with a prefix at offsets [from, below). Needs feature level 10. */
+export interface PrefixedJobsQuery {
+  readonly type: 'prefixedJobs';
+  readonly group: number;
+  readonly prefix: string;
+  readonly by: string;
+  /** If set, only the jobs that `by` sent from this offset on. */
+  readonly ownFrom: number | undefined;
+  readonly from: number;
+  /** Default: the end of the log. */
+  readonly below: number | undefined;
+}
+
+export interface PrefixedJobs {
+  readonly jobs: { readonly dedupId: string; readonly isLeased: boolean }[];
+  /** The start of the next page. The last page has `below` here. */
+  readonly next: number;
+  readonly below: number;
+}
+
+/** The most reads for one page. A page also ends with the first read that has a match. */
+const readsMax = 20;
+
+export async function prefixedJobs(
+  source: QuerySource,
+  query: PrefixedJobsQuery,
+): Promise<PrefixedJobs> {
+  const { group, prefix } = query;
+  const { highWatermark } = source.log;
+  const below = Math.min(query.below ?? highWatermark, highWatermark);
+  const jobs: PrefixedJobs['jobs'] = [];
+
+  let next = query.from;
+  for (let reads = 0; reads < readsMax && next < below && jobs.length === 0; reads++) {
+    await source.pace.giveWay();
+    const { offsets, end } = candidates(source, query, next, below);
+    const rows = await source.storage.readOffsets(source.partition, offsets, batchSize);
+    const isCut = rows.length > 0 && rows.length < offsets.length;
+    next = isCut ? rows.at(-1)!.offset + 1 : end;
+
+    const leases = source.leader?.dispatcher(group)?.leases;
+    for (const { offset, bytes } of rows) {
+      const dedupId = Entry.decode(bytes).message?.dedupId;
+      if (dedupId?.startsWith(prefix)) {
+        jobs.push({ dedupId, isLeased: leases?.has(offset) ?? false });
+      }
+    }
+  }
+  return { jobs, next, below };
+}
+
+/** The offsets of the next jobs that the user may cancel, and the offset after the examined ones. */
+function candidates(source: QuerySource, query: PrefixedJobsQuery, from: number, below: number) {
+  const { uniqueIds } = groupIn(source, query.group);
+  const isOwn = ownershipTest(query);
+  const offsets: number[] = [];
+
+  let end = from;
+  for (let looks = 0; looks < batchSize.rows; looks++) {
+    const offset = uniqueIds?.firstFrom(end) ?? below;
+    if (offset >= below) {
+      return { offsets, end: below };
+    }
+    if (query.ownFrom === undefined || isOwn(uniqueIds!.get(offset)!)) {
+      offsets.push(offset);
+    }
+    end = offset + 1;
+  }
+  return { offsets, end };
+}

@@ -1,0 +1,82 @@
+import { ChasquiError } from '../chasqui-error.ts';
+import type { CallOptions } from '../transport/call.ts';
+import { within } from '../transport/timers.ts';
+
+/** A cancel by prefix, for which the later sends to its queue wait. */
+export interface OpenCancel {
+  /** Starts each waiting send, in their order. Undefined once the cancel has ended. */
+  waiting: Set<() => void> | undefined;
+  readonly ended: Promise<void>;
+}
+
+/**
+ * Keeps a client's cancels by prefix in order with its sends to the same queue. They travel in
+ * different requests, so either could overtake the other.
+ */
+export class CancelOrder {
+  readonly #timeoutMs: number;
+  /** The unconfirmed sends that may have a dedup id, each with its queue. */
+  readonly #sends = new Map<Promise<unknown>, string>();
+  /** The newest open cancel of each queue. */
+  readonly #cancels = new Map<string, OpenCancel>();
+
+  constructor(timeoutMs: number) {
+    this.#timeoutMs = timeoutMs;
+  }
+
+  openCancel(queue: string): OpenCancel | undefined {
+    return this.#cancels.get(queue);
+  }
+
+  /** Makes later cancels wait for a send. */
+  track<T>(queue: string, sent: Promise<T>): Promise<T> {
+    this.#sends.set(sent, queue);
+    return sent.finally(() => this.#sends.delete(sent));
+  }
+
+  /** Resolves when the open cancels have ended, and their waiting sends have started. */
+  async idle(): Promise<void> {
+    await Promise.all([...this.#cancels.values()].map(({ ended }) => ended));
+  }
+
+  /** Runs a cancel after the earlier sends to its queue, and before the later ones. */
+  async run<T>(
+    queue: string,
+    options: CallOptions,
+    cancel: (options: CallOptions) => Promise<T>,
+  ): Promise<T> {
+    const result = this.#afterSends(queue, options).then(cancel);
+
+    const waiting = new Set<() => void>();
+    const ended = Promise.allSettled([result, this.openCancel(queue)?.ended]).then(() => {
+      open.waiting = undefined;
+      if (this.openCancel(queue) === open) {
+        this.#cancels.delete(queue);
+      }
+      for (const start of waiting) {
+        start();
+      }
+    });
+    const open: OpenCancel = { waiting, ended };
+    this.#cancels.set(queue, open);
+    return result;
+  }
+
+  /** Waits for the unconfirmed sends to a queue. Returns the options with the time that is left. */
+  async #afterSends(queue: string, options: CallOptions): Promise<CallOptions> {
+    const sends = [...this.#sends].flatMap(([sent, name]) => (name === queue ? [sent] : []));
+    if (sends.length === 0) {
+      return options;
+    }
+
+    const { signal, timeoutMs = this.#timeoutMs } = options;
+    const deadline = performance.now() + timeoutMs;
+    const outcomes = await within(timeoutMs, Promise.allSettled(sends), signal);
+    signal?.throwIfAborted();
+    if (outcomes === undefined) {
+      const detail = 'Earlier sends to the queue are not confirmed yet. Nothing was cancelled.';
+      throw new ChasquiError('timed_out', { detail });
+    }
+    return { ...options, timeoutMs: Math.max(1, Math.ceil(deadline - performance.now())) };
+  }
+}

@@ -232,23 +232,22 @@ export const limits = {
   /** The address grants that one owner may give. Admins have no such limit. */
   addressGrantsPerOwnerMax: 10_000,
   /**
-   * Feeds (live, non-consuming message views) per user. Readers of the same queue or filter share a
-   * feed.
+   * A node's polls of feeds (live, non-consuming message views) that wait at the other nodes too.
+   * Further ones ask every two seconds, so that half of the calls to a peer stay free.
    */
-  feedsPerUserMax: 100,
-  feedsMax: 1_000,
+  feedPeerWaitsMax: 5_000,
   /** Long polls that may wait on one live message feed. */
   feedWaitersMax: 10_000,
   /** How long a live message feed keeps buffering after its last poll. */
   feedKeepMs: 60_000,
-  /** How long a ticket opens the event stream of a feed. */
+  /** How long a ticket opens its feed. */
   feedTicketMs: 60_000,
   /** Messages buffered per live message feed. Beyond this, the oldest are dropped and counted. */
   feedMessagesMax: 5_000,
   feedBytesMax: 4 * 1024 * 1024,
   /**
-   * Bytes buffered for all live message feeds of a node. Beyond this, the least recently polled one
-   * is emptied.
+   * Bytes buffered for all live message feeds of a node. Beyond this, the oldest messages are
+   * dropped.
    */
   feedsBytesMax: 128 * 1024 * 1024,
   /** Messages per response when polling a live message feed. */

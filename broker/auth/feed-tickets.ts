@@ -10,7 +10,7 @@ import { mustNotBeExpired } from './token-expiry.ts';
 
 export interface FeedTicket {
   readonly ticket: string;
-  /** The ticket opens a stream until this time, in ms since 1970. */
+  /** The ticket opens its feed until this time, in ms since 1970. */
   readonly expiresAt: number;
 }
 
@@ -19,8 +19,8 @@ const nonceBytes = 12;
 const tagBytes = 16;
 
 /**
- * Issues and checks tickets, which stand in for an access token in the URL of one feed's event
- * stream. A ticket holds the token's claims, encrypted with a key of the cluster. Nothing is
+ * Issues and checks tickets, which stand in for an access token in the URL of one feed.
+ * A ticket holds the token's claims, encrypted with a key of the cluster. Nothing is
  * stored, so any node accepts it, also after a restart.
  */
 export class FeedTickets {

@@ -21,9 +21,9 @@ import { Directory } from './directory.ts';
 import type { EventsView } from './events/gather-events.ts';
 import { type EventSources, gatherEvents } from './events/gather-events.ts';
 import { explainRoute } from './explain/explain-route.ts';
+import { ClusterFeeds } from './feed/cluster-feeds.ts';
 import type { FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
-import { type FeedNodes, gatherFeed } from './feed/gather-feed.ts';
-import { checkedAgain, pollFeed } from './feed/poll-feed.ts';
+import { pollFeed } from './feed/poll-feed.ts';
 import { moveDeadLetters } from './groups/dead-letter-mover.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './groups/group-options.ts';
 import type { GroupCalls } from './groups/group-types.ts';
@@ -59,7 +59,7 @@ import { RoutedClients } from './mqtt/routed-clients.ts';
 import { ShareGroups } from './mqtt/share-groups.ts';
 import { SharedSubscriptions } from './mqtt/shared-subscriptions.ts';
 import { changeOptions, type OptionChange, previewChange } from './option-changes.ts';
-import { expectReply, plainActor } from './partition-ports.ts';
+import { expectReply } from './partition-ports.ts';
 import { UserQuotas } from './quotas/user-quotas.ts';
 import type { Router } from './router.ts';
 import { pauseSchedulesOf, RoutedSchedules } from './schedules/routed-schedules.ts';
@@ -74,6 +74,7 @@ import type { TopicCalls } from './topics/topic-types.ts';
 export class NodeRouter implements Router {
   readonly #runtime: NodeRuntime;
   readonly #directory: Directory;
+  readonly #feeds: ClusterFeeds;
   readonly #storageKind: string;
   readonly #automatic: AutomaticTopics;
   readonly mqttTopics: MqttTopics;
@@ -105,6 +106,7 @@ export class NodeRouter implements Router {
     this.lines = runtime.lines;
     this.contact = runtime.reach;
     this.#directory = new Directory(runtime);
+    this.#feeds = new ClusterFeeds(this.#directory);
     if (webhookGuard) {
       this.#directory.webhookGuard = webhookGuard;
     }
@@ -276,25 +278,8 @@ export class NodeRouter implements Router {
     );
   }
 
-  async feed(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
-    this.#directory.mustServe();
-    const { name: own, after, membership } = this.#runtime;
-    const others = membership.isAlone
-      ? undefined
-      : [...membership.nodes.keys()].filter((node) => node !== own);
-    const ask: FeedNodes['ask'] = async (node, query, signal) => {
-      if (node === own) {
-        return pollFeed(this.#directory, actor, query, signal);
-      }
-      const call = { type: 'feed', actor: plainActor(actor), query } as const;
-      return (await membership.calls.ask(node, call, signal)) as FeedView;
-    };
-    return checkedAgain(
-      this.#directory,
-      actor,
-      query,
-      await gatherFeed({ own, others, ask, after }, query, signal),
-    );
+  feed(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
+    return this.#feeds.poll(actor, query, signal);
   }
 
   latest(actor: Actor, query: LatestQuery, signal?: AbortSignal) {

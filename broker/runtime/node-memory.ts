@@ -84,6 +84,7 @@ export class NodeMemory {
   );
   readonly retained = partOfHeap('retained', 0.08, undefined, () => this.#retained);
   readonly addresses = partOfHeap('addresses', 0.1);
+  readonly openFeeds = partOfHeap('openFeeds', 0.02);
   readonly uploads = partOfHeap('uploads', 0.15, limits.bodiesBytesMax);
   readonly feeds = partOfHeap('feeds', 0.05, limits.feedsBytesMax);
   readonly queued = partOfHeap('queued', 0.07, limits.mqttQueuedBytesMax);
@@ -132,8 +133,11 @@ export class NodeMemory {
     this.#measureAt = now + measureMs;
 
     this.answers.tick(now);
-    const { connections, definitions, uploads, outgoing, answers } = this;
-    this.#usedUp.tick([connections, definitions, this.retained, uploads, outgoing, answers], now);
+    const { connections, definitions, retained, openFeeds, uploads, outgoing, answers } = this;
+    this.#usedUp.tick(
+      [connections, definitions, retained, openFeeds, uploads, outgoing, answers],
+      now,
+    );
 
     this.#measureRetained(partitions);
     if (now >= this.#weighAt) {

@@ -134,7 +134,7 @@ export class NodeRuntime {
     this.events = options.events ?? new EventLog(name, clock);
     this.#eventWatch = new EventWatch(name, this.events);
     this.#activityWatch = new ActivityWatch(this.events);
-    this.feeds = new FeedHub(clock, this.memory.feeds, (input) => {
+    this.feeds = new FeedHub(clock, this.memory, (input) => {
       for (const runner of this.#hosted.data) {
         runner.tell(input);
       }

@@ -6,6 +6,7 @@ const waysOut: Readonly<Record<string, string>> = {
   connections: 'Close idle connections, remove MQTT filters, or keep fewer calls waiting',
   definitions: 'Delete unused queues, topics, subscriptions, schedules or MQTT sessions',
   retained: 'Clear retained messages with empty ones, or delete their topic',
+  openFeeds: 'Close some feeds and wait a minute, let viewers share a filter',
   uploads: 'Send fewer large requests at once',
   outgoing: 'Disconnect the MQTT clients that read slowly',
   answers: 'Ask for fewer large messages at once, and read each answer without delay',

@@ -44,7 +44,10 @@ export const FeedQuery = exact({
     description: 'default 0; for a stream: no limit',
   }),
   payloadText: PayloadText,
-  ticket: optionalString({ maxLength: 1024, description: 'For a stream, instead of the token' }),
+  ticket: optionalString({
+    maxLength: 1024,
+    description: 'A ticket for this feed, instead of the token',
+  }),
 });
 export type FeedQuery = Static<typeof FeedQuery>;
 

@@ -162,6 +162,16 @@ const roundTrip = (nodes: string, token: string) => `(async () => {
   return [...seen, (await jobs.info()).counts.acked, refusal];
 })()`;
 
+/** Reads one order in a page that has no token, and whose first ticket is refused. */
+const watchWithTicket = (nodes: string, senderToken: string) => `(async () => {
+  const { connect } = await import(location.origin + '${sdkFolder}tui/client/browser.js');
+  const sender = await connect(${JSON.stringify({ nodes, token: senderToken })});
+  const visitor = await connect(${JSON.stringify({ nodes })});
+  const tickets = ['ended', (await (await fetch('/ticket', { method: 'POST' })).json()).ticket];
+  const onOpen = () => sender.queue('orders').send({ payload: 4 });
+  return (await visitor.queue('orders').feed({ ticket: () => tickets.shift(), onOpen }).next()).value.json();
+})()`;
+
 test('the pages of the manual have at most 20 lines', () => {
   assert.equal(
     pages.map((page) => page.trimEnd().split('\n').length <= 20),
@@ -181,6 +191,7 @@ for (const [index, name] of ['the SDK', 'EventSource'].entries()) {
         if (index > 0) {
           return;
         }
+        assert.is(await tabs[0]!.evaluate(watchWithTicket(site.proxy, site.node.adminToken)), 4);
         assert.equal(await tabs[0]!.evaluate(roundTrip(site.proxy, site.node.token)), [
           '{"ñ":1}',
           [0, 255],

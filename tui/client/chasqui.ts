@@ -235,7 +235,7 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Returns a ticket with which a browser's EventSource opens this feed. The ticket is valid for a
+   * Returns a ticket with which a page without a token opens this feed. The ticket is valid for a
    * minute, and allows nothing else.
    * @throws ChasquiError `forbidden`, `queue_not_found`, …
    */

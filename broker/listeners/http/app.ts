@@ -15,6 +15,7 @@ import { allowOrigins } from './allow-origins.ts';
 import { describeApi } from './api-document.ts';
 import { answerBrokenRequest, handleErrors, sendFailure } from './error-responses.ts';
 import { EventStreams } from './events/event-streams.ts';
+import { FeedViewers } from './events/feed-viewers.ts';
 import { spreadFirstUses } from './first-uses.ts';
 import { acceptPackedBatches } from './packed-body.ts';
 import { type PayerOf, PipelinedRequests } from './pipelined-requests.ts';
@@ -198,6 +199,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
     clock,
     waiting,
     streams,
+    viewers: new FeedViewers(waiting),
     programs: new RecentPrograms(),
   };
   allowOrigins(app, options.allowedOrigins);

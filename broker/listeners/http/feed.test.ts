@@ -102,12 +102,12 @@ test('the feed of a topic is the feed of the filter for all its addresses', () =
     await ann('POST', '/v1/topics', { json: { name: 't', partitions: 2 } });
     const { cursor } = (await ann('GET', '/v1/feed?topic=t')).body;
     await publish(ann, 't', { payload: 1 }, { path: 'a/b', payload: 2 });
-    for (const of of ['topic=t', 'filter=t/%23']) {
-      const { messages } = (await ann('GET', `/v1/feed?${of}&cursor=${cursor}`)).body;
+    for (const feed of ['topic=t', 'filter=t/%23']) {
+      const { messages } = (await ann('GET', `/v1/feed?${feed}&cursor=${cursor}`)).body;
       assert.equal(
         messages.map(({ address }: { address: string }) => address).sort(),
         ['t', 't/a/b'],
-        of,
+        feed,
       );
     }
   }));

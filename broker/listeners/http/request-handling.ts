@@ -9,6 +9,7 @@ import { auditedFields } from '../audited-fields.ts';
 import type { ListenerContext } from '../listener.ts';
 import type { EdgeClock } from './events/event-stream.ts';
 import type { EventStreams } from './events/event-streams.ts';
+import type { FeedViewers } from './events/feed-viewers.ts';
 import type { WaitingCalls } from './waiting-calls.ts';
 
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
@@ -129,6 +130,7 @@ export function identify(auth: Auth, token: string | undefined): Identity | Prom
 export interface HttpEdge extends Pick<ListenerContext, 'router' | 'auth' | 'log' | 'metrics'> {
   readonly waiting: WaitingCalls;
   readonly streams: EventStreams;
+  readonly viewers: FeedViewers;
   readonly clock: EdgeClock & { earliest(): number };
   readonly programs: RecentPrograms;
 }

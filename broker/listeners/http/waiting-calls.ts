@@ -18,7 +18,7 @@ const earlyTimerMs = 1_000;
 const callBytes = 16_000;
 
 /** One long-poll request, from its start until its answer is ready. */
-interface WaitingCall extends Disposable {
+export interface WaitingCall extends Disposable {
   /**
    * Aborts with an `PollEndReason` when the call must stop waiting. The call then returns an empty
    * answer.
@@ -133,6 +133,17 @@ export class WaitingCalls {
     const controller = this.#named.get(keyOf(identity, id));
     controller?.abort(clientGone);
     return controller !== undefined;
+  }
+
+  /** The number of a user's open long-polls, and how many more the limits allow. */
+  placesOf(user: string): { readonly used: number; readonly free: number } {
+    const used = this.#counts.get(user) ?? 0;
+    const free = Math.min(
+      limits.waitingPerUserMax - used,
+      limits.waitingMax - this.#open.size,
+      Math.floor(this.#options.budget.roomOf(user) / callBytes),
+    );
+    return { used, free: Math.max(0, free) };
   }
 
   #count(user: string): () => void {

@@ -2,6 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { feedCursorMax } from '../../../proto/http/feeds.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { TestClock } from '../../runtime/test/with-runtime.ts';
+import { afterOn } from '../../runtime/time/clock.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import { formatCursor } from '../lists/cursor.ts';
 import type { FeedMessage, FeedQuery, FeedView } from './feed-types.ts';
@@ -117,7 +119,7 @@ test('a frozen node delays neither the messages of others nor a disconnect', asy
   assert.equal(times(await poll('n1', page.cursor)), [2], 'its place is kept');
 });
 
-test('a node that joins causes a gap and is asked by the next call, and no call waits long', async () => {
+test('a node that joins causes a gap and is asked by the next call', async () => {
   const { nodes, poll } = cluster();
   nodes.n3.isAway = true;
   const opened = await poll('n1');
@@ -126,7 +128,6 @@ test('a node that joins causes a gap and is asked by the next call, and no call 
   const page = await poll('n1', opened.cursor);
   nodes.n3.came.push(2);
   assert.equal([times(await poll('n1', page.cursor)), page.gap], [[2], true]);
-  assert.ok(nodes.n1.asked.every(({ waitMs }) => waitMs <= 2_000));
 });
 
 test('a node that leaves the cluster causes one gap, because its last messages cannot be fetched', async () => {
@@ -204,18 +205,42 @@ test('a standalone node gets the query unchanged, whatever cluster the cursor ca
   assert.equal(times(await poll('n1', opened.cursor)), [1], 'others have come');
 });
 
-test('the first node of a cluster does not wait long either: others may come', async () => {
-  const node = new FakeNode();
+test('a feed is refused if another node has no room for it', async () => {
+  const { nodes, poll } = cluster();
+  nodes.n2.ask = () => Promise.reject(new BrokerError('limit_reached'));
+  assert.is(await refusalOf(poll('n1')), 'limit_reached');
+});
+
+/** Polls two idle nodes, and returns the whole seconds until the poll has ended. */
+async function secondsOfPoll(other: Partial<FakeNode>, isCurrent: boolean, cursor?: string) {
+  const clock = new TestClock();
   const nodes: FeedNodes = {
     own: 'n1',
-    others: [],
-    after,
-    ask: (_, query, signal) => node.ask(query, signal),
+    others: ['n2'],
+    after: afterOn(clock),
+    isCurrent: () => isCurrent,
+    ask: (node, query, signal) =>
+      Object.assign(new FakeNode(), node === 'n2' ? other : {}).ask(query, signal),
   };
-  const { cursor } = await gatherFeed(nodes, { queue: 'q', cursor: undefined, waitMs: 0 }, noAbort);
-  node.came.push(1);
-  await gatherFeed(nodes, { queue: 'q', cursor, waitMs: 50_000 }, noAbort);
-  assert.ok(node.asked.at(-1)!.waitMs <= 2_000);
+  const polling = gatherFeed(nodes, { queue: 'q', cursor, waitMs: cursor ? 50_000 : 0 }, noAbort);
+  let seconds = 0;
+  while (!(await Promise.race([polling, new Promise((resolve) => setImmediate(resolve))]))) {
+    clock.tick(1_000);
+    seconds += 1;
+  }
+  return seconds;
+}
+
+test('an idle poll ends early only if the cluster has changed or a node was unreachable', async () => {
+  const cursor = formatCursor('g', 'n1=1.0,n2=1.0');
+  assert.is(await secondsOfPoll({}, true, cursor), 20);
+  assert.is(await secondsOfPoll({}, false, cursor), 2);
+  assert.is(await secondsOfPoll({ isAway: true }, true, cursor), 2);
+});
+
+test('a new feed waits some seconds for a slow node, whose messages it would miss', async () => {
+  assert.is(await secondsOfPoll({}, true), 0);
+  assert.is(await secondsOfPoll({ isSilent: true }, true), 5);
 });
 
 test.run();

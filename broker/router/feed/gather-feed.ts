@@ -13,13 +13,19 @@ export interface FeedNodes {
   readonly others: readonly string[] | undefined;
   readonly ask: (node: string, query: FeedQuery, signal: AbortSignal) => Promise<FeedView>;
   readonly after: After;
+  /** Whether the live nodes and the reader's permissions are the same as when the poll began. */
+  readonly isCurrent?: () => boolean;
 }
 
+/** The longest wait of one poll across a cluster. It is below the timeout of a call to a peer. */
+const roundMs = 20_000;
 /**
- * The longest wait of one poll for new messages across a cluster. A node that joined meanwhile may
- * have messages, and is only asked by the next poll.
+ * How often a poll checks that it still waits at every node. If not, it ends, and the next poll asks
+ * the node that has joined or was unreachable.
  */
-const roundMs = 2_000;
+const checkMs = 2_000;
+/** How long the first poll waits for a slow node. The feed misses its messages until it answers. */
+const openingMs = 4_000;
 /**
  * The most nodes whose read positions fit in the cursor of a live message feed, enough for the
  * largest cluster. Nodes that left earliest are dropped.
@@ -43,13 +49,20 @@ export async function gatherFeed(
   if (others === undefined && [...positions.keys()].every((node) => node === own)) {
     return nodes.ask(own, { ...query, cursor: positions.get(own) }, signal);
   }
-  const longestMs = Math.min(query.waitMs, roundMs);
-  using round = new FeedRound(after, longestMs, signal);
+
+  const isOpening = query.cursor === undefined;
+  const longestMs = isOpening ? openingMs : Math.min(query.waitMs, roundMs);
+  let waitsEverywhere = true;
+  const mayGoOn = () => isOpening || (waitsEverywhere && nodes.isCurrent?.() === true);
+  using round = new FeedRound(after, longestMs, mayGoOn, signal);
+
   const all = [own, ...(others ?? [])];
   const asked = all.map((node) => {
     const cursor = positions.get(node);
     const waitMs = cursor === undefined ? 0 : longestMs;
-    const asking = nodes.ask(node, { ...query, cursor, waitMs }, round.signal);
+    const asking = nodes.ask(node, { ...query, cursor, waitMs }, round.signal).finally(() => {
+      waitsEverywhere = false;
+    });
     return node === own
       ? answerOf(asking, round)
       : answerOf(round.unlessLate(asking), round).catch(ignoreUnavailable);
@@ -63,8 +76,7 @@ export async function gatherFeed(
   }
   const left = [...positions.keys()].filter((node) => !all.includes(node));
   const hasJoined =
-    query.cursor !== undefined &&
-    all.some((node, at) => !positions.has(node) && isView(answers[at]));
+    !isOpening && all.some((node, at) => !positions.has(node) && isView(answers[at]));
   for (const node of left) {
     positions.delete(node);
   }
@@ -109,14 +121,14 @@ async function answerOf(
 
 /**
  * Swallows the error of a call to an unreachable, failing or overloaded node. Rethrows permanent
- * client errors.
+ * client errors, and the refusal of a feed, whose reader would miss that node's messages.
  */
 function ignoreUnavailable(error: unknown): undefined {
   if (!(error instanceof BrokerError)) {
     return;
   }
   const { retryable, status } = errorCatalogue[error.code];
-  if (status < 500 && !retryable) {
+  if (error.code === 'limit_reached' || (status < 500 && !retryable)) {
     throw error;
   }
 }
@@ -190,10 +202,10 @@ class FeedRound implements Disposable {
   readonly #late = Promise.withResolvers<undefined>();
   #stopTimer: () => void;
 
-  constructor(after: After, longestMs: number, caller: AbortSignal) {
+  constructor(after: After, longestMs: number, mayGoOn: () => boolean, caller: AbortSignal) {
     this.#after = after;
     this.#caller = caller;
-    this.#stopTimer = after(longestMs, this.end);
+    this.#stopTimer = this.#endAfter(longestMs, mayGoOn);
     caller.addEventListener('abort', this.end, { once: true });
     if (caller.aborted) {
       this.end();
@@ -212,13 +224,24 @@ class FeedRound implements Disposable {
     return Promise.race([answer, this.#late.promise]);
   }
 
+  #endAfter(leftMs: number, mayGoOn: () => boolean): () => void {
+    return this.#after(Math.min(leftMs, checkMs), () => {
+      if (leftMs > checkMs && mayGoOn()) {
+        this.#stopTimer = this.#endAfter(leftMs - checkMs, mayGoOn);
+      } else {
+        this.end();
+      }
+    });
+  }
+
   readonly end = (): void => {
     if (this.#ended.signal.aborted) {
       return;
     }
     this.#stopTimer();
     this.#stopTimer = this.#after(latenessMs, () => this.#late.resolve(undefined));
-    this.#ended.abort();
+    // Without a reason, each abort would build an error with a stack trace.
+    this.#ended.abort('ended');
   };
 
   [Symbol.dispose](): void {

@@ -172,9 +172,7 @@ export async function pollFeed(
   ) {
     mayWait(feed);
     await withinTime<void>(after, leftMs, (callback) => feed.onMore(callback), signal);
-    if (feeds.find(feed.id) !== undefined) {
-      feeds.touch(feed);
-    }
+    feeds.touch(feed);
     if (signal.aborted || page.next === feed.end) {
       break;
     }

@@ -70,6 +70,10 @@ export class FeedBuffer {
     this.subject = subject;
   }
 
+  get first(): number {
+    return this.#first;
+  }
+
   /** The sequence number that the live feed's next message will get. */
   get end(): number {
     return this.#first + this.#entries.length - this.#head;
@@ -90,7 +94,7 @@ export class FeedBuffer {
     const { feedMessagesMax, feedBytesMax } = limits;
     let count = this.end - this.#first;
     while (count > feedMessagesMax || (this.bytes > feedBytesMax && count > 1)) {
-      this.#dropFirst();
+      this.dropFirst();
       count -= 1;
     }
     this.wake();
@@ -98,7 +102,7 @@ export class FeedBuffer {
 
   dropAll(): void {
     while (this.#first < this.end) {
-      this.#dropFirst();
+      this.dropFirst();
     }
   }
 
@@ -134,13 +138,13 @@ export class FeedBuffer {
     }
   }
 
-  #dropFirst(): void {
+  dropFirst(): void {
     this.bytes -= this.#entries[this.#head]!.bytes;
     this.#entries[this.#head] = gone;
     this.#head += 1;
     this.#first += 1;
     // Compact the array only occasionally, because that moves all entries.
-    if (this.#head < 1024 && this.#head < this.#entries.length) {
+    if (2 * this.#head < this.#entries.length) {
       return;
     }
     this.#entries.splice(0, this.#head);

@@ -18,7 +18,8 @@ function rig() {
   const clock = new TestClock();
   const told: string[] = [];
   const budget = new Budget('feeds', limits.feedsBytesMax);
-  const hub = new FeedHub(clock, budget, ({ what, on }) =>
+  const openFeeds = new Budget('openFeeds', 4 * 1024 * 1024);
+  const hub = new FeedHub(clock, { openFeeds, feeds: budget }, ({ what, on }) =>
     told.push(`${on ? 'watch' : 'leave'} ${what}`),
   );
   let offset = 0;
@@ -94,7 +95,7 @@ test('a feed without polls is closed, and one with a waiting or recent poll stay
   hub.touch(used);
   hub.tick();
   assert.is(hub.size, 3);
-  clock.tick(1);
+  clock.tick(1_000);
   hub.tick();
   assert.equal(
     [left, waiting, used].map(({ id }) => hub.find(id) !== undefined),
@@ -102,39 +103,48 @@ test('a feed without polls is closed, and one with a waiting or recent poll stay
   );
 });
 
-test('at the limit per user the longest idle feed is closed, and without an idle one the new feed is refused', () => {
-  const { hub } = rig();
-  const feeds = Array.from({ length: limits.feedsPerUserMax }, (_, n) => hub.open('ann', queue(n)));
-  hub.touch(feeds[0]!);
-  hub.open('ann', queue(1_000)).onMore(() => {});
-  assert.equal([hub.find(feeds[0]!.id), hub.find(feeds[1]!.id)], [feeds[0], undefined]);
-  for (const feed of feeds) {
-    feed.onMore(() => {});
+test("beyond a user's share a new feed is refused, until idle feeds close, and no open one is evicted", () => {
+  const { hub, clock } = rig();
+  const feeds: FeedBuffer[] = [];
+  const openMany = () => {
+    for (let n = 0; n < 10_000; n++) {
+      feeds.push(hub.open('ann', filter(`shop/${n}`)));
+    }
+  };
+  assert.match(refusal(openMany), /^limit_reached: .*"openFeeds".*Close some feeds/);
+  assert.ok(feeds.length > 2_000 && feeds.every(({ id }) => hub.find(id)));
+  assert.is(hub.open('ann', filter('shop/0')), feeds[0]);
+  assert.ok(hub.open('bob', queue(1)));
+
+  clock.tick(limits.feedKeepMs);
+  hub.tick();
+  assert.ok(hub.open('ann', filter('shop/new')));
+});
+
+test('a full share drops the oldest messages, so feeds between two polls keep their new ones', () => {
+  const { hub, budget, accept } = rig();
+  const feeds = Array.from({ length: 2_000 }, (_, n) => hub.open('ann', filter(`shop/${n}`)));
+  for (let step = 0; step < 15; step++) {
+    for (const { subject } of feeds) {
+      accept(subject.name, 10_000);
+    }
+    assert.ok(feeds.every((feed) => feed.read(step).entries.length === 1));
   }
-  assert.is(hub.size, limits.feedsPerUserMax);
-  assert.match(
-    refusal(() => hub.open('ann', queue(1_001))),
-    /^limit_reached: .*\(feedsPerUserMax\)/,
-  );
-  assert.is(
-    refusal(() => hub.open('bob', queue(1_001))),
-    'none',
-  );
+  assert.ok(feeds.every(({ first }) => first > 0) && budget.hasRoom('ann'));
+
+  hub.closeAll();
+  assert.is(budget.total, 0);
 });
 
 test('a thousand feeds that nobody reads cost a bounded memory, and the one that is read loses nothing', () => {
   const { hub, budget, accept } = rig();
-  for (let n = 1; n < limits.feedsMax; n++) {
+  for (let n = 1; n < 1_000; n++) {
     hub.open(`user${n % 20}`, filter(`a/${'*/'.repeat(n % 5)}#/${n % 200}/#`));
   }
-  for (let n = hub.size; n < limits.feedsMax - 1; n++) {
+  for (let n = hub.size; n < 1_000 - 1; n++) {
     hub.open(`user${n % 20}`, queue(n));
   }
   const used = hub.open('ann', filter('#'));
-  assert.match(
-    refusal(() => hub.open('late', queue(0))),
-    /^limit_reached: .*\(feedsMax\)/,
-  );
   let position = 0;
   let seen = 0;
   let dropped = 0;

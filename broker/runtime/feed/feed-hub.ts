@@ -1,35 +1,44 @@
 import { randomUUID } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
-import { BrokerError } from '../../core/broker-error.ts';
 import type { Budget } from '../../core/memory/budget.ts';
 import type { EffectOf, InputOf } from '../../core/partition/partition-input.ts';
 import { formatLevels, type Levels } from '../../core/routing/filter.ts';
-import { FilterTrie } from '../../core/routing/filter-trie.ts';
+import { FilterTrie, filterBytes } from '../../core/routing/filter-trie.ts';
 import type { Clock } from '../time/clock.ts';
-import { FeedBuffer, type FeedEntry, type FeedSubject, feedEntry } from './feed-buffer.ts';
+import { BufferedMessages } from './buffered-messages.ts';
+import { FeedBuffer, type FeedSubject, feedEntry } from './feed-buffer.ts';
+
+/** How often the hub looks for feeds without readers. */
+const sweepMs = 1_000;
+
+/** The heap that an open feed takes without its messages, roughly. */
+const bytesOf = ({ name }: FeedSubject): number => 1_000 + filterBytes(name);
 
 /**
  * Holds this node's live feeds: in-memory buffers of new messages that clients watch without
  * consuming them. Readers of the same queue or filter share one feed, which closes when nobody
- * polls it. Feeds cover only partitions led here.
+ * polls it, and never to make room. Feeds cover only partitions led here.
  */
 export class FeedHub {
   readonly #clock: Pick<Clock, 'steady'>;
   readonly #tellPartitions: (input: InputOf<'watch'>) => void;
-  /** Open feeds by id, least recently polled first. */
+  /** Open feeds by id. */
   readonly #feeds = new Map<string, FeedBuffer>();
   readonly #byGroup = new Map<number, FeedBuffer>();
   readonly #byFilter = new Map<string, FeedBuffer>();
   readonly #filters = new FilterTrie<FeedBuffer>();
   readonly #budget: Budget;
+  readonly #messages: BufferedMessages;
+  #sweepAt = 0;
 
   constructor(
     clock: Pick<Clock, 'steady'>,
-    budget: Budget,
+    memory: { readonly openFeeds: Budget; readonly feeds: Budget },
     tellPartitions: (input: InputOf<'watch'>) => void,
   ) {
     this.#clock = clock;
-    this.#budget = budget;
+    this.#budget = memory.openFeeds;
+    this.#messages = new BufferedMessages(memory.feeds);
     this.#tellPartitions = tellPartitions;
   }
 
@@ -40,7 +49,7 @@ export class FeedHub {
 
   /**
    * Returns the live message feed of a queue, subscription or filter, and starts one if there is
-   * none. Throws `limit_reached` if too many are open.
+   * none. Throws `limit_reached` if the user's share of memory has no room for it.
    */
   open(user: string, subject: FeedSubject): FeedBuffer {
     const known =
@@ -50,8 +59,15 @@ export class FeedHub {
     if (known !== undefined) {
       return known;
     }
-    this.#makeRoomFor(user);
+
+    const bytes = bytesOf(subject);
+    if (!this.#budget.hasRoom(user, bytes)) {
+      throw this.#budget.refuse(user, bytes, 'limit_reached');
+    }
+    this.#budget.add(user, bytes);
+
     const feed = new FeedBuffer(randomUUID(), user, subject);
+    this.#feeds.set(feed.id, feed);
     this.touch(feed);
     if (subject.kind === 'filter') {
       this.#watchFilter(subject.levels, feed);
@@ -69,8 +85,6 @@ export class FeedHub {
   /** Marks a live message feed as just polled, so that it is not closed as idle. */
   touch(feed: FeedBuffer): void {
     feed.usedAt = this.#clock.steady();
-    this.#feeds.delete(feed.id);
-    this.#feeds.set(feed.id, feed);
   }
 
   /**
@@ -87,16 +101,16 @@ export class FeedHub {
   }
 
   accepted(partition: number, { offset, entry, groups }: EffectOf<'accepted'>): void {
-    const shown = feedEntry(partition, offset, entry);
-    for (const group of groups) {
-      this.#add(this.#byGroup.get(group), shown);
-    }
     const { address } = entry.message!;
-    if (!address || this.#filters.size === 0) {
+    const matching = address ? this.#filters.matches(address.split('/')) : [];
+    const feeds = groups.flatMap((group) => this.#byGroup.get(group) ?? []).concat(matching);
+    if (feeds.length === 0) {
       return;
     }
-    for (const feed of this.#filters.matches(address.split('/'))) {
-      this.#add(feed, shown);
+
+    const shown = feedEntry(partition, offset, entry);
+    for (const feed of feeds) {
+      this.#messages.add(feed, shown);
     }
   }
 
@@ -113,46 +127,17 @@ export class FeedHub {
 
   /** Closes feeds that were not polled for `feedKeepMs`. */
   tick(): void {
-    const old = this.#clock.steady() - limits.feedKeepMs;
+    const now = this.#clock.steady();
+    if (now < this.#sweepAt) {
+      return;
+    }
+    this.#sweepAt = now + sweepMs;
+
     for (const feed of this.#feeds.values()) {
-      if (feed.usedAt > old) {
-        return;
-      }
-      if (feed.waiting > 0) {
-        this.touch(feed);
-      } else {
+      if (feed.waiting === 0 && now - feed.usedAt >= limits.feedKeepMs) {
         this.#close(feed);
       }
     }
-  }
-
-  /**
-   * Adds a message to a feed. Users who are over their share of memory lose their least recently
-   * polled feeds' messages.
-   */
-  #add(feed: FeedBuffer | undefined, shown: FeedEntry): void {
-    if (feed === undefined) {
-      return;
-    }
-    const before = feed.bytes;
-    feed.add(shown);
-    this.#budget.add(feed.user, feed.bytes - before);
-    if (this.#budget.hasRoom(feed.user)) {
-      return;
-    }
-    for (const oldest of this.#feeds.values()) {
-      if (!this.#budget.hasRoom(oldest.user)) {
-        this.#empty(oldest);
-      }
-      if (this.#budget.hasRoom(feed.user)) {
-        return;
-      }
-    }
-  }
-
-  #empty(feed: FeedBuffer): void {
-    this.#budget.add(feed.user, -feed.bytes);
-    feed.dropAll();
   }
 
   #watchGroup(group: number, feed: FeedBuffer): void {
@@ -170,8 +155,10 @@ export class FeedHub {
 
   #close(feed: FeedBuffer): void {
     this.#feeds.delete(feed.id);
-    this.#empty(feed);
-    const { subject } = feed;
+    this.#messages.dropAll(feed);
+    const { user, subject } = feed;
+    this.#budget.add(user, -bytesOf(subject));
+
     if (subject.kind === 'filter') {
       this.#byFilter.delete(formatLevels(subject.levels));
       this.#filters.remove(subject.levels, feed);
@@ -183,26 +170,5 @@ export class FeedHub {
       this.#tellPartitions({ type: 'watch', what: subject.group, on: false });
     }
     feed.wake();
-  }
-
-  /**
-   * At a feed limit, closes the user's longest idle feed, which was probably abandoned. Throws if
-   * none is idle.
-   */
-  #makeRoomFor(user: string): void {
-    const own = [...this.#feeds.values()].filter((feed) => feed.user === user);
-    const isFull = this.#feeds.size >= limits.feedsMax;
-    if (own.length < limits.feedsPerUserMax && !isFull) {
-      return;
-    }
-    const idle = own.find((feed) => feed.waiting === 0);
-    if (idle !== undefined) {
-      this.#close(idle);
-      return;
-    }
-    const detail = isFull
-      ? `The node has ${limits.feedsMax} feeds (feedsMax).`
-      : `The user has ${limits.feedsPerUserMax} feeds that are in use (feedsPerUserMax).`;
-    throw new BrokerError('limit_reached', { detail, retryAfterMs: 1_000 });
   }
 }

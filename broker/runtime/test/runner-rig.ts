@@ -214,7 +214,7 @@ export class RunnerRig {
       cache: new RowCache(0),
       readAhead: new ReadAhead(storage, 0),
       followerReads: new FollowerReads(clock),
-      feeds: new FeedHub(clock, new NodeMemory().feeds, () => {}),
+      feeds: new FeedHub(clock, new NodeMemory(), () => {}),
       coordinator: () => ({ propose: () => {}, read: () => {}, checkVersion: () => {} }),
       send: (to, _, message) => this.sent.push({ to, message }),
       install: () => new Promise((resolve) => this.installing.push(resolve)),

@@ -19,7 +19,7 @@ const patterns = {
   simulation: /\/simulation\//,
   sdk: /^tui\/(?:client|testing)\//,
   terminal: /^tui\//,
-  load: /\/bench\/|large-answers|long-reads/,
+  load: /\/bench\/|large-answers|long-reads|many-viewers/,
   cluster: /^/,
 };
 

@@ -2,15 +2,22 @@ import type { FeedMessage as FeedMessageJson, FeedPage } from '../../../proto/ht
 import { feedPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';
+import { ChasquiError } from '../chasqui-error.ts';
 import type { Usage } from '../known-options.ts';
-import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import { type AuthorizedCalls, renewable } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 import { sleep } from '../transport/timers.ts';
+import { fetchedToken, type TokenSource } from '../transport/token-source.ts';
 import { PublishedMessage } from './published-message.ts';
 
 export interface FeedOptions {
   /** Stops the feed. The loop ends without an error. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Fetches a ticket for this feed from your server, for a client without a token. It is called again
+   * when the ticket has ended.
+   */
+  readonly ticket?: (() => string | Promise<string>) | undefined;
   /** How long one long-poll waits for a message, in ms; default 10 s. */
   readonly waitMs?: number | undefined;
   /**
@@ -36,6 +43,7 @@ export const feedUsage: Usage<FeedOptions> = {
   call: 'feed(…)',
   takes: {
     signal: true,
+    ticket: true,
     waitMs: true,
     retryForMs: true,
     pauseMs: true,
@@ -111,16 +119,18 @@ async function* pagesOf(
     waitMs = limits.waitMsDefault,
     pauseMs = 0,
     onOpen,
+    ticket,
     ...options
   }: FeedOptions & RetryBudgetOptions,
 ): AsyncGenerator<FeedPage, void, undefined> {
   const { signal } = options;
   const retries = new RetryBudget(options);
+  const tickets = ticket && fetchedToken(ticket, 'ticket');
   let cursor: string | undefined;
   while (!signal.aborted) {
     const query = { ...of, cursor, waitMs: cursor === undefined ? 0 : waitMs };
     try {
-      const page = await pollFeed(calls, query, signal);
+      const page = await nextPage(calls, query, tickets, signal);
       retries.answered();
       if (cursor === undefined) {
         printRejection('onOpen', onOpen?.());
@@ -134,14 +144,53 @@ async function* pagesOf(
       if (signal.aborted) {
         return;
       }
+      throwIfRefused(query, error);
       await retries.pauseAfter(error);
     }
   }
 }
 
+type PollQuery = FeedOf & {
+  readonly cursor: string | undefined;
+  readonly waitMs: number;
+  readonly ticket?: string | undefined;
+};
+
+/** Throws the refusal of a new feed. With retries, it would look like a feed without messages. */
+function throwIfRefused({ cursor }: PollQuery, error: unknown): void {
+  if (cursor === undefined && error instanceof ChasquiError && error.code === 'limit_reached') {
+    throw error;
+  }
+}
+
+/** Polls once. If the feed's ticket has ended, polls from the same cursor with a new one. */
+async function nextPage(
+  calls: AuthorizedCalls,
+  query: PollQuery,
+  tickets: TokenSource | undefined,
+  signal: AbortSignal,
+): Promise<FeedPage> {
+  if (tickets === undefined) {
+    return pollFeed(calls, query, signal);
+  }
+
+  const ticket = await tickets.current();
+  try {
+    return await pollFeed(calls, { ...query, ticket }, signal);
+  } catch (error) {
+    if (!(error instanceof ChasquiError && renewable.has(error.code))) {
+      throw error;
+    }
+  }
+
+  // This poll does not wait, so that the new ticket cannot end during it.
+  const renewed = await tickets.renew(ticket!);
+  return pollFeed(calls, { ...query, ticket: renewed, waitMs: 0 }, signal);
+}
+
 function pollFeed(
   calls: AuthorizedCalls,
-  query: FeedOf & { readonly cursor: string | undefined; readonly waitMs: number },
+  query: PollQuery,
   signal: AbortSignal,
 ): Promise<FeedPage> {
   // A retry is safe: the same cursor gives the same messages.

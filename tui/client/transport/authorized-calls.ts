@@ -12,7 +12,7 @@ import type { Answer, CarriedCall, FirstTry, RestCall, Transport } from './trans
  * Errors that a new token may fix: the token expired, or the user logged in again in another
  * window.
  */
-const renewable: ReadonlySet<string> = new Set(['token_expired', 'invalid_token']);
+export const renewable: ReadonlySet<string> = new Set(['token_expired', 'invalid_token']);
 
 /**
  * Adds the access token to each call. When a node refuses the token, renews it and retries once.

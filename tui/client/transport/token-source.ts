@@ -182,7 +182,7 @@ export type FetchToken = () => string | Promise<string>;
  * A token source that asks the application. If `fetchToken` fails, the call fails with
  * `unreachable`, so feeds and consumers try again. A ChasquiError that it throws is passed on.
  */
-export function fetchedToken(fetchToken: FetchToken): TokenSource {
+export function fetchedToken(fetchToken: FetchToken, option = 'token'): TokenSource {
   const source = new RefreshedToken({}, async () => {
     try {
       const token = await fetchToken();
@@ -196,7 +196,7 @@ export function fetchedToken(fetchToken: FetchToken): TokenSource {
       }
       const why = cause instanceof Error ? cause.message : String(cause);
       throw new ChasquiError('unreachable', {
-        detail: `The \`token\` function failed: ${why}`,
+        detail: `The \`${option}\` function failed: ${why}`,
         cause,
       });
     }

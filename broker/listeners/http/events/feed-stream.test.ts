@@ -190,7 +190,7 @@ test('a ticket expires after a minute or with its token, and an open stream outl
     assert.is(await codeOf(late), 'token_expired');
   }));
 
-test('a ticket opens the stream of its feed and nothing else, and is never logged', () =>
+test('a ticket opens its feed and nothing else, and is never logged', () =>
   withFeed(async ({ ann, call, ticketOf, logged, audited }) => {
     await ann('POST', '/v1/queues', { json: { name: 'other' } });
     await ann('POST', '/v1/topics', { json: { name: 'q' } });
@@ -200,7 +200,7 @@ test('a ticket opens the stream of its feed and nothing else, and is never logge
       await call('GET', `/v1/feed?topic=q&waitMs=0&ticket=${ticket}`, asStream),
       await call('GET', `/v1/feed?queue=q&ticket=${ticket.slice(1)}`, asStream),
       await call('GET', '/v1/feed?queue=q&ticket=', asStream),
-      await call('GET', `/v1/feed?queue=q&ticket=${ticket}`),
+      await call('GET', `/v1/feed/latest?queue=q&ticket=${ticket}`),
       await call('GET', `/v1/queues/q/events?ticket=${ticket}`, asStream),
       await call('POST', `/v1/feed/tickets?ticket=${ticket}`, { json: { queue: 'q' } }),
       await call('GET', '/v1/feed?queue=q', { token: ticket }),

@@ -4,19 +4,17 @@ import { crc32 } from 'node:zlib';
 import type { FastifyReply } from 'fastify';
 import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/sum.ts';
-import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import type { FeedMessage, FeedOf, FeedView } from '../../../router/feed/feed-types.ts';
+import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import { feedEvent } from '../message-json.ts';
 import type { HttpEdge } from '../request-handling.ts';
 import { turnToBuild, UnsentAnswers } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat, streamHeaders } from './event-format.ts';
+import type { Viewer } from './feed-viewers.ts';
 
-interface FeedStreamOptions {
-  readonly identity: Identity;
-  readonly feed: FeedOf;
+interface FeedStreamOptions extends Viewer {
   /**
    * The id of the last event that the viewer has, or the cursor of a long-poll. Without it, the
    * stream starts now.
@@ -42,7 +40,7 @@ export async function streamFeed(
   reply: FastifyReply,
   options: FeedStreamOptions,
 ): Promise<void> {
-  using call = edge.waiting.begin(reply, options.identity, Number.POSITIVE_INFINITY);
+  using call = edge.viewers.begin(reply, options, Number.POSITIVE_INFINITY);
   const stream = new FeedStream(edge, reply.raw, options, call.signal);
   await stream.open();
   reply.hijack();
@@ -90,11 +88,14 @@ class FeedStream {
   }
 
   async #firstPage(): Promise<FeedView> {
-    const fromNow = { ...(await this.#poll(undefined, 0)), messages: [] };
-    this.#lastId = this.#options.lastEventId ?? fromNow.cursor;
-    if (this.#lastId === fromNow.cursor) {
-      return fromNow;
+    const { lastEventId } = this.#options;
+    if (lastEventId === undefined) {
+      const page = await this.#fromNow();
+      this.#lastId = page.cursor;
+      return page;
     }
+
+    this.#lastId = lastEventId;
     // The id is written back to the viewer, so it must not contain a line break.
     if (!/^[\w.-]+$/.test(this.#lastId)) {
       throw new BrokerError('invalid_cursor');
@@ -104,10 +105,14 @@ class FeedStream {
     } catch (error) {
       // The name was deleted and created again since the viewer's last event.
       if (error instanceof BrokerError && error.code.endsWith('_not_found')) {
-        return { ...fromNow, gap: true };
+        return { ...(await this.#fromNow()), gap: true };
       }
       throw error;
     }
+  }
+
+  async #fromNow(): Promise<FeedView> {
+    return { ...(await this.#poll(undefined, 0)), messages: [] };
   }
 
   /** Writes events until the stream ends. An error becomes the final `end` event. */
@@ -141,9 +146,6 @@ class FeedStream {
         return;
       }
       if (steady() - this.#wroteAt >= limits.streamHeartbeatMs) {
-        // This poll checks the viewer's right. A poll with a cursor does that only when it finds
-        // messages.
-        await this.#poll(undefined, 0);
         await this.#write(heartbeat);
       }
       const wakeAt = Math.min(until, this.#wroteAt + limits.streamHeartbeatMs);

@@ -37,10 +37,10 @@ export const feedRoutes = [
   route('GET /v1/feed', 'feed', {
     summary: 'Watch new messages without consuming them',
     description: [
-      'Returns the messages that arrive after the first call. Give exactly one of `queue`, `subscription`, `topic` and `filter`. A topic means the filter `<topic>/#`. The first call is answered at once. Each answer has the `cursor` for the next call, which waits up to `waitMs` for a message (two seconds at most in a cluster). The same cursor gives the same messages again.',
+      'Returns the messages that arrive after the first call. Give exactly one of `queue`, `subscription`, `topic` and `filter`. A topic means the filter `<topic>/#`. The first call is answered at once. Each answer has the `cursor` for the next call, which waits up to `waitMs` for a message (20 seconds at most in a cluster). The same cursor gives the same messages again. A `ticket` may replace the token.',
       `Between two calls the node keeps up to ${limits.feedMessagesMax} messages. Older ones are skipped and counted in \`dropped\`. After ${keptSeconds} s without a call the node forgets the feed. The next answer then starts a new feed and sets \`gap\`.`,
       'An empty list means that nothing came in time, that the session or token is no longer valid, or that the node is shutting down.',
-      'With `Accept: text/event-stream` the answer is a stream of server-sent events, and a `ticket` may replace the token. Each message is an event. A `gap` event reports missing messages, a `position` event only carries an id, and an `end` event has the error that ended the stream. To resume, send the last id in `Last-Event-ID` or as `cursor`. With `waitMs`, the stream ends after that time.',
+      'With `Accept: text/event-stream` the answer is a stream of server-sent events. Each message is an event. A `gap` event reports missing messages, a `position` event only carries an id, and an `end` event has the error that ended the stream. To resume, send the last id in `Last-Event-ID` or as `cursor`. With `waitMs`, the stream ends after that time.',
     ].join('\n\n'),
     querystring: FeedQuery,
     headers: FeedHeaders,
@@ -55,13 +55,14 @@ export const feedRoutes = [
     identifyByUrl: identifyByTicket,
     handle: async (edge, request, reply) => {
       const { identity, headers } = request;
-      const { cursor, waitMs: requestedMs, payloadText, ticket: _, ...of } = request.query;
+      const { cursor, waitMs: requestedMs, payloadText, ticket, ...of } = request.query;
       const feed = exactlyOne(of, '/query');
+      const viewer = { identity, feed, hasTicket: ticket !== undefined };
       if (wantsEvents(request)) {
         const lastEventId = headers['last-event-id'] || cursor || undefined;
         return streamFeed(edge, reply, {
-          identity,
-          feed,
+          ...viewer,
+          isNew: lastEventId === undefined,
           lastEventId,
           waitMs: requestedMs,
           payloadText,
@@ -70,7 +71,7 @@ export const feedRoutes = [
       // The first call never waits. Browsers delay a GET while another tab waits for the same URL,
       // so it would miss messages.
       const waitMs = cursor === undefined ? 0 : (requestedMs ?? 0);
-      using call = edge.waiting.begin(reply, identity, waitMs);
+      using call = edge.viewers.begin(reply, { ...viewer, isNew: cursor === undefined }, waitMs);
       return await pollWithRoom(
         { edge, identity, reply },
         {
@@ -110,8 +111,8 @@ export const feedRoutes = [
   }),
 
   route('POST /v1/feed/tickets', 'createFeedTicket', {
-    summary: 'Get a ticket for the event stream of a feed',
-    description: `A browser's EventSource cannot send a token, so it puts a ticket into the URL of \`GET /v1/feed\`. Give exactly one of \`queue\`, \`subscription\`, \`topic\` and \`filter\`, as in that URL. The ticket opens that stream for ${limits.feedTicketMs / 1000} s, and nothing else. An open stream lasts until your token, session or right ends.`,
+    summary: 'Get a ticket for one feed',
+    description: `A visitor's page needs no token if it puts a ticket into the URL of \`GET /v1/feed\`. Give exactly one of \`queue\`, \`subscription\`, \`topic\` and \`filter\`, as in that URL. The ticket opens that feed for ${limits.feedTicketMs / 1000} s, and nothing else. An open stream lasts until your token, session or right ends.`,
     body: FeedTicketRequest,
     writes: false,
     answers: { 201: { description: 'The ticket', schema: FeedTicket } },
@@ -150,10 +151,5 @@ async function identifyByTicket({ auth }: HttpEdge, request: FastifyRequest): Pr
   if (typeof ticket !== 'string') {
     throw new BrokerError('unauthenticated');
   }
-  if (wantsEvents(request)) {
-    return auth.feedTickets.verify(ticket, feed);
-  }
-  const detail =
-    'A ticket opens only a stream: send "Accept: text/event-stream", as EventSource does.';
-  throw new BrokerError('unauthenticated', { detail });
+  return auth.feedTickets.verify(ticket, feed);
 }

@@ -1,0 +1,61 @@
+import type { FastifyReply } from 'fastify';
+import type { Identity } from '../../../auth/auth.ts';
+import { BrokerError } from '../../../core/broker-error.ts';
+import { Tally } from '../../../core/memory/budget.ts';
+import type { FeedOf } from '../../../router/feed/feed-types.ts';
+import type { WaitingCall, WaitingCalls } from '../waiting-calls.ts';
+
+/** A long poll or a stream that reads a feed. */
+export interface Viewer {
+  readonly identity: Identity;
+  readonly feed: FeedOf;
+  /** Whether the viewer has no cursor yet. */
+  readonly isNew: boolean;
+  readonly hasTicket: boolean;
+}
+
+/**
+ * The part of a user's waiting calls that new viewers leave free. A viewer between two polls so
+ * gets its place back, and the user's workers can still receive.
+ */
+const reservedPart = 0.1;
+
+/** Shares a user's waiting calls among the viewers of feeds. */
+export class FeedViewers {
+  readonly #waiting: Pick<WaitingCalls, 'begin' | 'placesOf'>;
+  /** The number of open calls with tickets, by user and feed. */
+  readonly #withTickets = new Tally();
+
+  constructor(waiting: Pick<WaitingCalls, 'begin' | 'placesOf'>) {
+    this.#waiting = waiting;
+  }
+
+  /** Registers a viewer's call. @throws BrokerError `limit_reached`, `too_many_requests` */
+  begin(reply: FastifyReply, viewer: Viewer, waitMs: number): WaitingCall {
+    const { identity, feed, isNew, hasTicket } = viewer;
+    const { used, free } = this.#waiting.placesOf(identity.user);
+    if (isNew && free < (used + free) * reservedPart) {
+      const detail = `The user has ${used} waiting calls at this node, which leaves no room for a new viewer. Close some feeds, or spread the viewers over more nodes or users.`;
+      throw new BrokerError('limit_reached', { detail });
+    }
+    if (!hasTicket) {
+      return this.#waiting.begin(reply, identity, waitMs);
+    }
+
+    // A visitor can use a ticket many times, so a feed gets only half of the places that others leave.
+    const key = JSON.stringify([identity.user, feed]);
+    const count = this.#withTickets.of(key);
+    if (count > 0 && count >= free) {
+      const detail = `This feed has ${count} viewers with tickets at this node. Close some, or spread them over more nodes.`;
+      throw new BrokerError('limit_reached', { detail });
+    }
+
+    const call = this.#waiting.begin(reply, identity, waitMs);
+    this.#withTickets.add(key, 1);
+    const dispose = () => {
+      this.#withTickets.add(key, -1);
+      call[Symbol.dispose]();
+    };
+    return { ...call, [Symbol.dispose]: dispose };
+  }
+}

@@ -74,10 +74,14 @@ class Jobs {
   }
 }
 
-const withJobs = (body: (jobs: Jobs) => Promise<void>, options?: BrokerEdgeOptions) =>
+const withJobs = (
+  body: (jobs: Jobs) => Promise<void>,
+  options?: BrokerEdgeOptions,
+  queueOptions: object = {},
+) =>
   withBrokerEdge(async (edge) => {
     const ann = await edge.as('ann');
-    await ann('POST', '/v1/queues', { json: { name: 'jobs', private: true } });
+    await ann('POST', '/v1/queues', { json: { name: 'jobs', private: true, ...queueOptions } });
     await body(new Jobs(edge, ann));
   }, options);
 
@@ -192,6 +196,40 @@ test('a result outlives its pruned message, and is gone when its ack leaves the 
     await queue.outliveHistory(id);
     assert.is((await queue.end(id)).code, 'result_gone');
   }, shortHistory));
+
+const keepingIds = { dedupUntil: 'end', keepAckedIds: true };
+
+test('the kept id of a job from before the history lasts as long as its result', () =>
+  withJobs(
+    async (queue) => {
+      const id = await queue.send({ dedupId: 'a' });
+      await queue.outliveHistory(id);
+      await queue.ack({ result: 'late' });
+      assert.is(await queue.send({ dedupId: 'a' }), id);
+      assert.is((await queue.end(id)).result, 'late');
+
+      await queue.outliveHistory(id);
+      await queue.send({ dedupId: 'a' });
+      assert.is((await queue.ann('GET', jobs)).body.counts.ready, 1);
+    },
+    shortHistory,
+    keepingIds,
+  ));
+
+test('a job from before the history runs again for a sender who may not read the queue', () =>
+  withJobs(
+    async (queue) => {
+      const bob = await queue.edge.as('bob');
+      await queue.ann('PUT', '/v1/grants/bob/jobs', { json: { rights: ['publish'] } });
+      await queue.outliveHistory(await queue.send({ dedupId: 'a' }, bob));
+      await queue.ack({ result: 'late' });
+
+      await queue.send({ dedupId: 'a' }, bob);
+      assert.is((await queue.ann('GET', jobs)).body.counts.ready, 1);
+    },
+    shortHistory,
+    keepingIds,
+  ));
 
 test('the list of finished messages says how far back the history goes', () =>
   withJobs(async (queue) => {

@@ -25,6 +25,24 @@ test('find follows a job from its send to its result, and gives the newest job w
     assert.is((await queue.find(dedupId))?.id, next.id);
   }));
 
+test('--keep-acked-ids can be turned on and off, but only in a queue with unique jobs', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --dedup-until end');
+    await using chasqui = await connect({ context: 'ana' });
+    let runs = 0;
+    const worker = chasqui.queue('q').work(() => ++runs, { results: true });
+    const resultOfSend = async () => (await run('queue send q 1 --dedup-id a --wait')).out.trim();
+
+    await run('queue update q --keep-acked-ids');
+    assert.equal([await resultOfSend(), await resultOfSend()], ['1', '1']);
+    await run('queue update q --keep-acked-ids no');
+    assert.equal([await resultOfSend(), await resultOfSend()], ['2', '3']);
+    await worker.stop();
+
+    const { err } = await run('queue create other --keep-acked-ids');
+    assert.match(err, 'which only a new queue can get');
+  }));
+
 test('find reads the whole history of a queue with a dedup window', () =>
   withCommands(async ({ run }) => {
     await run('queue create q');

@@ -1,0 +1,72 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { ChasquiError, connect } from '../client.ts';
+import { withNodeAndClient } from '../test/with-node.ts';
+
+const keeping = { name: 'jobs', dedupUntil: 'end', keepAckedIds: true } as const;
+const job = { payload: 1, dedupId: 'report-7' };
+
+test('a parent that runs again gets the stored results, also after a restart of the node', () =>
+  withNodeAndClient(
+    async (client, node) => {
+      await client.queues.create(keeping);
+      const jobs = client.queue('jobs');
+      const children = [0, 1, 2].map((place) => ({ payload: place, dedupId: `parent/${place}` }));
+      const worker = jobs.work((message) => message.json(), { results: true });
+      const ends = await jobs.send(children, { wait: true });
+      await worker.stop();
+
+      await node.restart();
+      assert.equal(
+        await jobs.send(children, { wait: true, timeoutMs: 30_000 }),
+        ends.map((end) => ({ ...end, duplicate: true })),
+      );
+      assert.is(await jobs.request(children[2]!), 2);
+      assert.is((await jobs.find('parent/1'))?.result, 1);
+    },
+    (folder) => `sqlite:${folder}/chasqui.db`,
+  ));
+
+test('the result of a kept id goes to its own token, and to a new token only with consume', () =>
+  withNodeAndClient(async (client, node) => {
+    const tokenWith = async (name: string, ...rights: ('publish' | 'consume')[]) =>
+      (await client.tokens.create({ name, pattern: 'jobs', rights })).token;
+    const requestWith = async (token: string) => {
+      await using sender = await connect({ nodes: node.url, token });
+      const reply = sender.queue('jobs').request(job);
+      return await reply.catch(({ code }) => code);
+    };
+    await client.queues.create(keeping);
+    let runs = 0;
+    const worker = client.queue('jobs').work(() => ++runs, { results: true });
+
+    const first = await tokenWith('first', 'publish');
+    assert.is(await requestWith(first), 1);
+    assert.is(await requestWith(first), 1);
+    assert.is(await requestWith(await tokenWith('second', 'publish')), 'forbidden');
+    assert.is(await requestWith(await tokenWith('third', 'publish', 'consume')), 1);
+    await worker.stop();
+  }));
+
+test('a duplicate whose result goes before its wait is sent again, unless its id is still in use', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create(keeping);
+    const jobs = client.queue('jobs');
+    let runs = 0;
+    const worker = jobs.work(() => ++runs, { results: true });
+    await jobs.request(job);
+
+    const { ended } = client.messages;
+    client.messages.ended = () => Promise.reject(new ChasquiError('result_gone'));
+    assert.is(await jobs.request(job).catch(({ code }) => code), 'result_gone');
+
+    client.messages.ended = async () => {
+      client.messages.ended = ended;
+      await client.queues.update('jobs', { keepAckedIds: false });
+      throw new ChasquiError('result_gone');
+    };
+    assert.is(await jobs.request(job), 2);
+    await worker.stop();
+  }));
+
+test.run();

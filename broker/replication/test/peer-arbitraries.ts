@@ -113,13 +113,15 @@ const publishMessage: fc.Arbitrary<PublishMessage> = record({
   ownFrom: natural,
   maxDelayMs: natural,
   passesQuota: fc.boolean(),
-}).map(({ ttlMs, replace, ownFrom, maxDelayMs, passesQuota, ...rest }) => ({
+  readsQueue: fc.boolean(),
+}).map(({ ttlMs, replace, ownFrom, maxDelayMs, passesQuota, readsQueue, ...rest }) => ({
   ...rest,
   ...(ttlMs !== undefined && { ttlMs }),
   ...(replace && { replace }),
   ...(ownFrom && { ownFrom }),
   ...(maxDelayMs && { maxDelayMs }),
   ...(passesQuota && { passesQuota }),
+  ...(readsQueue && { readsQueue }),
 }));
 
 const key = fc.oneof(natural, text);

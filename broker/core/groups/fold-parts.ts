@@ -22,6 +22,8 @@ interface Parts {
   readonly keptIds: GroupBlocks;
   readonly exceptionParts: ExceptionParts;
   readonly packedIds: PackedDedupIds | undefined;
+  /** Whether the cluster's feature level has `TopicState.time_order`. The runtime sets it. */
+  readonly storesTimeOrder?: () => boolean;
 }
 
 /**
@@ -69,7 +71,8 @@ export function encodePart(
     return PartState.encode({ dedup }).finish();
   }
   const topic = fold.topics.get(id);
-  return topic && PartState.encode({ topic: topic.encode(storedUntil) }).finish();
+  const withTimeOrder = !isHashed && fold.storesTimeOrder?.();
+  return topic && PartState.encode({ topic: topic.encode(storedUntil, withTimeOrder) }).finish();
 }
 
 /** Loads a part of a checkpoint into its table. Returns false if the part is a group or a topic. */

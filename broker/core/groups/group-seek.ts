@@ -23,13 +23,14 @@ export function beginSeek(
     group.dropWaiting(Outcome.DROPPED_SEEK);
     return;
   }
-  const firsts = [
-    group.returned.firstOffset(),
-    group.scheduled.firstOffset(),
-    group.live > 0 ? group.cursor : begin,
-  ];
-  const next = Math.min(begin, ...firsts.filter((first) => first !== undefined));
+  const next = Math.min(begin, backlogStart(group));
   group.seek = { from: begin, time: time ?? 0, next, until: entryOffset };
+}
+
+/** The offset below which a subscription has no unfinished message. Infinite if it has none. */
+export function backlogStart({ returned, scheduled, live, cursor }: DeliveryGroup): number {
+  const firsts = [returned.firstOffset(), scheduled.firstOffset(), live > 0 ? cursor : undefined];
+  return Math.min(...firsts.filter((first) => first !== undefined));
 }
 
 /**

@@ -2,6 +2,7 @@ import { Entry, type IEntry, type IFilledMessage } from '../../../proto/log/log-
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import { orderFieldsOf } from '../groups/indexed-messages.ts';
+import { olderMessages } from '../topics/older-messages.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 
@@ -43,12 +44,12 @@ export class Filling extends PartitionPart {
       return;
     }
     this.#busy.add(id);
-    this.leader.emit({
-      type: 'readLog',
-      group: id,
-      from: group.fillFrom,
-      until: this.leader.log.highWatermark,
-    });
+
+    const until = this.leader.log.highWatermark;
+    const { fill } = group.definition;
+    const isFirstRead = group.fillFrom === fill?.from;
+    const skip = isFirstRead ? olderMessages(this.leader.fold, group, fill.time, until) : undefined;
+    this.leader.emit({ type: 'readLog', group: id, from: group.fillFrom, until, skip });
   }
 
   logRead({ group: id, rows, next }: InputOf<'logRead'>): void {

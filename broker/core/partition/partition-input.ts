@@ -10,6 +10,7 @@ import type { OffsetRun } from '../groups/known-offsets.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';
 import type { SentMessage } from '../mqtt/inbox.ts';
 import type { RunPlan } from '../schedules/plan-run.ts';
+import type { OlderMessages } from '../topics/older-messages.ts';
 
 /**
  * The users and automatic topics whose quota of bytes is full, each with the refusal for a new
@@ -434,7 +435,7 @@ export type PartitionEffect = Variants<{
     test?: RuleTest;
   };
   /** Reads the first log entries in [from, until), for a subscription's backfill or seek. */
-  readLog: { group: number; from: number; until: number };
+  readLog: { group: number; from: number; until: number; skip?: OlderMessages | undefined };
   reply: { id: number; value: ReplyValue };
   /**
    * A request whose log entries were uncommitted when the leader stepped down. It carries a reply

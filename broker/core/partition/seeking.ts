@@ -9,8 +9,9 @@ import type { EndingMessage } from '../dispatch/lease.ts';
 import type { ReadRow } from '../dispatch/read-rows.ts';
 import type { DeliveryGroup, Seek } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
-import { isSeekStalled } from '../groups/group-seek.ts';
+import { backlogStart, isSeekStalled } from '../groups/group-seek.ts';
 import { orderFieldsOf } from '../groups/indexed-messages.ts';
+import { olderMessages } from '../topics/older-messages.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 import { settledOf } from './settle-entries.ts';
@@ -151,12 +152,12 @@ export class Seeking extends PartitionPart {
 
     this.leader.seeking.add(id);
     this.#readFor.set(id, group.seek);
-    this.leader.emit({
-      type: 'readLog',
-      group: id,
-      from: group.seek.next,
-      until: group.seek.until,
-    });
+
+    // The seek must read its backlog, to drop the older messages of it.
+    const { next, time, until } = group.seek;
+    const below = Math.min(until, backlogStart(group));
+    const skip = next < below ? olderMessages(this.leader.fold, group, time, below) : undefined;
+    this.leader.emit({ type: 'readLog', group: id, from: next, until, skip });
   }
 
   /**

@@ -7,6 +7,7 @@ import {
 import { assert } from '../assert.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
 import { type HistoryLimits, HistorySampler } from '../log/history-span.ts';
+import { TimeOrder } from './time-order.ts';
 
 export interface TopicDefinition
   extends DefinitionIdentity,
@@ -48,6 +49,7 @@ export class TopicStream {
    * reopens it.
    */
   isSealed = false;
+  readonly timeOrder = new TimeOrder();
   readonly #span = new HistorySampler();
   #newestAt = 0;
 
@@ -85,11 +87,24 @@ export class TopicStream {
   }
 
   accept(offset: number, size: number, at: number): void {
+    if (at < this.#newestAt) {
+      this.timeOrder.notePeak(this.nextMatchFrom - 1, this.#newestAt);
+    }
+
     this.accepted += 1;
     this.acceptedBytes += size;
     this.nextMatchFrom = offset + 1;
     this.#newestAt = at;
     this.#span.add(offset, size, at);
+  }
+
+  /**
+   * The offset at which a binary search for a time must end, if it begins at `from`. Undefined if
+   * all messages from there on are older.
+   */
+  searchLimit(from: number, time: number): number | undefined {
+    const endsLater = this.#newestAt >= time && from < this.nextMatchFrom;
+    return this.timeOrder.searchLimit(from, time) ?? (endsLater ? this.nextMatchFrom : undefined);
   }
 
   /** The offset below which messages exceed the retention, or undefined if none do. */
@@ -118,9 +133,10 @@ export class TopicStream {
     assert(below >= this.trimmed, `topic ${this.id} trimmed below ${below} after ${this.trimmed}`);
     this.trimmed = below;
     this.#span.trim(below);
+    this.timeOrder.trim(below);
   }
 
-  encode(storedUntil: number): Uint8Array {
+  encode(storedUntil: number, withTimeOrder = false): Uint8Array {
     return TopicState.encode({
       definition: encodeTopicDefinition(this.definition),
       accepted: this.accepted,
@@ -134,6 +150,7 @@ export class TopicStream {
       spanTimes: this.#span.samples.map(({ at }) => at),
       storedUntil,
       sealed: this.isSealed || null,
+      timeOrder: withTimeOrder ? this.timeOrder.encode() : null,
     }).finish();
   }
 
@@ -146,6 +163,8 @@ export class TopicStream {
     topic.trimmed = state.trimmed;
     topic.isSealed = state.sealed;
     topic.#newestAt = state.newestAt;
+    topic.timeOrder.restore(state.timeOrder, state.nextMatchFrom);
+    topic.timeOrder.trim(state.trimmed);
     const read = state.spanOffsets.map((offset, i) => ({
       offset,
       bytes: state.spanBytes[i]!,

@@ -5,12 +5,17 @@ import { storedOffsets } from '../store/stored-offsets.ts';
 
 const scanLimit = 1_000;
 
+/** A partition's index of offsets, in memory and in the store. */
+export interface IndexedLog extends Pick<QuerySource, 'partition' | 'storage'> {
+  readonly log: { readonly fold: Pick<QuerySource['log']['fold'], 'knownOffsets'> };
+}
+
 /**
  * Finds the offsets of up to `limit` messages of a queue, subscription or topic from `from` on, in
  * memory or in the store. Undefined if there are none.
  */
 export async function offsetsFrom(
-  { partition, log, storage }: QuerySource,
+  { partition, log, storage }: IndexedLog,
   id: number,
   from: number,
   limit: number,

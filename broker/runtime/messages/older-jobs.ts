@@ -1,6 +1,6 @@
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
-import { groupIn, type QuerySource, readEntries } from '../queries/query-source.ts';
+import { groupIn, publishTimeOf, type QuerySource } from '../queries/query-source.ts';
 
 /**
  * Finds the offset after the last unique job of a queue that was published before a time. 0 if
@@ -34,11 +34,4 @@ function firstJobFrom({ uniqueIds, dead }: DeliveryGroup, offset: number): numbe
   const index = dead.indexFrom(offset);
   const letter = index < dead.count ? dead.offsetAt(index) : Number.POSITIVE_INFINITY;
   return Math.min(letter, uniqueIds?.firstFrom(offset) ?? Number.POSITIVE_INFINITY);
-}
-
-async function publishTimeOf(source: QuerySource, offset: number): Promise<number | undefined> {
-  for await (const { entry } of readEntries(source, [offset])) {
-    return entry.timestamp ?? 0;
-  }
-  return undefined;
 }

@@ -7,6 +7,7 @@ import {
   packedDedupFeatureLevel,
   payloadBytesMaxAt,
   senderRuleFeatureLevel,
+  timeOrderFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
@@ -270,7 +271,8 @@ export class HostedPartitions {
 
     const factory = {
       newLog: (stored: StoredLog) => {
-        const fold = new RecordingFold();
+        const storesTimeOrder = () => this.catalog.log.fold.featureLevel >= timeOrderFeatureLevel;
+        const fold = Object.assign(new RecordingFold(), { storesTimeOrder });
         fold.exceptionParts.isAllowed = () =>
           this.catalog.log.fold.featureLevel >= exceptionPartsFeatureLevel;
         return this.#newLog<GroupFold>(fold, stored);

@@ -3,10 +3,12 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { RuleTest } from '../../core/dispatch/rule-test.ts';
 import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
 import { testRule } from '../../core/search/test-rule.ts';
+import type { OlderMessages } from '../../core/topics/older-messages.ts';
 import { Pace, PacedLine } from '../queries/paced-reader.ts';
 import type { ReadAhead } from '../store/read-ahead.ts';
 import type { RowCache } from '../store/row-cache.ts';
 import { storedOffsets } from '../store/stored-offsets.ts';
+import { skipOlder } from '../topics/skip-older.ts';
 
 export interface ReadTools {
   readonly storage: StorageAdapter;
@@ -75,7 +77,10 @@ export async function readStored(
     return onRead({ type: 'scanned', group, run, reader: effect.reader });
   }
   if (effect.type === 'readLog') {
-    const rows = await storage.read(partition, effect.from, effect.until, fillLimit);
+    const from = effect.skip
+      ? await startOf(storage, partition, effect.from, effect.skip)
+      : effect.from;
+    const rows = await storage.read(partition, from, effect.until, fillLimit);
     return onRead({
       type: 'logRead',
       group,
@@ -104,4 +109,15 @@ export async function readStored(
     onRead({ type: 'rowsRead', group, rows, reader });
   }
   await Promise.all([test && pass(rows, test), nextRead]);
+}
+
+/** The offset at which a backfill or a seek from a time goes on. */
+function startOf(
+  storage: StorageAdapter,
+  partition: number,
+  from: number,
+  { topics, time, below, fold }: OlderMessages,
+): Promise<number> {
+  const source = { partition, storage, log: { fold }, pace: new Pace() };
+  return skipOlder(source, topics, time, { from, below });
 }

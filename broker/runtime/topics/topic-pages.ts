@@ -14,6 +14,7 @@ import {
   readAtOnce,
   topicIn,
 } from '../queries/query-source.ts';
+import { skipOlder } from './skip-older.ts';
 
 /**
  * Reads a page of a topic in offset order. Rejects with `invalid_filter`, `invalid_search` or
@@ -25,34 +26,40 @@ export async function readTopicPage(
 ): Promise<Answers['topicPage']> {
   const { topic, until } = query;
   const isWanted = wantedBy(query, source);
-  return buildPage(
-    Math.max(query.from, topicIn(source, topic).trimmed),
-    until,
-    async (from, page) => {
-      const run = await offsetsFrom(source, topic, from, readAtOnce.rows);
-      if (run === undefined) {
-        return undefined;
+  const { timeOrder } = topicIn(source, topic);
+  return buildPage(await startOf(source, query, query.from), until, async (from, page) => {
+    const run = await offsetsFrom(source, topic, from, readAtOnce.rows);
+    if (run === undefined) {
+      return undefined;
+    }
+    const rows = await source.storage.readOffsets(source.partition, run.offsets, readAtOnce);
+    const next = (rows.at(-1)?.offset ?? run.offsets.at(-1)!) + 1;
+    timeOrder.learn(from, next, () => latestTimeOf(rows));
+
+    for (const { offset, bytes } of rows) {
+      if (isFull(page, until)) {
+        return offset;
       }
-      const rows = await source.storage.readOffsets(source.partition, run.offsets, readAtOnce);
-      for (const { offset, bytes } of rows) {
-        if (isFull(page, until)) {
-          return offset;
-        }
-        page.looks += 1;
-        page.bytes += bytes.length;
-        const row = { offset, bytes };
-        if (await isWanted(row)) {
-          page.rows.push(row);
-        }
+      page.looks += 1;
+      page.bytes += bytes.length;
+      const row = { offset, bytes };
+      if (await isWanted(row)) {
+        page.rows.push(row);
       }
-      return (
-        (rows.length < readAtOnce.rows && rows.length > 0
-          ? rows.at(-1)!.offset
-          : run.offsets.at(-1)!) + 1
-      );
-    },
-  );
+    }
+    return next;
+  });
 }
+
+/** The first offset at or after `from` that may have a selected message. */
+function startOf(source: QuerySource, { topic, since }: TopicSelection, from: number) {
+  const stream = topicIn(source, topic);
+  const range = { from: Math.max(from, stream.trimmed), below: stream.nextMatchFrom };
+  return skipOlder(source, [stream], since, range);
+}
+
+const latestTimeOf = (rows: readonly ReadRow[]): number =>
+  Math.max(0, ...rows.map(({ bytes }) => Entry.decode(bytes).timestamp));
 
 /** The most messages examined in a search for a topic's latest messages. */
 const examinedMax = 10_000;

@@ -117,7 +117,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The {{ $labels.kind }} {{ $labels.name }} is late: messages wait longer than --late-after allows. chasqui why names the cause.'
-          causes: falling_behind no_consumers paused rate_limited key_at_limit blocked_key deadlock webhook_waiting sick_node
+          causes: falling_behind no_consumers paused on_hold rate_limited key_at_limit blocked_key deadlock webhook_waiting sick_node
           runbook: docs/troubleshooting.md#a-queue-is-late
       - alert: ChasquiQueueFailing
         expr: max by (kind, name) (max_over_time(chasqui_queue_trouble{cause=~"failing|lease_too_short|webhook_down"}[1m]))

@@ -196,6 +196,8 @@ export const limits = {
   dedupIdsMax: 50_000,
   /** The most jobs of a partition whose `maxDelayMs` its leader remembers. */
   longestWaitsMax: 50_000,
+  /** The most keys of a queue or subscription that workers can hold at once. */
+  heldKeysMax: 1_000,
   /**
    * The polled jobs that a partition's leader remembers beyond the history, and the size of their
    * messages.

@@ -1,5 +1,7 @@
 // The answers to calls between nodes, as bytes.
+
 import { isErrorCode } from '../../proto/error-catalogue.ts';
+import type { NotHeldReason } from '../../proto/holds.ts';
 import { encodeReusing } from '../../proto/log/encode-entries.ts';
 import type { PeerAnswer } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -156,7 +158,14 @@ function fromPublished({
 
 const outcomes = ['acked', 'returned', 'dead', 'released'] as const;
 
-function fromSettled({ outcome, leaseUntil, delayMs, refused }: ISettleOutcome): SettleOutcome {
+function fromSettled({
+  outcome,
+  leaseUntil,
+  delayMs,
+  heldMs,
+  notHeld,
+  refused,
+}: ISettleOutcome): SettleOutcome {
   if (refused) {
     return fromRefused(refused);
   }
@@ -167,9 +176,15 @@ function fromSettled({ outcome, leaseUntil, delayMs, refused }: ISettleOutcome):
   if (known === undefined) {
     throw new Malformed('Unknown outcome.');
   }
-  return known === 'returned' && delayMs
-    ? { outcome: known, delayMs: numberOf(delayMs) }
-    : { outcome: known };
+  if (known !== 'returned') {
+    return { outcome: known };
+  }
+  return {
+    outcome: known,
+    ...(delayMs && { delayMs: numberOf(delayMs) }),
+    ...(heldMs && { heldMs: numberOf(heldMs) }),
+    ...(notHeld && { notHeld: notHeld as NotHeldReason }),
+  };
 }
 
 function fromRefused({ code, detail }: IRefused): Refused {

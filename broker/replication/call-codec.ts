@@ -1,3 +1,4 @@
+import { holdScopes } from '../../proto/holds.ts';
 import { encodeEach, encodeReusing } from '../../proto/log/encode-entries.ts';
 import { Entry, Message } from '../../proto/log/log-messages.ts';
 import type { PeerCall } from '../cluster/peer-network.ts';
@@ -349,11 +350,13 @@ function toAction({ ack, nack, reject, extend, release }: ISettleItem): SettleAc
   }
   if (nack) {
     const { delayMs, error, temporary } = nack;
+    const hold = holdScopes.find((scope) => scope === nack.hold);
     return {
       kind: 'nack',
       delayMs: numberOf(delayMs),
       error: error ?? '',
       ...(temporary && { temporary }),
+      ...(hold && { hold }),
     };
   }
   if (reject) {
@@ -481,6 +484,7 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
     forMs: isNatural,
     by: isText,
   },
+  endHolds: { group: isNatural },
   retryPostponed: { group: isNatural, by: isText },
   deleteMessages: {
     group: isNatural,

@@ -146,12 +146,16 @@ export function checkSettle(
     }
     return text;
   };
-  const nacks = nack.map(({ lease, delayMs = 0, error, temporary }, index) => {
+  const nacks = nack.map(({ lease, delayMs = 0, error, temporary, hold }, index) => {
+    if (hold && !temporary) {
+      issues.push({ path: `nack/${index}/hold`, message: 'needs temporary' });
+    }
     return {
       lease,
       delayMs,
       error: checkReason(`nack/${index}/error`, error),
       ...(temporary && { temporary }),
+      ...(hold && { hold }),
     };
   });
   const rejects = reject.map(({ lease, reason }, index) => {

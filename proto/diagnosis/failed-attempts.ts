@@ -81,8 +81,10 @@ export function areFailuresAllowed(health: Health, atRisk = 0): boolean {
 }
 
 /** Whether failed messages wait, and enough attempts fail to mention it. */
-export function hasFailures({ retrying = 0, symptoms, options }: Health): boolean {
-  const { tries = [] } = symptoms;
+export function hasFailures(health: Health): boolean {
+  const { symptoms, options } = health;
+  const { tries = [], hold } = symptoms;
+  const retrying = (health.retrying ?? 0) - (hold?.retrying ?? 0);
   const percent = failedPercent(symptoms);
   const percentMin = Math.min(failingMin.percent, options.allowFailuresPercent || 100);
   const isWaiting = retrying > 0 || (percent >= 0 && tries.some(({ isReturned }) => isReturned));

@@ -18,7 +18,7 @@ type State = keyof typeof states;
 
 /** The advice for an error such as HTTP 429. The broker does not know the service's limit. */
 export const throttlingAdvice =
-  "A service refuses too many calls. Set --rate below the service's limit.";
+  'A service refuses too many calls. Set --rate below its limit, or set --max-hold and nack with a hold.';
 
 const errorOf = ({ facts, failure }: Asked): string => failure?.error ?? String(facts.error ?? '');
 

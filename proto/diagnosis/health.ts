@@ -60,7 +60,7 @@ export interface Symptoms {
   /** The message that holds back the most messages of its key, while consumers wait for work. */
   hotKey?: { readonly message: string; readonly blocks: number } | undefined;
   /**
-   * The keys of these three messages, by id. They stand apart, because an older node shows
+   * The keys of the messages that symptoms name, by id. They stand apart, because an older node shows
    * `blocked` to every caller.
    */
   keys?: Readonly<Record<string, string>>;
@@ -82,6 +82,21 @@ export interface Symptoms {
   /** The next expiry of a message that has its own time to live. `since` lies in the future. */
   nextExpiry?: { readonly since: number };
   rateUsedUp?: true;
+  /** A hold that `worker` has asked for. It began with the nack of `message`. */
+  hold?:
+    | {
+        readonly since: number;
+        readonly until: number;
+        readonly worker: string;
+        readonly message: string;
+        /** The number of held keys. Absent if all delivery is held. */
+        readonly keys?: number;
+        /** The number of retrying messages whose nacks have asked for a hold. */
+        readonly retrying: number;
+        /** Whether more workers would not help: all delivery is held, or some are idle. */
+        readonly explainsWait: boolean;
+      }
+    | undefined;
   postponeRule?: RulePart & {
     readonly search: string;
     readonly or?: readonly string[];

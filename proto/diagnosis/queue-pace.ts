@@ -52,12 +52,13 @@ function isFallingBehind(health: Health): boolean {
 }
 
 /**
- * Whether another finding names the reason for the wait: no consumers, a pause, a rate, a key or a
- * webhook that cannot push.
+ * Whether another finding names the reason for the wait: no consumers, a pause, a rate, a hold, a key
+ * or a webhook that cannot push.
  */
 function isExplained(health: Health): boolean {
-  const { rateUsedUp, fullKey, webhookDown, webhookStopped } = health.symptoms;
-  if (health.paused || rateUsedUp || webhookDown || webhookStopped || fullKey?.hasIdleConsumers) {
+  const { rateUsedUp, hold, fullKey, webhookDown, webhookStopped } = health.symptoms;
+  const isLimited = rateUsedUp || hold?.explainsWait || fullKey?.hasIdleConsumers;
+  if (health.paused || isLimited || webhookDown || webhookStopped) {
     return true;
   }
 

@@ -19,6 +19,7 @@ import {
   waitingText,
 } from './waiting-messages.ts';
 import { ageWords, countWords, runTimeWords } from './words.ts';
+import { onHoldRow } from './worker-holds.ts';
 
 const deadlockMs = 5_000;
 
@@ -144,8 +145,8 @@ export const warningRows = [
     meaning:
       'A sender waits for a ready message, while others are leased and none was acked for 5 s. The workers are slow, or their [jobs wait for other jobs](../results.md#flows).',
     since: 'the oldest delivery',
-    find({ symptoms: { awaited, held, lastAck, rateUsedUp }, paused, now }) {
-      if (!awaited || !held || paused || rateUsedUp) {
+    find({ symptoms: { awaited, held, lastAck, rateUsedUp, hold }, paused, now }) {
+      if (!awaited || !held || paused || rateUsedUp || hold?.explainsWait) {
         return undefined;
       }
       if (now - Math.max(held.since, lastAck?.since ?? 0) < deadlockMs) {
@@ -222,6 +223,7 @@ export const warningRows = [
     example: 'leased',
     mayFollowFrom: hangs,
   }),
+  onHoldRow,
   queueRow({
     cause: 'blocked_key',
     meaning: 'A failed message blocks its key.',
@@ -244,8 +246,8 @@ export const warningRows = [
   queueRow({
     cause: 'key_at_limit',
     meaning: 'A key has reached `--max-leased-per-key`, and has more ready messages.',
-    find({ symptoms: { fullKey, keys, changes }, paused }) {
-      if (!fullKey || paused) {
+    find({ symptoms: { fullKey, keys, changes, hold }, paused }) {
+      if (!fullKey || paused || (hold && !hold.keys)) {
         return undefined;
       }
       const { message, max } = fullKey;

@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox';
+import { holdScopes, notHeldReasons } from '../holds.ts';
 import { limits } from '../limits.ts';
 import { messageOptions, queueMessageOptions, topicMessageOptions } from '../options.ts';
 import {
@@ -259,6 +260,12 @@ export const SettleRequest = exact(
           description:
             'true: the failure is not caused by the message, so no attempt is counted. The message returns at once. After further temporary nacks it returns after a pause that doubles from 1 s to 1 min',
         }),
+        hold: Type.Optional(
+          oneOf(
+            holdScopes,
+            "With temporary: also stop delivery from the queue or subscription, or of the message's key, for delayMs. The option maxHoldMs allows and limits that",
+          ),
+        ),
       }),
     ),
     reject: leases(exact({ lease, reason: Type.Optional(reason) })),
@@ -296,6 +303,13 @@ export const Settled = component('Settled', {
   delayMs: optionalInteger({
     minimum: 1,
     description: 'After a temporary nack: the pause before the next delivery',
+  }),
+  heldMs: optionalInteger({
+    minimum: 1,
+    description: 'After a nack with hold: the time until the hold ends, unless it is ended early',
+  }),
+  notHeld: optionalString({
+    description: `After a nack with hold: why nothing was held. One of ${Object.keys(notHeldReasons).join(', ')}. Later versions may add more`,
   }),
 });
 export type Settled = Static<typeof Settled>;

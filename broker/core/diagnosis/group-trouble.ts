@@ -33,6 +33,7 @@ const problems: Record<IncidentKind, readonly Cause[]> = {
     'no_consumers',
     'deadlock',
     'held_too_long',
+    'on_hold',
     'blocked_key',
     'key_at_limit',
     'rate_limited',

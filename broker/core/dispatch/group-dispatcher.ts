@@ -56,11 +56,8 @@ export interface DispatchHost extends LeaseHost, RoomHost {
   expire(dispatcher: GroupDispatcher, messages: readonly EndingMessage[]): void;
   /** Removes a requeued offset that holds no message of the group (miscounts.ts). */
   forgetPhantom(dispatcher: GroupDispatcher, offset: number): void;
-  /**
-   * Reports that the oldest messages were checked for expiry. The first remaining one expires at
-   * `deadline`.
-   */
-  headChecked(dispatcher: GroupDispatcher, deadline: number): void;
+  /** Reports that the oldest messages were checked for expiry. */
+  headChecked(dispatcher: GroupDispatcher, check: HeadCheck): void;
 }
 
 /** Counts the due messages without a lease. Unlike `ready`, this includes the postponed ones. */
@@ -249,6 +246,7 @@ export class GroupDispatcher {
       isIdle,
       leases: this.leases,
       now: host.now,
+      roomOf: (key) => this.#roomOf(key, host),
       isTaken: (offset) => this.isTaken(offset),
       passesOver: (offset) => Boolean(hidden?.has(offset) || passesOver?.(offset)),
     });
@@ -422,7 +420,7 @@ export class GroupDispatcher {
       below: seek?.next ?? Number.POSITIVE_INFINITY,
       isTaken: (offset) => this.isTaken(offset),
       passesOver,
-      roomOf: (key) => this.leases.roomOf(key),
+      roomOf: (key) => this.#roomOf(key, host),
       hasPlain: () => plain.length > 0,
       takePlain: () => {
         const next = plain.pop()!;
@@ -496,7 +494,7 @@ export class GroupDispatcher {
 
   #endHeadCheck(check: HeadCheck, host: DispatchHost): void {
     this.#headCheck = undefined;
-    host.headChecked(this, check.deadline);
+    host.headChecked(this, check);
   }
 
   scanned(run: OffsetRun | undefined, host: DispatchHost): void {
@@ -566,7 +564,7 @@ export class GroupDispatcher {
     }
 
     const unexpired = this.#endOverdue(taken, host);
-    const allowed = this.#withinKeyLimit(unexpired);
+    const allowed = this.#withinKeyLimit(unexpired, host);
     const offered = this.#audience?.select(allowed) ?? allowed;
     if (this.#gate && offered.length < allowed.length) {
       const hidden = allowed.filter((one) => !offered.includes(one));
@@ -599,18 +597,19 @@ export class GroupDispatcher {
     return free.filter((one) => !kept.includes(one));
   }
 
-  /**
-   * Puts back the messages whose key has got other leases, such as resumed ones, while they were
-   * read.
-   */
-  #withinKeyLimit(taken: readonly Taken[]): readonly Taken[] {
-    if (this.group.definition.maxLeasedPerKey === undefined) {
+  #roomOf(key: number, { rateLimits, now }: DispatchHost): number {
+    return rateLimits.holds.has(this.group.id, key, now) ? 0 : this.leases.roomOf(key);
+  }
+
+  /** Puts back the messages whose key was held, or has got other leases, while they were read. */
+  #withinKeyLimit(taken: readonly Taken[], host: DispatchHost): readonly Taken[] {
+    if (!this.group.definition.maxLeasedPerKey && !this.group.definition.maxHoldMs) {
       return taken;
     }
 
     const byKey = Map.groupBy(taken, ({ candidate }) => candidate.turn?.key ?? 0);
     const excess = new Set(
-      [...byKey].flatMap(([key, own]) => own.slice(Math.max(0, this.leases.roomOf(key)))),
+      [...byKey].flatMap(([key, own]) => own.slice(Math.max(0, this.#roomOf(key, host)))),
     );
 
     for (const { candidate } of excess) {

@@ -2,6 +2,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import { parseRate } from '../../../proto/text/typed-rate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { Deadlines } from './deadlines.ts';
+import { Holds, wholeGroup } from './holds.ts';
 
 /**
  * A rate limit's sliding window has this many time slots. That bounds memory, and costs at most 1 %
@@ -55,8 +56,9 @@ export class RateWindow {
   }
 }
 
-/** Enforces the `rate` option of a partition's groups. */
+/** Enforces the `rate` option of a partition's groups, and the holds of their workers. */
 export class RateLimits {
+  readonly holds = new Holds();
   /**
    * Ids of the groups that have hit their rate limit or keep messages back, by the time when
    * delivery may resume.
@@ -65,8 +67,13 @@ export class RateLimits {
   /** The windows by group id. */
   readonly #windows = new Map<number, RateWindow>();
 
-  /** How many messages a group's rate limit allows now. At 0, it schedules the next try. */
+  /** How many messages a group's hold and rate limit allow now. */
   allowance(group: DeliveryGroup, now: number): number {
+    return this.holds.has(group.id, wholeGroup, now) ? 0 : this.leftOfRate(group, now);
+  }
+
+  /** How many messages a group's rate limit allows now. At 0, it schedules the next try. */
+  leftOfRate(group: DeliveryGroup, now: number): number {
     if (group.definition.rate === undefined) {
       return Number.POSITIVE_INFINITY;
     }
@@ -97,9 +104,11 @@ export class RateLimits {
 
   remove(group: number): void {
     this.#windows.delete(group);
+    this.holds.byGroup.delete(group);
   }
 
   clockSet(byMs: number, now: number): void {
+    this.holds.clockSet(byMs, now);
     for (const window of this.#windows.values()) {
       window.clockSet(byMs);
     }

@@ -1,3 +1,4 @@
+import { firstOf } from '../first-of.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Choice, Chooser } from '../groups/delivery-lane.ts';
 import { hasConditions } from '../groups/postpone-rule.ts';
@@ -15,7 +16,7 @@ interface Admission extends Choice {
 }
 
 /** One pick of messages for the waiting consumers. */
-export interface GateRequest extends Pick<Chooser, 'isTaken' | 'passesOver'> {
+export interface GateRequest extends Pick<Chooser, 'isTaken' | 'passesOver' | 'roomOf'> {
   readonly wanted: number;
   /** Whether no other message can be delivered. */
   readonly isIdle: boolean;
@@ -124,13 +125,12 @@ export class StagedGate {
   }
 
   #admitOf(conditions: RuleConditions, count: number, request: GateRequest): void {
-    const { isTaken, passesOver, leases } = request;
+    const { isTaken, passesOver, roomOf } = request;
     const { id } = conditions.rule;
     const order = this.#group.index?.order;
 
     const skips = (offset: number) => isTaken(offset) || Boolean(passesOver?.(offset));
     const plain = this.#plainStaged(id, count, skips);
-    const roomOf = (key: number) => leases.roomOf(key);
     const choices = this.#choose(id, count, plain, { isTaken, passesOver, roomOf });
 
     // A match that is not staged keeps its turn, so the ones after it wait too.
@@ -184,14 +184,4 @@ export class StagedGate {
     const oldest = live === index?.order.live ? [] : scheduled.oldestOfRule(ruleId, limit);
     return oldest.filter((offset) => !index?.orders(offset));
   }
-}
-
-function firstOf(offsets: Iterable<number>, count: number): number[] {
-  const first: number[] = [];
-  for (const offset of offsets) {
-    if (first.push(offset) >= count) {
-      break;
-    }
-  }
-  return first;
 }

@@ -7,6 +7,7 @@
 
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
+import { firstOf } from '../first-of.ts';
 import { SortedTable, sortPositions, type TableRow } from '../packed/sorted-table.ts';
 import type { GroupOptions } from './group-options.ts';
 
@@ -220,6 +221,14 @@ export class DeliveryLane {
     return [...this.#deliverable.values()].some((table) => table.first([key])?.[0] === key);
   }
 
+  /** The offsets of a key's oldest `max` messages of each priority. It needs round robin too. */
+  firstOfKey(key: number, max: number): number[] {
+    return [...this.#deliverable.values()].flatMap((table) => {
+      const count = table.countBefore([key + 1]) - table.countBefore([key]);
+      return firstOf(table.from([key]), Math.min(count, max)).map((row) => row[1]!);
+    });
+  }
+
   /**
    * Advances the round robin among priorities and keys, once a picked message has been delivered.
    */
@@ -244,6 +253,14 @@ export class DeliveryLane {
     // The round robin tries the keys after `lastKey`, and then starts again at the lowest key.
     const startKeys = this.#options.fairBy === 'key' ? [lastKey + 1, 0] : [0];
     let passedOver = 0;
+    const staysInPlace = ({ key, offset }: OrderedMessage) => {
+      if (passesOver?.(offset) && passedOver < passedOverMax) {
+        passedOver += 1;
+        return true;
+      }
+      // Without round robin, the rows do not show a held key.
+      return !isAllowed(key, offset);
+    };
 
     for (const startKey of startKeys) {
       let row = table.first([startKey]);
@@ -253,8 +270,8 @@ export class DeliveryLane {
           row = table.first([key + 1]);
           continue;
         }
-        if (passesOver?.(offset) && passedOver < passedOverMax) {
-          passedOver += 1;
+        const message = this.#messageAt(offset)!;
+        if (staysInPlace(message)) {
           row = table.first([key, offset + 1]);
           continue;
         }
@@ -262,7 +279,7 @@ export class DeliveryLane {
         table.remove(row);
         this.#chosen.add(offset);
         if (!isTaken(offset)) {
-          return this.#messageAt(offset);
+          return message;
         }
         row = table.first([key, offset + 1]);
       }

@@ -31,6 +31,7 @@
 // hold among its matches too.
 
 import { sumOf } from '../../../proto/sum.ts';
+import { firstOf } from '../first-of.ts';
 import { SortedTable, sortPositions, type TableRow } from '../packed/sorted-table.ts';
 import { DeliveryLane, indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
 import type { GroupOptions } from './group-options.ts';
@@ -220,6 +221,12 @@ export class DeliveryOrder {
       }
       yield row[2]!;
     }
+  }
+
+  /** The offsets of a key's next messages: up to `max` of its line, or of each priority. */
+  firstOfKey(key: number, max: number): number[] {
+    const hasLine = this.#options.ordered === 'key';
+    return hasLine ? firstOf(this.lineOf(key), max) : this.main.firstOfKey(key, max);
   }
 
   /** The number of messages that have a place in this key. */

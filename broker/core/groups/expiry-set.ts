@@ -63,6 +63,11 @@ export class ExpirySet extends PackedRows<Columns> {
     this.removeRange(this.indexFrom(from), this.indexFrom(to));
   }
 
+  /** The offsets of the oldest `max` messages. */
+  oldest(max: number): number[] {
+    return Array.from(this.columns[0].subarray(this.head, this.head + Math.min(max, this.count)));
+  }
+
   deadlineOf(offset: number): number | undefined {
     const index = this.indexFrom(offset);
     return this.isAt(index, offset) ? this.columns[3][this.head + index]! : undefined;

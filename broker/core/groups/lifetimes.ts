@@ -58,6 +58,16 @@ export class Lifetimes {
     return Math.min(own, start + (ttlMs || never));
   }
 
+  /** When the time to live of a message began, if that was not its send. */
+  restartOf(offset: number): number | undefined {
+    return this.#sets.ttlStarts?.deadlineOf(offset);
+  }
+
+  /** The offsets of the oldest `max` messages with each kind of time. */
+  oldest(max: number): number[] {
+    return kinds.flatMap((kind) => this.#sets[kind]?.oldest(max) ?? []);
+  }
+
   /** The fields that give a new message the remaining lifetime of this one. */
   inheritedFrom(
     offset: number,

@@ -12,6 +12,8 @@ import { AttemptRecord } from '../diagnosis/attempt-record.ts';
 import { Timings } from '../diagnosis/timings.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
 import { type DispatchHost, GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { HeadCheck } from '../dispatch/head-check.ts';
+import { wholeGroup } from '../dispatch/holds.ts';
 import type { EndingMessage, Grant, Lease, Waiter } from '../dispatch/lease.ts';
 import { RateLimits } from '../dispatch/rate-limits.ts';
 import type { RuleTest } from '../dispatch/rule-test.ts';
@@ -401,8 +403,9 @@ export class LeaderState implements DispatchHost {
     this.endUnleased(dispatcher, [{ offset, from: offset, size: 0, isReturned: true }], entry);
   }
 
-  headChecked(dispatcher: GroupDispatcher, deadline: number): void {
+  headChecked(dispatcher: GroupDispatcher, { deadline, halfLifeAt }: HeadCheck): void {
     const { group } = dispatcher;
+    this.rateLimits.holds.endBy(group.id, wholeGroup, halfLifeAt);
     if (Number.isFinite(deadline)) {
       this.checkHeadAt(group, deadline);
     }

@@ -1,4 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import type { HoldResult, HoldScope } from '../../../proto/holds.ts';
 import type { IEntry, IMessage, IMovedLetter } from '../../../proto/log/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
 import type { Grant, LeaseHolder, Waiter } from '../dispatch/lease.ts';
@@ -87,6 +88,7 @@ export type SettleAction =
       readonly delayMs: number;
       readonly error: string;
       readonly temporary?: true;
+      readonly hold?: HoldScope;
     }
   | { readonly kind: 'reject'; readonly reason: string }
   /** Extends a lease, unless `leaseMs` is 0. `progress` is JSON. */
@@ -116,7 +118,7 @@ export type PublishOutcome = Accepted | Refused;
 export type SettleOutcome =
   | { readonly outcome: 'acked' | 'dead' | 'released' }
   /** The message was requeued. `delayMs` is the pause before redelivery that the node chose. */
-  | { readonly outcome: 'returned'; readonly delayMs?: number }
+  | ({ readonly outcome: 'returned'; readonly delayMs?: number } & HoldResult)
   | { readonly outcome: 'extended'; readonly leaseUntil: number }
   | Refused;
 
@@ -259,6 +261,8 @@ interface Requests {
   };
   /** Ends a group's rule of postponement, and makes one batch of its postponed messages ready. */
   retryPostponed: { group: number; by: string };
+  /** Ends the holds that a group's workers have asked for. */
+  endHolds: { group: number };
   /** Deletes those of the messages that are in the state. */
   deleteMessages: { group: number; state: UnleasedState; messages: readonly Located[]; by: string };
   /**

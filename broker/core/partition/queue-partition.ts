@@ -11,6 +11,7 @@ import {
 import type { AttemptRecord, WorkerReport } from '../diagnosis/attempt-record.ts';
 import { backlogOf, type GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
+import type { RateLimits } from '../dispatch/rate-limits.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { GroupFold } from '../groups/group-fold.ts';
@@ -28,6 +29,7 @@ import { Filling } from './filling.ts';
 import type { WaitingLine } from './group-locks.ts';
 import { GroupOperations } from './group-operations.ts';
 import { HandOver } from './handing-over.ts';
+import { Holding } from './holding.ts';
 import { InboxOperations } from './inbox-operations.ts';
 import { LeaderState, type PartitionSizes } from './leader-state.ts';
 import { Overflow } from './overflow.ts';
@@ -65,6 +67,7 @@ function createParts(
   return {
     leaseExpiry: new LeaseExpiry(leader),
     expiry: new Expiry(leader),
+    holding: new Holding(leader, dueMessages),
     dueMessages,
     deadExpiry: new DeadExpiry(leader),
     publishing,
@@ -103,8 +106,6 @@ export class QueuePartition {
     forgottenIds: 0,
   };
   readonly activity = new Activity();
-  readonly isRateUsedUp = (group: DeliveryGroup, now: number) =>
-    this.#leader.rateLimits.allowance(group, now) === 0;
   readonly beginCopy: GroupOperations['beginCopy'] = (group, letter) =>
     this.#parts.operations.beginCopy(group, letter);
   readonly endCopies = (group: DeliveryGroup) => this.#parts.operations.endCopies(group);
@@ -277,6 +278,10 @@ export class QueuePartition {
     return this.#parts.handOver.changesOf(node);
   }
 
+  get rateLimits(): RateLimits {
+    return this.#leader.rateLimits;
+  }
+
   get attempts(): AttemptRecord {
     return this.#leader.attempts;
   }
@@ -329,6 +334,7 @@ export class QueuePartition {
     deleteMessages: (input) => this.#parts.operations.operate(input),
     postpone: (input) => this.#parts.postponing.changes.request(input),
     retryPostponed: (input) => this.#parts.postponing.changes.request(input),
+    endHolds: (input) => this.#parts.holding.resume(input),
     dropMoved: (input) => this.#parts.operations.operate(input),
     movedAgain: ({ id }) => {
       const offset = this.#leader.append({ movedAgain: {} });
@@ -548,6 +554,7 @@ export class QueuePartition {
         this.#parts.dueMessages.add(dueAt, id, offset);
       } else {
         this.#parts.timekeeping.sent(group);
+        this.#parts.holding.sent(group, offset, at);
         this.#wakeGroup(id);
         this.#parts.postponing.ready(group, offset);
       }
@@ -591,7 +598,8 @@ export class QueuePartition {
   }
 
   #returnedCommitted({ group, messages }: IReturned): void {
-    this.activity.addFailures(group ?? 0, messages ?? [], this.#leader.now);
+    const failures = this.#parts.holding.withoutHolding(group ?? 0, messages ?? []);
+    this.activity.addFailures(group ?? 0, failures, this.#leader.now);
 
     const ready: number[] = [];
     for (const { offset, dueAt } of messages ?? []) {
@@ -645,6 +653,7 @@ export class QueuePartition {
       this.#parts.deadExpiry.defined(group);
       this.#leader.limited.defined(group);
       this.#parts.receiving.groupDefined(group);
+      this.#parts.holding.groupDefined(group);
       this.#parts.postponing.groupDefined(group);
     }
     this.#parts.filling.resume(id);

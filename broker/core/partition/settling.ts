@@ -157,7 +157,7 @@ function act(
   // Marked before the entry is appended, so that a second mention in the same request sees it.
   lease.settling = { action: action.kind, entryOffset: leader.log.logEnd };
   if (action.kind === 'nack' && action.temporary) {
-    return nackTemporarily(leader, lease, action, failed);
+    return nackTemporarily(leader, dispatcher.group, lease, action, failed);
   }
 
   leader.lastEnds.forget(lease);
@@ -355,8 +355,9 @@ function stateAfterFailure(
  */
 function nackTemporarily(
   leader: LeaderState,
+  group: DeliveryGroup,
   lease: Lease,
-  { delayMs, error }: ActionOf<'nack'>,
+  { delayMs, error, hold }: ActionOf<'nack'>,
   failed: FailedLease[],
 ): SettleOutcome {
   const times = leader.lastEnds.add(lease, 'temporaryNack');
@@ -366,7 +367,8 @@ function nackTemporarily(
   const dueAt = longerMs > 0 ? leader.pauseStart + longerMs : 0;
 
   failed.push({ lease, dueAt, reason: 'nacked', error, isFree: true });
-  return longerMs > 0 ? { outcome: 'returned', delayMs: longerMs } : { outcome: 'returned' };
+  const held = hold && leader.rateLimits.holds.add(group, lease, hold, delayMs, leader.now);
+  return { outcome: 'returned', ...(longerMs > 0 && { delayMs: longerMs }), ...held };
 }
 
 function extend(
@@ -423,7 +425,8 @@ function appendEndings(
 
   for (const item of failed) {
     const { lease, error, reason } = item;
-    if (isFailedTry({ reason, error, attempts: lease.attempt })) {
+    const isHolding = leader.rateLimits.holds.isAskedBy(group, lease.offset);
+    if (!isHolding && isFailedTry({ reason, error, attempts: lease.attempt })) {
       leader.attempts.addFailure(lease, error || reason, leader.now, isDead(item, group));
     }
   }

@@ -88,6 +88,7 @@ const action: fc.Arbitrary<SettleAction> = fc.oneof(
   record({ kind: of('ack') }),
   record({ kind: of('ack'), result: record({ contentType: of('text/plain'), payload: bytes }) }),
   record({ kind: of('nack'), delayMs: natural, error: text }),
+  record({ kind: of('nack'), delayMs: natural, error: text, hold: of('key') }),
   record({ kind: of('reject'), reason: text }),
   record({ kind: of('extend'), leaseMs: natural }),
   record({ kind: of('extend'), leaseMs: natural, progress: of('{"done":3}') }),
@@ -223,6 +224,7 @@ const request = fc.oneof(
     by: text,
   }),
   record({ type: of('retryPostponed'), group: natural, by: text }),
+  record({ type: of('endHolds'), group: natural }),
   record({
     type: of('deleteMessages'),
     group: natural,

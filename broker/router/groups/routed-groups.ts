@@ -29,7 +29,13 @@ import { formatLease, parseLease } from '../../core/dispatch/lease-token.ts';
 import { retryPauseMs } from '../../core/dispatch/retry-policy.ts';
 import type { SipKey } from '../../core/dispatch/sip-hash.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
-import type { SettleAction, SettleItem, TakenBack } from '../../core/partition/partition-input.ts';
+import type {
+  Refused,
+  SettleAction,
+  SettleItem,
+  SettleOutcome,
+  TakenBack,
+} from '../../core/partition/partition-input.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import { pause } from '../../runtime/time/clock.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
@@ -344,9 +350,16 @@ export class RoutedGroups implements GroupCalls {
   }
 
   async pause(actor: Actor, name: string, paused: boolean): Promise<void> {
-    await this.#directory.alter(actor, 'pause', this.#kind, name, (before) =>
+    const { options } = await this.#directory.alter(actor, 'pause', this.#kind, name, (before) =>
       redefinition(before, { ...before.options, paused: Boolean(paused) }),
     );
+
+    // A group with this option has a single partition.
+    if (!paused && options.maxHoldMs) {
+      await this.#use(actor, 'pause', name, async ({ ports, record }) => {
+        expectReply('done', await ports[0]!.request({ type: 'endHolds', group: record.id }));
+      });
+    }
   }
 
   #use<T>(
@@ -431,7 +444,9 @@ export class RoutedGroups implements GroupCalls {
       const { outcomes } = expectReply('settled', reply);
       for (const [at, outcome] of outcomes.entries()) {
         results[indexes[at]!] =
-          'refused' in outcome ? refusal(outcome.refused, outcome.detail) : outcome;
+          'refused' in outcome
+            ? refusal(outcome.refused, outcome.detail)
+            : withHoldResult(outcome, items[at]!.action, target);
       }
     });
 
@@ -471,6 +486,18 @@ export class RoutedGroups implements GroupCalls {
 type LeaseAction = readonly [lease: string, action: SettleAction];
 
 const plainAck: SettleAction = { kind: 'ack' };
+
+/** Says why a nack has held nothing, for a leader that is too old to know holds. */
+function withHoldResult(
+  outcome: Exclude<SettleOutcome, Refused>,
+  action: SettleAction,
+  { record }: Target,
+): SettleResult {
+  if (action.kind !== 'nack' || !action.hold || outcome.outcome !== 'returned' || outcome.heldMs) {
+    return outcome;
+  }
+  return (record as GroupRecord).options.maxHoldMs ? outcome : { ...outcome, notHeld: 'no_option' };
+}
 
 function actionsOf(request: SettleRequest, withResults: readonly LeaseAction[]): LeaseAction[] {
   const actions = request.ack.map((lease): LeaseAction => [lease, plainAck]);

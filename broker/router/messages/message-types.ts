@@ -1,4 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import type { HoldScope } from '../../../proto/holds.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
 import type { DeliveryOptions } from '../../../proto/options.ts';
 import type { Refused, SettleOutcome } from '../../core/partition/partition-input.ts';
@@ -188,6 +189,7 @@ export interface SettleRequest {
     readonly delayMs: number;
     readonly error: string;
     readonly temporary?: true;
+    readonly hold?: HoldScope;
   }[];
   readonly reject: readonly { readonly lease: string; readonly reason: string }[];
   /** Extensions of leases. One with a `progress`, which is any JSON value, needs no `leaseMs`. */

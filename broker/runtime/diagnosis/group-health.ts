@@ -16,6 +16,7 @@ import { formatMessageId, parseMessageId } from '../../core/routing/message-id.t
 import { endWaitsOf } from '../messages/message-ends.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 import { deadCountOf, deadSymptoms, loadDead } from './dead-symptoms.ts';
+import { holdSymptom } from './hold-symptom.ts';
 import { healthReadsMax, isOldestMoved, loadOldest } from './oldest-messages.ts';
 import { runnableSymptom } from './runnable-wait.ts';
 import { loadWaits, timingSymptoms } from './waiting-times.ts';
@@ -92,7 +93,8 @@ async function loadKeys(source: QuerySource, groups: readonly DeliveryGroup[]): 
       continue;
     }
     const named = [
-      blockedKey(source.partition, group),
+      blockedKey(source, group),
+      holdSymptom(source, group),
       fullKey(source, group),
       hotKey(source, group),
     ];
@@ -202,7 +204,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (cut && cut.until > source.now) {
     symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };
   }
-  const blocked = blockedKey(partition, group);
+  const blocked = blockedKey(source, group);
   if (blocked) {
     symptoms.blocked = blocked;
   }
@@ -213,12 +215,12 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   Object.assign(
     symptoms,
     timingSymptoms(source, group),
-    { hotKey: hotKey(source, group) },
+    { hotKey: hotKey(source, group), hold: holdSymptom(source, group) },
     ruleSymptom(group),
     runnableSymptom(source, group),
     lossSymptom(source, group),
   );
-  if (leader.isRateUsedUp(group, now)) {
+  if (leader.rateLimits.leftOfRate(group, now) === 0) {
     symptoms.rateUsedUp = true;
   }
   if (lease) {
@@ -286,11 +288,12 @@ const blockingExamined = 100;
  * Finds the oldest message that has failed and now blocks later messages with the same key. A
  * message on its first attempt blocks them too, but that is normal and is not reported.
  */
-function blockedKey(partition: number, group: DeliveryGroup): Symptoms['blocked'] {
+function blockedKey({ leader, partition }: QuerySource, group: DeliveryGroup): Symptoms['blocked'] {
   const order = group.index?.order;
   const hasFailed = (offset: number) => {
     const hasAttempt = group.scheduled.has(offset) || group.attemptsOfLive(offset)! > 0;
-    return hasAttempt && postponedAt(group, offset) === undefined;
+    const isHolding = leader?.rateLimits.holds.isAskedBy(group, offset);
+    return hasAttempt && !isHolding && postponedAt(group, offset) === undefined;
   };
   const offset = order?.blockingFrom(0, blockingExamined).find(hasFailed);
   if (order === undefined || offset === undefined) {

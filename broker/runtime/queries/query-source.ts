@@ -38,7 +38,7 @@ export interface QuerySource {
         | 'dispatcher'
         | 'isInUse'
         | 'waitingFor'
-        | 'isRateUsedUp'
+        | 'rateLimits'
         | 'postponeProgress'
         | 'runnablePostponed'
         | 'rates'

@@ -3,6 +3,8 @@ import { limits } from '../../../proto/limits.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
 import type { Signal } from '../transport/aborter.ts';
 import { Fetcher, type FetcherOptions } from './fetcher.ts';
+import type { LeaseKeeper } from './lease-keeper.ts';
+import { OwnHolds } from './own-holds.ts';
 import type { OwnerGuard } from './owner-guard.ts';
 import { ReceivedMessage } from './received-message.ts';
 import type { Settlement, Settler } from './settler.ts';
@@ -26,6 +28,7 @@ export class Prefetcher {
   readonly #settler: Settler;
   readonly #options: PrefetcherOptions;
   readonly #pace = new Pace();
+  readonly #holds = new OwnHolds();
   /**
    * Whether the last response contained redelivered messages. More may follow, so prefetching is
    * off.
@@ -43,6 +46,17 @@ export class Prefetcher {
     this.#fetcher = new Fetcher(group, messages, { ...options, takesRaw: true });
     this.#settler = settler;
     this.#options = options;
+  }
+
+  /** Releases the consumer's `waiting` messages whenever one of its own nacks holds them. */
+  releaseWhenHeld(waiting: ReceivedMessage[], keeper: LeaseKeeper): void {
+    this.#holds.onHold = () => {
+      const held = this.#holds.takeHeld(waiting);
+      for (const message of held) {
+        keeper.drop(message);
+      }
+      void releaseAll(held);
+    };
   }
 
   /**
@@ -63,6 +77,11 @@ export class Prefetcher {
    * @throws ChasquiError
    */
   async fetch(now: number, size: number, signal?: Signal): Promise<ReceivedMessage[]> {
+    const nacksAnswered = this.#holds.beginFetch(signal ?? this.#options.signal);
+    if (nacksAnswered) {
+      await nacksAnswered;
+    }
+
     const deliveries = await this.#fetcher.poll(size, undefined, signal);
     if (!deliveries?.length) {
       return [];
@@ -82,7 +101,12 @@ export class Prefetcher {
       await releaseAll(messages.splice(now));
     }
 
-    return this.#options.admit?.(messages) ?? messages;
+    const admitted = this.#options.admit ? await this.#options.admit(messages) : messages;
+    const held = this.#holds.takeHeld(admitted);
+    if (held.length > 0) {
+      void releaseAll(held);
+    }
+    return admitted;
   }
 
   /**
@@ -111,12 +135,15 @@ export class Prefetcher {
     });
   }
 
-  readonly #settle = (settlement: Settlement): Promise<Settled> => {
+  readonly #settle = (settlement: Settlement, message?: ReceivedMessage): Promise<Settled> => {
     const answer = this.#settler.settle(settlement);
     if (settlement.kind === 'extend') {
       return answer;
     }
 
+    if (settlement.kind === 'nack' && settlement.hold) {
+      this.#holds.add(settlement.hold, message!, answer);
+    }
     if (settlement.kind !== 'release') {
       this.#pace.settled();
     }

@@ -148,6 +148,7 @@ export class ReceiveLoop<Payload = unknown>
       this.#forgetOld();
 
       const { prefetcher, keeper, max } = this.#parts;
+      prefetcher.releaseWhenHeld(this.#waiting, keeper);
       const size = prefetcher.sizeOf(1, max);
       const messages = await prefetcher.fetch(1, size);
       for (const message of messages) {

@@ -1,3 +1,4 @@
+import { holdScopes } from '../../../proto/holds.ts';
 import type { Delivery, Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { knownOptions, type Usage } from '../known-options.ts';
@@ -16,6 +17,11 @@ export interface NackOptions {
   readonly error?: string | undefined;
   /** Whether the message is not at fault. No attempt is counted then. */
   readonly temporary?: boolean | undefined;
+  /**
+   * With `temporary`: also stops delivery from the queue or subscription, or of this message's key,
+   * for `delayMs`. The queue's option `maxHoldMs` allows and limits that.
+   */
+  readonly hold?: 'queue' | 'key' | undefined;
 }
 
 const ackUsage: Usage<AckOptions> = {
@@ -24,7 +30,7 @@ const ackUsage: Usage<AckOptions> = {
 };
 const nackUsage: Usage<NackOptions> = {
   call: 'nack(…)',
-  takes: { delayMs: true, error: true, temporary: true },
+  takes: { delayMs: true, error: true, temporary: true, hold: true },
 };
 
 /** A message that is leased to this program until it is settled or `leaseUntil` has passed. */
@@ -32,7 +38,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   /** Name of the queue or subscription that delivered the message. */
   readonly group: string;
   #delivery: Delivery;
-  readonly #settle: (settlement: Settlement) => Promise<Settled>;
+  readonly #settle: (settlement: Settlement, message?: ReceivedMessage) => Promise<Settled>;
   readonly #progress: ProgressReporter | undefined;
   #leaseUntil: Date | undefined;
   /** The node's answer to the call that settled the message. */
@@ -43,7 +49,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   constructor(
     group: string,
     delivery: Delivery,
-    settle: (settlement: Settlement) => Promise<Settled>,
+    settle: (settlement: Settlement, message?: ReceivedMessage) => Promise<Settled>,
     progress?: ProgressReporter,
   ) {
     super(delivery);
@@ -165,6 +171,10 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
         ? {}
         : { delayMs: checked('delayMs', wholeDelay(options.delayMs), 0, limits.delayMsMax) };
     const temporary = options.temporary ? { temporary: true } : {};
+    const { hold } = options;
+    if (hold && !(options.temporary && holdScopes.includes(hold))) {
+      throw wrongField('/hold', "must be 'queue' or 'key', and needs temporary: true");
+    }
 
     this.#failure = options.error;
     this.#outcome = await this.#end({
@@ -173,6 +183,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
       ...delayMs,
       ...error,
       ...temporary,
+      ...(hold && { hold }),
     });
   }
 
@@ -234,7 +245,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   #end(settlement: Settlement, late?: boolean): Promise<Settled> {
     this.#progress?.forget(this.lease);
-    this.#ending = this.#settle(late ? { ...settlement, late } : settlement);
+    this.#ending = this.#settle(late ? { ...settlement, late } : settlement, this);
     return this.#ending;
   }
 }

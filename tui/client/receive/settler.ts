@@ -1,4 +1,5 @@
 import { BusyMap } from '../../../proto/busy-map.ts';
+import type { HoldScope } from '../../../proto/holds.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
@@ -40,6 +41,7 @@ export type Settlement = { readonly late?: true } & (
       readonly delayMs?: number;
       readonly error?: string;
       readonly temporary?: boolean;
+      readonly hold?: HoldScope;
     }
   | { readonly kind: 'reject'; readonly lease: string; readonly reason?: string }
   | { readonly kind: 'extend'; readonly lease: string; readonly leaseMs: number }

@@ -219,6 +219,7 @@ export class Worker implements WorkerControls {
 
     try {
       this.#parts = await open(eitherSignal(signal, this.#taking.signal));
+      this.#parts?.prefetcher.releaseWhenHeld(this.#waiting, this.#parts.keeper);
       while (this.#parts !== undefined && !this.#stopping) {
         await this.#round(this.#parts);
       }

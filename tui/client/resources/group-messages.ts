@@ -32,6 +32,7 @@ import {
   matchPages,
   type PageRequest,
 } from './group-matches.ts';
+import { settleWithHolds } from './holding-nacks.ts';
 import { explainOlderNode } from './older-node.ts';
 
 export interface SearchOptions extends CallOptions {
@@ -196,7 +197,14 @@ export class GroupMessages {
     request: SettleRequest,
     options: SettleOptions = {},
   ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
-    const answer = await this.#carry('settle', group, request, knownOptions(options, settleUsage));
+    const known = knownOptions(options, settleUsage);
+    const send = (body: SettleRequest) => this.#settle(group, body, known);
+    const hasHold = Array.isArray(request?.nack) && request.nack.some((nack) => nack?.hold);
+    return await (hasHold ? settleWithHolds(group, request, send) : send(request));
+  }
+
+  async #settle(group: string, request: SettleRequest, options: SettleOptions) {
+    const answer = await this.#carry('settle', group, request, options);
     return { results: (answer.body as SettleResults).results, repeated: answer.repeated };
   }
 

@@ -131,7 +131,7 @@ export class Groups<View> extends RestCalls {
     });
   }
 
-  /** Resumes delivery from a paused queue or subscription. @throws ChasquiError `forbidden`. */
+  /** Ends a pause of delivery, and the holds of workers. @throws ChasquiError `forbidden`. */
   async resume(name: string, options: CallOptions = {}): Promise<void> {
     await this.calls.call({
       ...options,

@@ -89,7 +89,11 @@ const pauseCommand =
     });
 
 export const pause = pauseCommand('pause', 'Pause delivery from a', 'is paused');
-export const resume = pauseCommand('resume', 'Resume delivery from a paused', 'delivers messages');
+export const resume = pauseCommand(
+  'resume',
+  'Resume delivery from a paused or held',
+  'delivers messages',
+);
 
 type Deleted = { readonly id: string } | DeletedMatches;
 

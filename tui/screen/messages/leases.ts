@@ -29,7 +29,7 @@ interface HeldMessage {
   readonly expiry: NodeJS.Timeout;
 }
 
-function whyNothingCame({ name, counts, paused, options }: Queue | Subscription): string {
+function whyNothingCame({ name, counts, paused, options, why }: Queue | Subscription): string {
   if (counts.ready === 0) {
     return `No message is ready in ${name}.`;
   }
@@ -37,6 +37,9 @@ function whyNothingCame({ name, counts, paused, options }: Queue | Subscription)
   const ready = `${thousandsText(counts.ready)} ready in ${name}, but`;
   if (paused) {
     return `${ready} it is paused. Z resumes.`;
+  }
+  if (why?.some(({ cause }) => cause === 'on_hold')) {
+    return `${ready} a worker has put delivery on hold. Z resumes.`;
   }
   if (maxLeased && counts.leased >= maxLeased) {
     return `${ready} only ${thousandsText(maxLeased)} may be leased at once.`;

@@ -313,6 +313,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
     route(`POST /v1/${tag}/:name/resume`, `resume${Noun}`, {
       permission: owner,
       summary: `Resume delivery from a ${noun}`,
+      description: 'Ends a pause, and all holds that workers have asked for.',
       answers: { 204: { description: 'Resumed' } },
       handle: ({ router }, { identity, params }) => router[tag].pause(identity, params.name, false),
     }),

@@ -134,6 +134,22 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     },
     says: `9 postponed: matches of ${secret} run at 5/s. ana set this rule. It ends in 1m.`,
   },
+  on_hold: {
+    health: {
+      counts,
+      symptoms: {
+        hold: {
+          since,
+          until: now + 25_000,
+          worker: secret,
+          message: '1-1',
+          retrying: 0,
+          explainsWait: true,
+        },
+      },
+    },
+    says: `On hold: ${secret} holds delivery for another 25s, 50 waiting.`,
+  },
   key_at_limit: {
     health: { counts, symptoms: { fullKey: { message: '1-1', max: 2 }, keys: { '1-1': secret } } },
     says: `Key "${secret}" is at its limit of 2 leased. Its other messages wait.`,

@@ -258,6 +258,7 @@ function helpfulOption(group: ListedGroup): string | undefined {
 
 function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {
   const { name = '', paused, options } = group ?? {};
+  const isOnHold = group?.why?.some(({ cause }) => cause === 'on_hold');
   const refusal = group === undefined && `No ${words[noun]} is selected.`;
   const values = { name };
   const focus = group && helpfulOption(group);
@@ -300,7 +301,7 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
       label: 'resume',
       inFooter: true,
       values,
-      refusal: refusal || (!paused && `${name} is not paused.`),
+      refusal: refusal || (!paused && !isOnHold && `${name} is not paused.`),
     }),
     postponeAction(screen, { noun, name }),
     undoPostponeAction(screen, { noun, name }, group),

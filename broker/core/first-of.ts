@@ -1,0 +1,11 @@
+/** The first `count` items of a sequence that may be long. */
+export function firstOf<Item>(items: Iterable<Item>, count: number): Item[] {
+  const first: Item[] = [];
+  for (const item of items) {
+    if (first.length >= count) {
+      break;
+    }
+    first.push(item);
+  }
+  return first;
+}

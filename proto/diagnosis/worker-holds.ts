@@ -1,0 +1,47 @@
+// The finding about a hold that a worker has asked for. cause-row.ts explains a row.
+
+import { allowedWait } from './allowances.ts';
+import { queueRow } from './cause-row.ts';
+import { ageWords, countWords, instantOf, msOf } from './words.ts';
+
+export const onHoldRow = queueRow({
+  cause: 'on_hold',
+  meaning:
+    'A worker has [put delivery on hold](workers.md#holds). If only keys are held, `keys` is their number, and the other facts describe the hold that ends last.',
+  since: 'the start of the hold',
+  find({ symptoms, counts: { ready }, paused }) {
+    if (!symptoms.hold || paused) {
+      return undefined;
+    }
+
+    const { since, until, worker, message, keys } = symptoms.hold;
+    const key = keys ? symptoms.keys?.[message] : undefined;
+    return { since, facts: { ready, until: instantOf(until), message, worker, keys, key } };
+  },
+  facts: {
+    ready: 'public',
+    until: 'public',
+    message: 'public',
+    worker: 'private',
+    keys: 'public',
+    key: 'private',
+  },
+  countedBy: 'ready',
+  allowance: () => allowedWait,
+  sentence({ ready, until, worker = 'a worker', keys, key }, { now }) {
+    const left = ageWords(Math.max(1_000, msOf(until) - now));
+    if (keys === undefined) {
+      return `On hold: ${worker} holds delivery for another ${left}, ${countWords(ready)} waiting.`;
+    }
+
+    const all = keys > 1 ? ` ${countWords(keys)} keys are held.` : '';
+    return `On hold: ${worker} holds ${key ? `key "${key}"` : 'a key'} for another ${left}.${all}`;
+  },
+  title: 'On hold',
+  advise: ({ own }) => ({
+    look: own('browse', '--state', 'retrying'),
+    text: 'Wait, or check that the service takes calls again.',
+    repair: { command: own('resume'), isSafe: false },
+    key: ['resume', 'ends the hold'],
+  }),
+});

@@ -1,0 +1,48 @@
+import { type NotHeldReason, notHeldReasons } from '../../../proto/holds.ts';
+import type { SettleRequest, SettleResults } from '../../../proto/http/messages.ts';
+import { ChasquiError, type Issue } from '../chasqui-error.ts';
+import { warnOnce } from '../known-options.ts';
+
+const isUnknownHold = ({ path, message }: Issue): boolean =>
+  path.endsWith('/hold') && message === 'is not a known field';
+
+/**
+ * Sends a request whose nacks ask for holds. An older node gets plain temporary nacks. Each reason
+ * why nothing was held is printed once.
+ */
+export async function settleWithHolds<Answer extends SettleResults>(
+  group: string,
+  request: SettleRequest,
+  send: (request: SettleRequest) => Promise<Answer>,
+): Promise<Answer> {
+  const answer = await send(request).catch((error: unknown) => {
+    if (!(error instanceof ChasquiError && error.issues?.some(isUnknownHold))) {
+      throw error;
+    }
+    return settleWithoutHolds(request, send);
+  });
+
+  for (const result of answer.results) {
+    if ('notHeld' in result) {
+      const reason = notHeldReasons[result.notHeld as NotHeldReason] ?? result.notHeld;
+      warnOnce(`a nack in ${group} held no other messages. ${reason}`);
+    }
+  }
+  return answer;
+}
+
+async function settleWithoutHolds<Answer extends SettleResults>(
+  request: SettleRequest,
+  send: (request: SettleRequest) => Promise<Answer>,
+): Promise<Answer> {
+  const { ack = [], nack = [] } = request;
+  const answer = await send({ ...request, nack: nack.map(({ hold: _hold, ...plain }) => plain) });
+
+  for (const [at, { hold }] of nack.entries()) {
+    const result = answer.results[ack.length + at];
+    if (hold && result && 'outcome' in result) {
+      result.notHeld = 'older_node';
+    }
+  }
+  return answer;
+}

@@ -323,7 +323,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     return this.#groups.pause(this.name, options);
   }
 
-  /** Resumes delivery after a pause. */
+  /** Ends a pause of delivery, and the holds of workers. */
   resume(options?: CallOptions): Promise<void> {
     return this.#groups.resume(this.name, options);
   }

@@ -1,0 +1,53 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { HoldScope } from '../../../proto/holds.ts';
+import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
+import { ann, buildsOf, watcher } from '../test/troubled-queue.ts';
+
+const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
+
+/** Lets `web-1` nack up to 20 builds with a hold of ten minutes, and then wait for more. */
+async function holdBuilds(rig: RuntimeRig, hold: HoldScope, signal: AbortSignal) {
+  const { queues } = rig.router;
+  const builds = buildsOf(rig, 'queue', 'q', { queue: 'q', key: 'acme' });
+  const receive = (waitMs: number) =>
+    queues.receive(ann, 'q', { max: 20, waitMs, consumer: 'web-1' }, signal);
+  await builds.send(100);
+
+  const failure = { delayMs: 600_000, error: 'HTTP 429', temporary: true, hold } as const;
+  const nack = (await receive(0)).map(({ lease }) => ({ lease, ...failure }));
+  await queues.settle(ann, 'q', { ...nothing, nack });
+
+  const judgedAfter = async (ms: number) => {
+    await builds.pass(ms);
+    receive(10_000).catch(() => {});
+    await builds.send(1);
+    return (await builds.why()).map(({ cause, severity }) => `${cause} ${severity}`).join(', ');
+  };
+  return { ...builds, judgedAfter };
+}
+
+for (const [hold, options, says] of [
+  ['queue', {}, 'delivery for another 8m, 82 waiting'],
+  ['key', { fairBy: 'key' }, 'key "acme" for another 8m'],
+  ['key', { ordered: 'key' }, 'key "acme" for another 8m'],
+] as const) {
+  test(`why names only the hold, and warns once the queue is late: ${JSON.stringify(options)}`, () =>
+    withRuntime(async (rig) => {
+      const polls = new AbortController();
+      await rig.router.createQueue(ann, 'q', { ...options, maxHoldMs: 600_000 });
+      const builds = await holdBuilds(rig, hold, polls.signal);
+
+      assert.is(await builds.judgedAfter(10_000), 'on_hold fine');
+      assert.is(await builds.judgedAfter(60_000), 'on_hold warning');
+      assert.is((await builds.why())[0]!.sentence, `On hold: web-1 holds ${says}.`);
+      assert.not.match(JSON.stringify(await builds.why({}, watcher)), /web-1|acme/);
+
+      await rig.router.queues.pause(ann, 'q', false);
+      await builds.pass(10);
+      assert.not.match(await builds.judgedAfter(10), /on_hold|failing/);
+      polls.abort();
+    }));
+}
+
+test.run();

@@ -93,7 +93,7 @@ export interface Symptoms {
         readonly keys?: number;
         /** The number of retrying messages whose nacks have asked for a hold. */
         readonly retrying: number;
-        /** Whether more workers would not help: all delivery is held, or some are idle. */
+        /** Whether more workers would not help: all messages are held, or workers are idle. */
         readonly explainsWait: boolean;
       }
     | undefined;

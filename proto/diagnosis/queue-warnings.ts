@@ -110,7 +110,7 @@ export const warningRows = [
     since: 'the oldest message',
     find(health) {
       const { counts, oldestAt, symptoms, now } = health;
-      if (symptoms.holdsDeadLetters) {
+      if (symptoms.holdsDeadLetters || symptoms.hold?.explainsWait) {
         return undefined;
       }
       const waiting = unserved(health);

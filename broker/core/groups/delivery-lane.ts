@@ -116,6 +116,9 @@ export interface Chooser {
 export const usesKeys = ({ ordered, fairBy }: GroupOptions): boolean =>
   ordered === 'key' || fairBy === 'key';
 
+const countIn = (table: SortedTable, key: number): number =>
+  table.countBefore([key + 1]) - table.countBefore([key]);
+
 /** Deliverable messages by priority and key, and whose turn it is. */
 export class DeliveryLane {
   /**
@@ -223,10 +226,15 @@ export class DeliveryLane {
 
   /** The offsets of a key's oldest `max` messages of each priority. It needs round robin too. */
   firstOfKey(key: number, max: number): number[] {
-    return [...this.#deliverable.values()].flatMap((table) => {
-      const count = table.countBefore([key + 1]) - table.countBefore([key]);
-      return firstOf(table.from([key]), Math.min(count, max)).map((row) => row[1]!);
-    });
+    const rows = [...this.#deliverable.values()].flatMap((table) =>
+      firstOf(table.from([key]), Math.min(countIn(table, key), max)),
+    );
+    return rows.map((row) => row[1]!);
+  }
+
+  /** The number of a key's messages that wait for their turn. It needs round robin too. */
+  countOfKey(key: number): number {
+    return sumOf([...this.#deliverable.values()], (table) => countIn(table, key));
   }
 
   /**

@@ -11,7 +11,7 @@ async function holdBuilds(rig: RuntimeRig, hold: HoldScope, signal: AbortSignal)
   const { queues } = rig.router;
   const builds = buildsOf(rig, 'queue', 'q', { queue: 'q', key: 'acme' });
   const receive = (waitMs: number) =>
-    queues.receive(ann, 'q', { max: 20, waitMs, consumer: 'web-1' }, signal);
+    queues.receive(ann, 'q', { max: 20, waitMs, leaseMs: undefined, consumer: 'web-1' }, signal);
   await builds.send(100);
 
   const failure = { delayMs: 600_000, error: 'HTTP 429', temporary: true, hold } as const;
@@ -38,6 +38,8 @@ for (const [hold, options, says] of [
       await rig.router.createQueue(ann, 'q', { ...options, maxHoldMs: 600_000 });
       const builds = await holdBuilds(rig, hold, polls.signal);
 
+      const betweenPolls = (await builds.why()).map(({ cause }) => cause);
+      assert.equal(betweenPolls, ['on_hold']);
       assert.is(await builds.judgedAfter(10_000), 'on_hold fine');
       assert.is(await builds.judgedAfter(60_000), 'on_hold warning');
       assert.is((await builds.why())[0]!.sentence, `On hold: web-1 holds ${says}.`);

@@ -61,8 +61,8 @@ test('without the option, the nack returns its message, and the developer is tol
 test('a subscription is held and resumed like a queue', () =>
   withNodeAndClient(async (client) => {
     await client.topics.create({ name: 'news', partitions: 1 });
-    await client.subscriptions.create({ name: 'mail', filter: 'news/#', maxHoldMs: 300_000 });
-    await client.topic('news').publish(payloads(2));
+    await client.subscriptions.put('mail', { filter: 'news/#', maxHoldMs: 300_000 });
+    await client.topic('news').publish('eu', payloads(2));
     const mail = client.subscription('mail');
 
     const [job] = await mail.receiveBatch({ max: 1 });

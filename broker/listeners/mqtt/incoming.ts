@@ -69,6 +69,9 @@ export class Incoming {
       packet.properties.topicAlias === undefined ? packet : this.#resolveAlias(packet),
     );
     counts.received += 1;
+    if (received.packet.topic.startsWith('$delayed/')) {
+      counts.noteProblem('$delayed is an ordinary name here. Use: chasqui topic publish --delay');
+    }
     context.counts.messages.in += 1;
     if (this.#batch.push(received) === 1) {
       this.answered = this.#storeBatch(this.answered).catch((error) => connection.close(error));

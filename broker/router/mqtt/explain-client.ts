@@ -147,8 +147,9 @@ async function explainFilter(
   if (filter.startsWith('$SYS/')) {
     return undefined;
   }
-  if (filter.includes('*')) {
-    return 'In MQTT, * is no wildcard. Use + or #.';
+  const advice = syntaxAdvice(filter);
+  if (advice !== undefined) {
+    return advice;
   }
   const topic = topics.get(name ?? '');
   const queue = queues.get(name ?? '');
@@ -174,6 +175,14 @@ async function explainFilter(
   return compareWithLatest(directory, actor, topic, filter, hasNothing).catch(
     () => `The topic ${name} is unavailable.`,
   );
+}
+
+/** Advice for a filter with a syntax that only other protocols or brokers have. */
+function syntaxAdvice(filter: string): string | undefined {
+  if (filter.startsWith('$queue/')) {
+    return `$queue is an ordinary name here. To share messages, use $share/${filter.slice(1)}.`;
+  }
+  return filter.includes('*') ? 'In MQTT, * is no wildcard. Use + or #.' : undefined;
 }
 
 function wildcardAdvice(user: string, granted: readonly string[]): string {

@@ -67,7 +67,15 @@ test('info says why a client gets nothing, and its messages wait until its sessi
     await run('queue create jobs');
     await run('topic create secret --private yes --context bob');
     const lamp = await connect(rig, 'ana', 'lamp', persistent);
-    for (const filter of ['home/#', 'home/Lamp', 'home/*', 'jobs', 'quiet', 'secret']) {
+    for (const filter of [
+      'home/#',
+      'home/Lamp',
+      'home/*',
+      'jobs',
+      'quiet',
+      'secret',
+      '$queue/home/#',
+    ]) {
       await lamp.subscribe(filter);
     }
     for (const payload of '123') {
@@ -81,8 +89,11 @@ test('info says why a client gets nothing, and its messages wait until its sessi
       'home/*: In MQTT, * is no wildcard. Use + or #.',
       'jobs: MQTT reads the topic jobs, not the queue jobs.',
       'quiet: The topic quiet has no recent messages.',
+      '$queue/home/#: $queue is an ordinary name here. To share messages, use $share/queue/home/#.',
     ]);
     assert.match(problems[0].text, 'secret');
+    await lamp.publish('$delayed/5/home/lamp', 'on');
+    assert.match((await info()).problems.at(-1).text, 'topic publish --delay');
     await run('client disconnect lamp');
     await waitUntil('the session is detached', async () => (await info()).expiresAt);
     assert.equal(

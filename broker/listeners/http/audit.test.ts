@@ -60,6 +60,28 @@ test('the line of a cancel has the dedup id in any script, and the ids of the dr
     ]);
   }));
 
+test('a cancel by prefix has a line with its prefix and an event, and an empty prefix is refused', () =>
+  withBrokerEdge(async ({ as, audited }) => {
+    const alice = await as('alice');
+    const admin = await as('admin');
+    await alice('POST', '/v1/queues', { json: { name: 'q', dedupUntil: 'end' } });
+    await alice('POST', '/v1/queues/q/messages', {
+      json: { messages: [{ dedupId: 'a/1', payload: 1 }] },
+    });
+    for (const prefix of ['', 'a/']) {
+      await alice('POST', '/v1/queues/q/cancel-prefix', { json: { prefix } });
+    }
+
+    assert.equal(withoutLogIns(audited).slice(-2), [
+      { audit: 'cancelPrefix', by: 'alice', on: 'q', status: 400 },
+      { audit: 'cancelPrefix', by: 'alice', on: 'q', status: 200, change: { prefix: 'a/' } },
+    ]);
+    assert.match(
+      JSON.stringify((await admin('GET', '/v1/cluster/events')).body),
+      'matches_deleted',
+    );
+  }));
+
 test('the log says what was changed, and names the token that did it', () =>
   withBrokerEdge(async ({ as, audited }) => {
     const alice = await as('alice');

@@ -130,7 +130,8 @@ export const ReadTopicQuery = exact({
   ),
   filter: optionalString({
     maxLength: limits.addressBytesMax,
-    description: 'A filter for whole addresses, such as `orders/*/created`',
+    description:
+      "A filter for addresses, such as `orders/*/created`. The topic's name may be left out, unless a wildcard follows it",
   }),
   search: Type.Optional(SearchQuery),
   payloadText: PayloadText,
@@ -154,8 +155,14 @@ export const TopicMessages = component('TopicMessages', {
   messages: Type.Array(Type.Ref('TopicMessage')),
   looked: Looked,
   cursor: optionalString(),
+  hint: optionalString({ description: 'On an empty last page: why the filter may match nothing' }),
 });
-export type TopicMessages = { messages: TopicMessage[]; looked?: number; cursor?: string };
+export type TopicMessages = {
+  messages: TopicMessage[];
+  looked?: number;
+  cursor?: string;
+  hint?: string;
+};
 
 const address = (description: string) =>
   Type.String({ minLength: 1, maxLength: limits.addressBytesMax, description });

@@ -312,14 +312,14 @@ export function finishedPageJson({ items, looked, cursor, since }: FinishedPage,
 }
 
 export function topicMessagesJson(
-  { items, looked, cursor }: SearchedPage<TopicMessage>,
+  { items, looked, cursor, hint }: SearchedPage<TopicMessage> & { hint?: string | undefined },
   asText?: AsText,
 ) {
   return pageJson(
     items,
     asText,
     ({ offset }) => `,"offset":${offset}`,
-    optionalFields({ looked, cursor }),
+    optionalFields({ looked, cursor, hint }),
   );
 }
 

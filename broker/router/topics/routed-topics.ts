@@ -9,6 +9,7 @@ import {
 import type { TopicOptions } from '../../../proto/options.ts';
 import { newTopicOptions, withDefaults } from '../../../proto/options.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
+import { withTopicName } from '../../../proto/text/topic-filter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { mayAdopt } from '../../core/catalog/creation.ts';
@@ -113,7 +114,8 @@ export class RoutedTopics implements api.TopicCalls {
   ): Promise<SearchedPage<api.TopicMessage>> {
     return this.#directory.use(actor, 'see', 'topic', name, async (target) => {
       await checkSearch(this.#directory, query.search);
-      return readOwnPart(actor, target, query, signal);
+      const filter = query.filter && withTopicName(name, query.filter);
+      return readOwnPart(actor, target, { ...query, filter }, signal);
     });
   }
 

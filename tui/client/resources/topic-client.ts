@@ -3,9 +3,19 @@ import type { PurgeResult } from '../../../proto/http/queues.ts';
 import type {
   Topic,
   TopicMessage as TopicMessageJson,
+  TopicMessages,
   TopicOptionsPatch,
 } from '../../../proto/http/topics.ts';
-import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
+import { filterHint, startsWithOneLevel } from '../../../proto/text/topic-filter.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import {
+  callOptions,
+  knownOptions,
+  refuseUnknownOptions,
+  type Usage,
+  warnOnce,
+} from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { PublishedMessage } from '../receive/published-message.ts';
@@ -24,7 +34,7 @@ export interface TopicDependencies {
 export interface ReadOptions extends CallOptions {
   /** The offset or time to start at. Default: the oldest message. */
   readonly from?: number | Date | string | undefined;
-  /** An address filter, such as `orders/#`. */
+  /** An address filter, such as `orders/eu/#`, or `eu/#` for short. */
   readonly filter?: string | undefined;
   /** Search terms that each message must match, such as `declined key:order-42`. */
   readonly search?: string | undefined;
@@ -97,18 +107,14 @@ export class TopicClient<Payload = unknown> {
       ...(filter === undefined ? {} : { filter }),
       ...(search === undefined ? {} : { search }),
     };
-    let cursor: string | undefined;
-    do {
-      const page = await this.#topics.read(
-        this.name,
-        cursor === undefined ? query : { ...query, cursor },
-        call,
-      );
-      for (const message of page.messages) {
-        yield new TopicMessage(message);
-      }
-      cursor = page.cursor;
-    } while (cursor !== undefined);
+    const count = yield* messagesOf<Payload>((page) =>
+      this.#topics.read(this.name, { ...query, ...page }, call),
+    );
+
+    const hint = count === 0 && filterHint(this.name, filter);
+    if (hint) {
+      warnOnce(`read() found nothing. ${hint}`);
+    }
   }
 
   /**
@@ -120,18 +126,40 @@ export class TopicClient<Payload = unknown> {
     path = '#',
     options?: CallOptions,
   ): AsyncGenerator<TopicMessage<Payload>, void, undefined> {
+    const count = yield* this.#retained(path, options);
+    if (count === 0) {
+      await this.#reportWholeAddress(path, options);
+    }
+  }
+
+  #retained(path: string, options: CallOptions | undefined) {
     const filter = path === '' ? this.name : `${this.name}/${path}`;
-    let cursor: string | undefined;
-    do {
-      const page = await this.#topics.latest(
-        cursor === undefined ? { filter } : { filter, cursor },
-        options,
-      );
-      for (const message of page.messages) {
-        yield new TopicMessage(message);
-      }
-      cursor = page.cursor;
-    } while (cursor !== undefined);
+    return messagesOf<Payload>((page) => this.#topics.latest({ filter, ...page }, options));
+  }
+
+  /**
+   * Reports a path that has matches only as a whole address. They are not returned, because a path
+   * from a user's input could then reach the whole topic.
+   */
+  async #reportWholeAddress(path: string, options: CallOptions | undefined): Promise<void> {
+    const first = firstLevel(String(path));
+    if (first !== this.name && !startsWithOneLevel(path)) {
+      return;
+    }
+
+    const rest = path.slice(first.length + 1);
+    const found = await this.#retained(rest, options)
+      .next()
+      .catch(() => undefined);
+    if (found === undefined || found.done) {
+      return;
+    }
+
+    const detail = `latest() takes a path without the topic's name. Write latest(${JSON.stringify(rest)}).`;
+    if (first === this.name) {
+      throw new ChasquiError('invalid_filter', { detail });
+    }
+    warnOnce(detail);
   }
 
   /**
@@ -175,6 +203,23 @@ export class TopicClient<Payload = unknown> {
 
     return this.#topics.remove(this.name, options);
   }
+}
+
+/** Yields the messages of all pages, and returns their number. */
+async function* messagesOf<Payload>(
+  read: (page: { cursor?: string }) => Promise<TopicMessages>,
+): AsyncGenerator<TopicMessage<Payload>, number, undefined> {
+  let count = 0;
+  let cursor: string | undefined;
+  do {
+    const page = await read(cursor === undefined ? {} : { cursor });
+    for (const message of page.messages) {
+      yield new TopicMessage(message);
+    }
+    count += page.messages.length;
+    cursor = page.cursor;
+  } while (cursor !== undefined);
+  return count;
 }
 
 /** A message that a topic keeps, consumed or not. */

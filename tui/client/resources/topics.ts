@@ -18,6 +18,7 @@ import type {
 } from '../../../proto/http/topics.ts';
 import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
+import { withTopicName } from '../../../proto/text/topic-filter.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
@@ -187,7 +188,8 @@ export class Topics extends RestCalls {
       ...options,
       method: 'GET',
       path: topicPaths.messages(name),
-      query,
+      // A node before release 0.7.0 does not add the name itself.
+      query: { ...query, filter: query.filter && withTopicName(name, query.filter) },
       repeatable: true,
       isSlowRead: query.search !== undefined,
     });

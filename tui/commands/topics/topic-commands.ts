@@ -1,3 +1,4 @@
+import type { TopicMessages } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
 import {
   changeableTopicOptions,
@@ -12,7 +13,7 @@ import { ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
 import { optionDetails } from '../../text/option-text.ts';
 import { payloadSummary } from '../../text/payload-text.ts';
 import { safeText } from '../../text/safe-text.ts';
-import { defineCommand } from '../command.ts';
+import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
@@ -233,6 +234,18 @@ const from: Option<string | undefined> = {
   },
 };
 
+/** Builds a step for each page of a read. It prints the node's hint if no page had a message. */
+function hintNoter(context: CommandContext) {
+  let isEmpty = true;
+  return (page: TopicMessages): TopicMessages => {
+    isEmpty &&= page.messages.length === 0;
+    if (isEmpty && page.hint !== undefined) {
+      context.note(page.hint);
+    }
+    return page;
+  };
+}
+
 export const read = defineCommand({
   name: 'topic read',
   summary: 'Read the messages that a topic keeps, without consuming them',
@@ -268,9 +281,10 @@ export const read = defineCommand({
     }
     const query = { ...defined(place), ...(newest ? ({ order: 'newest' } as const) : {}) };
     const { topics } = await context.client();
+    const noteHint = hintNoter(context);
     const isMore = yield* searchWithProgress(context, count, {
       text: search,
-      ask: (page) => topics.read(topic, { ...query, ...page }, context.call),
+      ask: (page) => topics.read(topic, { ...query, ...page }, context.call).then(noteHint),
       countAll: async () => (await topics.info(topic, context.call)).kept,
     });
     if (isMore) {
@@ -302,7 +316,9 @@ export const latest = defineCommand({
   async *run({ args, options: { count = Number.POSITIVE_INFINITY }, context }) {
     const filter = topicName.test(args.filter) ? `${args.filter}/#` : storedForm(args.filter);
     const { topics } = await context.client();
-    const ask = (page: PageRequest) => topics.latest({ filter, ...page }, context.call);
+    const noteHint = hintNoter(context);
+    const ask = (page: PageRequest) =>
+      topics.latest({ filter, ...page }, context.call).then(noteHint);
     yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
   },
 });

@@ -2,8 +2,10 @@ import { ExplainQuery, RouteExplanation } from '../../../../proto/http/explain.t
 import { PurgeResult } from '../../../../proto/http/queues.ts';
 import * as schemas from '../../../../proto/http/topics.ts';
 import { limits } from '../../../../proto/limits.ts';
+import { filterHint } from '../../../../proto/text/topic-filter.ts';
 import { parseTime } from '../../../../proto/text/typed-time.ts';
 import { invalidField } from '../../../router/input-checks.ts';
+import type { SearchedPage } from '../../../router/lists/list-types.ts';
 import type { ReadTopic } from '../../../router/topics/topic-types.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
@@ -97,7 +99,7 @@ export const topicRoutes = [
           toReadTopic(query),
           signal,
         );
-        return topicMessagesJson(page, query.payloadText);
+        return topicMessagesJson(withHint(page, params.name, query.filter), query.payloadText);
       }),
   }),
 
@@ -113,7 +115,10 @@ export const topicRoutes = [
           ...query,
           limit: messageLimit(query.limit),
         });
-        return topicMessagesJson({ ...page, looked: undefined }, payloadText);
+        return topicMessagesJson(
+          withHint({ ...page, looked: undefined }, 'TOPIC', query.filter),
+          payloadText,
+        );
       }),
   }),
 
@@ -168,4 +173,10 @@ function toStart(from: string): ReadTopic['from'] {
     );
   }
   return { time };
+}
+
+/** Adds advice about the filter to a last page that is empty. */
+function withHint<Item>(page: SearchedPage<Item>, topic: string, filter: string | undefined) {
+  const isEmpty = page.items.length === 0 && page.cursor === undefined;
+  return isEmpty ? { ...page, hint: filterHint(topic, filter) } : page;
 }

@@ -45,6 +45,10 @@ export class IdTable {
     return this.#rows.count;
   }
 
+  keys(): Float64Array {
+    return this.#rows.column(0);
+  }
+
   get memoryBytes(): number {
     return this.#rows.memoryBytes + this.#byId.memoryBytes;
   }

@@ -2,6 +2,7 @@ import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { GroupBlocks } from '../groups/group-blocks.ts';
 import type { BlockObserver, TableBlock, TableRow } from '../packed/sorted-table.ts';
 import { hashOf, IdTable, idIn } from './id-table.ts';
+import { PrefixFilter } from './prefix-filter.ts';
 
 /**
  * The first key under which a checkpoint stores blocks of unique ids: above queue ids, and below
@@ -41,6 +42,7 @@ const holderIn = (row: TableRow): UniqueIdHolder => ({
 export class UniqueIds {
   /** The messages whose turn came with the last entry that ended messages of this queue. */
   unblocked: number[] = [];
+  readonly prefixes: PrefixFilter;
   /**
    * Rows of offset, distance to `from`, size, three words of the id's hash, and three of the
    * sender's.
@@ -51,6 +53,7 @@ export class UniqueIds {
 
   constructor(observer: BlockObserver, blocks?: readonly TableBlock[]) {
     this.#rows = new IdTable(rowWidth, observer, blocks);
+    this.prefixes = new PrefixFilter(this.#rows.keys());
   }
 
   get count(): number {
@@ -58,7 +61,7 @@ export class UniqueIds {
   }
 
   get memoryBytes(): number {
-    return this.#rows.memoryBytes;
+    return this.#rows.memoryBytes + this.prefixes.memoryBytes;
   }
 
   get(offset: number): UniqueIdHolder | undefined {
@@ -99,6 +102,7 @@ export class UniqueIds {
   add({ offset, from, size }: Omit<UniqueIdHolder, 'sender'>, message: IMessage): void {
     const id = hashOf(message.dedupId);
     this.#rows.add([offset, offset - from, size, ...id, ...hashOf(jobOwnerOf(message))]);
+    this.prefixes.add(offset, message.dedupId ?? '');
   }
 
   /** Frees the ids of the messages at offsets [from, to). */
@@ -109,6 +113,7 @@ export class UniqueIds {
       row = this.#rows.firstFrom(from)
     ) {
       this.#rows.remove(row);
+      this.prefixes.remove(row[0]!);
       const [next] = this.#rows.withId(idIn(row));
       if (next === undefined) {
         this.#freed?.push(row);
@@ -129,6 +134,7 @@ export class UniqueIds {
 
   clear(): void {
     this.#rows.clear();
+    this.prefixes.clear();
   }
 }
 

@@ -1,5 +1,5 @@
 // Finds the unfinished jobs whose dedup ids share a prefix. A queue keeps only hashes of its ids in
-// memory, so the ids are read from the log.
+// memory, so the ids of the candidates are read from the log.
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { ownershipTest } from '../../core/partition/cancelling.ts';
 import { batchSize } from '../queries/paced-reader.ts';
@@ -27,6 +27,8 @@ export interface PrefixedJobs {
 
 /** The most reads for one page. A page also ends with the first read that has a match. */
 const readsMax = 20;
+/** The most candidates of one read, and the most jobs that are examined for it. */
+const stepMax = { rows: batchSize.rows, looks: 5_000 };
 
 export async function prefixedJobs(
   source: QuerySource,
@@ -41,14 +43,19 @@ export async function prefixedJobs(
   for (let reads = 0; reads < readsMax && next < below && jobs.length === 0; reads++) {
     await source.pace.giveWay();
     const { offsets, end } = candidates(source, query, next, below);
-    const rows = await source.storage.readOffsets(source.partition, offsets, batchSize);
+    const rows =
+      offsets.length === 0
+        ? []
+        : await source.storage.readOffsets(source.partition, offsets, batchSize);
     const isCut = rows.length > 0 && rows.length < offsets.length;
     next = isCut ? rows.at(-1)!.offset + 1 : end;
 
+    const { uniqueIds } = groupIn(source, group);
     const leases = source.leader?.dispatcher(group)?.leases;
     for (const { offset, bytes } of rows) {
-      const dedupId = Entry.decode(bytes).message?.dedupId;
-      if (dedupId?.startsWith(prefix)) {
+      const dedupId = Entry.decode(bytes).message?.dedupId ?? '';
+      uniqueIds?.prefixes.learn(offset, dedupId);
+      if (dedupId.startsWith(prefix)) {
         jobs.push({ dedupId, isLeased: leases?.has(offset) ?? false });
       }
     }
@@ -59,19 +66,11 @@ export async function prefixedJobs(
 /** The offsets of the next jobs that the user may cancel, and the offset after the examined ones. */
 function candidates(source: QuerySource, query: PrefixedJobsQuery, from: number, below: number) {
   const { uniqueIds } = groupIn(source, query.group);
-  const isOwn = ownershipTest(query);
-  const offsets: number[] = [];
-
-  let end = from;
-  for (let looks = 0; looks < batchSize.rows; looks++) {
-    const offset = uniqueIds?.firstFrom(end) ?? below;
-    if (offset >= below) {
-      return { offsets, end: below };
-    }
-    if (query.ownFrom === undefined || isOwn(uniqueIds!.get(offset)!)) {
-      offsets.push(offset);
-    }
-    end = offset + 1;
+  if (uniqueIds === undefined) {
+    return { offsets: [], end: below };
   }
-  return { offsets, end };
+
+  const isOwn = ownershipTest(query);
+  const { offsets, end } = uniqueIds.prefixes.candidates(query.prefix, from, below, stepMax);
+  return { offsets: offsets.filter((offset) => isOwn(uniqueIds.get(offset)!)), end };
 }

@@ -91,6 +91,10 @@ export const limits = {
   progressBytesMax: 1024,
   /** The SDK reports progress, and asks for it, at most once in this time. */
   progressEveryMs: 250,
+  /** The longest time between two heartbeats of a job in the SDK. A shorter job needs none. */
+  workerHeartbeatMs: 1_000,
+  /** A cancelled job keeps its place under the limits of its queue for at most this time. */
+  cancelGraceMs: 10_000,
   /**
    * Message ids in one call that waits for their ends. The next limit is for all such calls of a
    * partition.

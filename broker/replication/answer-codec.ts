@@ -56,7 +56,9 @@ function toReply(reply: PeerReply): ICallAnswer {
         },
       };
     case 'settled':
-      return { settled: { outcomes: reply.outcomes.map(unlessRefused) } };
+      return {
+        settled: { outcomes: reply.outcomes.map(unlessRefused<Exclude<SettleOutcome, Refused>>) },
+      };
     default:
       return { plain: encodePlain(reply) };
   }
@@ -66,8 +68,8 @@ function unlessRefused<T extends object>(outcome: T | Refused): T | { refused: I
   if (!('refused' in outcome)) {
     return outcome;
   }
-  const { refused: code, detail } = outcome;
-  return { refused: { code, ...(detail !== undefined && { detail }) } };
+  const { refused: code, detail, ...rest } = outcome;
+  return { ...rest, refused: { code, ...(detail !== undefined && { detail }) } };
 }
 
 function toGrant({
@@ -165,9 +167,10 @@ function fromSettled({
   heldMs,
   notHeld,
   refused,
+  cancelled,
 }: ISettleOutcome): SettleOutcome {
   if (refused) {
-    return fromRefused(refused);
+    return { ...fromRefused(refused), ...(typeof cancelled === 'boolean' && { cancelled }) };
   }
   if (outcome === 'extended') {
     return { outcome, leaseUntil: numberOf(leaseUntil) };

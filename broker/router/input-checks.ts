@@ -434,13 +434,11 @@ function integerFault(value: number | undefined, min: number, max: number): Faul
 }
 
 function extensionIssues(
-  { leaseMs, progress }: api.SettleRequest['extend'][number],
+  { progress }: api.SettleRequest['extend'][number],
   index: number,
 ): Issue[] {
-  const path = `extend/${index}/${progress === undefined ? 'leaseMs' : 'progress'}`;
-  const message =
-    progress === undefined ? leaseMs === undefined && 'is required' : progressFault(progress);
-  return message ? [{ path, message }] : [];
+  const message = progress !== undefined && progressFault(progress);
+  return message ? [{ path: `extend/${index}/progress`, message }] : [];
 }
 
 function progressFault(progress: unknown): Fault {

@@ -24,6 +24,19 @@ test('the Python worker gets through a bad day, and reports the refused ack', ()
     assert.match(output, 'is not settled, and may run again: stale_lease');
   }));
 
+test('the Python worker stops a cancelled job, and returns the result of the next one', () =>
+  withBadDay(async (day) => {
+    const jobs = await createJobs(day, { leaseMs: 3_600_000, maxLeased: 1 });
+    const running = day.start(worker);
+    const { id } = await jobs.send({ payload: { order: 1, ms: 3_600_000 } });
+    await running.says(/order 1 begins/);
+
+    await jobs.removeMessage(id);
+    await running.says(/is cancelled/);
+    assert.equal(await jobs.request({ payload: { order: 2 } }), { shipped: 2 });
+    assert.is(running.count(/order 1 is done/), 0);
+  }));
+
 test("a failed job waits for the queue's retry delay or a growing one, with its error cut to fit", () =>
   withBadDay(async (day) => {
     const jobs = await createJobs(day, { maxAttempts: 3 });
@@ -36,14 +49,14 @@ test("a failed job waits for the queue's retry delay or a growing one, with its 
     ];
     const running = day.start(['python3', '-c', failing.join('\n'), 'jobs']);
 
-    const { id } = await jobs.send({ payload: { order: 1 } });
+    const { id } = await jobs.send({ payload: { order: 1, ms: 60_000 } });
     await day.admin.messages.ended(id, { timeoutMs: 60_000 });
     const [dead] = (await jobs.browse({ state: 'dead' })).messages;
     assert.is(dead!.error, `ValueError: ?${'€'.repeat(337)}`);
     assert.ok(Date.now() - Date.parse(`${dead!.publishedAt}`) >= 3_000, 'it pauses 1 s and 2 s');
 
     await day.admin.queues.update('jobs', { retryDelayMs: 3_600_000 });
-    await jobs.send({ payload: { order: 2 } });
+    await jobs.send({ payload: { order: 2, ms: 60_000 } });
     const { dueAt } = await waitUntil(
       'the job waits for its retry',
       async () => (await jobs.browse({ state: 'retrying' })).messages[0],

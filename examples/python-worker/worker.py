@@ -1,7 +1,7 @@
 """A worker that needs only Python's standard library. Put your own work into `handle`.
 
 It runs one job at a time, so start several processes for more. At SIGTERM or Ctrl-C it finishes
-its job, and exits. With `npm start` running:
+its job, and exits. A cancelled job stops early. With `npm start` running:
 
     ./chasqui queue create jobs
     ./chasqui queue send jobs '{"order":42}'
@@ -30,8 +30,9 @@ TOKEN = os.environ.get("CHASQUI_TOKEN") or sys.exit("Set the variable CHASQUI_TO
 QUEUE = sys.argv[1] if len(sys.argv) > 1 else "jobs"
 # The name by which `chasqui why` tells this worker from the others.
 NAME = f"{socket.gethostname()}:{os.getpid()}"
-# The errors of a single lease during a change of leader, or while the broker's database is away.
-PASSING_REFUSALS = ("partition_unavailable", "outcome_unknown", "shutting_down")
+# The errors of a single lease during a change of leader, a database outage or a full disk.
+PASSING_REFUSALS = ("partition_unavailable", "outcome_unknown", "shutting_down", "storage_full")
+RESULT_BYTES_MAX = 64 * 1024
 
 stopped_at = math.inf
 
@@ -40,14 +41,27 @@ class Reject(Exception):
     """A failure that no retry can mend. The message becomes a dead letter at once."""
 
 
-def handle(payload: Any) -> None:
-    """Does one job. It must be safe to run twice, and each call in it needs a timeout."""
+class Aborted(Exception):
+    """The job has stopped early, because it was cancelled or has lost its lease."""
+
+
+def handle(payload: Any, abort: threading.Event) -> Any:
+    """Does one job, and returns its result or None.
+
+    It must be safe to run twice, and each call in it needs a timeout. Check `abort` between steps.
+    """
     if not isinstance(payload, dict) or "order" not in payload:
         raise Reject("not an order")
 
     logging.info("order %s begins", payload["order"])
-    time.sleep(payload.get("ms", 0) / 1000)  # Your work goes here.
+    ends_at = time.monotonic() + payload.get("ms", 0) / 1000
+    while time.monotonic() < ends_at:
+        if abort.is_set():
+            raise Aborted()
+        time.sleep(0.05)  # A step of your work goes here.
+
     logging.info("order %s is done", payload["order"])
+    return {"shipped": payload["order"]}
 
 
 def call(path: str, body: Optional[dict], give_up: Callable[[], bool]) -> Optional[dict]:
@@ -85,28 +99,46 @@ def settle(body: dict, give_up: Callable[[], bool]) -> Optional[str]:
     # received the message.
     while answer := call("/settle", {**body, "late": True}, give_up):
         # The status is 200 even if the lease is refused.
-        refusal = answer["results"][0].get("error", {}).get("code")
+        result = answer["results"][0]
+        refusal = "cancelled" if result.get("cancelled") else result.get("error", {}).get("code")
         if refusal not in PASSING_REFUSALS:
             return refusal
         time.sleep(1)
     return "no answer"
 
 
-def keep_lease(message: dict, lease_ms: int, done: threading.Event) -> None:
-    """Extends the lease until the job is done, so that no other worker gets the message."""
+def heartbeat(message: dict, lease_ms: int, done: threading.Event, abort: threading.Event) -> None:
+    """Extends the lease every second until the job is done. Sets `abort` if the lease has ended."""
     extension = {"extend": [{"lease": message["lease"], "leaseMs": lease_ms}]}
-    while not done.wait(lease_ms / 1000 / 3):
+    while not done.wait(min(1, lease_ms / 1000 / 3)):
         refusal = settle(extension, done.is_set)
-        if refusal and not done.is_set():
-            logging.warning("the lease of %s is not extended: %s", message["id"], refusal)
+        if refusal in ("cancelled", "stale_lease"):
+            abort.set()
+            return
 
 
-def run_job(message: dict) -> dict:
+def ack_request(lease: str, result: Any) -> dict:
+    """Builds an ack. An invalid result is rejected, because a retry would only repeat the work."""
+    if result is None:
+        return {"ack": [lease]}
+
+    try:
+        size = len(json.dumps(result, allow_nan=False))
+    except (TypeError, ValueError) as error:
+        raise Reject(f"the result is not JSON: {error}") from error
+    if size > RESULT_BYTES_MAX:
+        raise Reject(f"the result has more than {RESULT_BYTES_MAX} bytes")
+    return {"ackWithResult": [{"lease": lease, "result": result}]}
+
+
+def run_job(message: dict, abort: threading.Event) -> dict:
     """Runs the handler, and returns the request that settles the message."""
     lease = message["lease"]
     try:
-        handle(message.get("payload"))
-        return {"ack": [lease]}
+        return ack_request(lease, handle(message.get("payload"), abort))
+    except Aborted:
+        # A cancelled job counts towards the queue's limits until this release.
+        return {"release": [lease]}
     except Reject as error:
         logging.error("%s is rejected: %s", message["id"], error)
         return {"reject": [{"lease": lease, "reason": shorten(str(error))}]}
@@ -125,14 +157,17 @@ def shorten(text: str) -> str:
 
 def work_on(message: dict, lease_ms: int) -> None:
     done = threading.Event()
-    threading.Thread(target=keep_lease, args=(message, lease_ms, done), daemon=True).start()
-    outcome = {"release": [message["lease"]]} if is_stopping() else run_job(message)
+    abort = threading.Event()
+    threading.Thread(target=heartbeat, args=(message, lease_ms, done, abort), daemon=True).start()
+    outcome = {"release": [message["lease"]]} if is_stopping() else run_job(message, abort)
     done.set()
 
     # A stopping worker still tries for 10 seconds, because a lost ack repeats the job.
     ended_at = time.monotonic()
     refusal = settle(outcome, lambda: time.monotonic() > max(stopped_at, ended_at) + 10)
-    if refusal:
+    if refusal == "cancelled":
+        logging.info("%s is cancelled", message["id"])
+    elif refusal:
         logging.warning("%s is not settled, and may run again: %s", message["id"], refusal)
 
 

@@ -56,7 +56,12 @@ export interface Symptoms {
    * A leased message whose key has reached `maxLeasedPerKey`, while more messages of that key are
    * ready.
    */
-  fullKey?: { readonly message: string; readonly max: number; readonly hasIdleConsumers?: boolean };
+  fullKey?: {
+    readonly message: string;
+    readonly max: number;
+    readonly cancelled?: number;
+    readonly hasIdleConsumers?: boolean;
+  };
   /** The message that holds back the most messages of its key, while consumers wait for work. */
   hotKey?: { readonly message: string; readonly blocks: number } | undefined;
   /**

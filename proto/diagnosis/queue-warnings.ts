@@ -250,13 +250,23 @@ export const warningRows = [
       if (!fullKey || paused || (hold && !hold.keys)) {
         return undefined;
       }
-      const { message, max } = fullKey;
-      return { facts: { message, max, key: keys?.[message] || undefined, ...changes } };
+      const { message, max, cancelled } = fullKey;
+      return { facts: { message, max, cancelled, key: keys?.[message] || undefined, ...changes } };
     },
-    facts: { message: 'public', max: 'public', key: 'private', ...changeFacts },
+    facts: {
+      message: 'public',
+      max: 'public',
+      cancelled: 'public',
+      key: 'private',
+      ...changeFacts,
+    },
     allowance: () => allowedWait,
-    sentence: ({ max, key }) =>
-      `${key ? `Key "${key}"` : 'A key'} is at its limit of ${countWords(max)} leased. Its other messages wait.`,
+    sentence({ max, key, cancelled }) {
+      const jobs = cancelled
+        ? `, with ${countWords(cancelled)} cancelled but not stopped yet`
+        : ' leased';
+      return `${key ? `Key "${key}"` : 'A key'} is at its limit of ${countWords(max)}${jobs}. Its other messages wait.`;
+    },
     details: (facts, { now }) => changeLines(facts, now),
     title: 'A key is at its limit',
     advise: ({ facts: { max }, own }) => ({

@@ -275,7 +275,8 @@ export const SettleRequest = exact(
         leaseMs: optionalInteger({
           minimum: limits.leaseMsMin,
           maximum: limits.leaseMsMax,
-          description: 'Needed unless there is a progress. Without it, the lease keeps its end',
+          description:
+            'Without it, the lease keeps its end, and the result shows whether it is valid',
         }),
         progress: Type.Optional(
           Type.Unknown({
@@ -316,8 +317,16 @@ export type Settled = Static<typeof Settled>;
 export const SettleRefused = component('SettleRefused', {
   lease: Type.String(),
   error: Type.Ref('ItemError'),
+  cancelled: optionalBoolean({
+    description:
+      'With `stale_lease`. true: the message was deleted, so stop its job, and then release the lease. false, only for an extension: the lease has ended for another reason',
+  }),
 });
-export type SettleRefused = { lease: string; error: { code: string; detail?: string } };
+export type SettleRefused = {
+  lease: string;
+  error: { code: string; detail?: string };
+  cancelled?: boolean;
+};
 /**
  * One outcome per lease, in the order of the fields of `SettleRequest`. The status is 200 even if
  * some are stale.

@@ -125,10 +125,8 @@ export class Chasqui implements AsyncDisposable {
     this.#receiving = {
       backoff,
       timeoutMs,
-      messages: this.messages,
       closing: this.#closing.signal,
       leaving: new Set(),
-      extendMsMax: calls.extendMsMax,
       wasServed: () => transport.wasServed,
       isUnreachable: () => transport.isUnreachable,
     };
@@ -504,7 +502,7 @@ export class Chasqui implements AsyncDisposable {
     this.#drained.abort();
     await this.#sender.close();
     await Promise.all(
-      [this.#queueParts, this.#subscriptionParts].map(({ settlers }) => settlers.idle()),
+      [this.#queueParts, this.#subscriptionParts].map(({ settlers }) => settlers.finish()),
     );
     await this.#discovery.close();
     await this.#transport.close();

@@ -23,7 +23,6 @@ export { checkDefinitions, isMapping, readValue } from './definitions/check-defi
 export { fieldsOf, type Item, itemsOf, type Kind, keyOf, kinds } from './definitions/sections.ts';
 export { Fetcher } from './receive/fetcher.ts';
 export { abandonMs } from './receive/job.ts';
-export { LeaseKeeper } from './receive/lease-keeper.ts';
 export { type PayloadJson, payloadBytes } from './receive/payload-bytes.ts';
 export { Pace, releaseAll } from './receive/prefetcher.ts';
 export { ReceivedMessage } from './receive/received-message.ts';

@@ -132,7 +132,7 @@ export class GroupDispatcher {
 
   /** Whether the group has no waiting consumers, leases, reads or other pending work. */
   get isUnused(): boolean {
-    const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
+    const isEmpty = this.leases.running === 0 && this.waiters.size === 0 && this.ending.size === 0;
     // A new dispatcher would have to walk past all messages with a priority again.
     if (this.group.index?.order.byPriority.count) {
       return false;
@@ -603,7 +603,8 @@ export class GroupDispatcher {
 
   /** Puts back the messages whose key was held, or has got other leases, while they were read. */
   #withinKeyLimit(taken: readonly Taken[], host: DispatchHost): readonly Taken[] {
-    if (!this.group.definition.maxLeasedPerKey && !this.group.definition.maxHoldMs) {
+    const { maxLeasedPerKey, maxHoldMs } = this.group.definition;
+    if (!maxLeasedPerKey && !maxHoldMs && !this.leases.cancelled) {
       return taken;
     }
 
@@ -668,7 +669,7 @@ export class GroupDispatcher {
       return 0;
     }
 
-    const byLeases = maxLeased - this.leases.size;
+    const byLeases = maxLeased - this.leases.running;
     const byRate = host.rateLimits.allowance(this.group, host.now);
     return Math.min(byLeases, byRate);
   }

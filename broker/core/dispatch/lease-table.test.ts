@@ -46,7 +46,10 @@ test('a late extension does not take a key over its limit', () => {
   assert.is(leader.receive(1).length, 1);
   const items = [{ claim: late!.lease, action: { kind: 'extend', leaseMs: 1_000 } as const }];
   const answer = leader.ask({ type: 'settle', group: 1, items, by: 'u', late: true });
-  assert.equal(answer, { type: 'settled', outcomes: [{ refused: 'stale_lease' }] });
+  assert.equal(answer, {
+    type: 'settled',
+    outcomes: [{ refused: 'stale_lease', cancelled: false }],
+  });
 });
 
 test('under any mix of work, no key exceeds its limit, and the queue drains', () => {

@@ -1,6 +1,7 @@
 import { BusyMap } from '../../../proto/busy-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { waitedUnder } from '../groups/postponed-messages.ts';
+import { CancelledLeases, type Place } from './cancelled-leases.ts';
 import type { Lease } from './lease.ts';
 
 /**
@@ -12,6 +13,7 @@ export class LeaseTable extends BusyMap<number, Lease> {
   readonly matches = new Map<number, number>();
   /** The number of these matches, by the id of their rule. */
   #running: number[] = [];
+  #cancelled: CancelledLeases | undefined;
   readonly #group: DeliveryGroup;
   /**
    * The hash of each lease's key. The group's index forgets a message before its lease is removed.
@@ -52,16 +54,44 @@ export class LeaseTable extends BusyMap<number, Lease> {
     return super.delete(offset);
   }
 
-  /** The number of leased matches of a rule. */
+  /** The cancelled jobs that keep their places, if there are any. */
+  get cancelled(): CancelledLeases | undefined {
+    return this.#cancelled?.size ? this.#cancelled : undefined;
+  }
+
+  /** The number of jobs that count towards the group's limit: the leased and the cancelled ones. */
+  get running(): number {
+    return this.size + (this.#cancelled?.size ?? 0);
+  }
+
+  /** The leases of the jobs that `running` counts. */
+  *ofRunning(): Generator<Lease> {
+    yield* this.values();
+    for (const { lease } of this.#cancelled?.places() ?? []) {
+      yield lease;
+    }
+  }
+
+  /** The place of a lease. Ask before its message is deleted, because the key is forgotten then. */
+  placeOf(lease: Lease): Place {
+    return { lease, key: this.#keyAt(lease.offset), ruleId: this.matches.get(lease.offset) };
+  }
+
+  keepPlace(place: Place): void {
+    this.#cancelled ??= new CancelledLeases();
+    this.#cancelled.add(place);
+  }
+
+  /** The number of running matches of a rule. */
   runningUnder(ruleId: number): number {
-    return this.#running[ruleId] ?? 0;
+    return (this.#running[ruleId] ?? 0) + (this.#cancelled?.countOfRule(ruleId) ?? 0);
   }
 
   /** Lets a leased message count towards the limit of a rule, and of no other. */
   countAsMatch(offset: number, ruleId: number): void {
     this.#forgetMatch(offset);
     this.matches.set(offset, ruleId);
-    this.#running[ruleId] = this.runningUnder(ruleId) + 1;
+    this.#running[ruleId] = (this.#running[ruleId] ?? 0) + 1;
   }
 
   forgetMatches(): void {
@@ -82,11 +112,15 @@ export class LeaseTable extends BusyMap<number, Lease> {
    * limit.
    */
   roomOf(key: number): number {
-    const max = this.#group.definition.maxLeasedPerKey;
+    const { maxLeasedPerKey: max, ordered } = this.#group.definition;
+    const cancelled = key === 0 ? 0 : (this.#cancelled?.countOfKey(key) ?? 0);
+    if (cancelled > 0 && ordered === 'key') {
+      return 0;
+    }
     if (max === undefined || key === 0) {
       return Number.POSITIVE_INFINITY;
     }
-    return max - (this.#counted().get(key)?.size ?? 0);
+    return max - cancelled - (this.#counted().get(key)?.size ?? 0);
   }
 
   /** Whether the key of the message at this offset may get a further lease. */
@@ -95,15 +129,24 @@ export class LeaseTable extends BusyMap<number, Lease> {
   }
 
   /**
-   * The offset of a leased message whose key is at its limit while more of its messages are ready.
+   * Finds a key that is at its limit while more of its messages are ready. Returns the offset of one
+   * of its running jobs, and the number of those that are cancelled.
    */
-  ofFullKey(): number | undefined {
+  ofFullKey(): { offset: number; cancelled: number } | undefined {
     if (this.#group.definition.maxLeasedPerKey === undefined) {
       return undefined;
     }
+
+    const isFull = (key: number) =>
+      this.roomOf(key) <= 0 && this.#group.index?.order.main.hasDeliverable(key);
+    for (const { key, lease } of this.#cancelled?.places() ?? []) {
+      if (isFull(key)) {
+        return { offset: lease.offset, cancelled: this.#cancelled!.countOfKey(key) };
+      }
+    }
     for (const [key, offsets] of this.#counted()) {
-      if (this.roomOf(key) <= 0 && this.#group.index!.order.main.hasDeliverable(key)) {
-        return offsets.values().next().value;
+      if (isFull(key)) {
+        return { offset: offsets.values().next().value!, cancelled: 0 };
       }
     }
     return undefined;

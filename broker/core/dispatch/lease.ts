@@ -43,7 +43,14 @@ export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   /** The progress that the consumer reported last, as JSON. It is never logged. */
   progress?: string | undefined;
   /** The action that finishes this lease, such as an ack, while its log entry is uncommitted. */
-  settling: { readonly action: string; readonly entryOffset: number } | undefined;
+  settling: Settling | undefined;
+}
+
+interface Settling {
+  readonly action: string;
+  readonly entryOffset: number;
+  /** Whether the lease is being revoked, and its holder has not ended the job. */
+  isStillRunning?: boolean;
 }
 
 /** The memory that a consumer's node gives to the answer of one receive. */

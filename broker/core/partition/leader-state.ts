@@ -10,6 +10,7 @@ import {
 } from '../../../proto/log/log-messages.ts';
 import { AttemptRecord } from '../diagnosis/attempt-record.ts';
 import { Timings } from '../diagnosis/timings.ts';
+import type { Place } from '../dispatch/cancelled-leases.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
 import { type DispatchHost, GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { HeadCheck } from '../dispatch/head-check.ts';
@@ -43,6 +44,9 @@ export interface Watchers {
   /** The worker of each such receive. Some of them may wait in the partition too. */
   workersOf(group: number): readonly WorkerIdentity[];
 }
+
+/** A lease ends up to this long after its deadline. */
+const leaseBucketMs = 256;
 
 const noWatchers: Watchers = { groups: () => [], has: () => false, workersOf: () => [] };
 
@@ -114,7 +118,7 @@ export class LeaderState implements DispatchHost {
   readonly timings = new Timings();
   readonly rateLimits = new RateLimits();
   readonly gates = new Map<number, StagedGate>();
-  readonly leaseDeadlines = new Deadlines<Lease>(256);
+  readonly leaseDeadlines = new Deadlines<Lease>(leaseBucketMs);
   readonly waiterDeadlines = new Deadlines<Waiter>(64);
   /** Queues being closed to new messages before deletion, while that log entry is uncommitted. */
   readonly sealing = new Map<number, { readonly definedAt: number; readonly offset: number }>();
@@ -590,15 +594,36 @@ export class LeaderState implements DispatchHost {
 
   /**
    * Revokes the leases when the log entry of `action`, such as a purge, commits. A rollback keeps
-   * them.
+   * them. If the entry deletes a lease's message, its job keeps its place under the limits.
    */
   endLeasesWith(leases: Iterable<Lease>, action: string, entryOffset: number): void {
     const ended = [...leases].filter((lease) => lease.settling === undefined);
     for (const lease of ended) {
       this.leaseDeadlines.remove(lease, lease.deadline);
-      lease.settling = { action, entryOffset };
+      lease.settling = { action, entryOffset, isStillRunning: true };
     }
+
+    const places = ended.map((lease) => this.dispatchers.get(lease.group)!.leases.placeOf(lease));
+    this.pending.add(
+      entryOffset,
+      () => this.#keepPlaces(places),
+      () => {},
+    );
     this.removeLeasesOnCommit(ended, entryOffset);
+  }
+
+  /** Keeps the places of cancelled jobs, until they are settled or their grace time is over. */
+  #keepPlaces(places: readonly Place[]): void {
+    for (const place of places) {
+      const { lease } = place;
+      const dispatcher = this.dispatchers.get(lease.group);
+      if (lease.settling?.isStillRunning && dispatcher?.group.stateOf(lease.offset) === 'dropped') {
+        lease.progress &&= undefined;
+        lease.deadline = this.now + limits.cancelGraceMs - leaseBucketMs;
+        this.leaseDeadlines.add(lease, lease.deadline);
+        dispatcher.leases.keepPlace(place);
+      }
+    }
   }
 
   /** Forgets the leases when the entry commits. If the entry is dropped, they stay valid. */

@@ -160,7 +160,7 @@ export class QueuePartition {
   /** Adds the heap of each user's leases to a tally. */
   addLeaseBytesTo(tally: Pick<Tally, 'add'>): void {
     for (const { leases } of this.#leader.dispatchers.values()) {
-      for (const { user, consumer, process = '', progress = '' } of leases.values()) {
+      for (const { user, consumer, process = '', progress = '' } of leases.ofRunning()) {
         tally.add(user, 250 + consumer.length + process.length + 2 * progress.length);
       }
     }

@@ -20,7 +20,7 @@ export function resumeLeases(
   const { maxLeased = limits.leasedMax } = group.definition;
   const hasRoom = ({ action, claim }: SettleItem) =>
     action.kind === 'ack' ||
-    (action.kind === 'extend' && leases.size < maxLeased && leases.hasRoomFor(claim!.offset));
+    (action.kind === 'extend' && leases.running < maxLeased && leases.hasRoomFor(claim!.offset));
   const resumed = new Map<Lease, SettleItem>();
   for (const item of input.items) {
     const expired = item.claim?.group === group.id && leader.lastEnds.expired(item.claim);

@@ -143,7 +143,7 @@ test('a seek to the end skips all messages, including leased ones', () => {
   assert.equal(counts(leader), { accepted: 4, live: 0, acked: 0, skipped: 4, dead: 0 });
   assert.equal(leader.settle(leased, ack), {
     type: 'settled',
-    outcomes: [{ refused: 'stale_lease' }],
+    outcomes: [{ refused: 'stale_lease', cancelled: true }],
   });
   leader.publish();
   assert.equal(offsetsOf(leader.receive(9)), [leader.published.at(-1)!.offset]);
@@ -238,7 +238,7 @@ test('a seek ends all earlier leases, also across a restart', () => {
     const leased = leader.receive(2);
     leader.seek(place);
     leader.restart();
-    const refused = { refused: 'stale_lease' };
+    const refused = { refused: 'stale_lease', ...(place === latest && { cancelled: true }) };
     assert.equal(leader.settle(leased, ack), { type: 'settled', outcomes: [refused, refused] });
     assert.is(leader.receive(9).length, place === 0 ? 3 : 0);
   }

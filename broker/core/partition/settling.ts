@@ -22,6 +22,7 @@ import type {
 import { PartitionPart } from './partition-part.ts';
 import { resumeLeases } from './resume-leases.ts';
 import { Acks, deadEntry, type FailedLease, returnedEntry } from './settle-entries.ts';
+import { refuseStale } from './stale-leases.ts';
 
 type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly kind: K }>;
 
@@ -66,7 +67,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   const outcomes = items.map((item): SettleOutcome => {
     const lease = findLease(item, dispatcher);
     if (lease === undefined) {
-      return { refused: 'stale_lease' };
+      return refuseStale(leader, dispatcher, item);
     }
     if (leader.locks.isHandingOver && needsNoEntry(item)) {
       return { refused: 'partition_unavailable' };
@@ -85,7 +86,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
     }
 
     if (lease.settling.action !== item.action.kind) {
-      return { refused: 'stale_lease' };
+      return actOnEnding(leader, item, lease, dispatcher);
     }
     // A repeated settlement waits for the entry of the first one.
     first = Math.min(first, lease.settling.entryOffset);
@@ -134,6 +135,22 @@ function deliveryNeedsAcks({ gates }: LeaderState, { group, leases }: GroupDispa
 function findLease({ claim }: SettleItem, { group, leases }: GroupDispatcher): Lease | undefined {
   const known = claim?.group === group.id ? leases.get(claim.offset) : undefined;
   return known && isSameLease(known, claim!) ? known : undefined;
+}
+
+/** Handles an action on a lease that another action is ending, with an uncommitted entry. */
+function actOnEnding(
+  leader: LeaderState,
+  item: SettleItem,
+  lease: Lease,
+  dispatcher: GroupDispatcher,
+): SettleOutcome {
+  // A revoked lease is valid until the commit. Only then can its holder be told the reason.
+  if (lease.settling!.isStillRunning && item.action.kind === 'extend') {
+    return extend(leader, lease, item.action);
+  }
+
+  lease.settling!.isStillRunning &&= false;
+  return refuseStale(leader, dispatcher, item);
 }
 
 /** Applies an action to a lease. Acks and failures are collected for `appendEndings`. */
@@ -390,7 +407,9 @@ function extend(
   if (isSqsConsumer(lease.consumer)) {
     lease.hiddenMs = leaseMs;
   }
-  leader.leaseDeadlines.add(lease, lease.deadline);
+  if (lease.settling === undefined) {
+    leader.leaseDeadlines.add(lease, lease.deadline);
+  }
 
   return { outcome: 'extended', leaseUntil: lease.deadline };
 }
@@ -441,7 +460,7 @@ function appendEndings(
   return last;
 }
 
-/** Ends the leases that ran out. Each counts as a failed attempt. */
+/** Ends the leases that ran out. Each counts as a failed attempt, unless it was cancelled. */
 export class LeaseExpiry extends PartitionPart {
   override readonly isBackground = true;
 
@@ -453,7 +472,7 @@ export class LeaseExpiry extends PartitionPart {
     const { leaseDeadlines, dispatchers } = this.leader;
     const running = leaseDeadlines.takeAll();
     for (const { leases } of dispatchers.values()) {
-      for (const lease of leases.values()) {
+      for (const lease of leases.ofRunning()) {
         lease.deadline += byMs;
       }
     }
@@ -473,6 +492,7 @@ export class LeaseExpiry extends PartitionPart {
     const byGroup = Map.groupBy(due, (lease) => lease.group);
     for (const [id, leases] of byGroup) {
       const dispatcher = leader.dispatchers.get(id);
+      const freed = leases.filter((one) => dispatcher?.leases.cancelled?.remove(one));
       if (leader.liveGroup(id) === undefined || dispatcher === undefined) {
         continue;
       }
@@ -480,6 +500,11 @@ export class LeaseExpiry extends PartitionPart {
         (one) => one.settling === undefined && dispatcher.leases.get(one.offset) === one,
       );
       expire(leader, dispatcher, running);
+
+      if (freed.length > 0) {
+        dispatcher.pump(leader);
+        leader.dropIfIdle(dispatcher);
+      }
     }
   }
 }

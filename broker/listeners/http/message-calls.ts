@@ -192,6 +192,6 @@ function toSettleResults(request: SettleRequest, results: readonly SettleResult[
       return result.outcome === 'extended' ? withInstants(result) : result;
     }
     leases ??= leasesOf(request);
-    return { lease: leases[index], error: result.error };
+    return { lease: leases[index], ...result };
   });
 }

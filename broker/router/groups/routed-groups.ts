@@ -445,7 +445,7 @@ export class RoutedGroups implements GroupCalls {
       for (const [at, outcome] of outcomes.entries()) {
         results[indexes[at]!] =
           'refused' in outcome
-            ? refusal(outcome.refused, outcome.detail)
+            ? refusalOf(outcome)
             : withHoldResult(outcome, items[at]!.action, target);
       }
     });
@@ -516,6 +516,10 @@ function actionsOf(request: SettleRequest, withResults: readonly LeaseAction[]):
   }
   actions.push(...withResults);
   return actions;
+}
+
+function refusalOf({ refused, detail, ...reason }: Extract<SettleOutcome, Refused>): SettleResult {
+  return { ...refusal(refused, detail), ...reason };
 }
 
 export function leaseKeyOf(secret: Uint8Array): SipKey {

@@ -207,7 +207,9 @@ export interface SettleRequest {
   readonly ackWithResult?: readonly AckWithResult[];
 }
 
-export type SettleResult = Exclude<SettleOutcome, Refused> | Refusal;
+export type SettleResult =
+  | Exclude<SettleOutcome, Refused>
+  | (Refusal & { readonly cancelled?: boolean });
 
 export interface BrowseMessages {
   /** `blocking` selects the messages that hold back later messages of their key. */

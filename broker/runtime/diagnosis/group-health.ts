@@ -116,14 +116,15 @@ function fullKey(
   { id, definition }: DeliveryGroup,
 ): Symptoms['fullKey'] {
   const dispatcher = leader?.dispatcher(id);
-  const offset = dispatcher?.leases.ofFullKey();
-  if (offset === undefined) {
+  const full = dispatcher?.leases.ofFullKey();
+  if (full === undefined) {
     return undefined;
   }
   const hasIdleConsumers = leader!.waitingFor(id).length > 0;
   return {
-    message: formatMessageId(partition, offset),
+    message: formatMessageId(partition, full.offset),
     max: definition.maxLeasedPerKey!,
+    ...(full.cancelled > 0 && { cancelled: full.cancelled }),
     hasIdleConsumers,
   };
 }
@@ -315,7 +316,7 @@ function hotKey(
   if (index === undefined || !dispatcher?.waiters.size || dispatcher.isReading) {
     return undefined;
   }
-  if (dispatcher.leases.size >= (definition.maxLeased ?? Number.POSITIVE_INFINITY)) {
+  if (dispatcher.leases.running >= (definition.maxLeased ?? Number.POSITIVE_INFINITY)) {
     return undefined;
   }
   const { order } = index;

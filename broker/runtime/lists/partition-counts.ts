@@ -259,6 +259,9 @@ export function consumersOf(
     holder.leased += 1;
     holder.leaseUntil = Math.min(holder.leaseUntil ?? Number.POSITIVE_INFINITY, lease.deadline);
   }
+  for (const { lease } of leader.dispatcher(id)?.leases.cancelled?.places() ?? []) {
+    of(lease);
+  }
   return [...consumers.values()];
 }
 
@@ -283,7 +286,7 @@ export function consumerNames(leader: QuerySource['leader'], id: number, now: nu
   for (const waiter of leader.waitingFor(id)) {
     names.add(nameOf(waiter));
   }
-  for (const lease of leader.dispatcher(id)?.leases.values() ?? []) {
+  for (const lease of leader.dispatcher(id)?.leases.ofRunning() ?? []) {
     names.add(nameOf(lease));
   }
   return [...names];

@@ -83,6 +83,8 @@ export class JobModel {
   readonly windows = new Map<string, { readonly offset: number; readonly until: number }>();
   /** The offset of the acked job of each kept dedup id. */
   readonly keptIds = new Map<string, number>();
+  /** The jobs that were deleted while they were leased. */
+  readonly #cancelled: Job[] = [];
   readonly deliveredAt: number[] = [];
   /** Whether the present step may make a full queue drop a message. A repair must not. */
   mayOverflow = true;
@@ -160,7 +162,21 @@ export class JobModel {
     );
   }
 
+  /** Whether the places of recently cancelled jobs may keep a job from being delivered. */
+  mayWaitForCancelled(job: Job): boolean {
+    const { maxLeased, maxLeasedPerKey, ordered } = this.options;
+    const cancelled = this.#cancelled.filter(({ diedAt }) => this.now < diedAt + 10_000);
+    const running = [...cancelled, ...this.inState('leased')];
+    const ofKey = running.filter(({ key }) => key !== '' && key === job.key);
+    const keyMax = ordered === 'key' ? 1 : maxLeasedPerKey || never;
+    return running.length >= (maxLeased || never) || ofKey.length >= keyMax;
+  }
+
   end(job: Job, state: 'dead' | 'acked' | 'expired' | 'dropped'): void {
+    if (job.state === 'leased' && state === 'dropped') {
+      this.#cancelled.push(job);
+    }
+
     if (job.holdsId && state === 'acked' && this.options.keepAckedIds && !this.hasSuccessor(job)) {
       this.keptIds.set(job.dedupId, job.offset);
     } else if (job.holdsId) {

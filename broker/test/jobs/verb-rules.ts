@@ -128,6 +128,7 @@ function mustHaveNoneToDeliver(model: JobModel): void {
     );
     assert.ok(
       isHeldBack ||
+        model.mayWaitForCancelled(job) ||
         model.actual(job) !== job.state ||
         (job.isPostponed && ruleOf(model, job) !== job.rule),
       `job ${job.offset} is ${job.state}, and was not delivered`,

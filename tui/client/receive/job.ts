@@ -1,3 +1,4 @@
+import { ChasquiError } from '../chasqui-error.ts';
 import { after } from '../transport/timers.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
@@ -14,6 +15,17 @@ export function interruption(
   const name = kind === 'timeout' ? 'TimeoutError' : 'AbortError';
   // The stack would show only a timer of the SDK.
   return Object.assign(new Error(message, { cause }), { name, kind, stack: `${name}: ${message}` });
+}
+
+/** The error of a lease whose message was deleted. */
+export function cancellation(): ChasquiError & Interruption {
+  const error = new ChasquiError('stale_lease', { detail: 'The job was cancelled.' });
+  return Object.assign(error, { kind: 'cancelled' as const, stack: String(error) });
+}
+
+/** The error of a lease that has ended for another reason. */
+export function lostLease(cause?: unknown): Interruption {
+  return Object.assign(new ChasquiError('stale_lease', { cause }), { kind: 'lease_lost' as const });
 }
 
 /** How long a handler may take to end once its time is up. Then the worker abandons it. */
@@ -35,6 +47,8 @@ export class JobRun {
   #abandonSoon: (() => void) | undefined;
   /** Whether the handler has taken its signal. It may then return early when the signal fires. */
   hasSignal = false;
+  /** Whether the worker has stopped waiting for the handler, which still runs. */
+  isAbandoned = false;
   readonly #closing: AbortSignal;
 
   /** `closing` is the signal of the job's client. */
@@ -75,6 +89,7 @@ export class JobRun {
           timeOut();
         }
         this.#abandonSoon = undefined;
+        this.isAbandoned = end.abandoned !== undefined;
         for (const cancel of cancels) {
           cancel();
         }

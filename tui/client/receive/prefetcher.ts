@@ -3,11 +3,11 @@ import { limits } from '../../../proto/limits.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
 import type { Signal } from '../transport/aborter.ts';
 import { Fetcher, type FetcherOptions } from './fetcher.ts';
-import type { LeaseKeeper } from './lease-keeper.ts';
 import { OwnHolds } from './own-holds.ts';
 import type { OwnerGuard } from './owner-guard.ts';
 import { ReceivedMessage } from './received-message.ts';
-import type { Settlement, Settler } from './settler.ts';
+import type { Settlement } from './settlement.ts';
+import type { Settler } from './settler.ts';
 
 export interface PrefetcherOptions extends FetcherOptions {
   readonly guard: OwnerGuard;
@@ -49,11 +49,11 @@ export class Prefetcher {
   }
 
   /** Releases the consumer's `waiting` messages whenever one of its own nacks holds them. */
-  releaseWhenHeld(waiting: ReceivedMessage[], keeper: LeaseKeeper): void {
+  releaseWhenHeld(waiting: ReceivedMessage[]): void {
     this.#holds.onHold = () => {
       const held = this.#holds.takeHeld(waiting);
       for (const message of held) {
-        keeper.drop(message);
+        this.#settler.heartbeat.drop(message);
       }
       void releaseAll(held);
     };
@@ -89,7 +89,7 @@ export class Prefetcher {
 
     const messages = deliveries.map(
       (delivery) =>
-        new ReceivedMessage(this.#group, delivery, this.#settle, this.#settler.progress),
+        new ReceivedMessage(this.#group, delivery, this.#settle, this.#settler.heartbeat),
     );
     const isKnownGroup = this.#options.guard.knows(messages[0]!.lease);
     if (!isKnownGroup && !(await this.#acceptsNewGroup(messages))) {

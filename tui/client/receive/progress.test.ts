@@ -1,10 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { ChasquiError, connect } from '../client.ts';
+import { connect } from '../client.ts';
 import { warningsOf } from '../test/warnings-of.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
-import { ProgressReporter } from './progress-reporter.ts';
 
 const errorOf = (call: Promise<unknown>): Promise<string> =>
   call.then(String, (error) => error.message);
@@ -35,7 +34,7 @@ test('the waiting sender and the status show a progress, which keeps the end of 
     assert.equal([await reply, seen], [2, [0, { done: 'ñ' }, null]]);
   }));
 
-test('a wrong progress is dropped by the SDK and refused by the node, and an extension needs a time or a progress', () =>
+test('a wrong progress is dropped by the SDK and refused by the node, and an extension without a time only checks the lease', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'jobs' });
     const jobs = client.queue('jobs');
@@ -48,7 +47,9 @@ test('a wrong progress is dropped by the SDK and refused by the node, and an ext
       await errorOf(extend({ progress: 'ñ'.repeat(512) })),
       'progress has more than 1024 bytes',
     );
-    assert.match(await errorOf(extend({})), 'leaseMs is required');
+    assert.equal(await extend({}), [
+      { outcome: 'extended', leaseUntil: message!.leaseUntil.toISOString() },
+    ]);
     const warnings = await warningsOf(() =>
       [0 / 0, 'ñ'.repeat(512), 1n].map((value) => message!.progress(value)),
     );
@@ -70,40 +71,5 @@ test('a sender who has lost the right to a private queue sees the state of the m
     await client.grants.put('ana', 'jobs', ['watch']);
     assert.equal([await shownTo(ana), await shownTo(client)], [undefined, 5]);
   }));
-
-/** A reporter whose requests are recorded, and end as `answer` does. */
-function recordingReporter(answer: () => Promise<unknown>) {
-  const requests: unknown[] = [];
-  const settle = async (_group: string, { extend }: { extend?: unknown }) => {
-    requests.push(extend);
-    await answer();
-    return { results: [], repeated: false };
-  };
-  return { requests, reporter: new ProgressReporter('jobs', { settle }) };
-}
-
-test('a tight loop makes two requests, and the second has the newest values', async () => {
-  const { requests, reporter } = recordingReporter(async () => {});
-  for (let done = 0; done < 10_000; done++) {
-    for (const lease of ['a', 'b', 'c']) {
-      reporter.report(lease, done);
-    }
-  }
-  reporter.forget('c');
-  await waitUntil('the second request is sent', () => requests.length > 1);
-  const newest = ['b', 'a'].map((lease) => ({ lease, progress: 9_999 }));
-  assert.equal(requests, [[{ lease: 'a', progress: 0 }], newest]);
-});
-
-test('a broker that knows no progress is asked once, and the handler gets no error', async () => {
-  const { requests, reporter } = recordingReporter(() =>
-    Promise.reject(new ChasquiError('invalid_request')),
-  );
-  for (let done = 0; done < 100; done++) {
-    reporter.report('a', done);
-    await new Promise(setImmediate);
-  }
-  assert.is(requests.length, 1);
-});
 
 test.run();

@@ -1,12 +1,13 @@
 import { limits } from '../../../proto/limits.ts';
 import { after, eitherSignal, unlessAborted } from '../transport/timers.ts';
-import type { LeaseKeeper } from './lease-keeper.ts';
+import type { Heartbeat } from './heartbeat.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
 export interface ReceiveLoopParts {
   readonly prefetcher: Prefetcher;
-  readonly keeper: LeaseKeeper;
+  readonly heartbeat: Heartbeat;
+  readonly leaseMs: number;
   /** How many messages are fetched at a time, at most. */
   readonly max: number;
 }
@@ -91,7 +92,7 @@ export class ReceiveLoop<Payload = unknown>
     }
 
     for (const message of this.#waiting) {
-      this.#parts?.keeper.drop(message);
+      this.#parts?.heartbeat.drop(message);
     }
     await releaseAll([...this.#handed.splice(0), ...this.#waiting.splice(0)]);
   }
@@ -108,7 +109,7 @@ export class ReceiveLoop<Payload = unknown>
         return undefined;
       }
       // A message whose lease was lost may be with another consumer by now.
-      if (!this.#parts!.keeper.drop(message)) {
+      if (!this.#parts!.heartbeat.drop(message)) {
         continue;
       }
 
@@ -147,12 +148,12 @@ export class ReceiveLoop<Payload = unknown>
       await this.#leaveAlone();
       this.#forgetOld();
 
-      const { prefetcher, keeper, max } = this.#parts;
-      prefetcher.releaseWhenHeld(this.#waiting, keeper);
+      const { prefetcher, heartbeat, leaseMs, max } = this.#parts;
+      prefetcher.releaseWhenHeld(this.#waiting);
       const size = prefetcher.sizeOf(1, max);
       const messages = await prefetcher.fetch(1, size);
       for (const message of messages) {
-        keeper.hold(message);
+        heartbeat.hold(message, leaseMs);
         this.#waiting.push(message);
       }
 

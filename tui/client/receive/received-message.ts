@@ -6,9 +6,18 @@ import { type AckOptions, encodeResult } from '../resources/results.ts';
 import { wrongField } from '../send/encode-json.ts';
 import { wholeDelay } from '../send/whole-delay.ts';
 import { cut } from './failure-text.ts';
-import type { ProgressReporter } from './progress-reporter.ts';
 import { PublishedMessage } from './published-message.ts';
-import type { Settlement } from './settler.ts';
+import type { Settlement } from './settlement.ts';
+
+/** The methods of `Heartbeat` that a message calls. */
+interface MessageHeartbeat {
+  watch(message: ReceivedMessage): void;
+  unwatch(message: ReceivedMessage): void;
+  report(message: ReceivedMessage, progress: unknown): void;
+}
+
+/** The reason why a lease has ended without a settlement. */
+type LeaseLoss = Error & { readonly kind: string };
 
 export interface NackOptions {
   /** The pause before the next delivery, in ms. Default: the message's `retryPauseMs`. */
@@ -39,8 +48,13 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   readonly group: string;
   #delivery: Delivery;
   readonly #settle: (settlement: Settlement, message?: ReceivedMessage) => Promise<Settled>;
-  readonly #progress: ProgressReporter | undefined;
+  readonly #heartbeat: MessageHeartbeat | undefined;
   #leaseUntil: Date | undefined;
+  #extendedUntil = 0;
+  /** The source of `signal`. It exists once the program has read that. */
+  #aborter: AbortController | undefined;
+  #loss: LeaseLoss | undefined;
+  #isReleased = false;
   /** The node's answer to the call that settled the message. */
   #ending: Promise<Settled> | undefined;
   #outcome: Settled | undefined;
@@ -50,10 +64,10 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     group: string,
     delivery: Delivery,
     settle: (settlement: Settlement, message?: ReceivedMessage) => Promise<Settled>,
-    progress?: ProgressReporter,
+    heartbeat?: MessageHeartbeat,
   ) {
     super(delivery);
-    this.#progress = progress;
+    this.#heartbeat = heartbeat;
     this.group = group;
     this.#delivery = delivery;
     this.#settle = settle;
@@ -82,6 +96,55 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   static takeLease(message: ReceivedMessage, later: ReceivedMessage): void {
     message.#delivery = later.#delivery;
     message.#leaseUntil = undefined;
+  }
+
+  /** The end of the program's own extension, in `performance.now()` ms, or 0. */
+  static extendedUntil(message: ReceivedMessage): number {
+    return message.#extendedUntil;
+  }
+
+  /** Notes an extension that the node has confirmed. */
+  static extended(message: ReceivedMessage, leaseUntil: string | undefined): void {
+    if (leaseUntil !== undefined) {
+      message.#leaseUntil = new Date(leaseUntil);
+    }
+
+    // A new leader adopts the lease again if a retried extension arrives after the message is back.
+    if (message.#isReleased || message.#outcome?.outcome === 'returned') {
+      message.#settle({ kind: 'release', lease: message.lease }).catch(() => {});
+    }
+  }
+
+  /** Whether the program has read the message's `signal`. */
+  static hasSignal(message: ReceivedMessage): boolean {
+    return message.#aborter !== undefined;
+  }
+
+  /** Notes the end of a message's lease, and aborts its `signal`. */
+  static lose(message: ReceivedMessage, reason: LeaseLoss): void {
+    message.#loss = reason;
+    message.#aborter?.abort(reason);
+  }
+
+  /** Frees the place that a cancelled job keeps under its queue's limits. Never rejects. */
+  static async releaseIfCancelled(message: ReceivedMessage): Promise<void> {
+    if (message.#loss?.kind === 'cancelled' && !message.settled) {
+      await message.release().catch(() => {});
+    }
+  }
+
+  /**
+   * Aborts when this message is cancelled or its lease is lost. Its `reason.kind` says which. Use
+   * it with `receive` and in a batch. The `signal` of a handler also aborts at a timeout or a stop.
+   */
+  get signal(): AbortSignal {
+    this.#aborter ??= new AbortController();
+    if (this.#loss !== undefined) {
+      this.#aborter.abort(this.#loss);
+    } else if (!this.settled) {
+      this.#heartbeat?.watch(this);
+    }
+    return this.#aborter.signal;
   }
 
   /** The number of this delivery attempt, from 1. */
@@ -197,9 +260,13 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     });
   }
 
-  /** Gives the message back to the broker unprocessed. No delivery attempt is counted. */
+  /**
+   * Gives the message back to the broker unprocessed. No delivery attempt is counted. For a
+   * cancelled job, it frees the job's place under the queue's limits.
+   */
   async release(): Promise<void> {
     await this.#end({ kind: 'release', lease: this.lease });
+    this.#isReleased = true;
   }
 
   /**
@@ -209,6 +276,8 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   async extend(leaseMs: number, options?: Pick<AckOptions, 'late'>): Promise<Date> {
     checked('leaseMs', leaseMs, limits.leaseMsMin, limits.leaseMsMax);
 
+    // A heartbeat that leaves during this call must not shorten the lease either.
+    this.#extendedUntil = performance.now() + leaseMs;
     const { leaseUntil } = await this.#settle({
       kind: 'extend',
       lease: this.lease,
@@ -216,9 +285,9 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
       ...(options?.late && { late: true }),
     });
 
-    if (leaseUntil !== undefined) {
-      this.#leaseUntil = new Date(leaseUntil);
-    }
+    this.#extendedUntil = performance.now() + leaseMs;
+    this.#loss = undefined;
+    ReceivedMessage.extended(this, leaseUntil);
     return this.leaseUntil;
   }
 
@@ -228,8 +297,8 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    * It never throws: a value that is too large or has no JSON form is dropped with a warning.
    */
   progress(value: unknown): void {
-    if (!this.settled) {
-      this.#progress?.report(this.lease, value);
+    if (!this.settled && this.#loss === undefined) {
+      this.#heartbeat?.report(this, value);
     }
   }
 
@@ -244,7 +313,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 
   #end(settlement: Settlement, late?: boolean): Promise<Settled> {
-    this.#progress?.forget(this.lease);
+    this.#heartbeat?.unwatch(this);
     this.#ending = this.#settle(late ? { ...settlement, late } : settlement, this);
     return this.#ending;
   }

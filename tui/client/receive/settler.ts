@@ -1,51 +1,17 @@
 import { BusyMap } from '../../../proto/busy-map.ts';
-import type { HoldScope } from '../../../proto/holds.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { GroupMessages, releaseTimeoutMs } from '../resources/group-messages.ts';
-import type { EncodedResult } from '../resources/results.ts';
 import { Batcher } from '../send/batcher.ts';
 import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { after, sleep } from '../transport/timers.ts';
 import { continuesAs, type DeliveredMessage } from './continues-as.ts';
-import { ProgressReporter } from './progress-reporter.ts';
-
-/** A consumer's action on one leased message: ack, nack, reject, extend or release. */
-export type Settlement = { readonly late?: true } & (
-  | {
-      readonly kind: 'ack';
-      readonly lease: string;
-      /**
-       * The message, to look up the outcome after a lost response and to recognise its next
-       * delivery.
-       */
-      readonly message: DeliveredMessage;
-      /**
-       * Called when the ack leaves this process. Such an ack does not wait for the answers to
-       * earlier ones.
-       */
-      readonly onSent?: () => void;
-    }
-  | ({
-      readonly kind: 'ackWithResult';
-      readonly lease: string;
-      readonly message: DeliveredMessage;
-    } & EncodedResult)
-  | { readonly kind: 'release'; readonly lease: string }
-  | {
-      readonly kind: 'nack';
-      readonly lease: string;
-      readonly delayMs?: number;
-      readonly error?: string;
-      readonly temporary?: boolean;
-      readonly hold?: HoldScope;
-    }
-  | { readonly kind: 'reject'; readonly lease: string; readonly reason?: string }
-  | { readonly kind: 'extend'; readonly lease: string; readonly leaseMs: number }
-);
+import { Heartbeat } from './heartbeat.ts';
+import { cancellation } from './job.ts';
+import type { Settlement } from './settlement.ts';
 
 interface Pending {
   settlement: Settlement;
@@ -99,7 +65,7 @@ const resultsLengthMax = 1024 * 1024;
  * retried later and does not block the others.
  */
 export class Settler {
-  readonly progress: ProgressReporter;
+  readonly heartbeat: Heartbeat;
   readonly #group: string;
   readonly #messages: GroupMessages;
   readonly #options: SettlerOptions;
@@ -119,7 +85,7 @@ export class Settler {
     this.#group = group;
     this.#messages = messages;
     this.#options = options;
-    this.progress = new ProgressReporter(group, messages);
+    this.heartbeat = new Heartbeat(group, messages);
     this.#batcher = new Batcher(batchSize, (batch) => this.#deliver(batch));
   }
 
@@ -183,8 +149,9 @@ export class Settler {
     this.#hurry = { since: performance.now(), ms, cancel };
   }
 
-  /** Resolves when no settlement is pending. */
-  async idle(): Promise<void> {
+  /** Stops the heartbeat, and resolves when no settlement is pending. */
+  async finish(): Promise<void> {
+    this.heartbeat.stop();
     await this.#batcher.idle();
     while (this.#pausing.size > 0) {
       await Promise.all(this.#pausing);
@@ -282,6 +249,16 @@ export class Settler {
       return;
     }
 
+    if (result?.cancelled) {
+      this.#forget(pending);
+      if (pending.settlement.kind === 'release') {
+        pending.resolve({ outcome: 'released' });
+      } else {
+        pending.reject(cancellation());
+      }
+      return;
+    }
+
     const error =
       result === undefined
         ? new ChasquiError('outcome_unknown', {
@@ -335,11 +312,9 @@ export class Settler {
   async #lookUp(pending: Pending, error: ChasquiError): Promise<void> {
     const { resolve, reject } = pending;
     const id = messageOf(pending)?.id;
-    const isAcked =
-      id !== undefined &&
-      (await this.#messages.isAcked(this.#group, id, this.#call).catch(() => false));
+    const state = id && (await this.#messages.stateOf(this.#group, id, this.#call).catch(() => {}));
 
-    if (isAcked) {
+    if (state === 'acked') {
       resolve({ outcome: 'acked' });
     } else {
       reject(unknownOutcome(error));
@@ -478,8 +453,8 @@ export class Settlers {
     });
   }
 
-  /** Resolves when no settlement is pending. */
-  async idle(): Promise<void> {
-    await Promise.all([...this.#settlers.values()].map((settler) => settler.idle()));
+  /** Stops the heartbeats, and resolves when no settlement is pending. */
+  async finish(): Promise<void> {
+    await Promise.all([...this.#settlers.values()].map((settler) => settler.finish()));
   }
 }

@@ -3,6 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { ChasquiError } from '../chasqui-error.ts';
+import { GroupMessages } from '../resources/group-messages.ts';
 import { gate } from '../test/gate.ts';
 import { type Asked, problem, type Script } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
@@ -133,19 +134,19 @@ for (const results of [false, true]) {
       await jobs.send([{ payload: 'late' }, { payload: 'last', maxAttempts: 1 }]);
       const heard: string[] = [];
       const ended = gate();
-      const worker = jobs.work(
-        async (message) => {
-          // Without extensions the lease runs out, as it does in a blocked process.
-          message.extend = () => never;
-          await ended.opened;
-        },
-        {
-          concurrency: 2,
-          results,
-          onDone: (message) => heard.push(`${message.json()} done`),
-          onError: (error, message) => heard.push(`${message.json()} ${codesOf([error])}`),
-        },
-      );
+      // Without extensions the lease runs out, as it does in a blocked process.
+      const { settle } = GroupMessages.prototype;
+      using cleanUp = new DisposableStack();
+      cleanUp.defer(() => void Object.assign(GroupMessages.prototype, { settle }));
+      GroupMessages.prototype.settle = function (group, request, options) {
+        return request.extend ? never : settle.call(this, group, request, options);
+      };
+      const worker = jobs.work(() => ended.opened, {
+        concurrency: 2,
+        results,
+        onDone: (message) => heard.push(`${message.json()} done`),
+        onError: (error, message) => heard.push(`${message.json()} ${codesOf([error])}`),
+      });
       await waitUntil('both run', () => worker.running === 2);
       worker.pause();
       await waitUntil('the leases ran out', async () => (await jobs.info()).counts.leased === 0);

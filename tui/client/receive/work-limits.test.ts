@@ -78,7 +78,7 @@ test('a handler that hangs is abandoned, and with `concurrency` of them the work
     void jobs.work(handler, { ...options, timeoutMs: 100 });
     await waitUntil('it runs', () => started.length === 1);
     await pass(100 + abandonMs - 5);
-    assert.equal(queue.settled, []);
+    assert.is(queue.leased, 1);
     await pass(5);
     await waitUntil('it has failed', () => queue.leases('nack').length === 1);
     await jobs.info();

@@ -10,8 +10,8 @@ import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { after, eitherSignal, holdProcess, onAbort, sleep, soon } from '../transport/timers.ts';
 import { CallbackRuns, callbackGraceMs } from './callback-runs.ts';
 import { failureText } from './failure-text.ts';
+import type { Heartbeat } from './heartbeat.ts';
 import { interruption, JobContext, type JobEnd, JobRun } from './job.ts';
-import type { LeaseKeeper } from './lease-keeper.ts';
 import { inOwnTurn, inThisTurn } from './own-turn.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import { checked, ReceivedMessage } from './received-message.ts';
@@ -24,8 +24,8 @@ export type { WorkOptions } from './work-options.ts';
 /**
  * Processes one message. Return to ack it, throw to retry it after a pause, or throw `Reject` to
  * make it a dead letter. The return value is ignored, unless the option `results` is set.
- * `signal` fires at the timeout, at a stop, or when the lease is lost. Its `reason.kind` says
- * which.
+ * `signal` fires at the timeout, at a stop, at a cancel, or when the lease is lost. Its
+ * `reason.kind` says which.
  */
 export type Handler<Payload = unknown> = (
   message: ReceivedMessage<Payload>,
@@ -47,7 +47,7 @@ export type BatchHandler<Payload = unknown> = (
 
 export interface WorkerParts {
   readonly prefetcher: Prefetcher;
-  readonly keeper: LeaseKeeper;
+  readonly leaseMs: number;
   readonly settler: Settler;
   /** The most messages to fetch ahead. */
   readonly prefetch: number;
@@ -64,8 +64,6 @@ export interface WorkerOptions extends CheckedOptions {
   readonly isUnreachable: () => boolean;
   /** The most messages for one call of the handler, and how long the first waits for the others. */
   readonly batch: { readonly size: number; readonly waitMs: number };
-  /** Asks the broker whether the message was deleted. Never rejects. */
-  readonly isDeleted: (message: ReceivedMessage) => Promise<boolean>;
 }
 
 export const nackBackoff: Backoff = { baseMs: 1_000, maxMs: 300_000 };
@@ -219,7 +217,7 @@ export class Worker implements WorkerControls {
 
     try {
       this.#parts = await open(eitherSignal(signal, this.#taking.signal));
-      this.#parts?.prefetcher.releaseWhenHeld(this.#waiting, this.#parts.keeper);
+      this.#parts?.prefetcher.releaseWhenHeld(this.#waiting);
       while (this.#parts !== undefined && !this.#stopping) {
         await this.#round(this.#parts);
       }
@@ -232,7 +230,7 @@ export class Worker implements WorkerControls {
       while (this.#taken > 0) {
         await this.#untilWoken();
       }
-      await this.#parts?.settler.idle();
+      await this.#parts?.settler.finish();
       stopListening();
     }
   }
@@ -297,8 +295,8 @@ export class Worker implements WorkerControls {
     this.#wake();
   }
 
-  get #keeper(): LeaseKeeper {
-    return this.#parts!.keeper;
+  get #heartbeat(): Heartbeat {
+    return this.#parts!.settler.heartbeat;
   }
 
   get #isPaused(): boolean {
@@ -313,12 +311,12 @@ export class Worker implements WorkerControls {
 
   #releaseWaiting(): Promise<void> {
     for (const message of this.#waiting) {
-      this.#keeper.drop(message);
+      this.#heartbeat.drop(message);
     }
     return releaseAll(this.#waiting.splice(0));
   }
 
-  async #round({ prefetcher, keeper, settler, prefetch }: WorkerParts): Promise<void> {
+  async #round({ prefetcher, leaseMs, settler, prefetch }: WorkerParts): Promise<void> {
     if (this.#isPaused && this.#waiting.length > 0) {
       return this.#releaseWaiting();
     }
@@ -335,7 +333,7 @@ export class Worker implements WorkerControls {
     }
 
     const fetched = await prefetcher.fetch(free, size, this.#poll.signal);
-    const messages = fetched.filter((one) => !keeper.adopt(one) && !settler.adopt(one));
+    const messages = fetched.filter((one) => !this.#heartbeat.adopt(one) && !settler.adopt(one));
 
     this.#oneByOne = messages.some(({ alone }) => alone);
     if (this.#oneByOne && messages.length + this.#taken + this.#waiting.length > 1) {
@@ -343,7 +341,7 @@ export class Worker implements WorkerControls {
     }
 
     for (const message of messages) {
-      keeper.hold(message);
+      this.#heartbeat.hold(message, leaseMs);
       this.#waiting.push(message);
     }
 
@@ -387,7 +385,7 @@ export class Worker implements WorkerControls {
   readonly #start = (): void => {
     this.#starting -= 1;
     const next = this.#mayStart ? this.#waiting.splice(0, this.#options.batch.size) : [];
-    const messages = next.filter((message) => this.#keeper.holds(message));
+    const messages = next.filter((message) => this.#heartbeat.holds(message));
     if (messages.length > 0) {
       void this.#takePlace(messages);
     } else {
@@ -408,8 +406,13 @@ export class Worker implements WorkerControls {
   async #handle(messages: readonly ReceivedMessage[]): Promise<void> {
     const job = new JobRun(this.#options.closing);
     this.#jobs.set(messages[0]!, job);
+    const onLost = (reason: unknown) => {
+      if (!messages.some((message) => !message.settled && this.#heartbeat.holds(message))) {
+        job.aborter.abort(reason);
+      }
+    };
     for (const message of messages) {
-      this.#keeper.hold(message, (error) => void this.#lost(job, messages, message, error));
+      this.#heartbeat.hold(message, this.#parts!.leaseMs, onLost);
     }
 
     const failed: JobEnd[] = [];
@@ -442,7 +445,7 @@ export class Worker implements WorkerControls {
     });
     trace?.end();
     if (end.abandoned !== undefined) {
-      this.#abandon(end.abandoned, messages[0]!);
+      this.#abandon(end.abandoned, messages);
     }
 
     // The ack of a result may wait for disk space. Until it is done, a stop must reach it.
@@ -460,35 +463,24 @@ export class Worker implements WorkerControls {
    * its work undone.
    */
   #unlessCutShort(message: ReceivedMessage, end: JobEnd, { hasSignal, aborter }: JobRun): JobEnd {
-    if ('error' in end || message.settled || this.#keeper.holds(message)) {
-      return end;
-    }
-    if (!hasSignal || !aborter.signal.aborted) {
+    if ('error' in end || message.settled || this.#heartbeat.holds(message)) {
       return end;
     }
 
-    const { reason } = aborter.signal;
+    const wasJobTold = hasSignal && aborter.signal.aborted;
+    if (!wasJobTold && !(ReceivedMessage.hasSignal(message) && message.signal.aborted)) {
+      return end;
+    }
+
+    const { reason } = wasJobTold ? aborter.signal : message.signal;
     return { error: reason?.code === 'stale_lease' ? reason : new ChasquiError('stale_lease') };
   }
 
-  /** Fires the signal of a job that has lost its last lease. */
-  async #lost(
-    job: JobRun,
-    all: readonly ReceivedMessage[],
-    last: ReceivedMessage,
-    error: ChasquiError,
-  ): Promise<void> {
-    if (all.some((message) => !message.settled && this.#keeper.holds(message))) {
-      return;
-    }
-
-    // An error with a cause means that no node answers.
-    const isDeleted = error.cause === undefined && (await this.#options.isDeleted(last));
-    job.aborter.abort(Object.assign(error, { kind: isDeleted ? 'cancelled' : 'lease_lost' }));
-  }
-
-  #abandon(ended: Promise<unknown>, message: ReceivedMessage): void {
+  #abandon(ended: Promise<unknown>, messages: readonly ReceivedMessage[]): void {
     void ended.then(() => {
+      for (const message of messages) {
+        void ReceivedMessage.releaseIfCancelled(message);
+      }
       this.#abandoned -= 1;
       this.#goOn();
     });
@@ -498,7 +490,7 @@ export class Worker implements WorkerControls {
       return;
     }
     const detail = `The worker takes no messages until an abandoned handler ends (${this.#abandoned} still running). Pass the handler's signal to everything that it awaits.`;
-    this.#options.onError(new ChasquiError('limit_reached', { detail }), message);
+    this.#options.onError(new ChasquiError('limit_reached', { detail }), messages[0]!);
   }
 
   /** Reports a failure, and settles the message unless the handler has done so. */
@@ -516,11 +508,11 @@ export class Worker implements WorkerControls {
   #settle(
     message: ReceivedMessage,
     end: JobEnd,
-    { overdue }: JobRun,
+    { overdue, isAbandoned }: JobRun,
     report: (error: unknown) => void,
   ) {
     const { onDone, onDead, backoff } = this.#options;
-    const isHeld = this.#keeper.drop(message);
+    const isHeld = this.#heartbeat.drop(message);
     // A handler that gives up because of the stop costs the message no attempt.
     const isFree =
       this.#isInterrupted && overdue?.kind !== 'timeout' && !(end.error instanceof Reject);
@@ -531,6 +523,8 @@ export class Worker implements WorkerControls {
     } else if (!message.settled && isHeld) {
       const givingBack = isFree ? message.release() : settleFailure(message, end.error, backoff);
       settling = givingBack.catch(report);
+    } else if (!isAbandoned) {
+      void ReceivedMessage.releaseIfCancelled(message);
     }
 
     if (onDone) {

@@ -22,7 +22,6 @@ import type {
 import { limits } from '../../../proto/limits.ts';
 import { knownOptions, type Usage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
-import { LeaseKeeper } from '../receive/lease-keeper.ts';
 import { handlerOf, type NamedHandlers, notAFunction } from '../receive/named-jobs.ts';
 import { type GroupIdentity, OwnerGuard } from '../receive/owner-guard.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
@@ -56,14 +55,12 @@ import {
   type TakeBackOptions,
 } from './group-messages.ts';
 import type { Groups, WhyOptions } from './groups.ts';
-import type { Messages } from './messages.ts';
 import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
 
 /** State that all consumers of one client share. */
 export interface ConsumerContext {
   readonly backoff: Backoff;
   readonly timeoutMs: number;
-  readonly messages: Messages;
   /** Fires when the client closes. */
   readonly closing: AbortSignal;
   /**
@@ -75,7 +72,6 @@ export interface ConsumerContext {
   readonly isUnreachable: () => boolean;
   /** Whether any call of the client has succeeded. */
   readonly wasServed: () => boolean;
-  readonly extendMsMax: number;
 }
 
 /** Dependencies shared by all queue handles, or all subscription handles, of one client. */
@@ -114,11 +110,6 @@ interface GroupFacts extends GroupIdentity {
   readonly counts: { readonly dead: number };
   readonly options: { readonly leaseMs: number; readonly maxAttempts: number };
 }
-
-/**
- * How long the signal of a lost lease may wait for the answer to whether its message was deleted.
- */
-const lookUpMs = 1_000;
 
 /**
  * The methods that the handles of queues and subscriptions share. Call them on
@@ -166,10 +157,10 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
       }
       const { leaseMs = group.options.leaseMs } = options;
       const prefetcher = this.#prefetcher(group, { ...options, leaseMs }, signal);
+      const { heartbeat } = this.#settlers.of(this.name);
       // No prefetching with a single attempt: a crash would turn buffered messages into dead
       // letters.
-      const keeper = new LeaseKeeper(leaseMs, this.#receiving.extendMsMax);
-      return { prefetcher, keeper, max: group.options.maxAttempts === 1 ? 1 : max };
+      return { prefetcher, heartbeat, leaseMs, max: group.options.maxAttempts === 1 ? 1 : max };
     };
     const loop = new ReceiveLoop<Payload>(signal, open, () => leaving.delete(leave));
     return loop;
@@ -202,7 +193,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
           this.name,
           one,
           (settlement) => settler.settle(settlement),
-          settler.progress,
+          settler.heartbeat,
         ),
     );
     return ((await this.#check?.keepFitting(messages)) ?? messages) as ReceivedMessage<Payload>[];
@@ -270,14 +261,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
       // No prefetching with a single attempt: a crash would turn buffered messages into dead
       // letters.
       const prefetch = group.options.maxAttempts === 1 ? 0 : (options.prefetch ?? 0);
-      return {
-        prefetcher,
-        keeper: new LeaseKeeper(leaseMs, this.#receiving.extendMsMax),
-        settler,
-        prefetch,
-      };
+      return { prefetcher, leaseMs, settler, prefetch };
     };
-    const isDeleted = ({ id }: ReceivedMessage) => this.#isDeleted(id);
     return new Worker(handler, {
       ...options,
       signal,
@@ -286,7 +271,6 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
       batch,
       open,
       isUnreachable,
-      isDeleted,
     });
   }
 
@@ -378,8 +362,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
 
   /**
    * Takes a message back from a worker that hangs. This counts as a failed attempt. The worker may
-   * still finish the job, but cannot ack it. Its job's `signal` aborts at the next extension of the
-   * lease.
+   * still finish the job, but cannot ack it. Its job's `signal` aborts at the next heartbeat.
    * @throws ChasquiError `not_leased`, `forbidden`.
    */
   takeBack(id: string, options?: TakeBackOptions): Promise<TakeBackResult> {
@@ -468,15 +451,6 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
       }
     }
     return undefined;
-  }
-
-  async #isDeleted(id: string): Promise<boolean> {
-    const status = await this.#receiving.messages
-      .status(id, { timeoutMs: lookUpMs })
-      .catch(() => undefined);
-    return (
-      status?.groups?.some(({ name, state }) => name === this.name && state === 'dropped') === true
-    );
   }
 
   #prefetcher(

@@ -226,8 +226,8 @@ export class GroupMessages {
     );
   }
 
-  /** Whether the message was acked in this queue or subscription. @internal */
-  async isAcked(group: string, id: string, options: OwnCallOptions = {}): Promise<boolean> {
+  /** The state of a message in this queue or subscription. @internal */
+  async stateOf(group: string, id: string, options: OwnCallOptions): Promise<string | undefined> {
     const call = {
       ...options,
       method: 'GET',
@@ -238,7 +238,7 @@ export class GroupMessages {
       ...call,
       isOfWorker: this.#isOfWorker,
     });
-    return groups.some(({ name, state }) => name === group && state === 'acked');
+    return groups.find(({ name }) => name === group)?.state;
   }
 
   /**

@@ -1,5 +1,4 @@
 import type { Deliveries } from '../../../proto/http/messages.ts';
-import { limits } from '../../../proto/limits.ts';
 import { printThrow } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
@@ -35,14 +34,6 @@ export class AuthorizedCalls {
   /** Whether the client has a token to authenticate with. Without one, calls are anonymous. */
   get hasToken(): boolean {
     return this.#tokens.hasToken;
-  }
-
-  /**
-   * The longest pause between two extensions of a lease. A lease outlasts a replaced token only for
-   * a short time.
-   */
-  get extendMsMax(): number {
-    return this.#tokens.isReplaceable ? limits.tokenHandOverMs / 3 : Number.POSITIVE_INFINITY;
   }
 
   /** Whether a receive may have the field `process`, which an older node refuses. */

@@ -6,11 +6,6 @@ import type { Answer } from './transport.ts';
 /** Supplies the access token for each call. */
 export interface TokenSource {
   readonly hasToken: boolean;
-  /**
-   * Whether the application may replace the token, and revoke the old one, without telling the
-   * client.
-   */
-  readonly isReplaceable?: boolean;
   /** Whether `renew` can get a new token. */
   readonly canRenew?: boolean;
   /** The token that `current` would return without waiting. Undefined if there is none. */
@@ -183,7 +178,7 @@ export type FetchToken = () => string | Promise<string>;
  * `unreachable`, so feeds and consumers try again. A ChasquiError that it throws is passed on.
  */
 export function fetchedToken(fetchToken: FetchToken, option = 'token'): TokenSource {
-  const source = new RefreshedToken({}, async () => {
+  return new RefreshedToken({}, async () => {
     try {
       const token = await fetchToken();
       if (typeof token !== 'string') {
@@ -201,5 +196,4 @@ export function fetchedToken(fetchToken: FetchToken, option = 'token'): TokenSou
       });
     }
   });
-  return Object.assign(source, { isReplaceable: true });
 }

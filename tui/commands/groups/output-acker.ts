@@ -3,7 +3,6 @@ import {
   ChasquiError,
   type GroupMessages,
   type Groups,
-  LeaseKeeper,
   Pace,
   ReceivedMessage,
   releaseAll,
@@ -57,7 +56,8 @@ export class OutputAcker {
   readonly #name: string;
   readonly #options: OutputAckerOptions;
   readonly #settler: Settler;
-  readonly #keeper: LeaseKeeper | undefined;
+  /** The length of each extension. Undefined if leases are not extended. */
+  readonly #leaseMs: number | undefined;
   readonly #pace = new Pace();
   readonly #timer: NodeJS.Timeout;
   /** Messages that are fetched but not written to stdout yet. */
@@ -78,7 +78,7 @@ export class OutputAcker {
     this.#name = name;
     this.#options = options;
     this.#settler = new Settler(name, messages, settling);
-    this.#keeper = leaseMs === undefined ? undefined : new LeaseKeeper(leaseMs);
+    this.#leaseMs = leaseMs;
     this.#timer = setInterval(() => this.#ackRead(), lookEachMs);
   }
 
@@ -117,9 +117,9 @@ export class OutputAcker {
       (one) =>
         new ReceivedMessage(this.#name, one, (settlement) => this.#settler.settle(settlement)),
     );
-    if (ack) {
+    if (this.#leaseMs !== undefined) {
       for (const message of this.#waiting) {
-        this.#keeper?.hold(message, () => this.#lost.add(message.id));
+        this.#settler.heartbeat.hold(message, this.#leaseMs, () => this.#lost.add(message.id));
       }
     }
     for (const [index, delivery] of batch.entries()) {
@@ -153,7 +153,7 @@ export class OutputAcker {
     for (const { message } of this.#written.splice(0)) {
       this.#ack(message);
     }
-    await this.#settler.idle();
+    await this.#settler.finish();
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
@@ -172,10 +172,10 @@ export class OutputAcker {
     clearInterval(this.#timer);
     const left = [...this.#written.map(({ message }) => message), ...this.#waiting];
     for (const message of left) {
-      this.#keeper?.drop(message);
+      this.#settler.heartbeat.drop(message);
     }
     await releaseAll(left);
-    await this.#settler.idle();
+    await this.#settler.finish();
   }
 
   #ackRead(): void {
@@ -194,7 +194,7 @@ export class OutputAcker {
   }
 
   #ack(message: ReceivedMessage): void {
-    this.#keeper?.drop(message);
+    this.#settler.heartbeat.drop(message);
     if (this.#lost.has(message.id)) {
       return;
     }

@@ -62,6 +62,7 @@ export class ProgramRunner {
   #taken = 0;
   #done = 0;
   #dead = 0;
+  #cancelled = 0;
   #failure: unknown;
 
   constructor(program: readonly string[], options: RunnerOptions) {
@@ -93,11 +94,14 @@ export class ProgramRunner {
     try {
       const end = await this.#run(message, signal);
       // The program was told to end, so even exit code 0 does not show that its work is done.
-      if (signal.reason?.kind === 'lease_lost') {
+      if (signal.reason?.code === 'stale_lease') {
         throw signal.reason;
       }
       await this.#settle(message, end, signal);
     } catch (error) {
+      if ((error as Partial<Interruption>).kind === 'cancelled') {
+        this.#cancelled += 1;
+      }
       this.#fail(error);
       if (!message.settled) {
         await message.release();
@@ -131,9 +135,10 @@ export class ProgramRunner {
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
-    const givenBack = this.#taken - this.#done - this.#dead;
+    const givenBack = this.#taken - this.#done - this.#dead - this.#cancelled;
+    const cancelled = this.#cancelled === 0 ? '' : `, ${this.#cancelled} cancelled`;
     const dead = this.#dead === 0 ? '' : `, ${countText(this.#dead, 'dead letter')}`;
-    context.note(`${this.#done} done, ${givenBack} given back${dead}`);
+    context.note(`${this.#done} done, ${givenBack} given back${dead}${cancelled}`);
     context.signal.throwIfAborted();
     if (this.#taken > 0 || timeout === undefined) {
       return;

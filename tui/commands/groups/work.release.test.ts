@@ -169,6 +169,19 @@ function waitingProgram(rig: CommandRig): {
   return { args: ['--', 'sh', '-c', script], pidFile, go: () => writeFileSync(goFile, '') };
 }
 
+test('a cancel ends the program, whatever the lease', () =>
+  withCommands(async (rig) => {
+    await fill(rig, '1');
+    const { args, pidFile } = waitingProgram(rig);
+    const { ended, err } = work('--count', '1', '--lease', '1h', ...args);
+    await waitUntil('the program runs', () => existsSync(pidFile));
+
+    await rig.run('queue purge q --yes');
+    assert.is(await ended, 0);
+    assert.match(err(), 'The job was cancelled.');
+    assert.match(err(), '0 done, 0 given back, 1 cancelled');
+  }));
+
 test('an interrupt takes no more and waits for what runs', () =>
   withCommands(async (rig) => {
     await fill(rig, '1', '2');

@@ -87,6 +87,16 @@ test('a stale lease holds nothing', () => {
   assert.is(keysOf(leader.receive(9)), 'ab');
 });
 
+test('the lease of a deleted job holds nothing', () => {
+  const leader = queueOf('ab');
+  const grants = leader.receive(1);
+  const { offset, from, size } = grants[0]!.lease;
+  leader.ask({ type: 'deleteMessage', group: 1, offset, from, size, by: 'u' });
+
+  assert.is(nack(leader, 'queue', 5_000, grants).refused, 'stale_lease');
+  assert.is(keysOf(leader.receive(9)), 'b');
+});
+
 test('a held key of an ordered queue stays held when its nacked message is retried', () => {
   const leader = queueOf('aab', ordered);
   nack(leader, 'key', 5_000);

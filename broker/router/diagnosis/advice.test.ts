@@ -93,7 +93,7 @@ for (const error of ['HTTP 429', 'Too Many Requests', 'ThrottlingException', 'Ra
     await q.run(1, 'acme', nacked(error, 1_000));
     await q.wait(2);
     await q.ack(await q.take(1, { waitMs: 1_000 }));
-    assert.match(await q.advice(), '--rate');
+    assert.match(await q.advice(), /--rate.*--max-hold/);
     assert.not.match(await q.advice(), /queue retry|now succeed/);
 
     await q.run(3, 'acme', rejected(error));

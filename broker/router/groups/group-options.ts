@@ -1,6 +1,7 @@
 // Checks the options of queues and subscriptions, and converts them to the form that the log
 // stores.
 
+import { uniqueJobsFault } from '../../../proto/dedup-options.ts';
 import { QueueOptionsPatch } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -204,14 +205,6 @@ function keyLimitFault(
     return undefined;
   }
   return `maxLeasedPerKey needs fairBy: key, which only a new ${kind} can get. Create one with maxLeasedPerKey.`;
-}
-
-function uniqueJobsFault(options: LoggedOptions): string | undefined {
-  const name = (['keepAckedIds', 'sendersCancel'] as const).find((one) => options[one]);
-  if (name === undefined || options.dedupUntil === 'end') {
-    return undefined;
-  }
-  return `${name} needs dedupUntil: end, which only a new queue can get. Create one with both options.`;
 }
 
 function fixedFault(

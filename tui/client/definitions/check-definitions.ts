@@ -1,6 +1,7 @@
 // Checks definitions that a person wrote, and converts their values to the form of the REST API.
 
 import { rights } from '../../../proto/access-table.ts';
+import { uniqueJobsFault } from '../../../proto/dedup-options.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { patternFault } from '../../../proto/text/address-pattern.ts';
@@ -115,14 +116,24 @@ function readFields(
   return item;
 }
 
-/** Applies the rules that concern several fields, or that the option tables cannot express. */
-function checkTogether(kind: Kind, item: Record<string, unknown>, report: Report): void {
+/** Reports the options that are set without another option that they need. */
+function checkNeeds(kind: Kind, item: Record<string, unknown>, report: Report): void {
   for (const [name, field] of entriesOf(kind)) {
     const isSet = name in item && item[name] !== unsetValue(field);
     if (isSet && !isInEffect(field, item)) {
       report(name, `${name} needs ${field.needs!.join(' or ')}.`);
     }
   }
+
+  const dedupError = uniqueJobsFault(item);
+  if (dedupError) {
+    report('', dedupError);
+  }
+}
+
+/** Applies the rules that concern several fields, or that the option tables cannot express. */
+function checkTogether(kind: Kind, item: Record<string, unknown>, report: Report): void {
+  checkNeeds(kind, item, report);
   if (typeof item.filter === 'string') {
     item.filter = storedFilter(item.filter);
   }

@@ -77,7 +77,7 @@ test('one apply takes a queue or subscription from any options to any others', (
     );
     const sets = options
       .map((given) => ({
-        queues: [{ name: 'q', ...given }, { name: 'dead' }],
+        queues: [{ name: 'q', dedupUntil: 'end' as const, ...given }, { name: 'dead' }],
         subscriptions: [{ name: 's', filter: 't', ...given }],
       }))
       .chain((both) =>

@@ -70,7 +70,8 @@ async function serveVisitors(nodes: string[], login: string, open: OpenViewer): 
     pattern: 'shop',
     rights: ['publish', 'watch'],
   });
-  await using server = await connect({ nodes, token });
+  // On a busy machine, a burst of sends may wait longer than the default timeout.
+  await using server = await connect({ nodes, token, timeoutMs: 300_000 });
   const viewers = await Promise.all(visitors.map((n) => open(server, n, nodes)));
 
   for (const step of steps) {

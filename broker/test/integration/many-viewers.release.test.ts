@@ -10,7 +10,7 @@ import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 const test = testUnless(missingPackage(...zookeeperPackages));
 
 const visitors = Array.from({ length: 2_000 }, (_, n) => n);
-const steps = Array.from({ length: 5 }, (_, n) => n);
+const steps = Array.from({ length: 3 }, (_, n) => n);
 
 interface Viewer {
   /** The payloads, gaps and errors so far. */

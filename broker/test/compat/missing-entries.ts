@@ -20,7 +20,9 @@ export function missingEntries(frozen: unknown, current: unknown, path = ''): st
     );
   }
   // An argument that has become optional takes every command line that it took before.
-  if (path.endsWith('/arity') && frozen === 'many' && current === 'any') {
+  const isNowOptional =
+    (frozen === 'many' && current === 'any') || (frozen === 'one' && current === 'optional');
+  if (path.endsWith('/arity') && isNowOptional) {
     return [];
   }
   return frozen === current

@@ -83,8 +83,12 @@ test('a job is found by its dedup id, and cancelled', () => {
     const found = await ui.press('<tab>/dedup=remind-42<enter>');
     assert.match(found, /remind-42 .*1 of 1/s);
     assert.not.match(found, 'remind-41');
-    assert.match(await ui.press(':queue cancel<enter>orders<tab>remind-42<enter>'), 'Cancelled');
+    await ui.press(':queue cancel<enter>orders<tab>remind-42<enter>');
+    await ui.until(/Cancelled/);
     assert.equal(await payloadsOf(client), [41]);
+
+    await ui.press(':queue cancel<enter>orders<tab><tab>remind-<enter>');
+    await ui.until(/Cancel 1 job of queue orders, such as remind-41/);
   });
 });
 

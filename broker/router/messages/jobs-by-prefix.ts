@@ -11,7 +11,7 @@ import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { allowed } from '../../core/catalog/resource-access.ts';
 import { notUnique } from '../../core/partition/cancelling.ts';
-import type { PrefixedJobs } from '../../runtime/messages/prefixed-jobs.ts';
+import type { PrefixedJobs } from '../../runtime/queries/prefix-query.ts';
 import type { Directory } from '../directory.ts';
 import { checkFields } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';

@@ -15,10 +15,10 @@ import {
 } from '../../core/diagnosis/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount } from '../../core/groups/postponed-messages.ts';
-import { offsetsFrom } from '../messages/find-offsets.ts';
 import { candidatesIn } from '../messages/history-offsets.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
+import { offsetsFrom } from '../store/stored-offsets.ts';
 import { MessageSampler, type ReadMessage } from './message-sampler.ts';
 
 /**

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { IndexBlock } from '../../../storage-adapters/storage-adapter.ts';
 import { GroupFold } from '../../core/groups/group-fold.ts';
 import type { QuerySource } from '../queries/query-source.ts';
-import { offsetsFrom } from './find-offsets.ts';
+import { offsetsFrom } from '../store/stored-offsets.ts';
 
 const topic = 7;
 

@@ -1,42 +1,8 @@
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import type { OffsetRun } from '../../core/groups/known-offsets.ts';
 import { type QuerySource, readAtOnce, topicIn } from '../queries/query-source.ts';
-import { storedOffsets } from '../store/stored-offsets.ts';
+import { offsetsFrom } from '../store/stored-offsets.ts';
 
 const scanLimit = 1_000;
-
-/** A partition's index of offsets, in memory and in the store. */
-export interface IndexedLog extends Pick<QuerySource, 'partition' | 'storage'> {
-  readonly log: { readonly fold: Pick<QuerySource['log']['fold'], 'knownOffsets'> };
-}
-
-/**
- * Finds the offsets of up to `limit` messages of a queue, subscription or topic from `from` on, in
- * memory or in the store. Undefined if there are none.
- */
-export async function offsetsFrom(
-  { partition, log, storage }: IndexedLog,
-  id: number,
-  from: number,
-  limit: number,
-): Promise<OffsetRun | undefined> {
-  const { fold } = log;
-  let position = from;
-  for (;;) {
-    const found = fold.knownOffsets.after(id, position, limit);
-    if (found !== 'stored') {
-      return found;
-    }
-    // A checkpoint during the read can move offsets from memory to the store. Continue from here to
-    // miss none.
-    const storedEnd = fold.knownOffsets.storedUntil(id);
-    const stored = await storedOffsets(storage, partition, id, position, limit);
-    if (stored !== undefined) {
-      return stored;
-    }
-    position = storedEnd;
-  }
-}
 
 /** Finds the offsets of messages in a group that were never settled, requeued or scheduled. */
 export async function waitingInOrder(

@@ -20,8 +20,8 @@ import {
   readDeadLetterCauses,
   readEntries,
 } from '../queries/query-source.ts';
+import { offsetsFrom } from '../store/stored-offsets.ts';
 import { placeOf, postponedMark } from './browse-group.ts';
-import { offsetsFrom } from './find-offsets.ts';
 import { endSearchOf } from './message-ends.ts';
 import { droppedReasons, eventOf } from './message-event.ts';
 import { polledJobsOf } from './polled-jobs.ts';

@@ -1,6 +1,7 @@
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { publishTimeOf } from '../queries/paced-reader.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
-import { groupIn, publishTimeOf, type QuerySource } from '../queries/query-source.ts';
+import { groupIn, type QuerySource } from '../queries/query-source.ts';
 
 /**
  * Finds the offset after the last unique job of a queue that was published before a time. 0 if

@@ -3,27 +3,8 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { ownershipTest } from '../../core/partition/cancelling.ts';
 import { batchSize } from '../queries/paced-reader.ts';
+import type { PrefixedJobs, PrefixedJobsQuery } from '../queries/prefix-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
-
-/** Lists a page of the jobs with a prefix at offsets [from, below). Needs feature level 10. */
-export interface PrefixedJobsQuery {
-  readonly type: 'prefixedJobs';
-  readonly group: number;
-  readonly prefix: string;
-  readonly by: string;
-  /** If set, only the jobs that `by` sent from this offset on. */
-  readonly ownFrom: number | undefined;
-  readonly from: number;
-  /** Default: the end of the log. */
-  readonly below: number | undefined;
-}
-
-export interface PrefixedJobs {
-  readonly jobs: { readonly dedupId: string; readonly isLeased: boolean }[];
-  /** The start of the next page. The last page has `below` here. */
-  readonly next: number;
-  readonly below: number;
-}
 
 /** The most reads for one page. A page also ends with the first read that has a match. */
 const readsMax = 20;

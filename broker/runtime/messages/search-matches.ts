@@ -13,8 +13,8 @@ import {
   type QuerySource,
   readDeadLetterCauses,
 } from '../queries/query-source.ts';
+import { offsetsFrom } from '../store/stored-offsets.ts';
 import { offsetsInState } from './browse-group.ts';
-import { offsetsFrom } from './find-offsets.ts';
 
 type Selection = Pick<QueryOf<'matches'>, 'group' | 'state' | 'search'>;
 

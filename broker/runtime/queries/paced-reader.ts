@@ -197,3 +197,11 @@ export async function* readNonMessages(
     start = rows.length < streamsAtOnce ? until : rows.at(-1)!.offset + 1;
   }
 }
+
+/** Reads the timestamp of an entry. Undefined if the entry is gone. */
+export async function publishTimeOf(log: PacedLog, offset: number): Promise<number | undefined> {
+  for await (const { entry } of new PacedReader(log).entries([offset])) {
+    return entry.timestamp ?? 0;
+  }
+  return undefined;
+}

@@ -22,9 +22,9 @@ import type {
 import type { LeftAlone } from '../../core/partition/postponing.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-counts.ts';
-import type { PrefixedJobs, PrefixedJobsQuery } from '../messages/prefixed-jobs.ts';
 import type { SchedulePart } from '../schedules/schedule-parts.ts';
 import type { AddressAnswers, AddressQuery } from '../topics/address-queries.ts';
+import type { PrefixedJobs, PrefixedJobsQuery } from './prefix-query.ts';
 
 export type BrowseState = 'ready' | 'leased' | 'scheduled' | 'dead';
 export type MessageState = BrowseState | 'acked' | 'expired' | 'dropped';

@@ -169,14 +169,6 @@ export const readAtOnce = { rows: 500, bytes: 8 * 1024 * 1024 };
 export const readEntries = (log: PacedLog, offsets: Iterable<number>) =>
   new PacedReader(log).entries(offsets);
 
-/** Reads the timestamp of an entry. Undefined if the entry is gone. */
-export async function publishTimeOf(log: PacedLog, offset: number): Promise<number | undefined> {
-  for await (const { entry } of readEntries(log, [offset])) {
-    return entry.timestamp ?? 0;
-  }
-  return undefined;
-}
-
 /** Why a message became a dead letter, and its last consumer's error. Either may be empty. */
 export interface DeadLetterCause {
   readonly reason: string;

@@ -1,5 +1,5 @@
 import type { IndexBlock, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import type { OffsetRun } from '../../core/groups/known-offsets.ts';
+import type { KnownOffsets, OffsetRun } from '../../core/groups/known-offsets.ts';
 import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 
 /**
@@ -9,6 +9,41 @@ import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 const firstBlocks = 2;
 /** A lookup of a queue's message offsets stops reading once it has this many index blocks. */
 const blocksMax = 64;
+
+/** A partition's index of offsets, in memory and in the store. */
+export interface IndexedLog {
+  readonly partition: number;
+  readonly storage: Pick<StorageAdapter, 'readBlocks'>;
+  readonly log: { readonly fold: { readonly knownOffsets: KnownOffsets } };
+}
+
+/**
+ * Finds the offsets of up to `limit` messages of a queue, subscription or topic from `from` on, in
+ * memory or in the store. Undefined if there are none.
+ */
+export async function offsetsFrom(
+  { partition, log, storage }: IndexedLog,
+  id: number,
+  from: number,
+  limit: number,
+): Promise<OffsetRun | undefined> {
+  const { fold } = log;
+  let position = from;
+  for (;;) {
+    const found = fold.knownOffsets.after(id, position, limit);
+    if (found !== 'stored') {
+      return found;
+    }
+    // A checkpoint during the read can move offsets from memory to the store. Continue from here to
+    // miss none.
+    const storedEnd = fold.knownOffsets.storedUntil(id);
+    const stored = await storedOffsets(storage, partition, id, position, limit);
+    if (stored !== undefined) {
+      return stored;
+    }
+    position = storedEnd;
+  }
+}
 
 /**
  * Reads up to `limit` message offsets of a queue, subscription or topic from the stored index, from

@@ -1,7 +1,8 @@
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
-import { type IndexedLog, offsetsFrom, type Range } from '../messages/find-offsets.ts';
-import type { PacedLog } from '../queries/paced-reader.ts';
-import { publishTimeOf } from '../queries/query-source.ts';
+import { type PacedLog, publishTimeOf } from '../queries/paced-reader.ts';
+import { type IndexedLog, offsetsFrom } from '../store/stored-offsets.ts';
+
+type Range = Readonly<Record<'from' | 'below', number>>;
 
 /**
  * Finds the offset in a range at which a read of topics from a time can start. All their messages

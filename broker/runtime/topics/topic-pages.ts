@@ -3,7 +3,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
-import { lastOffsets, offsetsFrom } from '../messages/find-offsets.ts';
+import { lastOffsets } from '../messages/find-offsets.ts';
 import { lastCandidates } from '../messages/history-offsets.ts';
 import { pacedSearch, type RowSearch } from '../queries/paced-search.ts';
 import type { Answers, QueryOf, TopicSelection } from '../queries/partition-query.ts';
@@ -14,6 +14,7 @@ import {
   readAtOnce,
   topicIn,
 } from '../queries/query-source.ts';
+import { offsetsFrom } from '../store/stored-offsets.ts';
 import { skipOlder } from './skip-older.ts';
 
 /**

@@ -1,0 +1,19 @@
+/** Lists a page of the jobs with a prefix at offsets [from, below). Needs feature level 10. */
+export interface PrefixedJobsQuery {
+  readonly type: 'prefixedJobs';
+  readonly group: number;
+  readonly prefix: string;
+  readonly by: string;
+  /** If set, only the jobs that `by` sent from this offset on. */
+  readonly ownFrom: number | undefined;
+  readonly from: number;
+  /** Default: the end of the log. */
+  readonly below: number | undefined;
+}
+
+export interface PrefixedJobs {
+  readonly jobs: { readonly dedupId: string; readonly isLeased: boolean }[];
+  /** The start of the next page. The last page has `below` here. */
+  readonly next: number;
+  readonly below: number;
+}

@@ -3,6 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';
 import { type Command, example, withBadDay } from './test/bad-day.ts';
+import { urlOf } from './test/running-example.ts';
 import { giveWorkerBadDay, leaseMs, onQueue } from './test/worker-day.ts';
 
 /** A job of `chasqui queue work`, whose payload is a number of seconds. */
@@ -70,13 +71,16 @@ test('the imports get through a bad day, and only the failed one is cleaned up',
 test('the flow gets through a bad day', () =>
   withBadDay(async (day) => {
     await day.allow('*', 'admin', 'publish', 'consume');
-    await day.admin.queues.create({ name: 'albums', leaseMs });
+    await day.admin.queues.create({ name: 'albums', leaseMs, dedupUntil: 'end' });
+    const settings = { PORT: '0', CALL_MS: '100', LIMIT: '100000' };
+    const provider = day.start([process.execPath, 'dist/examples/flow/provider.js'], settings);
+    const PROVIDER_URL = await urlOf(provider);
 
     await giveWorkerBadDay(day, {
       ...onQueue(day, 'albums'),
-      start: () => day.start(example('flow')),
-      job: (ms) => Array.from({ length: 1 + ms / 25 }, () => 'a.jpg'),
-      bad: ['a.txt'],
+      start: () => day.start(example('flow'), { PROVIDER_URL }),
+      job: (ms) => ({ id: crypto.randomUUID(), files: Array(1 + ms / 25).fill('a.jpg') }),
+      bad: { id: 'bad', files: ['a.txt'] },
       givesBack: true,
     });
   }));
@@ -86,7 +90,7 @@ test("the webhook's target gets through a bad day, and runs each job once", () =
     const webhookSecret = `whsec_${'A'.repeat(32)}`;
     const env = { WEBHOOK_SECRET: webhookSecret, PORT: '0' };
     const target = day.start(example('webhook-target'), env);
-    const webhook = (await target.says(/http:\S+\n/)).trim();
+    const webhook = await urlOf(target);
     await day.allow('orders', 'admin', 'consume');
     await using ana = await day.connect();
     await ana.queues.create({ name: 'orders', webhook, webhookSecret, leaseMs, retryDelayMs: 100 });

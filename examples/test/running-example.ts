@@ -53,3 +53,7 @@ export class RunningExample {
     this.#child.kill('SIGKILL');
   }
 }
+
+/** The address that an example prints when it listens. */
+export const urlOf = async (server: RunningExample): Promise<string> =>
+  (await server.says(/http:\S+\n/)).trim();

@@ -21,7 +21,7 @@ import type { CancelPrefixOptions, Job, Queues } from './queues.ts';
 
 const sendUsage: Usage<Partial<SendAndWaitOptions>> = {
   call: 'send(message, …)',
-  takes: { wait: true, onProgress: true, ...callOptions },
+  takes: { wait: true, onProgress: true, onEnd: true, ...callOptions },
   instead: (name) => (isMessageField(name) ? `send({ payload, ${name} })` : undefined),
 };
 

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ChasquiError, connect } from '../client.ts';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { connect } from '../client.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
 const keeping = { name: 'jobs', dedupUntil: 'end', keepAckedIds: true } as const;
@@ -48,25 +49,25 @@ test('the result of a kept id goes to its own token, and to a new token only wit
     await worker.stop();
   }));
 
-test('a duplicate whose result goes before its wait is sent again, unless its id is still in use', () =>
+test('onEnd reports each job of a list as it finishes, also one that had finished before', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create(keeping);
     const jobs = client.queue('jobs');
-    let runs = 0;
-    const worker = jobs.work(() => ++runs, { results: true });
-    await jobs.request(job);
+    const ackNext = async (result: string) =>
+      (await jobs.receiveBatch({ max: 1 }))[0]!.ack({ result });
+    await jobs.send(job);
+    await ackNext('old');
 
-    const { ended } = client.messages;
-    client.messages.ended = () => Promise.reject(new ChasquiError('result_gone'));
-    assert.is(await jobs.request(job).catch(({ code }) => code), 'result_gone');
+    const seen: unknown[] = [];
+    const sent = jobs.send([{ payload: 2 }, job], {
+      wait: true,
+      onEnd: (end) => seen.push(end.result),
+    });
+    await waitUntil('the finished job is reported', () => seen.length === 1);
+    await ackNext('new');
+    await sent;
 
-    client.messages.ended = async () => {
-      client.messages.ended = ended;
-      await client.queues.update('jobs', { keepAckedIds: false });
-      throw new ChasquiError('result_gone');
-    };
-    assert.is(await jobs.request(job), 2);
-    await worker.stop();
+    assert.equal(seen, ['old', 'new']);
   }));
 
 test.run();

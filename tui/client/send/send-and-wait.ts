@@ -1,5 +1,6 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
+import { callSafely } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { Messages } from '../resources/messages.ts';
 import { type EndedMessage, endText } from '../resources/results.ts';
@@ -14,6 +15,8 @@ export interface SendAndWaitOptions extends CallOptions, Pick<WaitOptions, 'onPr
   readonly wait: true;
   /** How long sending and waiting may take together, in ms. By default the wait has no limit. */
   readonly timeoutMs?: number | undefined;
+  /** Called when each message is finished, for example to show the progress of a list. */
+  readonly onEnd?: ((end: EndedReceipt) => void) | undefined;
 }
 
 /** A sent message that is finished: acked, dead, expired or dropped. */
@@ -30,7 +33,12 @@ export async function withEnds(
   messages: Messages,
   send: SendOne,
   sendAll: (send: SendOne) => Promise<Receipt | Receipt[]>,
-  { signal, timeoutMs = Number.POSITIVE_INFINITY, onProgress }: WaitOptions,
+  {
+    signal,
+    timeoutMs = Number.POSITIVE_INFINITY,
+    onProgress,
+    onEnd,
+  }: Omit<SendAndWaitOptions, 'wait'>,
 ): Promise<EndedReceipt | EndedReceipt[]> {
   const until = performance.now() + timeoutMs;
   const over = new AbortController();
@@ -53,7 +61,7 @@ export async function withEnds(
       ? endOfJoined(receipt, { message, sentAt, send, endOf })
       : endOf(receipt);
     // It is awaited below. Until then a rejection must not count as unhandled.
-    end.catch(() => {});
+    end.then((ended) => onEnd && callSafely('onEnd', () => onEnd(ended))).catch(() => {});
     ends.set(receipt, end);
     return receipt;
   };
@@ -80,13 +88,13 @@ interface JoinedSend {
 }
 
 /**
- * Waits for the earlier job with the dedup id. If that one expires first, or its result has left
- * the history since the send, sends the message for the rest of its time.
+ * Waits for the earlier job with the dedup id. If that one expires first, sends the message for the
+ * rest of its time.
  */
 async function endOfJoined(receipt: Receipt, joined: JoinedSend): Promise<EndedReceipt> {
-  const end = joined.endOf(receipt);
-  const isLost = await end.then(hasExpired, isResultGone);
-  const rest = isLost ? olderBy(performance.now() - joined.sentAt, joined.message) : undefined;
+  const end = await joined.endOf(receipt);
+  const hasExpired = end.state === 'expired' || end.reason === 'expired';
+  const rest = hasExpired ? olderBy(performance.now() - joined.sentAt, joined.message) : undefined;
   if (rest === undefined) {
     return end;
   }
@@ -97,12 +105,6 @@ async function endOfJoined(receipt: Receipt, joined: JoinedSend): Promise<EndedR
   }
   return again.duplicate ? endOfJoined(again, joined) : joined.endOf(again);
 }
-
-const hasExpired = ({ state, reason }: EndedReceipt): boolean =>
-  state === 'expired' || reason === 'expired';
-
-const isResultGone = (error: unknown): boolean =>
-  error instanceof ChasquiError && error.code === 'result_gone';
 
 /** The message with the rest of its delay and of its time to live. Undefined if it has expired. */
 function olderBy(ms: number, message: OutgoingMessage): OutgoingMessage | undefined {

@@ -136,9 +136,7 @@ for (const failures of [0, 1]) {
     withFlow({ CALL_MS: '50', LIMIT: '1000' }, async (app, chasqui) => {
       const workers = await app.startWorkers({
         'payload: file,': 'payload: file.padEnd(1_000_000),',
-        'return await Promise.all(children);': `const results = await Promise.all(children);
-          if (job.attempt <= ${failures}) throw new Error('crash');
-          return results;`,
+        'const failed =': `if (job.attempt <= ${failures}) throw new Error('crash');\nconst failed =`,
       });
 
       const expectThumbnails = await sendAlbum(chasqui, 'a', 100);

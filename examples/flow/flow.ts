@@ -10,7 +10,7 @@
  * Then open http://127.0.0.1:8000, and restart this program while an album is in progress.
  * The variables CHASQUI_URL, CHASQUI_TOKEN and PROVIDER_URL name another broker and provider.
  */
-import { ChasquiError, connect, Reject } from 'chasqui-client';
+import { ChasquiError, connect, type EndedReceipt, Reject } from 'chasqui-client';
 
 interface Album {
   /** An id that no earlier album had. It must not contain a slash. */
@@ -75,29 +75,33 @@ const childWorker = thumbnails.work(
 const parentWorker = albums.work(
   async (job, { signal }) => {
     const { id, files } = job.json();
+    const children = files.map((file, index) => ({
+      payload: file,
+      key: job.key,
+      dedupId: `${id}/${index}`,
+    }));
+
     let done = 0;
-
-    const children = files.map(async (file, index) => {
-      const child = { payload: file, key: job.key, dedupId: `${id}/${index}` };
-      const end = await thumbnails.send(child, { wait: true, signal });
-      if (end.state !== 'acked') {
-        throw new Reject(`thumbnail ${end.id} is ${end.state}`);
+    const onEnd = ({ state }: EndedReceipt) => {
+      if (state === 'acked') {
+        done += 1;
+        job.progress({ done });
+        void announce(id, { done });
       }
-
-      done += 1;
-      job.progress({ done });
-      await announce(id, { done });
-      return end.result;
-    });
+    };
 
     try {
-      return await Promise.all(children);
-    } catch (error) {
-      // After a deploy or an outage, the next attempt needs the children.
-      if (error instanceof Reject || signal.reason?.kind === 'cancelled') {
+      const ends = await thumbnails.send(children, { wait: true, signal, onEnd });
+      const failed = ends.find(({ state }) => state !== 'acked');
+      if (failed) {
+        throw new Reject(`thumbnail ${failed.id} is ${failed.state}`);
+      }
+      return ends.map(({ result }) => result);
+    } finally {
+      // A deploy aborts the signal too, but then the next attempt needs the children.
+      if (signal.reason?.kind === 'cancelled') {
         await thumbnails.cancelPrefix(`${id}/`);
       }
-      throw error;
     }
   },
   {

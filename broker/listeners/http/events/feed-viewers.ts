@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify';
+import { BusyMap } from '../../../../proto/busy-map.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import { Tally } from '../../../core/memory/budget.ts';
 import type { FeedOf } from '../../../router/feed/feed-types.ts';
 import type { WaitingCall, WaitingCalls } from '../waiting-calls.ts';
 
@@ -24,7 +24,7 @@ const reservedPart = 0.1;
 export class FeedViewers {
   readonly #waiting: Pick<WaitingCalls, 'begin' | 'placesOf'>;
   /** The number of open calls with tickets, by user and feed. */
-  readonly #withTickets = new Tally();
+  readonly #withTickets = new BusyMap<string, number>();
 
   constructor(waiting: Pick<WaitingCalls, 'begin' | 'placesOf'>) {
     this.#waiting = waiting;
@@ -44,18 +44,27 @@ export class FeedViewers {
 
     // A visitor can use a ticket many times, so a feed gets only half of the places that others leave.
     const key = JSON.stringify([identity.user, feed]);
-    const count = this.#withTickets.of(key);
+    const count = this.#withTickets.get(key) ?? 0;
     if (count > 0 && count >= free) {
       const detail = `This feed has ${count} viewers with tickets at this node. Close some, or spread them over more nodes.`;
       throw new BrokerError('limit_reached', { detail });
     }
 
     const call = this.#waiting.begin(reply, identity, waitMs);
-    this.#withTickets.add(key, 1);
+    this.#withTickets.set(key, count + 1);
     const dispose = () => {
-      this.#withTickets.add(key, -1);
+      this.#uncount(key);
       call[Symbol.dispose]();
     };
     return { ...call, [Symbol.dispose]: dispose };
+  }
+
+  #uncount(key: string): void {
+    const left = this.#withTickets.get(key)! - 1;
+    if (left > 0) {
+      this.#withTickets.set(key, left);
+    } else {
+      this.#withTickets.delete(key);
+    }
   }
 }

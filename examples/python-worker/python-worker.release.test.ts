@@ -16,12 +16,12 @@ async function createJobs(day: BadDay, options: object = {}) {
   return day.admin.queue('jobs');
 }
 
-test('the Python worker gets through a bad day, and reports the refused ack', () =>
+test('the Python worker gets through a bad day, and reports the deleted job', () =>
   withBadDay(async (day) => {
     await createJobs(day);
     const start = () => day.start(worker);
     const { output } = await giveWorkerBadDay(day, { ...onQueue(day, 'jobs'), start });
-    assert.match(output, 'is not settled, and may run again: stale_lease');
+    assert.match(output, 'is cancelled');
   }));
 
 test('the Python worker stops a cancelled job, and returns the result of the next one', () =>

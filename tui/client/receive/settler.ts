@@ -312,9 +312,11 @@ export class Settler {
   async #lookUp(pending: Pending, error: ChasquiError): Promise<void> {
     const { resolve, reject } = pending;
     const id = messageOf(pending)?.id;
-    const state = id && (await this.#messages.stateOf(this.#group, id, this.#call).catch(() => {}));
+    const isAcked =
+      id !== undefined &&
+      (await this.#messages.isAcked(this.#group, id, this.#call).catch(() => false));
 
-    if (state === 'acked') {
+    if (isAcked) {
       resolve({ outcome: 'acked' });
     } else {
       reject(unknownOutcome(error));

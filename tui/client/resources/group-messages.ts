@@ -226,6 +226,11 @@ export class GroupMessages {
     );
   }
 
+  /** Whether the message was acked in this queue or subscription. @internal */
+  async isAcked(group: string, id: string, options: OwnCallOptions = {}): Promise<boolean> {
+    return (await this.stateOf(group, id, options)) === 'acked';
+  }
+
   /** The state of a message in this queue or subscription. @internal */
   async stateOf(group: string, id: string, options: OwnCallOptions): Promise<string | undefined> {
     const call = {

@@ -8,7 +8,6 @@ import type {
 } from '../../../proto/http/topics.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { filterHint, startsWithOneLevel } from '../../../proto/text/topic-filter.ts';
-import { ChasquiError } from '../chasqui-error.ts';
 import {
   callOptions,
   knownOptions,
@@ -155,11 +154,9 @@ export class TopicClient<Payload = unknown> {
       return;
     }
 
-    const detail = `latest() takes a path without the topic's name. Write latest(${JSON.stringify(rest)}).`;
-    if (first === this.name) {
-      throw new ChasquiError('invalid_filter', { detail });
-    }
-    warnOnce(detail);
+    warnOnce(
+      `latest() takes a path without the topic's name. Write latest(${JSON.stringify(rest)}).`,
+    );
   }
 
   /**

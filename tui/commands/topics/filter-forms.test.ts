@@ -43,12 +43,23 @@ test("REST takes a filter without the topic's name", () =>
     assert.match(await response.text(), 'shop/eu/open');
   }));
 
-test("latest refuses a path that matches only without the topic's name", () =>
+/** Expects an empty result, and returns what the SDK has printed about it. */
+async function warningOf(messages: Parameters<typeof addressesOf>[0]): Promise<string> {
+  const { warn } = console;
+  const warnings: string[] = [];
+  console.warn = (text) => warnings.push(text);
+  try {
+    assert.equal(await addressesOf(messages), []);
+  } finally {
+    console.warn = warn;
+  }
+  return warnings.join();
+}
+
+test("latest warns of a path that matches only without the topic's name", () =>
   withShop(async (shop, { run }) => {
-    const error = await addressesOf(shop.latest('shop/eu/#')).catch((cause) => cause);
-    assert.is(error.code, 'invalid_filter');
-    assert.match(error.message, 'latest("eu/#")');
-    assert.equal(await addressesOf(shop.latest('shop/asia/#')), []);
+    assert.match(await warningOf(shop.latest('shop/eu/#')), 'latest("eu/#")');
+    assert.is(await warningOf(shop.latest('shop/asia/#')), '');
     assert.match((await run('topic latest eu/#')).err, 'topic_not_found');
 
     await shop.publish('shop/eu/1', { payload: 1, retain: true });
@@ -60,16 +71,8 @@ test('an empty result says what a leading wildcard stands for', () =>
     assert.match((await run('topic read shop --filter */open')).err, 'write shop/*/open');
     assert.match((await run('topic latest */open')).err, 'write TOPIC/*/open');
 
-    const { warn } = console;
-    const warnings: string[] = [];
-    console.warn = (text) => warnings.push(text);
-    try {
-      assert.equal(await addressesOf(shop.read({ filter: '*/open' })), []);
-      assert.equal(await addressesOf(shop.latest('*/eu/open')), []);
-    } finally {
-      console.warn = warn;
-    }
-    assert.match(warnings.join(), /write shop\/\*\/open.*latest\("eu\/open"\)/);
+    assert.match(await warningOf(shop.read({ filter: '*/open' })), 'write shop/*/open');
+    assert.match(await warningOf(shop.latest('*/eu/open')), 'latest("eu/open")');
   }));
 
 test.run();

@@ -88,7 +88,8 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
     if (!(options as SendAndWaitOptions | undefined)?.wait) {
       return sendWith(checked);
     }
-    return withEnds(messages, checked, sendWith, options!);
+    const keepsIds = async () => (await this.info()).options.keepAckedIds === true;
+    return withEnds({ messages, send: checked, keepsIds }, sendWith, options!);
   }
 
   /**

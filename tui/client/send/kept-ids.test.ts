@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { connect } from '../client.ts';
+import { ChasquiError, connect } from '../client.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
 const keeping = { name: 'jobs', dedupUntil: 'end', keepAckedIds: true } as const;
@@ -48,6 +48,28 @@ test('the result of a kept id goes to its own token, and to a new token only wit
     assert.is(await requestWith(await tokenWith('third', 'publish', 'consume')), 1);
     await worker.stop();
   }));
+
+for (const [keepAckedIds, expected] of [
+  [true, 'new'],
+  [false, 'result_gone'],
+] as const) {
+  test(`a duplicate whose result goes before its wait gets ${expected} if keepAckedIds is ${keepAckedIds}`, () =>
+    withNodeAndClient(async (client) => {
+      await client.queues.create({ ...keeping, keepAckedIds });
+      const jobs = client.queue('jobs');
+      const { id } = await jobs.send(job);
+
+      const { ended } = client.messages;
+      client.messages.ended = async () => {
+        client.messages.ended = ended;
+        await jobs.removeMessage(id);
+        void jobs.work(() => 'new', { results: true });
+        throw new ChasquiError('result_gone');
+      };
+
+      assert.is(await jobs.request(job).catch(({ code }) => code), expected);
+    }));
+}
 
 test('onEnd reports each job of a list as it finishes, also one that had finished before', () =>
   withNodeAndClient(async (client) => {

@@ -24,14 +24,20 @@ export type EndedReceipt<Result = unknown> = Receipt & EndedMessage<Result>;
 
 type SendOne = (message: OutgoingMessage) => Promise<Receipt>;
 
+interface WaitCalls {
+  readonly messages: Messages;
+  readonly send: SendOne;
+  /** Asks whether the queue has the option `keepAckedIds`. */
+  readonly keepsIds: () => Promise<boolean>;
+}
+
 /**
  * Sends messages, and waits for the end of each. A wait starts with its receipt, because the later
  * payloads of a long list may push the first results out of the history. `sendAll` must send each
  * message with its argument.
  */
 export async function withEnds(
-  messages: Messages,
-  send: SendOne,
+  { messages, send, keepsIds }: WaitCalls,
   sendAll: (send: SendOne) => Promise<Receipt | Receipt[]>,
   {
     signal,
@@ -58,7 +64,7 @@ export async function withEnds(
     const sentAt = performance.now();
     const receipt = await send(message);
     const end = receipt.duplicate
-      ? endOfJoined(receipt, { message, sentAt, send, endOf })
+      ? endOfJoined(receipt, { message, sentAt, send, keepsIds, endOf })
       : endOf(receipt);
     // It is awaited below. Until then a rejection must not count as unhandled.
     end.then((ended) => onEnd && callSafely('onEnd', () => onEnd(ended))).catch(() => {});
@@ -79,22 +85,24 @@ export async function withEnds(
 }
 
 /** A send that was a duplicate, and so waits for an earlier job. */
-interface JoinedSend {
+interface JoinedSend extends Omit<WaitCalls, 'messages'> {
   readonly message: OutgoingMessage;
   /** In `performance.now()` ms. */
   readonly sentAt: number;
-  readonly send: SendOne;
   readonly endOf: (receipt: Receipt) => Promise<EndedReceipt>;
 }
 
 /**
  * Waits for the earlier job with the dedup id. If that one expires first, sends the message for the
- * rest of its time.
+ * rest of its time. So it does if a kept id has ended with its result, between the send and the wait.
  */
 async function endOfJoined(receipt: Receipt, joined: JoinedSend): Promise<EndedReceipt> {
-  const end = await joined.endOf(receipt);
-  const hasExpired = end.state === 'expired' || end.reason === 'expired';
-  const rest = hasExpired ? olderBy(performance.now() - joined.sentAt, joined.message) : undefined;
+  const end = joined.endOf(receipt);
+  const isIdFree = await end.then(
+    ({ state, reason }) => state === 'expired' || reason === 'expired',
+    (error) => error?.code === 'result_gone' && joined.keepsIds().catch(() => false),
+  );
+  const rest = isIdFree ? olderBy(performance.now() - joined.sentAt, joined.message) : undefined;
   if (rest === undefined) {
     return end;
   }

@@ -71,7 +71,12 @@ test('the imports get through a bad day, and only the failed one is cleaned up',
 test('the flow gets through a bad day', () =>
   withBadDay(async (day) => {
     await day.allow('*', 'admin', 'publish', 'consume');
-    await day.admin.queues.create({ name: 'albums', leaseMs, dedupUntil: 'end' });
+    await day.admin.queues.create({
+      name: 'albums',
+      leaseMs,
+      dedupUntil: 'end',
+      sendersCancel: true,
+    });
     const settings = { PORT: '0', CALL_MS: '100', LIMIT: '100000' };
     const provider = day.start([process.execPath, 'dist/examples/flow/provider.js'], settings);
     const PROVIDER_URL = await urlOf(provider);

@@ -10,7 +10,7 @@ import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 const test = testUnless(missingPackage(...zookeeperPackages));
 
 const visitors = Array.from({ length: 2_000 }, (_, n) => n);
-const steps = Array.from({ length: 3 }, (_, n) => n);
+const steps = Array.from({ length: 20 }, (_, n) => n);
 
 interface Viewer {
   /** The payloads, gaps and errors so far. */
@@ -70,8 +70,7 @@ async function serveVisitors(nodes: string[], login: string, open: OpenViewer): 
     pattern: 'shop',
     rights: ['publish', 'watch'],
   });
-  // On a busy machine, a burst of sends may wait longer than the default timeout.
-  await using server = await connect({ nodes, token, timeoutMs: 300_000 });
+  await using server = await connect({ nodes, token });
   const viewers = await Promise.all(visitors.map((n) => open(server, n, nodes)));
 
   for (const step of steps) {

@@ -40,8 +40,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'dispatch: a new message wakes no consumer',
-    find: 'this.#parts.timekeeping.sent(group); this.#wakeGroup(id);',
-    replace: 'this.#parts.timekeeping.sent(group);',
+    find: 'this.#parts.holding.sent(group, offset, at); this.#wakeGroup(id);',
+    replace: 'this.#parts.holding.sent(group, offset, at);',
     killer: { simulator: 'standalone' },
   },
   {

@@ -146,7 +146,8 @@ function accept(model: JobModel, answer: number | string, message: Drawn): void 
     return;
   }
   // The wait of earlier sends counts too.
-  job.dueAt = model.leader.group.scheduled.get(job.offset)?.at ?? now;
+  const scheduled = model.leader.group.scheduled.get(job.offset);
+  job.dueAt = scheduled && !scheduled.isPostponed ? scheduled.at : now;
   assert.ok(
     job.dueAt <= now + Math.min(delayMs, maxDelayMs),
     `job ${job.offset} waits longer than its maxDelayMs`,

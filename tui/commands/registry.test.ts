@@ -210,6 +210,7 @@ test('bash completes nouns, verbs, options and choices', () => {
     '--max-bytes',
     '--max-leased',
     '--max-leased-per-key',
+    '--max-hold',
   ]);
   assert.equal(completed('chasqui queue ls --sort '), [
     'name',

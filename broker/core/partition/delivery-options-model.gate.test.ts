@@ -164,6 +164,10 @@ class Run {
             isBlocked(this.#queue, find(this.#queue, offset)),
             `${offset} is delivered while its key is blocked`,
           );
+          assert.not(
+            this.#waitsForCancelled(find(this.#queue, offset).key),
+            'a purged job of its key runs',
+          );
           assert.ok(this.#leaseRoom >= 0, 'too many leases');
           const isNewPeriod = this.#deliveredAt.length - this.#forgotten < perSecond;
           assert.ok(isNewPeriod || this.#rateAllows(1_000), 'too many deliveries in a second');
@@ -175,7 +179,20 @@ class Run {
 
   get #leaseRoom(): number {
     const { group, partition } = this.#leader;
-    return (group.definition.maxLeased ?? limits.leasedMax) - partition.leased;
+    return (
+      (group.definition.maxLeased ?? limits.leasedMax) - partition.leased - this.#cancelled.length
+    );
+  }
+
+  /** The purged jobs that still keep their places under the limits. */
+  get #cancelled() {
+    const places = this.#leader.partition.dispatcher(1)?.leases.cancelled?.places() ?? [];
+    return Array.from(places, ({ lease }) => find(this.#queue, lease.offset));
+  }
+
+  #waitsForCancelled(key: string): boolean {
+    const isOrdered = this.#used.includes('ordered') && key !== '';
+    return isOrdered && this.#cancelled.some((job) => job.key === key);
   }
 
   #rateAllows(periodMs: number): boolean {
@@ -243,7 +260,10 @@ class Run {
     const dispatcher = this.#leader.partition.dispatcher(1);
     return queue.messages.filter(
       (one) =>
-        one.state === 'waiting' && !dispatcher?.isTaken(one.offset) && !isBlocked(queue, one),
+        one.state === 'waiting' &&
+        !dispatcher?.isTaken(one.offset) &&
+        !isBlocked(queue, one) &&
+        !this.#waitsForCancelled(one.key),
     );
   }
 

@@ -4,8 +4,8 @@
 // ones. A dedup window cannot serve it: the history may be trimmed early, and the parent would then
 // get a duplicate without a result at every attempt.
 //
-// So the entry that acks a job moves its id from unique-ids.ts to this table, with the offset of
-// that entry. Each replica has the same table, but its own start of history: a snapshot has none.
+// An ack moves the job's dedup id from `UniqueIds` to `KeptIds`, together with the log offset of
+// the ack. Each replica has the same table, but its own start of history: a snapshot has none.
 // The leader therefore checks at each send that it can still read the result (unique-sends.ts).
 // This check also lets the table drop stale ids in small steps, because a trim may end a million.
 //

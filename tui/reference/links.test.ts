@@ -36,8 +36,9 @@ const sources = files.filter((file) =>
 );
 const read = (file: string): string => readFileSync(file, 'utf8');
 
+/** The anchors of a document's headings, and the `<a id>` that a renamed heading leaves behind. */
 function anchorsOf(document: string): string[] {
-  const headings = withoutSamples(document).match(/(?<=^#+ ).*/gm) ?? [];
+  const headings = withoutSamples(document).match(/(?<=^#+ ).*|(?<=^<a id=")[^"]+/gm) ?? [];
   return headings.map((heading) =>
     heading
       .toLowerCase()

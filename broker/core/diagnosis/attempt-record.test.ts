@@ -39,6 +39,17 @@ test('a batch is one attempt, and a lease of an earlier leader is none', () => {
   );
 });
 
+test('each position in a batch sometimes represents it, so no kind of job stays unseen', () => {
+  const record = new AttemptRecord();
+  for (let batch = 0; batch < 100; batch++) {
+    const leases = Array.from({ length: 8 }, (_, n) => leaseOf('web:1', { offset: 8 * batch + n }));
+    record.addAcks(1, leases, batch);
+  }
+
+  const positions = new Set(record.of(1).map(({ offset }) => offset % 8));
+  assert.is(positions.size, 8);
+});
+
 test('a group forgets the workers that were idle longest, and the oldest causes', () => {
   const record = new AttemptRecord();
   for (let n = 0; n < 600; n++) {

@@ -8,11 +8,12 @@ import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import { FailedMessages, keepNewest, setNewest } from './failed-messages.ts';
+import { scatter } from './failure-sample.ts';
 
 /** The messages that one worker received together and settled together, with one outcome. */
 export interface Attempt<Worker = WorkerIdentity> {
   /** The offset of one of the messages. */
-  readonly offset: number;
+  offset: number;
   count: number;
   /** The dates of the delivery and of its end, in ms. */
   readonly startedAt: number;
@@ -195,6 +196,10 @@ export class GroupAttempts {
       last.cause === cause
     ) {
       last.count += 1;
+      // Always keeping the first message would hide a kind of job that never begins a batch.
+      if (scatter(lease.offset) < scatter(last.offset)) {
+        last.offset = lease.offset;
+      }
       return;
     }
     const { offset } = lease;

@@ -440,7 +440,7 @@ function waitingFor(
     return membership.admission.waiting;
   }
   if (membership.clusterIdentity !== undefined) {
-    return 'waiting for the catalog; if all its in-sync copies are lost, run chasqui cluster recover';
+    return 'waiting for the catalog; if all its in-sync replicas are lost, run chasqui cluster recover';
   }
   const { size } = membership.nodes;
   // With enough nodes the cluster exists already, and this node has not read it yet.

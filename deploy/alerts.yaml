@@ -10,7 +10,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} is down, is not ready, or refuses the token of Prometheus. The page of targets in Prometheus says which.'
+          summary: '{{ $labels.instance }} is down, is not ready, or refuses the token of Prometheus. The Targets page in Prometheus says which.'
           causes: node_down node_cut_off node_stopped
           runbook: docs/troubleshooting.md#node-down
       - alert: ChasquiNodeHasVanished
@@ -46,7 +46,7 @@ groups:
           summary: '{{ $labels.instance }} cannot reach a node that runs. chasqui cluster status names the link.'
           causes: link_broken
           runbook: docs/troubleshooting.md#a-link-is-broken
-      # Each node reports the sick nodes of the whole cluster, so these alerts also fire while a sick node cannot be read.
+      # Each node reports the unhealthy nodes of the whole cluster, so these alerts also fire while one cannot be scraped.
       - alert: ChasquiStoreHangs
         expr: max by (node) (chasqui_sick_nodes{problem="store_hung"})
         for: 30s
@@ -172,7 +172,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} partitions are missing a copy.'
+          summary: '{{ $value }} partitions are missing a replica.'
           causes: copies_missing
           runbook: docs/troubleshooting.md#copies-are-missing
       - alert: ChasquiHasNoCoordinator
@@ -180,7 +180,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'A node cannot reach ZooKeeper. If a node fails now, the partitions that have a copy on it refuse sends.'
+          summary: 'A node cannot reach ZooKeeper. If a node fails now, the partitions that have a replica on it refuse sends.'
           causes: coordinator
           runbook: docs/troubleshooting.md#zookeeper-is-unreachable
       - alert: ChasquiCoordinatorLacksServer
@@ -218,14 +218,14 @@ groups:
           causes: dead_letters
           runbook: docs/troubleshooting.md#dead-letters-pile-up
       - alert: ChasquiDiskIsSlow
-        # This finds a store that stalls only now and then. A sick node has its own alert, and its pauses look like slow writes.
+        # This finds a store that stalls only now and then. An unhealthy node has its own alert, and its pauses look like slow writes.
         expr: |
           histogram_quantile(0.99, sum by (instance, le) (rate(chasqui_journal_write_seconds_bucket[5m]))) > 0.25
             unless on () chasqui_sick_nodes{problem=~"store_hung|store_slow|node_pauses"}
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'The p99 of writes on {{ $labels.instance }} is {{ $value | humanizeDuration }}. Every confirmation waits for a write.'
+          summary: 'The p99 write latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}. Every confirmation waits for a write.'
           causes: none, because only Prometheus keeps the write times of several minutes
           runbook: docs/troubleshooting.md#the-store-is-slow-or-away
       - alert: ChasquiCertificateExpires

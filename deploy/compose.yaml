@@ -1,5 +1,5 @@
 # Three nodes and a ZooKeeper ensemble on one machine, for trying out a cluster. Apart from the ports, the settings also
-# fit three machines. Use three in production: three copies on one disk are no protection.
+# fit three machines. Use three in production: three replicas on one disk are no protection.
 #
 #   chasqui cert dev --nodes n1,n2,n3 --out certs && openssl rand -hex 32 > cluster.secret
 #   sudo chown 10001 certs/node-*.pem certs/ca.pem cluster.secret    (the user in the image; compose mounts them as they are)

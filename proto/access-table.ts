@@ -55,7 +55,7 @@ export const accessTable = {
     right: 'admin',
   },
   deleteMessage: {
-    title: 'delete or postpone messages; by a search, also needs the right to browse',
+    title: 'delete or postpone messages; by a search, also needs permission to browse',
     who: 'owner',
     right: 'admin',
   },
@@ -81,7 +81,7 @@ export const accessTable = {
   },
   manageNodes: {
     title:
-      'read the events of the cluster; change its settings and copies; drain nodes; move leaders; replace the signing key',
+      'read cluster events; change cluster settings and the replication factor; drain nodes; move leaders; replace the signing key',
     who: 'admin',
   },
 } as const satisfies Record<string, AccessRule>;

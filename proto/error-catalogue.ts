@@ -102,7 +102,7 @@ export const errorCatalogue = {
   node_not_found: kind(404, 4, 'There is no node of this name.'),
   partition_not_found: kind(404, 4, 'There is no partition of this number.'),
   method_not_allowed: kind(405, 2, 'This path does not accept this HTTP method.'),
-  request_timeout: kind(408, 8, 'The request did not arrive in full in time; try again.', true),
+  request_timeout: kind(408, 8, 'The request timed out while arriving; try again.', true),
   queue_exists: kind(409, 6, 'A queue of this name exists already.'),
   topic_exists: kind(409, 6, 'A topic of this name exists already.'),
   subscription_exists: kind(
@@ -121,7 +121,7 @@ export const errorCatalogue = {
   not_in_sync: kind(
     409,
     6,
-    'The node cannot lead the partition: it is draining, or its copy is not in sync.',
+    'The node cannot lead the partition: it is draining, or its replica is not in sync.',
   ),
   upgrade_needed: kind(
     409,
@@ -158,13 +158,13 @@ export const errorCatalogue = {
   unknown_producer: kind(
     409,
     6,
-    'The broker does not know this producer any more; use a new producer id and start at sequence 0.',
+    'The broker no longer knows this producer; use a new producer id and start at sequence 0.',
   ),
-  message_gone: kind(410, 4, 'The message is finished, and is too old to be in the history.'),
+  message_gone: kind(410, 4, 'The message is finished, and too old for the history.'),
   result_gone: kind(
     410,
     4,
-    'The message is finished, and its outcome and result are too old to be in the history.',
+    'The message is finished, and its outcome and result are too old for the history.',
   ),
   result_too_large: kind(
     413,
@@ -182,7 +182,7 @@ export const errorCatalogue = {
   headers_too_large: kind(
     431,
     2,
-    'A request may have at most 200 headers. Together with the request line, they may have at most 16 KiB.',
+    'A request may have at most 200 headers. With the request line, they may total 16 KiB.',
   ),
   too_many_requests: kind(
     429,
@@ -198,15 +198,11 @@ export const errorCatalogue = {
   ),
   quota_exceeded: kind(429, 9, "A user's quota is full.", true),
   limit_reached: kind(429, 9, 'A limit is reached; `detail` names it.', true),
-  internal: kind(
-    500,
-    1,
-    'The broker failed; search its log for this request id to find the reason.',
-  ),
+  internal: kind(500, 1, 'The broker failed; search its log for this request id.'),
   partition_unavailable: kind(
     503,
     9,
-    'The partition has no leader at the moment, or its store is away; try again.',
+    'The partition has no leader right now, or its store is unavailable; try again.',
     true,
   ),
   catalog_unavailable: kind(
@@ -224,7 +220,7 @@ export const errorCatalogue = {
   not_enough_replicas: kind(
     503,
     9,
-    'Too few copies of the partition are available to store a message safely. Receiving still works. Try again.',
+    'Too few replicas are available to store a message safely. Receiving still works. Try again.',
     true,
   ),
   storage_full: kind(
@@ -241,7 +237,7 @@ export const errorCatalogue = {
     true,
   ),
   unreachable: kind(503, 7, 'No node could be reached.', true),
-  timed_out: kind(504, 8, 'The answer did not come in time.', true),
+  timed_out: kind(504, 8, 'The response did not arrive in time.', true),
 } as const satisfies Record<string, ErrorKind>;
 
 export type ErrorCode = keyof typeof errorCatalogue;

@@ -16,12 +16,12 @@ interface EventKind {
 export const eventTable = {
   coordinator_away: {
     level: 'warn',
-    text: 'ZooKeeper cannot be reached. Until it is back, a partition refuses sends if a node with one of its copies fails.',
+    text: 'ZooKeeper is unreachable. Until it is back, a partition refuses sends if a node with one of its replicas fails.',
   },
-  coordinator_back: { level: 'info', text: 'ZooKeeper answers again, after {seconds} s.' },
+  coordinator_back: { level: 'info', text: 'ZooKeeper responds again, after {seconds} s.' },
   controller_changed: {
     level: 'info',
-    text: 'Node {peer} is the controller now: it elects leaders and places copies.',
+    text: 'Node {peer} is the controller now: it elects leaders and places replicas.',
   },
   feature_level_raised: {
     level: 'info',
@@ -30,7 +30,7 @@ export const eventTable = {
   cluster_founded: { level: 'info', text: 'This node founded the cluster from {source}.' },
   option_ignored: {
     level: 'warn',
-    text: 'This node ignores {option} {wanted}, which applies only to a new cluster. This cluster has {used}. To raise its copies, use chasqui cluster settings --copies.',
+    text: 'This node ignores {option} {wanted}, which applies only to a new cluster. This cluster has {used}. To raise its replication factor, use chasqui cluster settings --copies.',
   },
   cluster_recovered: {
     level: 'warn',
@@ -38,11 +38,11 @@ export const eventTable = {
   },
   partitions_revived: {
     level: 'warn',
-    text: 'Partitions that were recovered without an in-sync copy: {partitions}. They may lack confirmed messages.',
+    text: 'Partitions that were recovered without an in-sync replica: {partitions}. They may lack confirmed messages.',
   },
   copies_set_aside: {
     level: 'warn',
-    text: 'Partitions that were recovered without this node: {partitions}. Its old copies may hold messages that the cluster lacks, and are kept as {file}.',
+    text: 'Partitions that were recovered without this node: {partitions}. Its old replicas may hold messages that the cluster lacks, and are kept as {file}.',
   },
   replica_deleted: {
     level: 'info',
@@ -50,7 +50,7 @@ export const eventTable = {
   },
   counts_estimated: {
     level: 'warn',
-    text: 'Internal fault: the log of {name} contains a wrong settlement, so its counts are estimates until it is empty. One possible cause is a restore with release 0.2.0 or older. Otherwise, please report it.',
+    text: 'Internal error: the log of {name} contains a wrong settlement, so its counts are estimates until it is empty. One possible cause is a restore with release 0.2.0 or older. Otherwise, please report it.',
   },
   log_cut: {
     level: 'warn',
@@ -65,17 +65,17 @@ export const eventTable = {
   node_left: { level: 'info', text: 'Node {peer} has stopped.' },
   node_unregistered: {
     level: 'warn',
-    text: 'Node {peer} has no session in ZooKeeper any more. It cannot reach ZooKeeper, or it ended without notice.',
+    text: 'Node {peer} has lost its ZooKeeper session. It cannot reach ZooKeeper, or it ended without notice.',
   },
-  node_down: { level: 'warn', text: 'Node {peer} is down: it does not answer.' },
+  node_down: { level: 'warn', text: 'Node {peer} is down: it does not respond.' },
   node_paused: {
     level: 'warn',
     text: 'This node did not run for {seconds} s: it was frozen, or its machine is overloaded.',
   },
-  node_back: { level: 'info', text: 'Node {peer} answers again.' },
+  node_back: { level: 'info', text: 'Node {peer} responds again.' },
   cut_off: {
     level: 'error',
-    text: 'This node is cut off: {reason}. It sends its clients away, and serves again by itself when the link is back.',
+    text: 'This node is cut off: {reason}. It refuses clients until the link is back.',
   },
   cut_off_ended: { level: 'info', text: 'This node is no longer cut off, after {seconds} s.' },
   link_broken: {
@@ -85,9 +85,9 @@ export const eventTable = {
   link_works: { level: 'info', text: 'This node reaches {peer} again.' },
   node_catching_up: {
     level: 'info',
-    text: 'Node {peer} is catching up. Partitions of which its copy is behind: {partitions}.',
+    text: 'Node {peer} is catching up. Partitions where its replica lags: {partitions}.',
   },
-  node_in_sync: { level: 'info', text: 'Node {peer} has caught up: all its copies are in sync.' },
+  node_in_sync: { level: 'info', text: 'Node {peer} has caught up: all its replicas are in sync.' },
   leaders_changed: {
     level: 'info',
     text: 'Partitions with a new leader: {partitions}. Partitions that each node leads now: {leaders}.',
@@ -97,20 +97,20 @@ export const eventTable = {
     text: 'Partitions without a leader: {partitions}. They work again when a node that has all their messages is back, or after chasqui cluster recover.',
   },
   leaders_complete: { level: 'info', text: 'Every partition has a leader again.' },
-  copies_moving: { level: 'info', text: 'Copies of partitions are moving to other nodes.' },
-  copies_moved: { level: 'info', text: 'No copies are moving any more.' },
+  copies_moving: { level: 'info', text: 'Replicas are moving to other nodes.' },
+  copies_moved: { level: 'info', text: 'Replicas are no longer moving.' },
   copies_fetched: {
     level: 'info',
     text: 'Partitions that this node copied in full from other nodes, because it was too far behind: {partitions}.',
   },
   node_overloaded: {
     level: 'warn',
-    text: 'This node is overloaded, and refuses some sends. Acks and receives go on.',
+    text: 'This node is overloaded, and refuses some sends. Acks and receives continue.',
   },
-  overload_ended: { level: 'info', text: 'This node has time for all sends again.' },
+  overload_ended: { level: 'info', text: 'This node is no longer overloaded.' },
   sends_refused: {
     level: 'error',
-    text: 'Partitions that refuse sends: {partitions}. Too few of their copies answer. Messages in them can still be received.',
+    text: 'Partitions that refuse sends: {partitions}. Too few replicas respond. Receiving still works.',
   },
   sends_accepted: {
     level: 'info',
@@ -122,12 +122,12 @@ export const eventTable = {
   },
   store_away: {
     level: 'error',
-    text: 'The store does not answer. Sends and settlements wait for it.',
+    text: 'The store does not respond. Sends and settlements wait for it.',
   },
-  store_back: { level: 'info', text: 'The store answers again, after {seconds} s.' },
+  store_back: { level: 'info', text: 'The store responds again, after {seconds} s.' },
   disk_full: {
     level: 'error',
-    text: 'The disk is full: {freeMiB} MiB are free. This node takes no more messages, and copies with free space take over as leaders. Receiving still works.',
+    text: 'The disk is full: {freeMiB} MiB are free. This node takes no more messages, and replicas with free space take over as leaders. Receiving still works.',
   },
   disk_largest_part: {
     level: 'warn',
@@ -154,7 +154,7 @@ export const eventTable = {
   dead_letters: { level: 'warn', text: '{count} new dead letters in the {kind} {name}.' },
   moved_letters_wait: {
     level: 'warn',
-    text: 'Dead letters that moved to the queue {name} before the restore or recovery cannot be sent again: {reason}. This node retries for an hour. After that, the dead letters that have not reached the queue are lost.',
+    text: 'Dead letters that moved to the queue {name} before the restore or recovery cannot be sent again: {reason}. This node retries for an hour. After that, any that have not reached the queue are lost.',
   },
   deleted: { level: 'info', text: '{by} deleted the {kind} {name}.' },
   purged: { level: 'info', text: '{by} purged the {kind} {name}.' },
@@ -183,7 +183,7 @@ export const eventTable = {
   },
   webhooks_limited: {
     level: 'warn',
-    text: 'Webhooks wait for a connection: this node allows {max} connections for all webhooks. Look for targets that do not answer, or raise --webhook-connections.',
+    text: 'Webhooks wait for a connection: this node allows {max} connections for all webhooks. Look for unresponsive targets, or raise --webhook-connections.',
   },
   webhooks_out_of_files: {
     level: 'error',
@@ -191,7 +191,7 @@ export const eventTable = {
   },
   clock_set: {
     level: 'warn',
-    text: 'The clock of this machine was set {change}. This node keeps its time for now. It adopts the new time after a minute. A node of a cluster does so only if most machines agree. If the clock is wrong, correct it.',
+    text: 'The clock of this machine was set {change}. This node keeps its time for a minute, then adopts the new one. A cluster node does so only if most machines agree. If the clock is wrong, correct it.',
   },
   clock_followed: {
     level: 'info',
@@ -213,7 +213,7 @@ export const eventTable = {
     level: 'error',
     text: 'The clocks of {nodes} differ by {gap}, and no majority shows which is right. Messages come due and expire up to that much late. Correct the wrong clock, or start the other nodes.',
   },
-  clock_undisputed: { level: 'info', text: 'This node knows again which time is right.' },
+  clock_undisputed: { level: 'info', text: 'This node knows the correct time again.' },
   certificate_renewed: {
     level: 'info',
     text: 'The new certificate {file} is in use. It is valid until {validTo}.',
@@ -232,7 +232,7 @@ export const eventTable = {
   },
   signing_key_replaced: {
     level: 'warn',
-    text: 'The signing key was replaced by the key {key}. Users must log in again, and programs need new tokens. Tokens that were created with --short stay valid.',
+    text: 'The signing key was replaced by the key {key}. Users must log in again, and programs need new tokens. Tokens created with --short stay valid.',
   },
 } as const satisfies Readonly<Record<string, EventKind>>;
 

@@ -62,13 +62,13 @@ export const storeSettingTable = {
   data: {
     type: 'text',
     placeholder: 'folder',
-    help: 'Data folder; default $XDG_DATA_HOME/chasqui or ~/.local/share/chasqui',
+    help: 'Data directory; default $XDG_DATA_HOME/chasqui or ~/.local/share/chasqui',
   },
   store: {
     type: 'text',
     placeholder: 'url',
     heading: 'Storage',
-    help: 'Where messages are kept; default sqlite: in the data folder',
+    help: 'Where messages are kept; default sqlite: in the data directory',
   },
   config: {
     type: 'text',
@@ -92,7 +92,7 @@ export const clusterSettingTable = {
     placeholder: 'host:port',
     field: 'cluster.peerListen',
     heading: 'Cluster',
-    help: `Address to listen on for other nodes; default ${clusterDefaults.peerListen}`,
+    help: `Address to listen on for gRPC from other nodes; default ${clusterDefaults.peerListen}`,
   },
   peerAdvertise: {
     type: 'text',
@@ -106,7 +106,7 @@ export const clusterSettingTable = {
     placeholder: 'name',
     field: 'cluster.zone',
     heading: 'Cluster',
-    help: 'The availability zone or rack of this machine; the copies of a partition go to different zones',
+    help: 'The availability zone or rack of this machine; the replicas of a partition go to different zones',
   },
   expectNodes: {
     type: 'integer',
@@ -120,14 +120,14 @@ export const clusterSettingTable = {
     min: 1,
     field: 'cluster.copies',
     heading: 'Cluster',
-    help: `Copies of each partition of a new cluster; default ${clusterDefaults.copies}; cluster settings --copies raises them later`,
+    help: `Replication factor of a new cluster; default ${clusterDefaults.copies}; cluster settings --copies raises it later`,
   },
   minInSync: {
     type: 'integer',
     min: 1,
     field: 'cluster.minInSync',
     heading: 'Cluster',
-    help: `Copies that must have a message before it is confirmed; default ${clusterDefaults.minInSync}`,
+    help: `Replicas that must have a message before it is confirmed; default ${clusterDefaults.minInSync}`,
   },
   clusterSecretFile: {
     type: 'text',
@@ -178,7 +178,7 @@ export const settingTable = {
     type: 'text',
     placeholder: 'url',
     heading: 'Cluster',
-    help: 'A further URL by which clients reach this node, such as its public address behind NAT',
+    help: 'An additional URL at which clients reach this node, such as its public address behind NAT',
   },
   node: {
     type: 'text',
@@ -282,7 +282,7 @@ export const settingTable = {
     type: 'duration',
     min: 1_000,
     heading: 'MQTT',
-    help: 'Delete an MQTT session when its client has been away for this time; default never',
+    help: 'Delete an MQTT session when its client has been offline this long; default never',
   },
   sqsAnonymousUser: {
     type: 'text',
@@ -301,7 +301,7 @@ export const settingTable = {
     min: 0,
     max: limits.queueMetricsMax,
     heading: 'Advanced',
-    help: `How many of the busiest queues and subscriptions have metrics of their own; default ${limits.queueMetricsDefault}, 0: no queue has any`,
+    help: `How many of the busiest queues and subscriptions have their own metrics; default ${limits.queueMetricsDefault}, 0: no queue has any`,
   },
   keepMovedReplicas: {
     type: 'duration',

@@ -30,24 +30,24 @@ const retryPauses = {
     min: 0,
     max: limits.delayMsMax,
     level: 3,
-    summary: 'Pause after a failed attempt',
+    summary: 'Delay after a failed attempt',
     details:
-      'The pause applies after an expired lease, and after a nack without a delay. 0 removes the retry delay, its maximum and its jitter',
+      'The delay applies after an expired lease, and after a nack without a delay. 0 removes the retry delay, its maximum and its jitter',
   },
   retryMaxDelayMs: {
     type: 'duration',
     min: 0,
     max: limits.delayMsMax,
     level: 3,
-    summary: 'The pause doubles each time, up to this',
-    details: 'If absent or 0, the pause stays the same',
+    summary: 'Exponential backoff: the delay doubles up to this',
+    details: 'If absent or 0, the delay stays the same',
   },
   retryJitter: {
     type: 'integer',
     min: 0,
     max: 100,
     level: 3,
-    summary: 'Shorten pauses at random, up to this percent',
+    summary: 'Shorten delays at random, up to this percent',
   },
 } as const;
 const byKey = { type: 'choice', choices: ['none', 'key'], level: 3, fixed: true } as const;
@@ -60,7 +60,7 @@ export const groupOptions = {
     max: limits.leaseMsMax,
     default: limits.leaseMsDefault,
     everyday: true,
-    summary: 'How long a consumer may keep a message',
+    summary: 'Visibility timeout: how long a lease lasts',
   },
   maxAttempts: {
     type: 'integer',
@@ -76,7 +76,7 @@ export const groupOptions = {
     default: 0,
     zero: 'never',
     heading: 'Expiry',
-    summary: 'Messages expire at this age',
+    summary: 'Messages expire at this age (TTL)',
     details:
       'The age counts from the send, or from the last redrive. A change applies to the waiting messages too',
   },
@@ -104,9 +104,9 @@ export const groupOptions = {
     level: 5,
     placeholder: 'queue',
     heading: 'Retries',
-    summary: 'Move dead letters to this queue',
+    summary: 'Move dead letters to this queue (DLQ)',
     details:
-      'The queue must exist. Added headers say why each message failed. An empty text turns the moving off',
+      'The dead-letter queue must exist. Added headers say why each message failed. An empty text turns the moving off',
   },
   dedupWindowMs: {
     type: 'duration',
@@ -381,7 +381,7 @@ export const changeableTopicOptions = {
     min: 0,
     default: 0,
     zero: 'never',
-    summary: 'Messages expire at this age',
+    summary: 'Messages expire at this age (TTL)',
     details:
       'The limit also applies in the subscriptions of the topic. A change affects new messages only',
   },
@@ -482,7 +482,7 @@ export const messageOptions = {
   ttlMs: {
     ...timeToLive,
     min: 1,
-    summary: 'The message expires at this age',
+    summary: 'The message expires at this age (TTL)',
     details: 'If its queue, topic or subscription has a shorter time to live, that one applies',
   },
   headers: {

@@ -44,9 +44,9 @@ export const quotaSettings = {
     keptIfAbsent: true,
     everyday: true,
     label: 'MQTT 5 when full',
-    summary: 'Answer 0x97, or delay the ack',
+    summary: 'Return 0x97, or delay the ack',
     details:
-      'This is what an MQTT 5 publish gets at a full quota of bytes. The default for a new quota is refuse',
+      'This is what an MQTT 5 publish gets at a full byte quota. The default for a new quota is refuse',
   },
 } as const satisfies OptionTable;
 export type QuotaSettings = OptionPatch<typeof quotaSettings>;

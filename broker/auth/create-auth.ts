@@ -543,7 +543,7 @@ function mustBeAnother(by: Actor, { name }: UserRecord): void {
 const callsPerSecond = (calls: number): Allowance => ({
   atOnce: calls,
   recoveryMs: 1_000 / calls,
-  detail: `A user makes at most ${calls} calls a second here (--rate-limit).`,
+  detail: `A user may make at most ${calls} calls per second here (--rate-limit).`,
 });
 
 const silent: AuthLog = { warn: () => {} };

@@ -139,7 +139,7 @@ export function checkPattern(pattern: string, rights: readonly Right[]): void {
   const needsName = isAddressPattern(pattern) && rights.includes('admin');
   const detail =
     patternFault(pattern) ??
-    (needsName && 'The right admin needs a name or a prefix, not an address.');
+    (needsName && 'The admin permission needs a name or a prefix, not an address.');
   if (detail) {
     throw new BrokerError('invalid_request', { detail });
   }

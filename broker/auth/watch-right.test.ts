@@ -41,7 +41,7 @@ test('a watch token reads the feeds that its pattern names, and no stored messag
     const { token } = (await ann('POST', '/v1/tokens', { json: { name: 't', rights: ['watch'] } }))
       .body;
     const refused = await call('GET', '/v1/topics/sales/messages', { token });
-    assert.is(refused.body.detail, 'This token lacks the right consume.');
+    assert.is(refused.body.detail, 'This token lacks the consume permission.');
     assert.equal(await statusesOf('*'), [200, 200, 200, 403, 403]);
     assert.equal(await statusesOf('sales'), [200, 200, 403, 403, 403]);
     assert.equal(await statusesOf('other'), [403, 403, 403, 403, 403]);

@@ -162,7 +162,7 @@ export class PeerUnreachable extends Error {
 
   constructor(node: string, wasHeard: boolean, cause?: unknown) {
     super(
-      `Node ${node} ${wasHeard ? 'did not answer' : 'cannot be reached'}.`,
+      `Node ${node} ${wasHeard ? 'did not respond' : 'cannot be reached'}.`,
       cause === undefined ? {} : { cause },
     );
     this.wasHeard = wasHeard;

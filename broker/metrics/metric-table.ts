@@ -16,52 +16,52 @@ export const nodeMetricTable = {
   chasqui_ready: { type: 'gauge', help: '1 while the node is ready.' },
   chasqui_coordinator_reachable: {
     type: 'gauge',
-    help: '1 while ZooKeeper answers. A single node, which needs no ZooKeeper, also reports 1.',
+    help: '1 while ZooKeeper responds. Always 1 on a single node.',
   },
   chasqui_coordinator_servers: {
     type: 'gauge',
-    help: 'The ZooKeeper servers in --coordinator, by state: up, or down as this node sees it. Both are 0 unless there are several servers.',
+    help: 'ZooKeeper servers in --coordinator, by state as this node sees it: up or down. Both are 0 unless there are several.',
     labels: ['state'],
   },
   chasqui_broken_links: {
     type: 'gauge',
-    help: 'Nodes that are known to run, and that this node cannot reach.',
+    help: 'Running nodes that this node cannot reach.',
   },
   chasqui_sick_nodes: {
     type: 'gauge',
-    help: 'Has a series with the value 1 for each node that chasqui why names as unhealthy. The label problem is store_hung, store_slow, node_pauses, link_flaps, clock_wrong or clocks_differ, and peer names the other nodes of link_flaps and clocks_differ. Each node reports the whole cluster.',
+    help: '1 for each node that chasqui why calls unhealthy. The label problem is store_hung, store_slow, node_pauses, link_flaps, clock_wrong or clocks_differ, and peer names the other nodes of link_flaps and clocks_differ. Each node reports the whole cluster.',
     labels: ['node', 'problem', 'peer'],
   },
   chasqui_broker_trouble: {
     type: 'gauge',
-    help: 'Has a series with the value 1 for each cause that chasqui why finds in the broker or in MQTT clients, such as node_down. The label node is empty if the cause lies in no node. Each node reports the whole cluster, as it saw it at its last survey.',
+    help: '1 for each cause that chasqui why finds in the broker or in MQTT clients, such as node_down. The label node is empty if no node is the cause. Each node reports the whole cluster, as of its last survey.',
     labels: ['cause', 'node'],
   },
   chasqui_examiner_survey_age_seconds: {
     type: 'gauge',
-    help: 'Time since the node last judged all its queues and subscriptions, or since its start. Surveys are 5 to 60 s apart. Above about three minutes, health is unknown.',
+    help: 'Time since the node started or last surveyed all its queues and subscriptions. Surveys are 5 to 60 s apart. Above about three minutes, health is unknown.',
   },
   chasqui_examiner_failures_total: {
     type: 'counter',
-    help: 'Errors and timeouts while the node judged queues and nodes, or examined incidents. Its log has the stack frames.',
+    help: 'Errors and timeouts while diagnosing queues, nodes or incidents. The log has the stack frames.',
   },
   chasqui_partitions: {
     type: 'gauge',
-    help: 'Partitions with a copy on this node, including the catalog.',
+    help: 'Partition replicas on this node, including the catalog.',
     labels: ['role'],
   },
   chasqui_partitions_lacking_copies: {
     type: 'gauge',
-    help: 'Partitions led by this node that have a missing or lagging copy. The extra copy of a move counts only while the move is stalled.',
+    help: "Partitions led by this node with a missing or lagging replica. A move's extra replica counts only while the move is stalled.",
   },
   chasqui_partitions_refusing_sends: {
     type: 'gauge',
-    help: 'Partitions that refuse sends, by what they lack: running copies (copies), disk space (room) or a leader. Only the controller reports partitions without a leader.',
+    help: 'Partitions that refuse sends, by what they lack: running replicas (copies), disk space (room) or a leader. Only the controller reports partitions without a leader.',
     labels: ['lack'],
   },
   chasqui_quotas_full: {
     type: 'gauge',
-    help: 'Users whose quota of bytes is full. The label says what takes the most space: messages, dead, retention, retained or sessions. Each node counts the whole cluster.',
+    help: 'Users whose byte quota is full. The label says what takes the most space: messages, dead, retention, retained or sessions. Each node counts the whole cluster.',
     labels: ['stored'],
   },
   chasqui_messages: {
@@ -79,9 +79,9 @@ export const nodeMetricTable = {
   },
   chasqui_messages_redelivered_total: {
     type: 'counter',
-    help: 'Deliveries of messages that were delivered before.',
+    help: 'Repeated deliveries.',
   },
-  chasqui_messages_acked_total: { type: 'counter', help: 'Messages that were acked.' },
+  chasqui_messages_acked_total: { type: 'counter', help: 'Acked messages.' },
   chasqui_messages_failed_total: {
     type: 'counter',
     help: 'Messages that became dead letters, expired or were dropped. Purges and deletions do not count.',
@@ -93,20 +93,20 @@ export const nodeMetricTable = {
   },
   chasqui_history_early_trims_total: {
     type: 'counter',
-    help: 'Trims that deleted finished messages and results before their time, because the history or the disk was full.',
+    help: 'Trims that deleted finished messages and results early, because the history or the disk was full.',
   },
   chasqui_schedule_runs_sent_total: {
     type: 'counter',
-    help: 'Due runs of schedules that sent their message.',
+    help: 'Scheduled runs that sent their message.',
   },
   chasqui_schedule_runs_skipped_total: {
     type: 'counter',
-    help: 'Due runs of schedules that sent nothing, by reason.',
+    help: 'Scheduled runs that sent nothing, by reason.',
     labels: ['reason'],
   },
   chasqui_webhooks: {
     type: 'gauge',
-    help: 'Webhooks that this node pushes, by state: working, down (the target fails) or stopped (the owner has no right to receive).',
+    help: 'Webhooks that this node pushes, by state: working, down (the target fails) or stopped (the owner may not receive).',
     labels: ['state'],
   },
   chasqui_webhook_requests_total: {
@@ -116,19 +116,19 @@ export const nodeMetricTable = {
   },
   chasqui_webhook_connections: {
     type: 'gauge',
-    help: 'Open connections to the targets of webhooks, including idle ones.',
+    help: 'Open webhook connections, including idle ones.',
   },
   chasqui_webhook_connections_max: {
     type: 'gauge',
-    help: 'The limit on the connections of webhooks: --webhook-connections.',
+    help: 'The limit set by --webhook-connections.',
   },
   chasqui_webhooks_waiting: {
     type: 'gauge',
-    help: 'Webhooks that wait because of the limit on connections.',
+    help: 'Webhooks waiting at the connection limit.',
   },
   chasqui_fold_entries: {
     type: 'gauge',
-    help: 'Records in memory for all copies of partitions on this node, by kind: groups (queues and subscriptions), exceptions (returned, scheduled and dead messages), intervals of settled messages, deadlines and senders.',
+    help: "In-memory records of this node's replicas, by kind: groups (queues and subscriptions), exceptions (returned, scheduled and dead messages), intervals of settled messages, deadlines and senders.",
     labels: ['kind'],
   },
   chasqui_fold_bytes: {
@@ -137,7 +137,7 @@ export const nodeMetricTable = {
   },
   chasqui_journal_write_seconds: {
     type: 'histogram',
-    help: 'Duration of a store transaction, including fsync. One transaction takes all waiting writes.',
+    help: 'Store transaction latency, including fsync. One transaction takes all waiting writes.',
     buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5],
   },
   chasqui_journal_write_bytes: {
@@ -151,27 +151,27 @@ export const nodeMetricTable = {
   },
   chasqui_journal_waiting_bytes: {
     type: 'gauge',
-    help: 'Bytes of log entries that are not on disk yet.',
+    help: 'Bytes of log entries not yet fsynced.',
   },
   chasqui_storage_bytes: { type: 'gauge', help: 'Size of the store.' },
   chasqui_storage_free_bytes: {
     type: 'gauge',
-    help: 'Free space in the store. Left out for a database server, which does not report it.',
+    help: 'Free space in the store. Omitted for a database server, which does not report it.',
   },
   chasqui_http_request_seconds: {
     type: 'histogram',
-    help: 'Request duration until the response was written. It includes the wait of long-polls, and the calls on the socket of the SDK.',
+    help: "Request latency until the response was written. Includes long polling waits, and calls on the SDK's socket.",
     labels: ['method', 'route', 'status'],
     buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5, 60],
   },
   chasqui_http_refusals_total: {
     type: 'counter',
-    help: 'Requests that were refused as a whole, by error code.',
+    help: 'Requests refused as a whole, by error code.',
     labels: ['code'],
   },
   chasqui_items_refused_total: {
     type: 'counter',
-    help: 'Messages and leases that were refused individually within a batch, by error code.',
+    help: 'Messages and leases refused individually within a batch, by error code.',
     labels: ['code'],
   },
   chasqui_mqtt_connections: { type: 'gauge', help: 'Logged-in MQTT clients on this node.' },
@@ -192,7 +192,7 @@ export const nodeMetricTable = {
   },
   chasqui_mqtt_waiting_bytes: {
     type: 'gauge',
-    help: 'Bytes of MQTT messages that wait for their commit (in) or for a slow client (out).',
+    help: 'Bytes of MQTT messages waiting for their commit (in) or for a slow client (out).',
     labels: ['direction'],
   },
   chasqui_mqtt_messages_dropped_total: {
@@ -202,7 +202,7 @@ export const nodeMetricTable = {
   },
   chasqui_mqtt_takeovers_total: {
     type: 'counter',
-    help: 'MQTT connections that were closed because a new connection used their client id.',
+    help: 'MQTT connections closed because a new connection used their client id.',
   },
   chasqui_mqtt_connections_closed_total: {
     type: 'counter',
@@ -211,12 +211,12 @@ export const nodeMetricTable = {
   },
   chasqui_certificate_expiry_time_seconds: {
     type: 'gauge',
-    help: 'When the first certificate in each file that the node uses expires, in seconds since 1970. The label use is the option that names the file: tls-cert, tls-ca, mqtt-client-ca, peer-cert or peer-ca.',
+    help: "Earliest certificate expiry in each file that the node uses, in Unix seconds. The label use names the file's option: tls-cert, tls-ca, mqtt-client-ca, peer-cert or peer-ca.",
     labels: ['use'],
   },
   chasqui_token_expiry_time_seconds: {
     type: 'gauge',
-    help: 'When the first token that something depends on expires, in seconds since 1970. The value is 0 if such a token was revoked. The label use is webhook, schedule, dead_to or client. Client tokens count if they were used at this node in the last 8 days, and have a lifetime of more than a day.',
+    help: 'Earliest expiry of a token in use, in Unix seconds; 0 if one was revoked. The label use is webhook, schedule, dead_to or client. Client tokens count if their lifetime exceeds a day, and this node saw them in the last 8 days.',
     labels: ['use'],
   },
   chasqui_tokens_expiring: {
@@ -226,7 +226,7 @@ export const nodeMetricTable = {
   },
   chasqui_log_lines_dropped_total: {
     type: 'counter',
-    help: 'Log lines that were dropped because they could not be written.',
+    help: 'Log lines dropped because they could not be written.',
   },
   chasqui_event_loop_delay_seconds: {
     type: 'gauge',
@@ -234,10 +234,10 @@ export const nodeMetricTable = {
     labels: ['quantile'],
   },
   process_resident_memory_bytes: { type: 'gauge', help: 'Resident memory of the process.' },
-  process_cpu_seconds_total: { type: 'counter', help: 'CPU time of all threads of the process.' },
+  process_cpu_seconds_total: { type: 'counter', help: 'Process CPU time, across all threads.' },
   process_start_time_seconds: {
     type: 'gauge',
-    help: 'Start time of the process, in seconds since 1970.',
+    help: 'Process start time, in Unix seconds.',
   },
 } as const satisfies Readonly<Record<string, Metric>>;
 
@@ -255,42 +255,42 @@ export const queueMetricTable = {
   },
   chasqui_queue_messages_retrying: {
     type: 'gauge',
-    help: 'Scheduled messages that have failed and wait for a retry. Left out for the name private.',
+    help: 'Scheduled messages that failed and await a retry. Omitted for the name private.',
     labels: groupLabels,
   },
   chasqui_queue_messages_postponed: {
     type: 'gauge',
-    help: 'Scheduled messages that a rule has postponed. Left out for the name private.',
+    help: 'Scheduled messages postponed by a rule. Omitted for the name private.',
     labels: groupLabels,
   },
   chasqui_queue_messages_runnable: {
     type: 'gauge',
-    help: 'Postponed messages that their rule would let an idle worker have now. Add them to the ready ones to scale workers. Left out for the name private.',
+    help: 'Postponed messages that their rule would let an idle worker have now. Add them to the ready ones to scale workers. Omitted for the name private.',
     labels: groupLabels,
   },
   chasqui_queue_oldest_message_age_seconds: {
     type: 'gauge',
-    help: 'Age of the oldest message that is ready, leased or scheduled; 0 when there is none. Left out for the name private.',
+    help: 'Age of the oldest ready, leased or scheduled message; 0 if none. Omitted for the name private.',
     labels: groupLabels,
   },
   chasqui_queue_wait_seconds: {
     type: 'gauge',
-    help: 'Time for which the oldest ready message has been ready; 0 when there is none. Delays and pauses between attempts do not count. Left out for the name private.',
+    help: 'How long the oldest ready message has been ready; 0 if none. Excludes send and retry delays. Omitted for the name private.',
     labels: groupLabels,
   },
   chasqui_queue_run_seconds: {
     type: 'gauge',
-    help: 'Mean time from a delivery to its end, of the last few dozen jobs. Left out until the leader has timed a job, and for the name private.',
+    help: 'Mean run time of the last few dozen jobs. Omitted until the leader has timed a job, and for the name private.',
     labels: groupLabels,
   },
   chasqui_queue_late: {
     type: 'gauge',
-    help: '1 while chasqui why calls the queue or subscription late, as of the last survey. Left out while that is unknown. The names private and other appear only with the value 1.',
+    help: '1 while chasqui why calls the queue or subscription late, as of the last survey. Omitted while unknown. The names private and other appear only with the value 1.',
     labels: groupLabels,
   },
   chasqui_queue_trouble: {
     type: 'gauge',
-    help: 'Has a series with the value 1 for each warning and failure that chasqui why finds in the queue or subscription, as of the last survey. A node names up to 2,000 troubled ones. The rest share the kind and name other.',
+    help: '1 for each warning and failure that chasqui why finds in the queue or subscription, as of the last survey. A node names up to 2,000 troubled ones. The rest share the kind and name other.',
     labels: [...groupLabels, 'cause'],
   },
   chasqui_queue_consumers: {
@@ -300,12 +300,12 @@ export const queueMetricTable = {
   },
   chasqui_queue_messages_accepted_total: {
     type: 'counter',
-    help: 'Messages that the queue or subscription received. Left out for the name private.',
+    help: 'Messages that the queue or subscription received. Omitted for the name private.',
     labels: groupLabels,
   },
   chasqui_queue_messages_acked_total: {
     type: 'counter',
-    help: 'Messages that consumers acked. Left out for the name private.',
+    help: 'Messages that consumers acked. Omitted for the name private.',
     labels: groupLabels,
   },
 } as const satisfies Readonly<Record<string, Metric>>;

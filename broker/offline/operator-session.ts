@@ -64,7 +64,7 @@ export function openOperatorSession(
     async plan(given: PlanOptions): Promise<RecoveryPlan | undefined> {
       if ((await inspectWithin(answerMs)) === undefined) {
         throw new RecoveryRefusal(
-          `ZooKeeper does not answer at ${place}. Start it, or correct --coordinator.`,
+          `ZooKeeper does not respond at ${place}. Start it, or correct --coordinator.`,
         );
       }
       return unlessEnded(

@@ -82,8 +82,11 @@ test('an unusable plugin stops the start with an error that names its file', asy
 test('a plugin that never answers blocks neither the start nor the stop', async () => {
   const neverCloses = listener(`return { address: 'x://here', close: () => ${never} }`);
   await Promise.all([
-    assertRefused(`await ${never};`, 'cannot be loaded: no answer within 15 s'),
-    assertRefused(listener(`return ${never}`), 'cannot listen on x://here: no answer within 15 s'),
+    assertRefused(`await ${never};`, 'cannot be loaded: no response within 15 s'),
+    assertRefused(
+      listener(`return ${never}`),
+      'cannot listen on x://here: no response within 15 s',
+    ),
     assertEnds(neverCloses, 'SIGTERM', 0, (file) => `${file} did not close`),
   ]);
 });

@@ -246,7 +246,7 @@ async function callPlugin<T>(
   } catch (error) {
     throw blame(file, problem, error);
   }
-  throw blame(file, problem, `no answer within ${ms / 1000} s.`);
+  throw blame(file, problem, `no response within ${ms / 1000} s.`);
 }
 
 /**

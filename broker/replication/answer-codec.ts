@@ -137,7 +137,7 @@ function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnsw
   if (plain) {
     return decodePlain(plain) as PeerAnswer;
   }
-  throw new Malformed('Unknown kind of answer.');
+  throw new Malformed('Unknown kind of response.');
 }
 
 function fromPublished({

@@ -148,7 +148,10 @@ export class GrpcPeerNetwork implements PeerNetwork {
       opened: (from, address, begin) => this.#accept(from, address, begin),
       refused: (refusal) => this.#refused(refusal),
       failed: (from, error) =>
-        this.#log.error({ err: error, peer: from }, 'failed to answer a call of another node'),
+        this.#log.error(
+          { err: error, peer: from },
+          'failed to respond to a call from another node',
+        ),
     });
     this.know(this.#known);
   }

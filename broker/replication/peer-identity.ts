@@ -87,7 +87,10 @@ export function checkWelcome(metadata: Metadata, me: PeerIdentity, expected: str
   const from = textOf(metadata, keys.from);
   checkTerms(metadata, me, from);
   if (from !== expected) {
-    throw new PeerRefusal('wrong_node', `Node ${from} answers at the address of node ${expected}.`);
+    throw new PeerRefusal(
+      'wrong_node',
+      `Node ${from} responds at the address of node ${expected}.`,
+    );
   }
 }
 

@@ -335,7 +335,7 @@ export class PeerServer {
       if (encoded.length <= this.#tools.settings.callBytesMax) {
         return encoded;
       }
-      const detail = `The answer of the other node is too large: ${encoded.length} bytes.`;
+      const detail = `The response of the other node is too large: ${encoded.length} bytes.`;
       return encodeError(new BrokerError('limit_reached', { detail }));
     } catch (error) {
       return encodeError(this.#errorFor(from, error, 'The node that was asked failed.'));

@@ -339,7 +339,7 @@ export class NodeRouter implements Router {
 
   notReadyReason(): string | undefined {
     const { notServing, isStoreAway, outage, reach } = this.#runtime;
-    const ofStore = outage === undefined ? 'the store does not answer' : outageText(outage);
+    const ofStore = outage === undefined ? 'the store does not respond' : outageText(outage);
     return notServing ?? reach.reason ?? (isStoreAway ? ofStore : undefined);
   }
 

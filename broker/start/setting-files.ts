@@ -66,7 +66,7 @@ class SettingError extends Error {
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
   EACCES: 'this user may not read it',
-  EISDIR: 'that is a folder, not a file',
+  EISDIR: 'that is a directory, not a file',
 };
 
 /** Reads the file that an option names. @throws SettingError */

@@ -78,7 +78,7 @@ test('a webhook stops when the user who set it loses a right, and setting the UR
     await run('queue update q --lease 1m');
     await assertStopped(
       scene,
-      /bob set its URL, and is disabled or has lost the right.* set it again/,
+      /bob set its URL, and is disabled or has lost the permission.* set it again/,
     );
     assert.match(
       await admin('user disable bob'),

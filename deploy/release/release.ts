@@ -91,6 +91,6 @@ const work = mkdtempSync(join(tmpdir(), 'chasqui-release-'));
 process.once('exit', () => rmSync(work, { recursive: true, force: true, maxRetries: 3 }));
 process.once('SIGINT', () => process.exit(130));
 await release(work).catch((error: Error) => {
-  console.error(`${error.message}\nusage: npm run release -- [--out FOLDER] [PART-OF-A-NAME …]`);
+  console.error(`${error.message}\nusage: npm run release -- [--out DIRECTORY] [PART-OF-A-NAME …]`);
   process.exitCode = 1;
 });

@@ -38,7 +38,7 @@ stopped_at = math.inf
 
 
 class Reject(Exception):
-    """A failure that no retry can mend. The message becomes a dead letter at once."""
+    """A failure that no retry can fix. The message becomes a dead letter at once."""
 
 
 class Aborted(Exception):

@@ -33,7 +33,7 @@ test('a figure is as before only if its two values agree', () => {
   assert.match(lineFor({ jobsAfter: 0 }), /^Run time was 400ms, and is not known now\./);
   assert.is(
     lineFor({ arrivalsAfter: 9, arrivalsRoseAt: at, backlogBefore: 3_000 }),
-    'Arrivals rose from 1.2/s to 9/s, 7m ago. 3,000 messages were waiting before that, so the usual figures are not known.',
+    'Arrivals rose from 1.2/s to 9/s, 7m ago. 3,000 messages were waiting before that, so the usual numbers are not known.',
   );
 });
 

@@ -38,7 +38,7 @@ export function changeLines(facts: Facts, now: number, isOverdue = false): strin
 function othersText(others: readonly Figure[], { backlogBefore }: Changes): string[] {
   if (backlogBefore !== undefined) {
     const backlog = `${countWords(backlogBefore)} messages were waiting before that`;
-    return [`${backlog}, so the usual figures are not known.`];
+    return [`${backlog}, so the usual numbers are not known.`];
   }
 
   const differing = others.filter(({ agrees }) => !agrees).map(({ both }) => both);

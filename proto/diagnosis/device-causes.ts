@@ -103,7 +103,7 @@ export const deviceRows: readonly DeviceRow[] = [
   },
   {
     cause: 'client_id_shared',
-    meaning: `Live connections with one client id have replaced each other ${takeoversMin} times in a row.`,
+    meaning: `Live connections with one client id replaced each other ${takeoversMin} times in a row.`,
     find: (symptoms) => symptoms.filter(({ count }) => count >= takeoversMin),
     title: 'Devices share a client id',
     counted: 'Takeovers',

@@ -34,7 +34,7 @@ export const expiryRows: readonly NodeRow[] = [
     cause: 'token_expires',
     severity: 'warning',
     meaning:
-      'A [token in use](../troubleshooting.md#a-token-expires) expires soon, or has ended. Only admins and its user see this cause. It is updated once a minute.',
+      'A [token in use](../troubleshooting.md#a-token-expires) expires soon, or has ended. Only admins and its user see this cause. It updates every minute.',
     find: ({ nodes }) => nodes.flatMap((node) => expiriesOf('token', node)),
     facts: { name: 'public', user: 'public', usedBy: 'public', validTo: 'public' },
     identity: ({ name, user, usedBy }) => `token ${user} ${name ?? usedBy}`,

@@ -61,7 +61,7 @@ export const expiringRow = queueRow({
 export const lostMessagesRow = queueRow({
   cause: 'messages_lost',
   meaning:
-    'Messages or dead letters expired, or a size limit dropped them, within the last hour. The counts begin after an hour without such a loss, or with a new leader. It is a warning, with `ongoing` set to 1, for a minute after a waiting message was lost, unless `full` or `expiring` says so.',
+    'Messages or dead letters expired, or a size limit dropped them, within the last hour. The counts begin after an hour without such a loss, or with a new leader. It is a warning (`ongoing` is 1) for a minute after a waiting message was lost, unless `full` or `expiring` says so.',
   since: 'the latest loss',
   find(health) {
     const { lost = [], full } = health.symptoms;

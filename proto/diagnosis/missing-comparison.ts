@@ -7,7 +7,7 @@ const sentences: Readonly<Record<MissingComparison, string>> = {
   open: 'The messages are still being compared.',
   timed_out: 'The node was too slow to compare the messages.',
   failed: 'The messages could not be compared.',
-  incomplete: 'The messages could not be compared, because a partition did not answer.',
+  incomplete: 'The messages could not be compared, because a partition did not respond.',
 };
 
 /** The reasons that a flood or a slow kind of job can explain. */

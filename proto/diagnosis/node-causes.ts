@@ -138,12 +138,12 @@ export const nodeRows: readonly NodeRow[] = [
   nodeRow({
     cause: 'node_down',
     severity: 'failure',
-    meaning: 'A node does not answer.',
+    meaning: 'A node does not respond.',
     find: downNodes,
     facts: { node: 'public', waiting: 'public', viewer: 'public' },
     identity: (facts) => absenceOf(facts),
     title: ({ node, waiting }) =>
-      waiting ? `${node} runs, but has not joined the cluster` : `${node} does not answer`,
+      waiting ? `${node} runs, but has not joined the cluster` : `${node} does not respond`,
     short: ({ node, waiting }) => waiting && `${node} waiting`,
     state: 'down',
     advise({ waiting, viewer }) {
@@ -249,7 +249,7 @@ export const nodeRows: readonly NodeRow[] = [
     },
     details({ down, servers = 0, addresses }) {
       if (down === undefined) {
-        return ['If a node fails now, the partitions with a copy on it may refuse sends.'];
+        return ['If a node fails now, the partitions with a replica on it may refuse sends.'];
       }
       const risk = 2 * (down + 1) >= servers ? ['ZooKeeper stops if one more fails.'] : [];
       return addresses ? [`No response from ${addresses}.`, ...risk] : risk;
@@ -261,8 +261,7 @@ export const nodeRows: readonly NodeRow[] = [
   nodeRow({
     cause: 'memory_used_up',
     severity: 'warning',
-    meaning:
-      "A node refuses some calls of a user, because the user's share of a memory budget is used up.",
+    meaning: 'A node refuses some calls from a user whose share of a memory budget is used up.',
     find: ({ nodes }) =>
       nodes.flatMap(({ name, usedUpBudgets = [] }) =>
         usedUpBudgets.map((budget) => ({ node: name, budget })),
@@ -277,7 +276,7 @@ export const nodeRows: readonly NodeRow[] = [
   nodeRow({
     cause: 'disk_low',
     severity: 'warning',
-    meaning: `A node's disk has less than ${lowDiskBytes / 1e9} GB of free space.`,
+    meaning: `A node's disk has less than ${lowDiskBytes / 1e9} GB free.`,
     find: ({ nodes }) =>
       nodes
         .map(({ name, freeBytes = Infinity }) => ({ node: name, freeBytes }))
@@ -321,7 +320,7 @@ export const idOf = (name: string): string => hashText(name).toString(16).padSta
 /** The rows of effects, each with the partitions that it gets: those that no cause explains. */
 const effectRows = new Map<NodeRow, (effects: Effects) => boolean>([
   [noLeaderRow, ({ lack, refusedBy }) => lack === 'without a leader' && !refusedBy.length],
-  [tooFewCopiesRow, ({ lack, refusedBy }) => lack === 'with too few copies' && !refusedBy.length],
+  [tooFewCopiesRow, ({ lack, refusedBy }) => lack === 'with too few replicas' && !refusedBy.length],
   [stalledReplicaRow, ({ canCatchUp }) => canCatchUp],
   [copiesMissingRow, ({ refuses, canCatchUp, lags }) => lags && canCatchUp && !refuses],
 ]);
@@ -460,7 +459,7 @@ function lackWords({ missingCopies, refusing }: FoundCause): string[] {
   const are = (count: number) =>
     count === 1 ? '1 partition is' : `${countWords(count)} partitions are`;
   const sentences = [
-    missingCopies > 0 && `${are(missingCopies)} missing a copy because of this.`,
+    missingCopies > 0 && `${are(missingCopies)} missing a replica because of this.`,
     refusing > 0 && `${are(refusing)} refusing writes.`,
   ].filter(Boolean);
   return sentences.length === 0 ? [] : [sentences.join(' ')];

@@ -133,7 +133,7 @@ test('below feature level 9 the offer is a rate, and never replaces a rule', () 
 });
 
 test('more consumers are advised for more arrivals only after the messages were compared', () => {
-  assert.is(advise(undefined).text, 'First find out whether one kind of message is at fault.');
+  assert.is(advise(undefined).text, 'First find out whether one kind of message is the cause.');
   assert.match(advise([{ ...counted, kind: 'alike', state: 'ready' }]).text, /^Add consumers/);
 });
 

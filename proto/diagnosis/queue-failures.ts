@@ -50,12 +50,12 @@ export const failureRows = [
   queueRow({
     cause: 'no_leader',
     meaning:
-      'No leader of the partition answers within 3 s. `elected` names a leader that waits for copies.',
+      'No partition leader responds within 3 s. `elected` names a leader that waits for replicas.',
     find: ({ symptoms: { noLeader } }) => noLeader && { facts: { ...noLeader } },
     facts: { partition: 'public', elected: 'public' },
     sentence({ partition, elected }) {
       if (elected) {
-        return `No leader yet: ${elected} is elected, but partition ${partition} has too few copies.`;
+        return `No leader yet: ${elected} is elected, but partition ${partition} has too few replicas.`;
       }
       return `No leader: partition ${partition} cannot accept or deliver messages.`;
     },
@@ -66,20 +66,21 @@ export const failureRows = [
   }),
   queueRow({
     cause: 'not_enough_copies',
-    meaning: 'Too few copies are in sync.',
-    since: 'the loss of a copy',
+    meaning: 'Too few replicas are in sync.',
+    since: 'the loss of a replica',
     find: ({ symptoms: { lacksCopies } }) =>
       lacksCopies && { since: lacksCopies.since, facts: { partition: lacksCopies.partition } },
     facts: { partition: 'public' },
-    sentence: ({ partition }) => `Not enough copies: partition ${partition} refuses new messages.`,
-    title: 'Not enough copies',
+    sentence: ({ partition }) =>
+      `Not enough replicas: partition ${partition} refuses new messages.`,
+    title: 'Not enough replicas',
     advise: () => tooFewCopiesRow.advise({}),
     edge: 'in',
     lacks: () => 'copies',
   }),
   queueRow({
     cause: 'full',
-    meaning: "The disk is full, or a message of average size would exceed the queue's limit.",
+    meaning: "The disk is full, or an average message would exceed the queue's limit.",
     since: 'the last accepted message, or the full disk',
     find({ symptoms: { diskFull, full }, options, isSubscription }): Full | undefined {
       if (diskFull) {
@@ -156,14 +157,14 @@ export const failureRows = [
   }),
   queueRow({
     cause: 'webhook_stopped',
-    meaning: 'The webhook has [lost its rights](webhooks.md#rights).',
+    meaning: 'The webhook has [lost its permissions](webhooks.md#rights).',
     find: ({ symptoms: { webhookStopped } }) => webhookStopped && { facts: webhookStopped },
     facts: { owner: 'public', setBy: 'public', endedToken: 'public' },
     sentence: (facts) => `Webhook stopped: ${webhookStopText(facts)}`,
     title: 'Webhook stopped',
     advise: ({ own }) => ({
       look: own('info'),
-      text: 'Restore the right that the webhook needs, or set its URL again.',
+      text: 'Restore the permission that the webhook needs, or set its URL again.',
       key: ['options', 'sets the URL'],
     }),
   }),
@@ -247,7 +248,7 @@ export const failureRows = [
   queueRow({
     cause: 'failing',
     meaning:
-      'Failed messages wait, and 10 % of the [recent attempts](#samples-and-counts) failed, or more than `--allow-failures`. `error` is the commonest among 20 messages.',
+      'Failed messages wait, and 10 % of the [recent attempts](#samples-and-counts) failed, or more than `--allow-failures`. `error` is the most common of 20 messages.',
     find(health) {
       if (!hasFailures(health)) {
         return undefined;
@@ -285,7 +286,7 @@ export const failureRows = [
   queueRow({
     cause: 'dead_letters',
     meaning:
-      'The queue has dead letters, or `moved` of them have left for `deadTo`. `error` is the commonest among 100, and `errorPercent` its share if there are others. An hour after the newest, this is no failure and is listed last.',
+      'The queue has dead letters, or `moved` of them have left for `deadTo`. `error` is the most common of 100, and `errorPercent` its share if there are others. An hour after the newest, this is no failure and is listed last.',
     since: 'the newest dead letter',
     find(health) {
       const { counts, symptoms, now } = health;

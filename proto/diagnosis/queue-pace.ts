@@ -69,7 +69,7 @@ function isExplained(health: Health): boolean {
 export const fallingBehind = queueRow({
   cause: 'falling_behind',
   meaning:
-    'The queue [is late](../why.md#find-out-why-jobs-are-late), and has the fact `lateAfterMs`. Or it is an early warning: messages arrive faster than they are acked, and the consumers need over 5 s for the ready ones. The fact `consumers` is 0 if the queue has no consumers, and absent otherwise. `oldestJobMs` is set if a job has run for far longer than the recent ones.',
+    'The queue [is late](../why.md#find-out-why-jobs-are-late), and has the fact `lateAfterMs`. Or it is an early warning: messages arrive faster than they are acked, and the consumers need over 5 s for the ready ones. `consumers` is 0 if there are none, and absent otherwise. `oldestJobMs` is set if a job has run far longer than recent ones.',
   since: 'the oldest ready message',
   find(health) {
     const { rates, symptoms, featureLevel } = health;
@@ -129,7 +129,7 @@ export const fallingBehind = queueRow({
       ...changeLines(facts, now, oldestJobMs !== undefined),
       lateAfterMs &&
         isUnknown &&
-        'No figures from before the backlog are known, so it is not known what changed.',
+        'There are no metrics from before the backlog, so it is not known what changed.',
       oldestJobMs && `The oldest job has run for ${ageWords(oldestJobMs)}.`,
     ].filter((line) => typeof line === 'string');
   },
@@ -143,7 +143,7 @@ export const fallingBehind = queueRow({
 export const waitsForNode = queueRow({
   cause: 'sick_node',
   meaning:
-    'Sends and acks wait for a [sick node](#sick-nodes). `problem` is the `kind` of its cause. The findings that may follow from it are left out, and `ready` is set if the queue falls behind.',
+    'Sends and acks wait for an [unhealthy node](#sick-nodes). `problem` is the `kind` of its cause. Its possible side effects are omitted, and `ready` is set if the queue falls behind.',
   find(health) {
     const { sickness } = health.symptoms;
     if (sickness === undefined) {
@@ -161,7 +161,7 @@ export const waitsForNode = queueRow({
     const reason = sicknessRowOf(facts.problem)?.title(facts) ?? `${facts.node} has a problem`;
     return `${reason}, so sends and acks are delayed.${facts.ready ? ` ${countWords(facts.ready)} waiting.` : ''}`;
   },
-  title: 'A sick node delays sends and acks',
+  title: 'An unhealthy node delays sends and acks',
   advise: ({ facts }) =>
     sicknessRowOf(facts.problem)?.advise(facts) ?? checkNodes('Repair the node.'),
   edge: 'in',
@@ -171,7 +171,7 @@ export const waitsForNode = queueRow({
 /** The finding about a queue or subscription that has no problem. */
 export const keepingUp = queueRow({
   cause: 'keeping_up',
-  meaning: 'The queue has no problem. It may have a backlog that drains.',
+  meaning: 'The queue is healthy. It may be draining a backlog.',
   find: ({ counts: { ready }, rates }) => ({ facts: { ready, ...rates } }),
   facts: { ready: 'public', inPerSecond: 'public', outPerSecond: 'public' },
   isHarmless: () => true,

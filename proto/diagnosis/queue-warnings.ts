@@ -77,7 +77,7 @@ export const warningRows = [
   queueRow({
     cause: 'dead_letters_wait',
     meaning:
-      'The queue has no consumers, and its oldest message came by `deadTo`. This is listed last while the queue that it left reports it.',
+      'The queue has no consumers, and its oldest message came by `deadTo`. This is listed last while the source queue reports it.',
     since: 'the oldest message',
     find(health) {
       const { oldestAt, symptoms } = health;
@@ -100,7 +100,7 @@ export const warningRows = [
     title: 'Moved dead letters wait',
     advise: ({ own }) => ({
       look: own('browse'),
-      text: 'Their headers name the source and the error. Fix the fault before you move them back.',
+      text: 'Their headers name the source and the error. Fix the cause before you move them back.',
     }),
   }),
   queueRow({
@@ -172,7 +172,7 @@ export const warningRows = [
   queueRow({
     cause: 'held_too_long',
     meaning:
-      'A consumer has kept a message for twice the lease time and twice the longest recent run time, and an SQS worker also for twice its visibility timeout. `user` is set if the consumer has no known name. `freeSlots` is 0 if no consumer asks for messages, and the acks have stopped.',
+      'A consumer has kept a message for twice the lease time and twice the longest recent run time, and an SQS worker also for twice its visibility timeout. `user` is set if its name is unknown. `freeSlots` is 0 if no consumer asks for messages, and the acks have stopped.',
     since: 'the delivery',
     find(health) {
       const { symptoms, options, now } = health;

@@ -19,27 +19,27 @@ export function lackOf(
     return 'without a leader';
   }
   if (complete < partition.minInSync || partition.tooFewCopies) {
-    return 'with too few copies';
+    return 'with too few replicas';
   }
-  return complete < plannedReplicas(partition, copies) ? 'missing a copy' : undefined;
+  return complete < plannedReplicas(partition, copies) ? 'missing a replica' : undefined;
 }
 
 export const refusesWrites = (lack: string | undefined): boolean =>
-  lack === 'without a leader' || lack === 'with too few copies';
+  lack === 'without a leader' || lack === 'with too few replicas';
 
 /** The rule of a row that gets only the partitions whose lack no other cause explains. */
 const findUnexplained = ({ partitions }: ClusterHealth) =>
   partitions.length === 0 ? [] : [{ partitions: listText(partitions.map((one) => one.partition)) }];
 
 const awaitCopies = () =>
-  checkNodes('Wait until the copies have caught up, and stop no node until then.');
+  checkNodes('Wait until the replicas have caught up, and stop no node until then.');
 
 // The next two rows have the ids of the queues' rows, so the affected queues are listed under them.
 
 export const noLeaderRow = nodeRow({
   cause: 'no_leader',
   severity: 'failure',
-  meaning: 'Partitions have no leader, and no other cause explains that.',
+  meaning: 'Partitions have no leader for no known reason.',
   find: findUnexplained,
   facts: { partitions: 'public' },
   identity: () => 'no_leader',
@@ -53,11 +53,11 @@ export const noLeaderRow = nodeRow({
 export const tooFewCopiesRow = nodeRow({
   cause: 'not_enough_copies',
   severity: 'failure',
-  meaning: 'Partitions have too few copies in sync, and no other cause explains that.',
+  meaning: 'Partitions have too few in-sync replicas for no known reason.',
   find: findUnexplained,
   facts: { partitions: 'public' },
   identity: () => 'not_enough_copies',
-  title: () => 'Not enough copies',
+  title: () => 'Not enough replicas',
   short: () => 'sends refused',
   details: ({ partitions }) => [`Sends are refused in ${partitionsWords(partitions)}.`],
   advise: awaitCopies,
@@ -66,12 +66,12 @@ export const tooFewCopiesRow = nodeRow({
 export const copiesMissingRow = nodeRow({
   cause: 'copies_missing',
   severity: 'warning',
-  meaning: 'Partitions are missing a copy, as after a restart, and no other cause explains that.',
+  meaning: 'Partitions are missing a replica, as after a restart, with no other known cause.',
   find: findUnexplained,
   facts: { partitions: 'public' },
-  title: () => 'Copies are missing',
-  short: () => 'copies missing',
-  details: ({ partitions }) => [`Not all copies are in sync in ${partitionsWords(partitions)}.`],
+  title: () => 'Replicas are missing',
+  short: () => 'replicas missing',
+  details: ({ partitions }) => [`Not all replicas are in sync in ${partitionsWords(partitions)}.`],
   advise: awaitCopies,
 });
 
@@ -89,6 +89,6 @@ export function chosenRisk({
     return "Your data may not survive a power cut with the database's settings";
   }
   return (copies ?? nodes.length) === 1
-    ? 'Your data has one copy: it survives a crash, but not the loss of the disk'
+    ? 'Your data has one replica: it survives a crash, but not the loss of the disk'
     : undefined;
 }

@@ -78,13 +78,13 @@ export const sicknessRows: readonly NodeRow[] = [
     cause: 'store_hung',
     severity: 'failure',
     meaning:
-      "A node's [store](../troubleshooting.md#the-store-is-slow-or-away) has not answered for 5 s.",
+      "A node's [store](../troubleshooting.md#the-store-is-slow-or-away) has not responded for 5 s.",
     find: (cluster) => findAll('store_hung', cluster, ['waitedMs']),
     facts: { node: 'public', waitedMs: 'public' },
     identity: ({ node }) => storeOf(node),
     title: ({ node }) => `The store of ${node} hangs`,
     state: 'store hangs',
-    details: ({ waitedMs = 0 }) => [`It has not answered for ${runTimeWords(waitedMs)}.`],
+    details: ({ waitedMs = 0 }) => [`It has not responded for ${runTimeWords(waitedMs)}.`],
     advise: () =>
       checkNodes("Repair the node's disk or database server. The node then continues by itself."),
     breaks: 'node',
@@ -92,8 +92,7 @@ export const sicknessRows: readonly NodeRow[] = [
   nodeRow({
     cause: 'node_pauses',
     severity: 'failure',
-    meaning:
-      "A node's process [stands still again and again](../troubleshooting.md#a-node-keeps-pausing).",
+    meaning: "A node's process [freezes repeatedly](../troubleshooting.md#a-node-keeps-pausing).",
     find: (cluster) =>
       findAll('node_pauses', cluster, outageFigures).map((found) => withSpare(found, cluster)),
     facts: { node: 'public', ...outageFacts },
@@ -110,7 +109,7 @@ export const sicknessRows: readonly NodeRow[] = [
     cause: 'link_flaps',
     severity: 'failure',
     meaning:
-      'A link between two nodes [fails again and again](../troubleshooting.md#a-link-comes-and-goes).',
+      'A link between two nodes [fails repeatedly](../troubleshooting.md#a-link-comes-and-goes).',
     find: (cluster) =>
       findAll('link_flaps', cluster, ['peer', 'peers', ...outageFigures]).map((found) =>
         withSpare(found, cluster),
@@ -134,7 +133,7 @@ export const sicknessRows: readonly NodeRow[] = [
     cause: 'store_slow',
     severity: 'warning',
     meaning:
-      "A node's [store](../troubleshooting.md#the-store-is-slow-or-away) is much slower than the others, stalls again and again, or its writes have taken over 200 ms for 15 s.",
+      "A node's [store](../troubleshooting.md#the-store-is-slow-or-away) is much slower than the others, stalls repeatedly, or its writes have taken over 200 ms for 15 s.",
     find: (cluster) =>
       findAll('store_slow', cluster, ['writeMs', 'othersMs', 'returnsInMs', ...outageFigures]),
     facts: {
@@ -155,7 +154,7 @@ export const sicknessRows: readonly NodeRow[] = [
       }
       if (returnsInMs !== undefined) {
         return [
-          `It is fast again. If it stays fast, its copies count again in ${runTimeWords(returnsInMs)}.`,
+          `It is fast again. If it stays fast, its replicas count again in ${runTimeWords(returnsInMs)}.`,
         ];
       }
       const others =

@@ -33,7 +33,7 @@ function findStalled({ partitions }: ClusterHealth) {
 export const stalledReplicaRow = nodeRow({
   cause: 'replica_stalled',
   severity: 'warning',
-  meaning: `A [move](../cluster.md#watch-a-move) or a lagging replica has not gained on its leader for ${stalledAfterMs / 1_000} s, and no other cause explains that.`,
+  meaning: `A [move](../cluster.md#watch-a-move) or a lagging replica has not gained on its leader for ${stalledAfterMs / 1_000} s, for no known reason.`,
   find: findStalled,
   facts: {
     node: 'public',

@@ -102,7 +102,10 @@ function adviseOnChanges({ facts, reason, verdict, own }: Asked): Advice {
   }
   const awaitsComparison = changes?.arrivalsRoseAt || reason.missingComparison;
   if (awaitsComparison && findingsIn(verdict).length === 0) {
-    return { look: own('browse'), text: 'First find out whether one kind of message is at fault.' };
+    return {
+      look: own('browse'),
+      text: 'First find out whether one kind of message is the cause.',
+    };
   }
   const isUsual = changes && isRunTimeUsual(changes) && facts.oldestJobMs === undefined;
   const add = isUsual

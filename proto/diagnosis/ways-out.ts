@@ -9,7 +9,7 @@ const waysOut: Readonly<Record<string, string>> = {
   openFeeds: 'Close some feeds and wait a minute, let viewers share a filter',
   uploads: 'Send fewer large requests at once',
   outgoing: 'Disconnect the MQTT clients that read slowly',
-  answers: 'Ask for fewer large messages at once, and read each answer without delay',
+  answers: 'Ask for fewer large messages at once, and read each response without delay',
   messages:
     'Ack or release leased messages, and connect or remove the MQTT clients whose messages wait',
 };

@@ -52,7 +52,7 @@ export function webhookStopText({ owner, setBy, endedToken }: WebhookStop): stri
   }
   const cause = endedToken
     ? ' with a token that was deleted or has expired'
-    : ', and is disabled or has lost the right';
+    : ', and is disabled or has lost the permission';
   return `${setBy} set its URL${cause}. Check the URL, and set it again with --webhook.`;
 }
 

@@ -28,7 +28,7 @@ export const zoneRows: readonly NodeRow[] = [
     facts: { nodes: 'public' },
     title: ({ nodes }) => `${nodes} ${nodes.includes(' ') ? 'have' : 'has'} no zone`,
     advise: () =>
-      checkNodes('Two copies may share a zone unnoticed. Start every node with --zone.'),
+      checkNodes('Two replicas may share a zone unnoticed. Start every node with --zone.'),
   }),
   nodeRow({
     cause: 'coordinator_zone_risk',
@@ -102,7 +102,7 @@ function cureFor({ nodes, partitions, copies = 0, featureLevel = 0 }: ClusterHea
     return `Run nodes in three zones, not in ${zoneSizes.length}.`;
   }
   if (featureLevel < zonesFeatureLevel) {
-    return `Copies move to other zones at feature level ${zonesFeatureLevel}.`;
+    return `Replicas move to other zones at feature level ${zonesFeatureLevel}.`;
   }
   const minInSync = Math.max(...partitions.map((partition) => partition.minInSync));
   if (staying.length - Math.max(...zoneSizes) < minInSync) {
@@ -114,13 +114,13 @@ function cureFor({ nodes, partitions, copies = 0, featureLevel = 0 }: ClusterHea
   }
   const down = staying.filter(({ live }) => !live).map(({ name }) => name);
   if (down.length > 0) {
-    return `Copies move to other zones when ${listText(down)} ${down.length === 1 ? 'is' : 'are'} back.`;
+    return `Replicas move to other zones when ${listText(down)} ${down.length === 1 ? 'is' : 'are'} back.`;
   }
   const isLagging = ({ replicas, inSync, target }: Partition) =>
     target === undefined && replicas.some((node) => !inSync.includes(node));
   return partitions.some(isLagging)
-    ? 'Copies move to other zones when all are in sync.'
-    : 'Copies are moving to other zones.';
+    ? 'Replicas move to other zones when all are in sync.'
+    : 'Replicas are moving to other zones.';
 }
 
 /**

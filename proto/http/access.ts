@@ -34,7 +34,7 @@ const Rights = Type.Array(oneOf(rights), {
   minItems: 1,
   maxItems: rights.length,
   uniqueItems: true,
-  description: `${rightsHelp}. Any right makes the resource visible`,
+  description: `${rightsHelp}. Any permission makes the resource visible`,
 });
 
 export const GrantParams = exact({ username: Grantee, pattern: Pattern });
@@ -53,7 +53,7 @@ export const Grant = component('Grant', {
   createdAt: Instant,
   owner: optionalString({ description: owner }),
   warning: optionalString({
-    description: 'Only in the answer to a new grant: why it keeps nobody out, and the cure',
+    description: 'Only in the response to a new grant: why it keeps nobody out, and the fix',
   }),
 });
 export type Grant = Static<typeof Grant>;

@@ -52,7 +52,7 @@ export const AffectedGroup = component('AffectedGroup', {
   examinedAt: Type.Optional({
     ...Instant,
     description:
-      'Set if the record of an incident has findings about this problem: the time of that look. Its own verdict has them, with `compare` and `recorded`',
+      'Set if the record of an incident has findings about this problem: the time of that sample. Its own verdict has them, with `compare` and `recorded`',
   }),
   ...messageCounts,
 });
@@ -71,13 +71,13 @@ export const BrokerCause = component('BrokerCause', {
   details: Type.Optional(
     Type.Array(Type.String(), {
       description:
-        'For a node or a link: what was measured, and the missing copies. For devices: the clients',
+        'For a node or a link: what was measured, and the missing replicas. For devices: the clients',
     }),
   ),
-  advice: Type.String({ description: 'The way out, for a person' }),
+  advice: Type.String({ description: 'Human-readable advice' }),
   facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()]), {
     description:
-      'The names in the title, such as `node`, `peer`, `user`, `host` or `budget`, and the figures of a sick node',
+      'The names in the title, such as `node`, `peer`, `user`, `host` or `budget`, and the metrics of an unhealthy node',
   }),
   queues: count('All affected queues, listed or not'),
   subscriptions: count('All affected subscriptions, listed or not'),
@@ -98,7 +98,7 @@ export const BrokerCauses = component('BrokerCauses', {
   ),
   missingPartitions: {
     ...Counter,
-    description: 'The partitions that did not answer. Their messages are not counted',
+    description: 'The partitions that did not respond. Their messages are not counted',
   },
 });
 export type BrokerCauses = Static<typeof BrokerCauses>;
@@ -111,12 +111,12 @@ export const BrokerCausesQuery = exact({
   }),
   nodesOnly: optionalBoolean({
     description:
-      'true: list only nodes, links and disks, and ask no partition. A cut-off node answers this too',
+      'true: list only nodes, links and disks, and ask no partition. A cut-off node serves this too',
   }),
   limit: optionalInteger({
     minimum: 1,
     maximum: limits.pageLimitMax,
-    description: `The most causes to list. Default ${limits.causesListed}`,
+    description: `The maximum number of causes to list. Default ${limits.causesListed}`,
   }),
 });
 export type BrokerCausesQuery = Static<typeof BrokerCausesQuery>;

@@ -24,7 +24,7 @@ export const distrustReasons = {
   otherBroker: 'it belongs to another broker',
   otherTimeline: 'it is on another timeline, as after a restore or a recovery',
   starting: 'it has not joined its cluster',
-  nothingKnown: 'its broker cannot be checked before a configured address has answered',
+  nothingKnown: 'its broker cannot be checked before a configured address has responded',
 } as const;
 
 /** Formats an identity for the header, and for a saved context. */

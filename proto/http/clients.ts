@@ -41,7 +41,7 @@ export const ListClientsQuery = exact({
   receives: optionalString({
     maxLength: limits.addressBytesMax,
     description:
-      'Only clients whose filters and rights cover this address. `TOPIC/#` means any address of the topic',
+      'Only clients whose filters and permissions cover this address. `TOPIC/#` means any address of the topic',
   }),
   search: optionalString({
     maxLength: 256,
@@ -99,7 +99,7 @@ export type MqttClient = Static<typeof MqttClient>;
 export const MqttClientPage = component('MqttClientPage', {
   clients: Type.Array(Type.Ref('MqttClient')),
   downNodes: Type.Array(Type.String(), {
-    description: 'Nodes that did not answer. Their clients may be missing',
+    description: 'Nodes that did not respond. Their clients may be missing',
   }),
   ...PartialListPlace,
 });

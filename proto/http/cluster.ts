@@ -14,11 +14,11 @@ const NodeProblem = exact({
   peer: optionalString({
     description: 'The other end of the link, or the node whose clock differs',
   }),
-  waitedMs: optionalCount('The time for which the store has not answered'),
-  writeMs: optionalCount('The usual time of a write, or of a stall if `outages` is set'),
-  othersMs: optionalCount('The usual time of a write on the other nodes'),
+  waitedMs: optionalCount('The time for which the store has not responded'),
+  writeMs: optionalCount('The usual write latency, or the length of a stall if `outages` is set'),
+  othersMs: optionalCount('The usual write latency on the other nodes'),
   returnsInMs: optionalCount(
-    'Set if the store is fast again: the time until its copies are in sync again',
+    'Set if the store is fast again: the time until its replicas are in sync again',
   ),
   aheadMs: optionalInteger({ description: 'How far the clock is ahead. Negative if it is behind' }),
   apartMs: optionalCount('The difference between the two clocks'),
@@ -54,7 +54,7 @@ export const Cluster = component('Cluster', {
   coordinator: Type.String({ description: '`standalone`, or the scheme of its URL' }),
   coordinatorReachable: Type.Boolean({
     description:
-      'While it is unreachable, a partition refuses sends if a node with one of its copies fails',
+      'While it is unreachable, a partition refuses sends if a node with one of its replicas fails',
   }),
   coordinatorServers: Type.Optional(
     Type.Array(
@@ -64,7 +64,7 @@ export const Cluster = component('Cluster', {
       },
     ),
   ),
-  controller: optionalString({ description: 'The node that elects leaders and places copies' }),
+  controller: optionalString({ description: 'The node that elects leaders and places replicas' }),
   featureLevel: optionalInteger({
     minimum: 1,
     description: 'Rises when all nodes offer a higher level. Absent from older nodes',
@@ -74,12 +74,12 @@ export const Cluster = component('Cluster', {
   copies: optionalInteger({
     minimum: 0,
     description:
-      'Copies that each partition should have. A node that is down counts until it is drained. Absent from older nodes',
+      'Replicas that each partition should have. A node that is down counts until it is drained. Absent from older nodes',
   }),
   underReplicated: Type.Integer({
     minimum: 0,
     description:
-      'Partitions that lack a copy in sync, or a leader. The new copy of a move counts too',
+      'Partitions that lack an in-sync replica, or a leader. The new replica of a move counts too',
   }),
   openMoves: optionalCount(
     'Partitions whose replicas are moving. Absent while a partition has no leader, and from older nodes',
@@ -87,7 +87,7 @@ export const Cluster = component('Cluster', {
   refusingSends: optionalInteger({
     minimum: 0,
     description:
-      'Data partitions that refuse sends because they have no leader, too few live copies or no disk space. Absent from older nodes',
+      'Data partitions that refuse sends because they have no leader, too few live replicas or no disk space. Absent from older nodes',
   }),
   nodes: Type.Array(
     exact({
@@ -107,7 +107,7 @@ export const Cluster = component('Cluster', {
         description: 'The highest feature level that the node offers; absent while it is down',
       }),
       startedAt: Type.Optional(Instant),
-      live: Type.Boolean({ description: 'It answers the node whose view this is' }),
+      live: Type.Boolean({ description: 'It responds to the node whose view this is' }),
       stopped: Type.Optional(
         Type.Boolean({ description: 'It is not live, and has announced that it stops' }),
       ),
@@ -119,9 +119,9 @@ export const Cluster = component('Cluster', {
           description: 'The nodes that it cannot hear or call, by its own report',
         }),
       ),
-      draining: Type.Boolean({ description: 'Its leaders and copies move to other nodes' }),
+      draining: Type.Boolean({ description: 'Its leaders and replicas move to other nodes' }),
       leads: Type.Integer({ minimum: 0, description: 'Partitions that it leads' }),
-      replicas: Type.Integer({ minimum: 0, description: 'Partitions of which it has a copy' }),
+      replicas: Type.Integer({ minimum: 0, description: 'Partitions of which it has a replica' }),
       movedReplicas: optionalCount(
         'Replicas that have moved away and that it has not deleted yet; absent if unknown',
       ),
@@ -149,8 +149,7 @@ export const Cluster = component('Cluster', {
       ),
       intermittent: Type.Optional(
         Type.Boolean({
-          description:
-            'It is not live, but repeated pauses or a link that comes and goes explain that',
+          description: 'It is not live, but repeated pauses or a flapping link explain that',
         }),
       ),
     }),
@@ -173,7 +172,7 @@ export const Cluster = component('Cluster', {
           inSync: Type.Boolean(),
           lag: optionalInteger({
             minimum: 0,
-            description: 'Entries that the copy lags behind; absent if unknown',
+            description: 'Entries that the replica lags behind; absent if unknown',
           }),
           catchUp: Type.Optional({
             ...CatchUp,
@@ -183,12 +182,14 @@ export const Cluster = component('Cluster', {
       ),
       target: Type.Optional(
         Type.Array(Type.String(), {
-          description: 'The nodes that will have its copies after the running move',
+          description: 'The nodes that will have its replicas after the running move',
         }),
       ),
       minInSync: Counter,
       tooFewCopies: Type.Optional(
-        Type.Boolean({ description: 'Too few copies answer its leader to confirm a message' }),
+        Type.Boolean({
+          description: 'Too few replicas respond to its leader to confirm a message',
+        }),
       ),
       highWatermark: Counter,
       logEnd: Counter,
@@ -214,7 +215,7 @@ const settings = {
     description: 'New queues, topics and subscriptions are private, and creating one needs a grant',
   }),
   dropsAbsentQos0: Type.Boolean({
-    description: 'The session of an absent MQTT client keeps no QoS 0 messages',
+    description: 'The session of an offline MQTT client keeps no QoS 0 messages',
   }),
   historyMs: Type.Optional(
     Type.Integer({
@@ -229,14 +230,14 @@ const settings = {
       minimum: limits.historyBytesMin,
       maximum: limits.historyBytesMax,
       description:
-        'The most bytes of finished messages and results in each partition. A change needs feature level 7',
+        'The maximum size of finished messages and results in each partition. A change needs feature level 7',
     }),
   ),
   copies: optionalInteger({
     minimum: 1,
     maximum: copiesMax,
     description:
-      'The copies of each partition. The number can only rise, up to the number of running nodes. A change needs feature level 8',
+      'The replication factor: the number of replicas of each partition. It can only rise, up to the number of running nodes. A change needs feature level 8',
   }),
 };
 const names = exact({
@@ -249,7 +250,7 @@ export const ClusterSettings = component('ClusterSettings', {
   minInSync: optionalInteger({
     minimum: 1,
     description:
-      'The copies that must have a message before it is confirmed. When the copies are raised to three or more, 1 rises to 2 in each partition that has got them',
+      'The number of replicas that must have a message before it is confirmed. When the replication factor is raised to three or more, 1 rises to 2 in each partition that has its new replicas',
   }),
   stillPublic: Type.Optional({
     ...exact({ queues: names, topics: names, subscriptions: names }),
@@ -275,7 +276,7 @@ export type LeaderWish = Static<typeof LeaderWish>;
 export const ClusterEventsQuery = exact({
   cursor: optionalString({
     maxLength: 8_192,
-    description: 'The cursor of the last answer, to get only newer events. Any node accepts it',
+    description: 'The cursor of the last response, to get only newer events. Any node accepts it',
   }),
 });
 export type ClusterEventsQuery = Static<typeof ClusterEventsQuery>;
@@ -288,7 +289,7 @@ export const ClusterEvents = component('ClusterEvents', {
       node: Type.String({ description: 'The node that reports it' }),
       code: Type.String({ description: 'Stable; the events page of the documentation lists them' }),
       level: Type.String({ description: '`info`, `warn` or `error`' }),
-      text: Type.String({ description: 'What happened, for a person' }),
+      text: Type.String({ description: 'A human-readable description' }),
       facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()]), {
         description: 'The values in the text, by name',
       }),
@@ -307,7 +308,7 @@ const tokenList = (description: string) =>
 export const KeyReplacement = component('KeyReplacement', {
   endedSessions: Type.Integer({
     minimum: 0,
-    description: 'Log-in sessions that have ended, with that of the caller',
+    description: "Login sessions that have ended, including the caller's",
   }),
   endedTokens: tokenList(
     'Signed service tokens. They are deleted, and their users must create new ones',

@@ -66,7 +66,7 @@ export const History = Type.Object(
       },
     ),
     missingPartitions: Type.Integer({
-      description: 'Partitions without a leader, so that figures may be missing',
+      description: 'Partitions without a leader, whose metrics may be missing',
     }),
   },
   { additionalProperties: false, examples: [example] },

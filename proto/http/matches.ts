@@ -69,7 +69,8 @@ export const PostponeRequest = component('PostponeRequest', {
   maxLeased: optionalInteger({
     minimum: 1,
     maximum: limits.leasedMax,
-    description: 'A match is delivered only if fewer than so many run. Needs feature level 9',
+    description:
+      'A match is delivered only if fewer than this many are running. Needs feature level 9',
   }),
   rate: optionalString({ description: `Matches run at most at ${rateRule}` }),
   forMs: optionalInteger({
@@ -91,7 +92,8 @@ export const shownRule = {
   whenIdle: optionalBoolean({ description: 'true: the other messages go first' }),
   maxLeased: Type.Optional({
     ...Counter,
-    description: 'The most matches that run at once, in all partitions that share the limit',
+    description:
+      'The maximum number of matches that run at once, in all partitions that share the limit',
   }),
   rate: optionalString({ description: 'The rate of all partitions that share it' }),
 };

@@ -46,7 +46,7 @@ const batch = {
       Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
       {
         additionalProperties: false,
-        description: `With producerId, by partition: you have final answers for all lower sequence numbers. You may then have ${limits.openRequestsMax} open requests, and the node stores them in the order of their numbers`,
+        description: `With producerId, by partition: you have final responses for all lower sequence numbers. You may then have ${limits.openRequestsMax} open requests, and the node stores them in the order of their numbers`,
       },
     ),
   ),
@@ -174,7 +174,7 @@ export const consumerFields = {
   leaseMs: optionalInteger({
     minimum: limits.leaseMsMin,
     maximum: limits.leaseMsMax,
-    description: "default: the queue's",
+    description: "The visibility timeout; default: the queue's",
   }),
   consumer: optionalString({
     minLength: 1,
@@ -187,13 +187,17 @@ export const consumerFields = {
 /** `POST /v1/queues/{queue}/receive` */
 export const ReceiveRequest = component('ReceiveRequest', {
   max: optionalInteger({ minimum: 1, maximum: limits.receiveMax, description: 'default 1' }),
-  waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0' }),
+  waitMs: optionalInteger({
+    minimum: 0,
+    maximum: limits.waitMsMax,
+    description: 'Long polling: how long to wait for a message; default 0',
+  }),
   ...consumerFields,
   process: optionalString({
     minLength: 1,
     maxLength: limits.consumerLengthMax,
     description:
-      'host:pid of the worker. Nodes before 0.4.0 refuse it, so send it only after an answer with the header `Chasqui-Takes: process`',
+      'host:pid of the worker. Nodes before 0.4.0 refuse it, so send it only after a response with the header `Chasqui-Takes: process`',
   }),
   readyOnly: optionalBoolean({
     description:
@@ -216,7 +220,7 @@ export const Delivery = component('Delivery', {
   retryPauseMs: optionalInteger({
     minimum: 1,
     description:
-      'With a retry delay: the pause that follows if the lease expires, or a nack has no delayMs',
+      'With a retry delay: the delay that follows if the lease expires, or a nack has no delayMs',
   }),
   takenBack: optionalInteger({
     minimum: 1,
@@ -258,7 +262,7 @@ export const SettleRequest = exact(
         error: Type.Optional(reason),
         temporary: optionalBoolean({
           description:
-            'true: the failure is not caused by the message, so no attempt is counted. The message returns at once. After further temporary nacks it returns after a pause that doubles from 1 s to 1 min',
+            'true: the failure is not caused by the message, so no attempt is counted. The message returns at once. After further temporary nacks it returns after an exponential backoff of 1 s to 1 min',
         }),
         hold: Type.Optional(
           oneOf(
@@ -303,7 +307,7 @@ export const Settled = component('Settled', {
   leaseUntil: Type.Optional(Instant),
   delayMs: optionalInteger({
     minimum: 1,
-    description: 'After a temporary nack: the pause before the next delivery',
+    description: 'After a temporary nack: the delay before the next delivery',
   }),
   heldMs: optionalInteger({
     minimum: 1,

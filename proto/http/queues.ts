@@ -110,7 +110,7 @@ export const groupView = {
   sendToAck: Type.Optional(
     exact(
       { medianMs: Counter, p99Ms: Counter },
-      { description: 'The time from send to ack of recent messages' },
+      { description: 'The latency from send to ack of recent messages' },
     ),
   ),
   consumers: Counter,
@@ -130,7 +130,8 @@ export const groupView = {
     exact(
       { owner: Type.String(), setBy: optionalString(), endedToken: optionalString() },
       {
-        description: 'The webhook pushes nothing, because `setBy` or else `owner` lacks the right',
+        description:
+          'The webhook pushes nothing, because `setBy` or else `owner` lacks the permission',
       },
     ),
   ),
@@ -170,7 +171,7 @@ export const listGroupsQuery = {
   ...overviewQuery,
   why: optionalBoolean({
     description:
-      'true: include `why` and `oldestAt`, and answer even if partitions have no leader. `search`, `seconds`, `sort=trouble` and `sort=severity` imply it',
+      'true: include `why` and `oldestAt`, and respond even if partitions have no leader. `search`, `seconds`, `sort=trouble` and `sort=severity` imply it',
   }),
   oldest: optionalBoolean({
     description: 'true: include `oldestAt`. The node may have to read messages for it',
@@ -226,7 +227,7 @@ export const Consumer = component('Consumer', {
   processes: Type.Optional(
     Type.Array(Type.String(), {
       description:
-        'host:pid of each process that reports it. The counts and this field need the right to read messages',
+        'host:pid of each process that reports it. The counts and this field need permission to read messages',
     }),
   ),
 });
@@ -288,7 +289,7 @@ export const Stats = component('Stats', {
     fullQuotas: Type.Optional(
       Type.Array(exact({ user: Type.String(), sentence: Type.String() }), {
         description:
-          'Full quotas of bytes: your own, and for an admin up to 100. Absent if there are none',
+          'Full byte quotas: your own, and for an admin up to 100. Absent if there are none',
       }),
     ),
     droppedPublishes: Type.Optional(

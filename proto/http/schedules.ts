@@ -65,7 +65,7 @@ export const ScheduleTimes = component('ScheduleTimes', { nextTimes });
 export const Schedule = component('Schedule', {
   name: Type.String(),
   id: Counter,
-  owner: Type.String({ description: 'The user in whose name the messages are sent' }),
+  owner: Type.String({ description: 'The user on whose behalf the messages are sent' }),
   createdAt: Instant,
   queue: Type.String(),
   ...optionOutputs(scheduleOptions),
@@ -102,7 +102,7 @@ export const Schedule = component('Schedule', {
   skipped: { ...Counter, description: 'Runs that sent nothing' },
   pending: Type.Boolean({
     description:
-      'true: its partition does not answer, or lacks the newest definition. Times and counts may be missing',
+      'true: its partition does not respond, or lacks the newest definition. Times and counts may be missing',
   }),
 });
 export type Schedule = Static<typeof Schedule>;

@@ -36,7 +36,7 @@ export const PutSubscription = component('PutSubscription', {
     minLength: 1,
     maxLength: limits.addressBytesMax,
     description:
-      'Levels between slashes; `*` or `+`: exactly one level, `#`: any number of them. Never changes',
+      'Levels between slashes, with wildcards. `*` or `+`: exactly one level, `#`: any number of them. Never changes',
   }),
   start: Type.Optional(SubscriptionStart),
   ...optionInputs(groupOptions),

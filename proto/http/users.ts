@@ -45,7 +45,7 @@ const user = {
   ...quotas,
 };
 const used = exact(optionInputs(quotaOptions), {
-  description: 'The use of each quota. `maxBytes` is absent while it is unknown',
+  description: 'The usage of each quota. `maxBytes` is absent while it is unknown',
 });
 const filledBy = Type.Array(
   exact({
@@ -58,8 +58,7 @@ const filledBy = Type.Array(
     }),
   }),
   {
-    description:
-      'With `used`, if the user has a quota of bytes: its use by kind, the largest first',
+    description: 'With `used`, if the user has a byte quota: its usage by kind, the largest first',
   },
 );
 export const User = component('User', {
@@ -87,7 +86,7 @@ export const AlteredUser = component('AlteredUser', {
   ...user,
   endedTokens: Type.Integer({
     minimum: 0,
-    description: 'Tokens for programs that the change has revoked',
+    description: 'Service tokens that the change has revoked',
   }),
   endedTokenNames: Type.Optional(
     Type.Array(Type.String(), {
@@ -148,7 +147,7 @@ export type UserPage = { users: User[] } & ListPlace;
 
 export const ListUsersQuery = exact({
   prefix: optionalString({ maxLength: 64 }),
-  used: optionalBoolean({ description: 'Adds the use of each quota' }),
+  used: optionalBoolean({ description: 'Adds the usage of each quota' }),
   deleted: optionalBoolean({
     description: 'Lists the deleted users, whose names are reserved, instead of the others',
   }),
@@ -217,7 +216,9 @@ export const Rights = Type.Object(
     owner: optionalString({
       description: 'The owner of the queue, subscription or topic, if you may see it',
     }),
-    token: optionalString({ description: 'The name of the service token that limits your rights' }),
+    token: optionalString({
+      description: 'The name of the service token that limits your permissions',
+    }),
     closed: Type.Optional(
       Type.Boolean({ description: 'true: the broker is closed, and creating needs a grant' }),
     ),

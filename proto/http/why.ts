@@ -57,7 +57,7 @@ const FailureCause = exact({
 
 const causes = Type.Array(FailureCause, {
   description:
-    'The commonest causes. Absent without the right to read the messages, and below feature level 7',
+    'The most common causes. Absent without permission to read the messages, and below feature level 7',
 });
 
 const WaitFinding = exact({
@@ -88,7 +88,7 @@ const WaitFinding = exact({
 
 const findings = Type.Array(WaitFinding, {
   description:
-    'The strongest first. Absent without the right to read the messages, and below feature level 8',
+    'The strongest first. Absent without permission to read the messages, and below feature level 8',
 });
 
 /** The fields of an `Incident`. */
@@ -98,7 +98,7 @@ export const incidentFields = {
   until: Type.Optional({ ...Instant, description: 'Absent while the incident lasts' }),
   examinedAt: {
     ...Instant,
-    description: 'The time of the look that gave `facts`, `findings` and `causes`',
+    description: 'The time of the sample that gave `facts`, `findings` and `causes`',
   },
   worstWaitMs: Type.Optional({
     ...Counter,
@@ -111,7 +111,7 @@ export const incidentFields = {
   sentence: Type.String({ description: 'The incident without dates, values or errors' }),
   summary: optionalString({
     description:
-      'The cause in a few words. It has values and errors only with the right to read the messages. Absent if no cause was found',
+      'The cause in a few words. It has values and errors only with permission to read the messages. Absent if no cause was found',
   }),
   facts: Verdict.items.properties.facts,
   findings: Type.Optional(findings),
@@ -127,14 +127,14 @@ export const ComparedVerdict = {
     ...Verdict.items.properties,
     missingComparison: optionalString({
       description:
-        'incomplete: a partition did not answer, so `causes` or `findings` are missing. More may be added',
+        'incomplete: a partition did not respond, so `causes` or `findings` are missing. More may be added',
     }),
     causes: Type.Optional(causes),
     findings: Type.Optional(findings),
     examinedAt: Type.Optional({
       ...Instant,
       description:
-        'Set if `causes` or `findings` come from the record of the incident: the time of that look. The other fields are live',
+        'Set if `causes` or `findings` come from the record of the incident: the time of that sample. The other fields are live',
     }),
     lastIncident: Type.Optional(
       exact(incidentFields, {

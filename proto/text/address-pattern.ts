@@ -51,7 +51,7 @@ export function addressPatternFault(pattern: string): string | undefined {
     ],
     [
       levels[0] === '$SYS' || levels[0] === '$share',
-      `Rights do not apply to ${levels[0]}. Name the topic itself.`,
+      `Permissions do not apply to ${levels[0]}. Name the topic itself.`,
     ],
     [
       levels[0] === reservedTopic,

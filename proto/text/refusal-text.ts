@@ -14,7 +14,7 @@ export function refusalText(action: Action, { name, owner }: RefusedThing): stri
     return 'Only an admin may do this.';
   }
   if (action === 'create') {
-    return `This broker is closed. To create ${name}, ask an admin for a grant with the admin right to that name.`;
+    return `This broker is closed. To create ${name}, ask an admin for a grant with the admin permission on that name.`;
   }
   if (action === 'share') {
     return 'Ask an admin. You manage grants only for the exact names that you own, and for addresses in your topics.';
@@ -27,8 +27,8 @@ export function refusalText(action: Action, { name, owner }: RefusedThing): stri
     const whose = isOwnerless ? 'has no owner' : `belongs to ${owner ?? 'another user'}`;
     return `${name} ${whose}, so you may not do this. ${ask}`;
   }
-  const lack = right === 'any' ? 'have no right' : `lack the ${right} right`;
-  return `${name} is private, and you ${lack} to it. ${ask}`;
+  const lack = right === 'any' ? 'have no permission' : `lack the ${right} permission`;
+  return `${name} is private, and you ${lack} on it. ${ask}`;
 }
 
 /** Tells the holder of a token who may do an action that no token may do. */

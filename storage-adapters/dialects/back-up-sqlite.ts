@@ -54,7 +54,10 @@ export async function backUpSqlite(
   }
   const folder = dirname(to);
   if (!existsSync(folder)) {
-    throw new StorageError('invalid', `There is no folder ${folder} to write to: make it first.`);
+    throw new StorageError(
+      'invalid',
+      `There is no directory ${folder} to write to: make it first.`,
+    );
   }
   requireDatabase(path);
   options.signal.throwIfAborted();

@@ -17,7 +17,7 @@ export const connectMs = 10_000;
  * sends a ping after this time.
  */
 const silenceMs = 10_000;
-const noAnswer = `no answer for ${silenceMs / 1000} s`;
+const noAnswer = `no response for ${silenceMs / 1000} s`;
 /**
  * The server ends a session whose client sends or reads nothing for this long. That releases the
  * lock of a node that is frozen or has lost its machine. TCP keepalives alone would not: a proxy

@@ -105,7 +105,7 @@ const postgresAdvice: Readonly<Record<string, string>> = {
 };
 const mysqlAdvice: Readonly<Record<number, string>> = {
   1045: 'the URL of the store has the password, with %25 for %',
-  1044: 'create the database, and grant the user all rights to it',
+  1044: 'create the database, and grant the user all privileges on it',
   1049: missingDatabaseAdvice,
   1142: 'give the user all privileges on the database, with GRANT ALL',
   1153: 'raise max_allowed_packet',

@@ -90,7 +90,9 @@ export class ServerLock {
       if (holder !== undefined) {
         onWaiting(`${place} is in use by another node`);
       } else if (performance.now() < leftUntil) {
-        onWaiting(`${place} was away, and its node has ${holderReturnsMs / 1000} s to return`);
+        onWaiting(
+          `${place} was unavailable, and its node has ${holderReturnsMs / 1000} s to return`,
+        );
       } else {
         return;
       }

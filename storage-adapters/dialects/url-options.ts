@@ -137,7 +137,7 @@ function checkOption(name: string, value: string): void {
       `the URL of the store has an unknown option "${name}"; leave it out, or use socket, sslmode, sslrootcert or channel_binding`,
     );
   } else if (isSame(name, 'host') && !value.startsWith('/')) {
-    throw invalid('the option host names the folder of a Unix socket; write a server after "@"');
+    throw invalid('the option host names the directory of a Unix socket; write a server after "@"');
   }
 }
 

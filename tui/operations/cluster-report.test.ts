@@ -82,7 +82,7 @@ test('refused writes are named under their cause, until the other nodes lead all
 });
 
 test('a view that nobody confirms is doubted, unless the silent nodes have announced their stop', () => {
-  assert.match(textsOf(alone)[0]!, /^n2 does not answer\..* If it runs, n1 may be cut off\.$/);
+  assert.match(textsOf(alone)[0]!, /^n2 does not respond\..* If it runs, n1 may be cut off\.$/);
   const reports = { n2: { stopped: true }, n3: { stopped: true } };
   assert.equal(shortsOf(viewOf('n1', { silent: ['n2', 'n3'], reports })), [
     'n2 stopped',
@@ -177,7 +177,7 @@ test('a node that keeps pausing is the only finding, during a pause and directly
   assert.equal(
     report.findings!.map(({ text }) => text),
     [
-      'n1 keeps pausing. Its process stood still 4 times within 20s, for 8s in total. 3 partitions are missing a copy because of this. Check its machine for swapping, a CPU limit or an overloaded host. If that takes time, stop n1: the other nodes are faster without it.',
+      'n1 keeps pausing. Its process stood still 4 times within 20s, for 8s in total. 3 partitions are missing a replica because of this. Check its machine for swapping, a CPU limit or an overloaded host. If that takes time, stop n1: the other nodes are faster without it.',
     ],
   );
 });

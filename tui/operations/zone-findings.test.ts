@@ -67,20 +67,20 @@ test('a cluster without zones has no finding, nor has one whose copies survive a
 
 test('a layout that cannot survive a zone is named with its cure, or with the thing that it waits for', () => {
   const moving = clusterOf('abdcc', crowded);
-  assert.is(textOf(moving), `${stops} Copies are moving to other zones.`);
+  assert.is(textOf(moving), `${stops} Replicas are moving to other zones.`);
   assert.is(
     textOf({ ...moving, featureLevel: 7 }),
-    `${stops} Copies move to other zones at feature level 8.`,
+    `${stops} Replicas move to other zones at feature level 8.`,
   );
   const nodes = moving.nodes.map((node) => ({ ...node, live: node.name !== 'n3' }));
-  assert.is(textOf({ ...moving, nodes }), `${stops} Copies move to other zones when n3 is back.`);
+  assert.is(textOf({ ...moving, nodes }), `${stops} Replicas move to other zones when n3 is back.`);
   const partitions = moving.partitions.map((one) => ({
     ...one,
     replicas: one.replicas.map((copy) => ({ ...copy, inSync: copy.node !== 'n3' })),
   }));
   assert.is(
     textOf({ ...moving, partitions }),
-    `${stops} Copies move to other zones when all are in sync.`,
+    `${stops} Replicas move to other zones when all are in sync.`,
   );
   assert.match(
     textOf(clusterOf('aab', ['123', '123'])),

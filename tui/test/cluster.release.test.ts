@@ -56,7 +56,7 @@ async function drainAndCancel(terminal: TmuxTerminal): Promise<void> {
 async function killAndReturn({ kill, start }: TestCluster, terminal: TmuxTerminal): Promise<void> {
   await kill('n3');
   const text = await terminal.until(
-    /on 2 nodes, but n3 is down.*n3 +✖ down +(✖ ){9} +· .* 9 missing a copy/s,
+    /on 2 nodes, but n3 is down.*n3 +✖ down +(✖ ){9} +· .* 9 missing a replica/s,
   );
   assert.equal(text.match(/(?<=n[12] +● live.*)[■★]/g)?.length, 9);
   assert.match(text, '★ new leader');

@@ -30,7 +30,7 @@ export async function replaceSecret(
   try {
     const isReached = await withinTime(systemAfter, timeoutMs, reached.promise);
     if (!isReached) {
-      throw new ZooKeeperUnreachable('ZooKeeper does not answer');
+      throw new ZooKeeperUnreachable('ZooKeeper does not respond');
     }
     await session.catchUp();
     if (!(await session.exists(paths.cluster))) {

@@ -74,7 +74,7 @@ function refuseSharedName(
   if (other === undefined || existing?.options.private) {
     return undefined;
   }
-  const detail = `${other.owner} has a ${other.kind} with this name, and people have rights to it. They would apply here too: choose another name.`;
+  const detail = `${other.owner} has a ${other.kind} with this name, and people have permissions on it. They would apply here too: choose another name.`;
   return { refused: 'forbidden', detail } as const;
 }
 

@@ -145,7 +145,7 @@ function denial(actor: Actor, action: Action, thing: Thing, address: string | un
   }
   const place = address ? ` for ${nameOfAddress(address)}` : '';
   const sentences = [
-    `${reason}, and no grant gives ${actor.user} ${right === 'any' ? 'any right' : right}${place}.`,
+    `${reason}, and no grant gives ${actor.user} ${right === 'any' ? 'any permission' : right}${place}.`,
   ];
   if (thing.kind === 'topic' && (right === 'consume' || right === 'watch')) {
     const filter = nameOfAddress(address ?? `${thing.name}/#`);

@@ -126,7 +126,7 @@ function whyTokenFails(scope: AccessGrant, action: Action): string {
   }
   return hasRight(scope, action)
     ? `This token is only for ${scope.pattern}.`
-    : `This token lacks the right ${right}.`;
+    : `This token lacks the ${right} permission.`;
 }
 
 /**

@@ -117,7 +117,7 @@ export function mustReadPart(
   }
   const right = action === 'browse' ? 'consume' : action;
   const detail = topic
-    ? `The right to ${right} ${filter} in the topic ${topic.name} is missing. Ask the topic's owner or an admin.`
+    ? `The permission to ${right} ${filter} in the topic ${topic.name} is missing. Ask the topic's owner or an admin.`
     : 'This token reads only what its pattern names.';
   throw new BrokerError('forbidden', { detail });
 }

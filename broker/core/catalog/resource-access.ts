@@ -176,7 +176,7 @@ export function mustReadAll(actor: Actor, topic: Thing | undefined, filter: stri
     throw refusalOf(actor, 'browse');
   }
   const detail = topic
-    ? `A subscription needs the right to consume its whole filter, ${filter}. Ask the topic's owner or an admin.`
+    ? `A subscription needs permission to consume its whole filter, ${filter}. Ask the topic's owner or an admin.`
     : 'This token reads only what its pattern names.';
   throw new BrokerError('forbidden', { detail });
 }

@@ -10,9 +10,10 @@ type Cancel = InputOf<'cancel' | 'cancelMany'>;
 
 export const notUnique =
   'cancel needs a queue that was created with dedupUntil: end. Any other queue forgets the dedup id of a waiting job.';
-const notOwn = 'Another user sent the job with this dedup id. Cancelling it needs the right admin.';
+const notOwn =
+  'Another user sent the job with this dedup id. Cancelling it needs the admin permission.';
 const isRunning =
-  'A worker has the job with this dedup id. Cancelling it needs the right admin, or a queue with sendersCancel.';
+  'A worker has the job with this dedup id. Cancelling it needs the admin permission, or a queue with sendersCancel.';
 
 /** Builds the test whether a user may cancel a job. `ownFrom` limits the user to their own jobs. */
 export function ownershipTest({ by, ownFrom }: Pick<Cancel, 'by' | 'ownFrom'>) {

@@ -161,7 +161,7 @@ test('a partition is not safe when two copies have committed different entries',
   );
   assert.equal(risksOf(made), [
     undefined,
-    'no intact copy has all messages that the others have confirmed',
+    'no intact replica has all messages that the others have confirmed',
     undefined,
   ]);
 });
@@ -172,7 +172,7 @@ test('a partition is not safe when only a damaged copy has its committed entries
     reportOf('b', [copyOf(1, 9)]),
     reportOf('c', [copyOf(1, 9)]),
   );
-  assert.is(risksOf(made)[1], 'no intact copy has all messages that the others have confirmed');
+  assert.is(risksOf(made)[1], 'no intact replica has all messages that the others have confirmed');
 });
 
 test('the new epochs are above those of every log, every note and the coordinator', () => {
@@ -224,7 +224,7 @@ test('a partition whose copies are all damaged starts empty, and is not safe', (
   const made = plan(...nodes.map((node) => reportOf(node, [damaged(1)])));
   assert.equal(
     [made.partitions[1]!.isEmpty, made.partitions[1]!.risk],
-    [true, 'every copy is damaged and will be deleted, so keep a copy of the stores'],
+    [true, 'every replica is damaged and will be deleted, so keep a copy of the stores'],
   );
   assert.equal(Object.values(cutsOf(made)), new Array(3).fill([[1, 0]]));
 });
@@ -233,7 +233,7 @@ test('the catalog never starts empty', () => {
   for (const catalog of [damaged(0), copyOf(0, 0, {})]) {
     assert.throws(
       () => plan(...nodes.map((node) => reportOf(node, [catalog]))),
-      /No node has an intact copy of the catalog/,
+      /No node has an intact replica of the catalog/,
     );
   }
 });
@@ -326,7 +326,7 @@ test('a revival continues one partition from its best copy within the same histo
       partition: 1,
       node: 'a',
       isEmpty: false,
-      risk: 'all its in-sync copies are lost',
+      risk: 'all its in-sync replicas are lost',
       definitions: [queue(3, 1)],
     },
   ]);
@@ -343,7 +343,10 @@ test('a partition without an intact copy is revived empty, on a node that has no
   const { node, isEmpty } = revive(reportOf('a', [copyOf(1, 0, {})]), reportOf('b', [damaged(1)]))
     .partitions[0]!;
   assert.equal([node, isEmpty], ['a', true]);
-  assert.throws(() => revive(reportOf('b', [damaged(1)])), /Every copy of partition 1 is damaged/);
+  assert.throws(
+    () => revive(reportOf('b', [damaged(1)])),
+    /Every replica of partition 1 is damaged/,
+  );
 });
 
 test('a recovery restores the most copies that any note has, and judges each partition by its own record', () => {

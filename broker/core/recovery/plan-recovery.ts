@@ -100,7 +100,7 @@ export function planRecovery(
   const catalog = choose(catalogPartition, survey, true);
   if (isWhole && !catalog.winner?.content?.definitions) {
     throw new RecoveryRefusal(
-      'No node has an intact copy of the catalog. Restore a backup on one node first.',
+      'No node has an intact replica of the catalog. Restore a backup on one node first.',
     );
   }
   const choices = numbers.map((partition) => choose(partition, survey, isWhole));
@@ -111,7 +111,7 @@ export function planRecovery(
     partition: choice.partition,
     node: choice.replicas[0]!.node,
     isEmpty: choice.winner === undefined,
-    risk: isWhole ? riskOf(choice, survey, view) : 'all its in-sync copies are lost',
+    risk: isWhole ? riskOf(choice, survey, view) : 'all its in-sync replicas are lost',
     definitions: known.filter(({ partitions }) => partitions?.includes(choice.partition)),
   }));
   const records = new Map(
@@ -168,7 +168,7 @@ function choose(
   const first = ranked[0]?.store ?? without[0] ?? (mayCut ? inTurn[0] : undefined);
   if (first === undefined) {
     throw new RecoveryRefusal(
-      `Every copy of partition ${partition} is damaged. Add a node with an empty store first.`,
+      `Every replica of partition ${partition} is damaged. Add a node with an empty store first.`,
     );
   }
   const placed = inTurn.filter(({ node }) => known !== undefined && placedOf(known).includes(node));
@@ -187,7 +187,7 @@ function riskOf(
 ): string | undefined {
   const { stores, records, cluster, missing } = survey;
   if (winner === undefined && copies.length > 0) {
-    return 'every copy is damaged and will be deleted, so keep a copy of the stores';
+    return 'every replica is damaged and will be deleted, so keep a copy of the stores';
   }
   if (survey.goesBack) {
     return 'these stores are from before the last recovery, and lack all later messages';
@@ -216,7 +216,9 @@ function riskOf(
     return lossOn(lostMembers(current), missing);
   }
   const isComplete = winner === undefined || hasAllCommitted(winner, copies);
-  return isComplete ? undefined : 'no intact copy has all messages that the others have confirmed';
+  return isComplete
+    ? undefined
+    : 'no intact replica has all messages that the others have confirmed';
 }
 
 /**

@@ -90,7 +90,7 @@ function afterRestart(
 
 const refusedCut = {
   type: 'quarantine',
-  reason: "the leader's log differs from offset 3 on, but this copy is committed up to 4",
+  reason: "the leader's log differs from offset 3 on, but this replica is committed up to 4",
 };
 
 test('a restarted follower keeps the entries that its last process knew to be committed', () => {

@@ -257,7 +257,7 @@ export class Following {
       return false;
     }
 
-    const reason = `the leader's log differs from offset ${end} on, but this copy is committed up to ${committed}`;
+    const reason = `the leader's log differs from offset ${end} on, but this replica is committed up to ${committed}`;
     this.#context.emit({ type: 'quarantine', reason });
     return true;
   }

@@ -29,7 +29,9 @@ import { toProblem } from './error-responses.ts';
 import { inGeneratorForms } from './generator-forms.ts';
 
 const mebibyte = 1024 * 1024;
-const description = `A durable message broker. Send a message with \`POST /v1/queues/{name}/messages\`, receive it with \`POST /v1/queues/{name}/receive\`, and ack it with \`POST /v1/queues/{name}/settle\`.
+const description = `A durable message broker with work queues and pub/sub topics. Send a message with \`POST /v1/queues/{name}/messages\`, receive it with \`POST /v1/queues/{name}/receive\`, and ack it with \`POST /v1/queues/{name}/settle\`.
+
+Delivery is at-least-once. Consumers pull with long polling, or the broker pushes by server-sent events or webhooks. A received message is leased: it is redelivered unless it is settled within the lease time (the visibility timeout).
 
 Send a token as \`Authorization: Bearer …\`. The command \`chasqui token create NAME --publish --consume --admin\` makes one, also for the first admin, who has no password.
 
@@ -43,22 +45,24 @@ Errors are \`application/problem+json\` with a stable \`code\`. \`X-Request-Id\`
 | batch | ${limits.batchMessagesMax} messages, ${limits.batchBytesMax / mebibyte} MiB |
 | headers of a message | ${limits.headersMax}, ${limits.headerBytesMax / 1024} KiB |
 | key | ${limits.keyBytesMax} bytes |
-| long-poll | ${limits.waitMsMax / 1000} s |
-| lease | ${limits.leaseMsMax / 3_600_000} h; ${limits.leaseMsDefault / 1000} s by default |
+| long polling | ${limits.waitMsMax / 1000} s |
+| lease (visibility timeout) | ${limits.leaseMsMax / 3_600_000} h; ${limits.leaseMsDefault / 1000} s by default |
 | attempts | ${limits.maxAttemptsDefault} unless the queue says otherwise |`;
 
 /** The sections of the REST API reference (OpenAPI tags), in order. */
 const tags = {
   messages: 'Send, publish, look up and watch messages.',
-  queues: 'Each message of a queue goes to one consumer, which settles it.',
-  topics: 'A topic keeps published messages. Each message has an address: the topic and a path.',
+  queues:
+    'Each message goes to one consumer, which settles it. A message that keeps failing becomes a dead letter, and can move to a dead-letter queue (DLQ).',
+  topics:
+    'Pub/sub: a topic keeps published messages, and fans them out to its subscriptions. Each message has an address: the topic and a path.',
   subscriptions:
-    'A subscription gets the messages whose address matches its filter. It is consumed like a queue.',
+    'A subscription gets the messages whose address matches its filter, which may have wildcards. It is consumed like a queue.',
   schedules: 'A schedule sends a message to a queue by a cron expression, or at an interval.',
   users: 'Accounts and sessions.',
-  access: 'Grants give users extra rights. Service tokens give programs limited rights.',
+  access: 'Grants give users extra permissions. Service tokens give programs limited permissions.',
   clients: 'The MQTT clients of all nodes.',
-  cluster: 'Nodes, partitions and statistics.',
+  cluster: 'Nodes, partitions, replication and statistics.',
   operations: 'For supervisors and tools; no token is needed.',
 };
 

@@ -467,7 +467,7 @@ export const apiExamples = {
         node: 'n1',
         code: 'coordinator_back',
         level: 'info',
-        text: 'ZooKeeper answers again, after 12 s.',
+        text: 'ZooKeeper responds again, after 12 s.',
         facts: { seconds: 12 },
       },
     ],

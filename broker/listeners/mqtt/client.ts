@@ -124,7 +124,7 @@ export class Client implements ClientState, ConnectionHandler {
     if (this.actor.scope?.rights.every((right) => right === 'watch')) {
       throw new MqttError(
         'notAuthorized',
-        `This token may only ${rightsText(this.actor.scope.rights)}. MQTT needs the right publish or consume.`,
+        `This token may only ${rightsText(this.actor.scope.rights)}. MQTT needs the publish or consume permission.`,
       );
     }
     this.counts = new ClientCounts(this.context, this.actor.user, (problem) =>

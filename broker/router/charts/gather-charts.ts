@@ -58,7 +58,7 @@ export function chartCall(directory: Directory, readEvents: ReadEvents): Overvie
       if (record && !seesAll(actor, record)) {
         throw new BrokerError('forbidden', {
           detail:
-            'The chart of a topic counts all its addresses, so it needs a right to the whole topic.',
+            'The chart of a topic counts all its addresses, so it needs a permission on the whole topic.',
         });
       }
       const { steps, stepSeconds } = chartSpans[span];

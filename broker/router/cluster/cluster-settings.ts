@@ -98,6 +98,6 @@ async function raiseCopies({ runtime }: Directory, actor: Actor, copies: number)
   const alsoRaised = minInSync > before.minInSync ? ` and minInSync to ${minInSync}` : '';
   events.note('settings_changed', {
     user: actor.user,
-    changes: `copies to ${copies}${alsoRaised}`,
+    changes: `the replication factor to ${copies}${alsoRaised}`,
   });
 }

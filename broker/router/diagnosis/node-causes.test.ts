@@ -43,7 +43,7 @@ const alone = {
 };
 
 test('the last running node blames its own network only if it has lost ZooKeeper too', () => {
-  assert.equal(titlesOf(causesOf(alone)), ['n2 does not answer', 'n3 does not answer']);
+  assert.equal(titlesOf(causesOf(alone)), ['n2 does not respond', 'n3 does not respond']);
   assert.ok(titlesOf(causesOf(alone, false)).includes('n1 is cut off'));
 });
 
@@ -54,7 +54,7 @@ test('a node keeps the id of its cause when it turns out to be cut off', () => {
 
 test('a partition without a leader is blamed on the nodes of its copies, and on a link only if they all run', () => {
   const causes = causesOf({ n1: { unreachable: ['n2'] }, n3: { live: false } });
-  assert.equal(titlesOf(blamedFor(causes, ['n1', 'n3'], false)), ['n3 does not answer']);
+  assert.equal(titlesOf(blamedFor(causes, ['n1', 'n3'], false)), ['n3 does not respond']);
   assert.equal(titlesOf(blamedFor(causes, ['n1', 'n2'], false)), [
     'The link between n1 and n2 is broken',
   ]);
@@ -172,7 +172,7 @@ test('a move is listed under the cause that holds it up, and its new replica is 
   const heldUp = 'This holds up the move of partition 5.';
   assert.equal(wordsOf({ n4: { live: false } }, true, moves), [
     [
-      'n4 does not answer',
+      'n4 does not respond',
       heldUp,
       'If n4 will not return, drain it. That cancels the moves to it.',
     ],
@@ -188,7 +188,7 @@ test('a move is listed under the cause that holds it up, and its new replica is 
 
 test('an old replica that fails during a move is missing, but does not hold the move up', () => {
   assert.equal(wordsOf({ n3: { live: false }, n4: {} }, true, [moveOf(5, 0)]), [
-    ['n3 does not answer', '1 partition is missing a copy because of this.'],
+    ['n3 does not respond', '1 partition is missing a replica because of this.'],
   ]);
 });
 

@@ -50,7 +50,7 @@ test('a comparison whose leader is lost says so', () =>
     const lose = () => Promise.reject(new BrokerError('partition_unavailable'));
     const { causes, missingComparison, details } = await compareInCluster(rig, lose);
     assert.equal([causes, missingComparison], [undefined, 'incomplete']);
-    assert.match(details!.at(-1)!, 'a partition did not answer');
+    assert.match(details!.at(-1)!, 'a partition did not respond');
   }));
 
 test.run();

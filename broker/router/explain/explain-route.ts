@@ -46,7 +46,7 @@ export async function explainRoute(
   const thing = topicToBe(directory.catalog, name, actor);
   if (!may(actor, 'see', thing)) {
     throw new BrokerError('forbidden', {
-      detail: `You have no right to the topic ${name}, so you cannot publish.`,
+      detail: `You have no permission on the topic ${name}, so you cannot publish.`,
     });
   }
   const isShown = isShownTo(directory.catalog, actor);
@@ -78,7 +78,7 @@ export async function explainRoute(
   });
   const forbidden = {
     code: 'forbidden',
-    sentence: `You lack the publish right to ${address}.`,
+    sentence: `You lack the publish permission on ${address}.`,
   } as const;
   const overQuota = topic && directory.overQuota.get(topic.owner || topic.id);
   const quota = overQuota && { code: overQuota.refused, sentence: overQuota.detail! };

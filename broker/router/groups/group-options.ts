@@ -172,7 +172,7 @@ export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' 
   if (fault === 'queue_not_found') {
     throw invalidField('deadTo', 'is not the name of a queue. Create that queue first');
   }
-  const detail = `deadTo needs the rights to consume ${checked.name} and to publish to ${patch.deadTo}.`;
+  const detail = `deadTo needs permission to consume ${checked.name} and to publish to ${patch.deadTo}.`;
   if (fault === 'setter_has_no_right') {
     throw new BrokerError('forbidden', { detail });
   }

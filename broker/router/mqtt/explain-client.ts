@@ -43,7 +43,7 @@ export function explainClient(
     [filters.length === 0, 'It has no subscriptions.'],
     [
       !connected && hasLiveFilter,
-      'Filters that have always had QoS 0 collect nothing while it is away.',
+      'Filters that have always had QoS 0 collect nothing while it is offline.',
     ],
     [isBehind && inFlight > 0, `It is behind: ${inFlight} not acknowledged, ${waiting} waiting.`],
     [isBehind && inFlight === 0, `It is behind: ${waiting} waiting.`],

@@ -255,7 +255,7 @@ export class MqttTopics {
       finish(
         refusal(
           'forbidden',
-          `The right to publish to ${message.name} in the topic ${name} is missing.`,
+          `The permission to publish to ${message.name} in the topic ${name} is missing.`,
         ),
       );
     } else if (

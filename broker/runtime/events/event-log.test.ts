@@ -20,7 +20,7 @@ test('an event is written to the log of the node with its facts in the text', ()
       node: 'n1',
       code: 'coordinator_back',
       level: 'info',
-      text: 'ZooKeeper answers again, after 7 s.',
+      text: 'ZooKeeper responds again, after 7 s.',
       facts: { seconds: 7 },
     },
   ]);

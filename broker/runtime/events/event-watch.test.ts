@@ -98,16 +98,16 @@ test('trouble of the node itself is reported once when it begins and once when i
   assert.equal(
     story.pass(30_000).map((text) => text.split('.')[0]),
     [
-      'ZooKeeper cannot be reached',
-      'The store does not answer',
+      'ZooKeeper is unreachable',
+      'The store does not respond',
       'The disk is full: 32 MiB are free',
       'Partitions that refuse sends: 7',
     ],
   );
   story.own = quiet;
   assert.equal(story.pass(30_000), [
-    'ZooKeeper answers again, after 30 s.',
-    'The store answers again, after 30 s.',
+    'ZooKeeper responds again, after 30 s.',
+    'The store responds again, after 30 s.',
     'The disk has space again: 1048576 MiB are free.',
     'All partitions that this node leads accept sends again.',
   ]);
@@ -117,7 +117,7 @@ test('a node that is killed and comes back is followed until its copies are in s
   const story = new Story();
   const whole = story.state;
   story.state = { ...whole, connected: new Set(['n2']) };
-  assert.equal(story.pass(3_000), ['Node n3 is down: it does not answer.']);
+  assert.equal(story.pass(3_000), ['Node n3 is down: it does not respond.']);
   const without = new Map(
     [1, 2, 3].map((id) => [id, ledBy(id === 3 ? 'n1' : `n${id}`, ['n1', 'n2'])]),
   );
@@ -132,12 +132,12 @@ test('a node that is killed and comes back is followed until its copies are in s
   };
   assert.equal(story.pass(3_000), [
     'Node n3 has joined the cluster.',
-    'Node n3 is catching up. Partitions of which its copy is behind: 3.',
+    'Node n3 is catching up. Partitions where its replica lags: 3.',
   ]);
   story.state = { ...story.state, records: whole.records };
   assert.equal(story.pass(3_000), [
     'Partitions with a new leader: 1. Partitions that each node leads now: n1 1, n2 1, n3 1.',
-    'Node n3 has caught up: all its copies are in sync.',
+    'Node n3 has caught up: all its replicas are in sync.',
   ]);
 });
 
@@ -161,7 +161,7 @@ test('a node whose session with ZooKeeper ends is not said to have stopped', () 
     nodes: new Map([...nodes].slice(0, 2)),
     connected: new Set(['n2']),
   };
-  assert.match(story.pass(3_000).join(), /^Node n3 has no session in ZooKeeper any more\./);
+  assert.match(story.pass(3_000).join(), /^Node n3 has lost its ZooKeeper session\./);
 });
 
 test('a node that has lost its partitions does not say that they accept sends', () => {
@@ -193,8 +193,8 @@ test('partitions that nobody can lead are reported after the time that an electi
   ]);
   story.state = { ...story.state, records: records as ClusterState['records'] };
   assert.equal(story.pass(4_000), [
-    'Node n1 is catching up. Partitions of which its copy is behind: 1.',
-    'Node n2 is catching up. Partitions of which its copy is behind: 1.',
+    'Node n1 is catching up. Partitions where its replica lags: 1.',
+    'Node n2 is catching up. Partitions where its replica lags: 1.',
   ]);
   assert.match(story.pass(3_000).join(), /^Partitions without a leader: 1\. /);
 });
@@ -209,7 +209,7 @@ test('a node that was frozen reports its own pause, and only the trouble that ou
   ]);
   story.own = quiet;
   story.state = { ...story.state, connected: new Set(['n2']) };
-  assert.equal(story.pass(5_000), ['Node n3 is down: it does not answer.']);
+  assert.equal(story.pass(5_000), ['Node n3 is down: it does not respond.']);
 });
 
 test('a new controller reports the elections that it held before its first comparison', () => {
@@ -233,7 +233,7 @@ test('a peer behind a broken link is not called down', () => {
   story.state = { ...story.state, connected: new Set(['n2']) };
   assert.equal(story.pass(10_000), []);
   story.isLinkToBlame = false;
-  assert.equal(story.pass(3_000), ['Node n3 is down: it does not answer.']);
+  assert.equal(story.pass(3_000), ['Node n3 is down: it does not respond.']);
 });
 
 test.run();

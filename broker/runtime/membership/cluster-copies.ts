@@ -35,7 +35,7 @@ export class ClusterCopies {
     );
     if (outcome !== 'done') {
       const detail =
-        'ZooKeeper did not confirm the new number of copies. It is safe to set it again.';
+        'ZooKeeper did not confirm the new replication factor. It is safe to set it again.';
       throw new BrokerError('outcome_unknown', { detail });
     }
     this.settings = withCopies(this.settings, copies);

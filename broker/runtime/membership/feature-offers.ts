@@ -38,6 +38,6 @@ export async function fenceOlderNodes(coordinator: Coordinator, level: number): 
 
 function coordinatorAway(): BrokerError {
   return new BrokerError('catalog_unavailable', {
-    detail: 'The feature level cannot rise until ZooKeeper answers.',
+    detail: 'The feature level cannot rise until ZooKeeper responds.',
   });
 }

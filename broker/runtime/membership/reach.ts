@@ -212,7 +212,7 @@ export class Reach {
     const lost = [...this.unreachable(), ...(isReachable ? [] : ['ZooKeeper'])];
     const cut = lost.length === 0 ? [] : [`it cannot reach ${listWords(lost)}`];
     const isOutdated = this.#watch.obstacle !== 'noPeer' || cut.length === 0;
-    return [...cut, ...(isOutdated ? ['its copy of the catalog may be out of date'] : [])].join(
+    return [...cut, ...(isOutdated ? ['its replica of the catalog may be out of date'] : [])].join(
       ', and ',
     );
   }

@@ -451,7 +451,7 @@ export class Admission {
           .get(partition)
           ?.record.inSync.some(({ storageId }) => storageId === store.storageId) === true,
       (partition, entries) =>
-        events.note('log_cut', { partition, entries, reason: 'a recovery chose another copy' }),
+        events.note('log_cut', { partition, entries, reason: 'a recovery chose another replica' }),
     );
     await this.#mark(view, doubtful);
     this.#report = undefined;

@@ -55,7 +55,7 @@ export async function prepareRecovery(options: RecoveryOptions): Promise<Recover
     throw new RecoveryRefusal('Another recovery is beginning. Wait until it has ended.');
   }
   const work = request.partitions
-    ? 'The nodes check their copies.'
+    ? 'The nodes are checking their replicas.'
     : 'The nodes stop confirming, and check their stores.';
   say(
     before.nodes.size + before.announcements.length > 0 ? work : `${nobodyText(before, options)}.`,
@@ -74,7 +74,7 @@ export async function prepareRecovery(options: RecoveryOptions): Promise<Recover
   );
   if (back !== undefined) {
     throw new RecoveryRefusal(
-      `An in-sync copy of partition ${back} has come back. Nothing was changed.`,
+      `An in-sync replica of partition ${back} has come back. Nothing was changed.`,
     );
   }
   return planRecovery(request, view, reports, options);
@@ -161,7 +161,7 @@ async function collectReports(
     const { announcements } = view;
     if (view.request?.id !== request.id) {
       throw new RecoveryRefusal(
-        'Another recovery has begun, or ZooKeeper was away. Run the command again.',
+        'Another recovery has begun, or ZooKeeper was unavailable. Run the command again.',
       );
     }
     const hasReported = (name: string) => reports.some(({ node }) => node === name);

@@ -41,7 +41,7 @@ export async function replaceDoubtful(partition: number, tools: DoubtTools): Pro
     }
     if (isElsewhere) {
       await store.storage.removePartition(partition);
-      const reason = `its copy was doubtful, and is fetched from ${versioned.record.leader}`;
+      const reason = `its replica was doubtful, and is fetched from ${versioned.record.leader}`;
       events.note('log_cut', { partition, entries: end - floor, reason });
       break;
     }

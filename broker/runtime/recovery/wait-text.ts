@@ -12,7 +12,7 @@ export const fullText =
 
 /** The line for a store whose old copies of revived partitions cannot be written into a file. */
 export function notKeptText(partitions: readonly number[], failure: string): string {
-  return `This store has old copies of revived partitions (${partitions.join(', ')}), and cannot keep them in a file in the data folder. ${failure.replace(/\.?$/, '.')} The node keeps retrying. ${keepAside}`;
+  return `This store has old replicas of revived partitions (${partitions.join(', ')}), and cannot keep them in a file in the data directory. ${failure.replace(/\.?$/, '.')} The node keeps retrying. ${keepAside}`;
 }
 
 export const catalogText =

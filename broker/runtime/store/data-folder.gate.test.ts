@@ -21,7 +21,7 @@ test('a disk that can only be read is named, whether the folder is there or not,
     for (const data of [disk, join(disk, 'n1')]) {
       assert.match(
         await refusal(data),
-        `The data folder ${data} cannot be used: its disk can only be read; mount it`,
+        `The data directory ${data} cannot be used: its disk can only be read; mount it`,
       );
     }
     assert.not(existsSync(join(disk, 'n1')));

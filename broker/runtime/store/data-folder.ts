@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 
 const reasons: Readonly<Record<string, string>> = {
-  EROFS: 'its disk can only be read; mount it for writing, or name another folder with --data',
-  EACCES: 'this user may not write there; give it the folder, or name another with --data',
+  EROFS: 'its disk can only be read; mount it for writing, or name another directory with --data',
+  EACCES: 'this user may not write there; give it the directory, or name another with --data',
   ENOTDIR: 'a file is in its place',
   EEXIST: 'a file is in its place',
 };
@@ -21,7 +21,7 @@ export async function prepareDataFolder(folder: string): Promise<void> {
     const { code = '', message } = error as NodeJS.ErrnoException;
     throw new StorageError(
       'failed',
-      `The data folder ${folder} cannot be used: ${reasons[code] ?? message}`,
+      `The data directory ${folder} cannot be used: ${reasons[code] ?? message}`,
       error,
     );
   }

@@ -286,7 +286,7 @@ export async function findMove(store: string, data: string, readStorageId: ReadS
 
 function failureText(failure: string, date: Date): string {
   const at = `${date.toISOString().slice(0, 16).replace('T', ' ')} UTC`;
-  return `The store failed at ${at} (${failure}), and there is no other copy`;
+  return `The store failed at ${at} (${failure}), and there is no other replica`;
 }
 
 /**

@@ -87,7 +87,7 @@ async function runJourney(laptop: Laptop): Promise<void> {
       await createTopics(ana, leo);
 
       await laptop.destroy(2);
-      await Promise.all([ana, leo].map((user) => user.sees(/● live.*n2 does not answer/)));
+      await Promise.all([ana, leo].map((user) => user.sees(/● live.*n2 does not respond/)));
 
       await useTopics(ana, leo, receiveFromRow);
       await deleteAll(ana, leo);

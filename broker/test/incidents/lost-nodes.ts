@@ -17,7 +17,7 @@ const deadNode: ClusterIncident = {
     await cluster.nodes[2]!.kill();
     await scene.sendThroughBystander();
     return {
-      causes: [/^n3 does not answer \(.*\n +4 partitions are missing a copy because of this/],
+      causes: [/^n3 does not respond \(.*\n +4 partitions are missing a replica because of this/],
       askedNodes: scene.place.nodes.slice(0, 2),
       async repair(why) {
         (await why.follow('cluster status')).says(/n3/);
@@ -35,7 +35,7 @@ const twoDeadNodes: ClusterIncident = {
     await Promise.all(cluster.nodes.slice(1).map((node) => node.kill()));
     const stopsQueue = (node: string) =>
       new RegExp(
-        `^${node} does not answer: 1 queue .*\n.* missing a copy .*\n +queue newsletter: (?:No leader|Not enough copies)`,
+        `^${node} does not respond: 1 queue .*\n.* missing a replica .*\n +queue newsletter: (?:No leader|Not enough replicas)`,
       );
     return {
       causes: [/^\d+ partitions? did not answer/, stopsQueue('n2'), stopsQueue('n3')],

@@ -68,7 +68,7 @@ export class LengthyJobs {
   }
 }
 
-const missingCopies = '\\d+ partitions are missing a copy because of this\\.';
+const missingCopies = '\\d+ partitions are missing a replica because of this\\.';
 
 const slowStore: SickIncident = {
   name: 'a slow store',
@@ -86,7 +86,7 @@ const slowStore: SickIncident = {
 const hungStore: SickIncident = {
   name: 'a hung store',
   title: 'The store of n3 hangs',
-  details: new RegExp(`It has not answered for \\S+\\.\\s+${missingCopies}`),
+  details: new RegExp(`It has not responded for \\S+\\.\\s+${missingCopies}`),
   line: { node: 'n3', state: 'store hangs' },
   alert: { alertname: 'ChasquiStoreHangs', node: 'n3' },
   advice: /Repair the node's disk/,
@@ -158,7 +158,7 @@ export const amongThree = [wrongClock, pauses, flappingLink, slowStore, hungStor
 export const cutAmongFive: SickIncident = {
   name: 'a cut among five nodes',
   title: 'The links from n\\d to n\\d and n\\d are broken',
-  details: /missing a copy because of this/,
+  details: /missing a replica because of this/,
   line: undefined,
   alert: undefined,
   advice: /Repair the network of its machine/,

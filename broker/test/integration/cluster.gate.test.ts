@@ -146,7 +146,7 @@ async function sendWithout(ensemble: ZooKeeperEnsemble, rig: ClusterRig): Promis
     assert.is(response.status, 200);
     return ((await response.json()) as { warning?: string }).warning;
   });
-  assert.match(warning, /^ZooKeeper cannot be reached/);
+  assert.match(warning, /^ZooKeeper is unreachable/);
   assert.not((await rig.map('n2')).coordinatorReachable);
   for (const text of numbered(5, 'without')) {
     await send(rig, 'n3', text);

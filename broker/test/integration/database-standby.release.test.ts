@@ -21,7 +21,7 @@ import { type FaultProxy, withProxy } from '../rig/with-proxy.ts';
 const test = testUnless(missingPackage(...databasePackages));
 
 const inUse = /^This node is a standby: .* is in use by another/;
-const leavesTime = /was away, and its node has 20 s to return/;
+const leavesTime = /was unavailable, and its node has 20 s to return/;
 
 const startStandby = async (serve: Serve, store: string) =>
   (await serve(store, ['--standby'])).waitsFor(inUse);

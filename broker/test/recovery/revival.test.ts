@@ -60,7 +60,7 @@ test('a node that cannot write its old copy into a file deletes nothing, says wh
   await cluster.passMs(15_000, ['n2']);
   assert.match(
     cluster.reasonOf('n2'),
-    /old copies of revived partitions \(\d\).* The disk is full\. The node keeps retrying/,
+    /old replicas of revived partitions \(\d\).* The disk is full\. The node keeps retrying/,
   );
   assert.is(node.disk.log(revived).length, entries);
   node.keepAside = keepAside;

@@ -12,8 +12,8 @@ test('a second user hears the true reason of a refusal, and no owner of a privat
       'queue rm open --yes': 'open belongs to ana, so you may not do this. Ask ana or an admin.',
       'queue rm hidden --yes': 'hidden belongs to another user, so',
       'queue send hidden x':
-        'hidden is private, and you lack the publish right to it. Ask its owner',
-      'queue receive hidden': 'hidden is private, and you lack the consume right to it.',
+        'hidden is private, and you lack the publish permission on it. Ask its owner',
+      'queue receive hidden': 'hidden is private, and you lack the consume permission on it.',
       'schedule rm hourly --yes': 'The schedule hourly belongs to ana',
       'user ls': 'Only an admin may do this.',
     };
@@ -29,7 +29,7 @@ test('a token hears which of its limits refuses it', () =>
     const token = (await run('token create shop --for shop.* --publish --raw')).out.trim();
     const reasons = {
       'queue send open x': 'This token is only for shop.*.',
-      'queue receive open': 'This token lacks the right consume.',
+      'queue receive open': 'This token lacks the consume permission.',
       'user ls': 'No token may do this. It needs the login of an admin.',
     };
 

@@ -149,7 +149,7 @@ test('a file that a setting names and nobody can use stops the start, is named, 
       ],
       [
         ['--admin-password-file', folder],
-        `--admin-password-file ${folder}: that is a folder, not a file.`,
+        `--admin-password-file ${folder}: that is a directory, not a file.`,
       ],
       [
         ['--admin-password-file', short],

@@ -77,7 +77,7 @@ test('an invalid backup or target is named, and the old store stays', () =>
       ],
       [
         ['backup', join(folder, 'none', 'backup.db'), '--data', folder],
-        /There is no folder .*none to write to/,
+        /There is no directory .*none to write to/,
       ],
       [['verify', empty], /the file is empty/],
     ] as const) {

@@ -106,7 +106,10 @@ test('a user without the right is refused before the question', () =>
     await admin.grants.put('ana', 'orders', ['watch']);
     await using client = await connect({ nodes: node.url, token });
     await using ui = new TestScreen(client, { view: 'queues' });
-    assert.match(await ui.press('C'), 'orders is private, and you lack the consume right to it.');
+    assert.match(
+      await ui.press('C'),
+      'orders is private, and you lack the consume permission on it.',
+    );
   }));
 
 test('a view without a list of messages receives and acks in place, and shares its leases with the queues', () =>

@@ -10,17 +10,17 @@ const route = routesOf('access');
 /** The routes for grants and service tokens. */
 export const accessRoutes = [
   route('GET /v1/me/rights', 'myRights', {
-    summary: 'List the actions that you may do',
+    summary: 'List the actions that you may perform',
     description:
       'With `kind` and `name`, the list includes the actions on that queue, subscription or topic.',
     querystring: RightsQuery,
-    answers: { 200: { description: 'Your rights', schema: Rights } },
+    answers: { 200: { description: 'Your permissions', schema: Rights } },
     errors: ['invalid_name', 'queue_not_found', 'subscription_not_found', 'topic_not_found'],
     handle: ({ router }, { identity, query }) => router.overview.rights(identity, query),
   }),
 
   route('GET /v1/access', 'explainAccess', {
-    summary: 'Say whether a user may do an action, and by which rule',
+    summary: 'Check whether a user may perform an action, and by which rule',
     permission: 'an admin, a user for their own `username`, or an owner for a `name` that they own',
     querystring: schemas.AccessQuery,
     answers: { 200: { description: 'The decisions', schema: schemas.AccessExplanation } },
@@ -44,9 +44,9 @@ export const accessRoutes = [
   }),
 
   route('PUT /v1/grants/:username/:pattern', 'grant', {
-    summary: 'Grant a user rights to a name, a prefix or an address pattern',
+    summary: 'Grant a user permissions on a name, a prefix or an address pattern',
     description:
-      'The rights replace an earlier grant for the same pattern. A grant for an exact name is removed when the queue, topic or subscription of that name is deleted. Write the slashes of an address pattern as `%2F`.',
+      'The permissions replace an earlier grant for the same pattern. A grant for an exact name is removed when the queue, topic or subscription of that name is deleted. Write the slashes of an address pattern as `%2F`.',
     permission:
       'an admin, or an owner for an exact name that they own or for addresses in their topic',
     params: schemas.GrantParams,
@@ -62,7 +62,7 @@ export const accessRoutes = [
   route('DELETE /v1/grants/:username/:pattern', 'revoke', {
     summary: 'Revoke a grant',
     description:
-      'The rights are revoked at once, also for open calls. Messages that the user leased under it become ready again.',
+      'The permissions are revoked at once, also for open calls. Messages that the user leased under the grant become ready again.',
     permission:
       'an admin, or an owner for an exact name that they own or for addresses in their topic',
     params: schemas.GrantParams,
@@ -102,7 +102,7 @@ export const accessRoutes = [
   route('POST /v1/tokens', 'createServiceToken', {
     summary: 'Create a service token for a program',
     description:
-      'The token acts as you, limited to its rights and its pattern. It is valid until it expires or is deleted. It is also revoked when an admin disables you or resets your password.',
+      'The token acts as you, limited to its permissions and its pattern. It is valid until it expires or is deleted. It is also revoked when an admin disables you or resets your password.',
     permission: 'any signed-in user, but not with a service token',
     body: schemas.CreateServiceToken,
     answers: {

@@ -9,7 +9,7 @@ export const brokerCauseRoutes = [
   route('GET /v1/why', 'brokerCauses', {
     summary: 'List the causes of all problems',
     description:
-      'The worst cause comes first, with its totals and the queues and subscriptions that it affects most. The answer covers what you may see, and names the errors only of messages that you may read. It also works while nodes are down.',
+      'The worst cause comes first, with its totals and the queues and subscriptions that it affects most. The response covers what you may see, and names the errors only of messages that you may read. It also works while nodes are down.',
     querystring: BrokerCausesQuery,
     answers: {
       200: {
@@ -22,9 +22,9 @@ export const brokerCauseRoutes = [
   }),
 
   route('GET /v1/incidents', 'brokerIncidents', {
-    summary: 'List the times when queues and subscriptions were late or failed',
+    summary: 'List incidents: periods in which queues and subscriptions were late or failed',
     description:
-      'The answer covers what you may see, and has values and errors only of messages that you may read. It also works while nodes are down.',
+      'The response covers what you may see, and has values and errors only of messages that you may read. It also works while nodes are down.',
     querystring: BrokerIncidentsQuery,
     answers: { 200: { description: 'The incidents', schema: BrokerIncidents } },
     errors: ['upgrade_needed'],

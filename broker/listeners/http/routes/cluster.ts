@@ -51,15 +51,15 @@ export const clusterRoutes = [
   }),
 
   route('GET /v1/cluster/settings', 'clusterSettings', {
-    summary: 'The settings of the whole cluster',
+    summary: 'The cluster-wide settings',
     answers: { 200: { description: 'The settings', schema: ClusterSettings } },
     handle: ({ router }, { identity }) => router.settings(identity),
   }),
 
   route('PATCH /v1/cluster/settings', 'updateClusterSettings', {
-    summary: 'Change settings of the whole cluster',
+    summary: 'Change cluster-wide settings, such as the replication factor',
     description:
-      'Omitted settings keep their values. Closing a broker changes nothing that exists. New copies are made in the background: watch them with `GET /v1/cluster`.',
+      'Omitted settings keep their values. Closing a broker changes nothing that exists. New replicas are created in the background: watch them with `GET /v1/cluster`.',
     permission: 'an admin',
     body: ClusterSettingsPatch,
     answers: { 200: { description: 'The new settings', schema: ClusterSettings } },
@@ -70,7 +70,7 @@ export const clusterRoutes = [
   route('GET /v1/stats', 'stats', {
     summary: 'Poll queue depths and rates',
     description:
-      'The deepest queues, or those that `names` lists. With the `cursor` of the last answer the call waits up to `waitMs` until something changed. Unknown names are left out. The totals cover what you may see.',
+      'The deepest queues, or those that `names` lists. With the `cursor` of the last response the call waits up to `waitMs` for a change (long polling). Unknown names are left out. The totals cover what you may see.',
     querystring: StatsQuery,
     answers: { 200: { description: 'The current statistics', schema: Stats } },
     errors: ['invalid_name', 'invalid_cursor'],
@@ -103,7 +103,7 @@ export const clusterRoutes = [
   route('GET /v1/cluster/events', 'clusterEvents', {
     summary: 'List events of nodes, leaders and replicas, and who deleted or purged',
     description:
-      'The newest thousand events of each node that answers, oldest first. A restart keeps the events of the last day. Pass the `cursor` of the last answer to get only newer events.',
+      'The newest thousand events of each reachable node, oldest first. A restart keeps the events of the last day. Pass the `cursor` of the last response to get only newer events.',
     permission: 'an admin',
     querystring: ClusterEventsQuery,
     answers: { 200: { description: 'The events of all reachable nodes', schema: ClusterEvents } },
@@ -118,7 +118,7 @@ export const clusterRoutes = [
     ...drainFacts,
     summary: 'Drain a node',
     description:
-      'Other nodes take over as leaders at once, and leases stay valid. After a minute the replicas move away too. Draining lasts until it is cancelled, even across restarts. Draining a node that is down tells the cluster to stop expecting it. Watch it with `GET /v1/cluster`.',
+      'Other nodes take over as leaders at once, and leases stay valid. After a minute the replicas move too. Draining lasts until it is cancelled, even across restarts. Draining a node that is down tells the cluster to stop expecting it. Watch it with `GET /v1/cluster`.',
     answers: { 204: { description: 'The node is draining' } },
     handle: ({ router }, { identity, params }) => router.setDraining(identity, params.name, true),
   }),
@@ -155,7 +155,7 @@ export const clusterRoutes = [
   route('POST /v1/cluster/signing-key/replace', 'replaceSigningKey', {
     summary: 'Replace the key that signs tokens',
     description:
-      'All log-in sessions, signed service tokens and feed tickets are revoked at once, also those of the caller. Passwords and short tokens stay valid.',
+      "All login sessions, signed service tokens and feed tickets are revoked at once, including the caller's. Passwords and short tokens stay valid.",
     permission: 'an admin',
     answers: { 200: { description: 'The key is replaced', schema: KeyReplacement } },
     errors: ['upgrade_needed'],

@@ -40,7 +40,7 @@ export type GroupKind = (typeof groupKinds)[number];
 const seconds = (ms: number): string => `${ms / 1000} s`;
 
 const streamDescription = [
-  'Server-sent events (`text/event-stream`). Each event is one message: `id` is the message id, and `data` is a `Delivery` as one line of JSON. At most `max` messages are in flight. More follow as they are settled or their leases expire. An idle stream sends comments as heartbeats.',
+  'Push delivery as server-sent events (`text/event-stream`). Each event is one message: `id` is the message id, and `data` is a `Delivery` as one line of JSON. At most `max` messages are in flight, which provides backpressure. More follow as they are settled or their leases expire. An idle stream sends comments as heartbeats.',
   `The last event is \`end\`. Its \`data\` has a \`code\` and a \`detail\` (\`shutting_down\`, \`token_expired\`, …). A consumer that stops reading does not block others: its unsent messages are released after ${seconds(limits.streamPatienceMs)}, and it is disconnected after ${seconds(limits.streamStallMs)}.`,
   '**A broken connection loses nothing.** Unsent messages go to the next consumer at once, without counting an attempt. Sent messages stay leased: you can still settle them, or they are redelivered when the lease expires. To resume before that, reconnect to the same node with the same `consumer` and `Last-Event-ID`. The messages after that event are sent again at once.',
   `**With \`ack=true\`** a message is acked ${seconds(limits.streamAckMs)} after it was sent, or once \`max / 2\` more messages have followed. \`Last-Event-ID\` acks all messages up to that event. A connection that fails unnoticed can then lose messages. If every message counts, settle them yourself.`,
@@ -62,13 +62,14 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   const route = routesOf(tag);
   return [
     route(`POST /v1/${tag}/:name/receive`, `receiveFrom${Noun}`, {
-      summary: `Receive messages of a ${noun}`,
+      summary: `Receive messages from a ${noun}`,
       description:
-        'Waits up to `waitMs` for at least one message. An empty list means that none came in time, that the session or token is no longer valid, or that the node is shutting down. If the consumer disconnects before the answer is sent, its messages go to the next consumer without counting an attempt. To stop without losing an answer that is on its way, use `DELETE /v1/polls/{id}`.',
+        'Pull delivery with long polling: waits up to `waitMs` for at least one message. An empty list means that none arrived in time, that the session or token is no longer valid, or that the node is shutting down. If the consumer disconnects before the response is sent, its messages go to the next consumer without counting an attempt. To stop without losing a response that is in flight, use `DELETE /v1/polls/{id}`.',
       body: schemas.ReceiveRequest,
       answers: {
         200: {
-          description: 'At most `max` messages, leased to the caller',
+          description:
+            'At most `max` messages, leased to the caller. Other consumers do not get them during the lease (the visibility timeout)',
           schema: schemas.Deliveries,
         },
       },
@@ -143,7 +144,7 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   const route = routesOf(tag);
   return [
     route(`GET /v1/${tag}/:name/messages`, `browse${Noun}`, {
-      summary: `Look at the messages of a ${noun} without consuming them`,
+      summary: `Browse the messages of a ${noun} without consuming them`,
       description: `Selects messages by \`state\` (default \`ready\`) and by content (\`search\`). A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page. Finished messages are at \`GET /v1/${tag}/{name}/finished\`.`,
       querystring: schemas.BrowseQuery,
       answers: { 200: { description: 'A page', schema: schemas.BrowsePage } },
@@ -164,7 +165,7 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
     }),
 
     route(`GET /v1/${tag}/:name/finished`, `browseFinishedOf${Noun}`, {
-      summary: `Look at the finished messages of a ${noun}`,
+      summary: `Browse the finished messages of a ${noun}`,
       description:
         'Lists the acked, expired and dropped messages with their results, newest first within each partition. `since` says how far back the history goes. Continue while there is a cursor, even after an empty page.',
       querystring: FinishedQuery,
@@ -220,7 +221,7 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
     }),
 
     route(`POST /v1/${tag}/:name/redrive`, `redrive${Noun}`, {
-      summary: `Make dead letters of a ${noun} ready again`,
+      summary: `Redrive the dead letters of a ${noun}`,
       description:
         'Redrives the dead letters in `ids`, or all of them. They are ready at once, even if they were not due yet.',
       permission: owner,
@@ -234,7 +235,7 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
     route(`POST /v1/${tag}/:name/retry`, `retry${Noun}`, {
       summary: `Make retrying messages of a ${noun} ready now`,
       description:
-        'Takes the messages in `ids` that wait for a retry, or all. Key order and attempts are kept.',
+        'Applies to the messages in `ids` that wait for a retry, or to all of them. Key order and attempts are kept.',
       permission: owner,
       body: schemas.RetryRequest,
       answers: { 200: { description: 'The number of messages', schema: schemas.RetryResult } },
@@ -260,9 +261,9 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   const owner = `the owner of the ${noun} or an admin`;
   return [
     route(`GET /v1/${tag}/:name/why`, `explain${Noun}`, {
-      summary: `Say why a ${noun} is stuck`,
+      summary: `Explain why a ${noun} is stuck`,
       description:
-        'Also answers while the partition has no leader. Errors and keys are shown only to callers who may read the messages.',
+        'Also works while the partition has no leader. Errors and keys are shown only to callers who may read the messages.',
       querystring: WhyQuery,
       answers: {
         200: { description: 'At least one finding, worst first', schema: ComparedVerdict },
@@ -272,7 +273,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
     }),
 
     route(`GET /v1/${tag}/:name/incidents`, `list${Noun}Incidents`, {
-      summary: `List the times when a ${noun} was late or failed`,
+      summary: `List incidents: periods in which a ${noun} was late or failed`,
       description: `A ${noun} keeps its last ${limits.incidentsKept} incidents, for three days. Values and errors are shown only to callers who may read the messages.`,
       answers: { 200: { description: 'The incidents', schema: IncidentList } },
       errors: ['upgrade_needed'],
@@ -290,11 +291,11 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
     }),
 
     route(`GET /v1/${tag}/:name/workers`, `list${Noun}Workers`, {
-      summary: `List the workers of a ${noun}, also those that have left`,
+      summary: `List the workers of a ${noun}, including those that have left`,
       description:
-        'Each process of a consumer is one worker. The counts begin again after a change of leader.',
+        'Each process of a consumer is one worker. The counts reset when the leader changes.',
       answers: {
-        200: { description: 'The workers, by falling number of failures', schema: WorkerList },
+        200: { description: 'The workers, most failures first', schema: WorkerList },
       },
       errors: ['upgrade_needed'],
       handle: async ({ router }, { identity, params }) => ({

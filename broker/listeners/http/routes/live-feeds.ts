@@ -37,10 +37,10 @@ export const feedRoutes = [
   route('GET /v1/feed', 'feed', {
     summary: 'Watch new messages without consuming them',
     description: [
-      'Returns the messages that arrive after the first call. Give exactly one of `queue`, `subscription`, `topic` and `filter`. A topic means the filter `<topic>/#`. The first call is answered at once. Each answer has the `cursor` for the next call, which waits up to `waitMs` for a message (20 seconds at most in a cluster). The same cursor gives the same messages again. A `ticket` may replace the token.',
-      `Between two calls the node keeps up to ${limits.feedMessagesMax} messages. Older ones are skipped and counted in \`dropped\`. After ${keptSeconds} s without a call the node forgets the feed. The next answer then starts a new feed and sets \`gap\`.`,
+      'Returns the messages that arrive after the first call. Give exactly one of `queue`, `subscription`, `topic` and `filter`. A topic means the filter `<topic>/#`. The first call returns at once. Each response has the `cursor` for the next call, which waits up to `waitMs` for a message (long polling; 20 seconds at most in a cluster). The same cursor gives the same messages again. A `ticket` may replace the token.',
+      `Between two calls the node keeps up to ${limits.feedMessagesMax} messages. Older ones are skipped and counted in \`dropped\`. After ${keptSeconds} s without a call the node forgets the feed. The next response then starts a new feed and sets \`gap\`.`,
       'An empty list means that nothing came in time, that the session or token is no longer valid, or that the node is shutting down.',
-      'With `Accept: text/event-stream` the answer is a stream of server-sent events. Each message is an event. A `gap` event reports missing messages, a `position` event only carries an id, and an `end` event has the error that ended the stream. To resume, send the last id in `Last-Event-ID` or as `cursor`. With `waitMs`, the stream ends after that time.',
+      'With `Accept: text/event-stream` the response is a stream of server-sent events. Each message is an event. A `gap` event reports missing messages, a `position` event only carries an id, and an `end` event has the error that ended the stream. To resume, send the last id in `Last-Event-ID` or as `cursor`. With `waitMs`, the stream ends after that time.',
     ].join('\n\n'),
     querystring: FeedQuery,
     headers: FeedHeaders,
@@ -87,8 +87,8 @@ export const feedRoutes = [
   route('GET /v1/feed/latest', 'latestMessages', {
     summary: 'List the latest messages of all queues and topics, or of one',
     description: [
-      'Returns the newest message first. Give at most one of `queue`, `subscription` and `topic`. You see a message if you may look at the messages of its queue or topic. It may have been consumed or deleted since it was sent.',
-      'The list is shorter than `limit` if its payloads reach 1 MiB. Without a name, it covers the last 2,000 log entries of each partition that answers. For a queue or subscription, it ends where about 16,000 entries of others lie between two finished messages; the list of finished messages has no such limit.',
+      'Returns the newest message first. Give at most one of `queue`, `subscription` and `topic`. You see a message if you may browse the messages of its queue or topic. It may have been consumed or deleted since it was sent.',
+      'The list is shorter than `limit` if its payloads reach 1 MiB. Without a name, it covers the last 2,000 log entries of each reachable partition. For a queue or subscription, it ends where about 16,000 entries of others lie between two finished messages; the list of finished messages has no such limit.',
     ].join('\n\n'),
     querystring: LatestQuery,
     answers: { 200: { description: 'The latest messages', schema: LatestMessages } },
@@ -112,7 +112,7 @@ export const feedRoutes = [
 
   route('POST /v1/feed/tickets', 'createFeedTicket', {
     summary: 'Get a ticket for one feed',
-    description: `A visitor's page needs no token if it puts a ticket into the URL of \`GET /v1/feed\`. Give exactly one of \`queue\`, \`subscription\`, \`topic\` and \`filter\`, as in that URL. The ticket opens that feed for ${limits.feedTicketMs / 1000} s, and nothing else. An open stream lasts until your token, session or right ends.`,
+    description: `A visitor's page needs no token if it puts a ticket into the URL of \`GET /v1/feed\`. Give exactly one of \`queue\`, \`subscription\`, \`topic\` and \`filter\`, as in that URL. The ticket opens that feed for ${limits.feedTicketMs / 1000} s, and nothing else. An open stream lasts until your token, session or permission ends.`,
     body: FeedTicketRequest,
     writes: false,
     answers: { 201: { description: 'The ticket', schema: FeedTicket } },

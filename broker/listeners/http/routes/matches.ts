@@ -6,7 +6,7 @@ import type { RestRoute } from '../request-handling.ts';
 import { type GroupKind, groupKinds } from './group.ts';
 
 const readingOwner = (noun: string) =>
-  `the owner of the ${noun} or an admin, with the right to read its messages`;
+  `the owner of the ${noun} or an admin, with permission to read its messages`;
 
 /** The routes that list, delete and postpone the matches of a search. */
 export const matchRoutes = [deleteRoutes, postponeRoutes].flatMap((of) => groupKinds.flatMap(of));
@@ -43,8 +43,8 @@ function postponeRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   const route = routesOf(tag);
   return [
     route(`POST /v1/${tag}/:name/postpone`, `postpone${Noun}Matches`, {
-      summary: `Make the messages of a ${noun} that match a search wait, so that the others go first`,
-      description: `Sets the one rule of the ${noun}. It covers the ready messages, and those that become ready during \`forMs\`. The answer comes once the rule is stored. The counts are complete when \`GET /v1/${tag}/{name}/postponement\` says \`caughtUp\`.`,
+      summary: `Postpone the messages of a ${noun} that match a search, so that the others go first`,
+      description: `Sets the one rule of the ${noun}. It covers the ready messages, and those that become ready during \`forMs\`. The response comes once the rule is stored. The counts are complete when \`GET /v1/${tag}/{name}/postponement\` says \`caughtUp\`.`,
       permission: readingOwner(noun),
       body: schemas.PostponeRequest,
       answers: { 200: { description: 'The rule', schema: schemas.Postponement } },
@@ -55,8 +55,7 @@ function postponeRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
 
     route(`GET /v1/${tag}/:name/postponement`, `get${Noun}Postponement`, {
       summary: `Get the rule by which a ${noun} postpones messages`,
-      description:
-        'The counts of matches that were left ready begin again after a change of leader.',
+      description: 'The counts of matches that were left ready reset when the leader changes.',
       answers: {
         200: {
           description: 'The counts, and the rule if there is one',
@@ -70,7 +69,7 @@ function postponeRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
 
     route(`POST /v1/${tag}/:name/retry-postponed`, `retryPostponedOf${Noun}`, {
       summary: `End the postponement of a ${noun}, and make its postponed messages ready`,
-      description: 'Delayed and retrying messages stay. Call again while the answer says `more`.',
+      description: 'Delayed and retrying messages stay. Call again while the response says `more`.',
       permission: readingOwner(noun),
       answers: {
         200: { description: 'The number of messages', schema: schemas.RetryPostponedResult },

@@ -37,7 +37,7 @@ export const messageRoutes = [
   route('GET /v1/messages/:id/end', 'waitForMessage', {
     summary: 'Wait until a message of a queue has ended, and get its result',
     description:
-      'Waits up to `waitMs` until the message is acked, dead, expired or dropped. After a 204, ask again.',
+      'Long polling: waits up to `waitMs` until the message is acked, dead, expired or dropped. After a 204, poll again.',
     permission: resultReaders,
     params: exact({ id: MessageId }),
     querystring: EndQuery,
@@ -98,9 +98,9 @@ export const messageRoutes = [
   }),
 
   route('DELETE /v1/polls/:id', 'endPoll', {
-    summary: 'End a receive call that waits',
+    summary: 'Cancel a waiting receive call (a long poll)',
     description:
-      'The id is the header `Chasqui-Poll` of the receive call, or else its `X-Request-Id`. Ask the node that got that call. Then read its answer, and release the messages in it: they were already on their way.',
+      'The id is the header `Chasqui-Poll` of the receive call, or else its `X-Request-Id`. Ask the node that got that call. Then read its response, and release the messages in it: they were already in flight.',
     permission: 'any signed-in user, for the calls of the same session or token',
     params: exact({ id: Type.String({ minLength: 1, maxLength: 100, examples: ['poll-1'] }) }),
     answers: {

@@ -18,7 +18,7 @@ const invalid = [
   'expires_before_due',
 ] as const;
 const definitionErrors = [...invalid, 'payload_too_large', 'queue_not_found'] as const;
-const operators = 'its owner, an admin, or a user with the `admin` right to its queue';
+const operators = 'its owner, an admin, or a user with the `admin` permission on its queue';
 /** Enough for the largest message in base64, with its headers. */
 const options = { bodyLimit: 256 * 1024 };
 
@@ -27,7 +27,7 @@ export const scheduleRoutes = [
   route('POST /v1/schedules', 'createSchedule', {
     summary: 'Create a schedule',
     description:
-      'Give `cron` or `everyMs`. Each due time sends the message to the queue once, in the name of the caller.',
+      'Give `cron` or `everyMs`. Each due time sends the message to the queue once, on behalf of the caller.',
     permission:
       'any user who may send to the queue; a token needs `publish` and `admin` for the queue',
     body: schemas.CreateSchedule,
@@ -92,7 +92,7 @@ export const scheduleRoutes = [
     description:
       '`cron` and `everyMs` replace each other, and `message` is replaced as a whole. The next time is computed again only if the timing changes or the schedule is resumed.',
     permission:
-      'its owner or an admin; for `paused` alone, also a user with the `admin` right to its queue',
+      'its owner or an admin; for `paused` alone, also a user with the `admin` permission on its queue',
     body: schemas.SchedulePatch,
     options,
     answers: { 200: { description: 'The updated schedule', schema: schemas.Schedule } },

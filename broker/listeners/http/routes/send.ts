@@ -28,7 +28,7 @@ export const SendHeaders = Type.Object({
       maxLength: limits.idempotencyKeyLengthMax,
       pattern: '^[\\x20-\\x7e]*$',
       description:
-        'A retry with the same key and body is answered with the receipts of the first, so it is safe after `outcome_unknown`. Not with producerId',
+        'Makes the send idempotent. A retry with the same key and body returns the receipts of the first, so it is safe after `outcome_unknown`. Not with producerId',
     }),
   ),
   traceparent: Type.Optional(
@@ -52,7 +52,7 @@ interface SendRequest {
 }
 
 const description = [
-  'Returns one result per message, in order. The status is 201 if all were accepted, and 207 if some were. If none was, the answer is the error of the first message, with `results` for all.',
+  'Returns one result per message, in order. The status is 201 if all were accepted, and 207 if some were. If none was, the response is the error of the first message, with `results` for all.',
   'A JSON `payload` is stored byte for byte, including digits, inner white space and repeated names. To keep white space around it too, send `payloadBase64` with `contentType: application/json`.',
   'With `producerId` and a `sequence` per message, a retry never creates a duplicate.',
   `The SDK sends a packed form of this body (\`${packedBatchType}\`), which docs/programs.md#packed-batches describes.`,
@@ -125,7 +125,7 @@ export const sendRoutes = [
     summary: 'Replace a waiting message or a dead letter with a corrected one',
     description:
       'Stores the new message and drops the original in one step, or does nothing. A full queue refuses it instead of dropping another message. Without `ttlMs`, it expires when a waiting original would have. A unique job keeps its dedup id unless another job holds that, and its sender may still replace and cancel it.',
-    permission: 'the owner of the queue or an admin, with the right to send',
+    permission: 'the owner of the queue or an admin, with permission to send',
     params: exact({ name: QueueName, id: MessageId }),
     headers: Type.Pick(SendHeaders, ['idempotency-key']),
     body: CorrectRequest,

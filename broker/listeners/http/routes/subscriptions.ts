@@ -20,7 +20,7 @@ export const subscriptionRoutes = [
   route('PUT /v1/subscriptions/:name', 'putSubscription', {
     summary: 'Subscribe: create a subscription, or change its options',
     description:
-      'The subscription gets every matching message that is accepted after the answer. If the filter begins with a name, that topic must exist. If it begins with a wildcard, it covers all present and future topics except private ones. A subscription to a private topic is always private.',
+      'The subscription gets every matching message that is accepted after the response. If the filter begins with a name, that topic must exist. If it begins with a wildcard, it covers all present and future topics except private ones. A subscription to a private topic is always private.',
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.PutSubscription,
     answers: {

@@ -21,7 +21,7 @@ export const topicRoutes = [
   route('POST /v1/topics', 'createTopic', {
     summary: 'Create a topic',
     description:
-      'If MQTT clients have created the topic automatically, its first user or an admin adopts it with its messages. Only an admin creates `@mqtt`. On a closed broker, other users need a grant with the `admin` right to the name.',
+      'If MQTT clients have created the topic automatically, its first user or an admin adopts it with its messages. Only an admin creates `@mqtt`. On a closed broker, other users need a grant with the `admin` permission on the name.',
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.CreateTopic,
     answers: { 201: { description: 'Created', schema: schemas.Topic } },
@@ -77,7 +77,7 @@ export const topicRoutes = [
   }),
 
   route('POST /v1/topics/:name/purge', 'purgeTopic', {
-    summary: 'Drop all messages of a topic, also the retained ones',
+    summary: 'Drop all messages of a topic, including the retained ones',
     description:
       'The messages can no longer be read from the topic or replayed to a subscription. Subscriptions keep the messages that they have. If a subscription is being filled or moved, the purge waits for it.',
     permission: owner,
@@ -135,7 +135,8 @@ export const topicRoutes = [
   }),
 
   route('GET /v1/route', 'explainRoute', {
-    summary: 'Say who would get a message to an address, and who would not and why',
+    summary:
+      'Explain which subscribers would get a message to an address, and why others would not',
     description:
       'Nothing is published. Subscriptions and MQTT clients that the caller may not see are only counted.',
     querystring: ExplainQuery,

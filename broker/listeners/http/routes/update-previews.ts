@@ -13,7 +13,7 @@ export const updatePreviewRoutes = kinds.map(({ noun, Noun, tag }) =>
   routesOf(tag)(`GET /v1/${tag}/:name/update-preview`, `preview${Noun}Update`, {
     summary: `Count the messages that new options of a ${noun} would delete`,
     description:
-      'Nothing is changed. A message counts if the new options would delete it within a minute, or before it is due. For a large backlog the answer is a range.',
+      'Nothing is changed. A message counts if the new options would delete it within a minute, or before it is due. For a large backlog the response is a range.',
     permission: `the owner of the ${noun} or an admin`,
     querystring: noun === 'topic' ? TopicUpdateQuery : GroupUpdateQuery,
     answers: { 200: { description: 'The preview', schema: UpdatePreview } },

@@ -28,7 +28,7 @@ export const userRoutes = [
   }),
 
   route('POST /v1/imported-users', 'importUser', {
-    summary: 'Create a user with a password hash of Mosquitto',
+    summary: 'Create a user with a Mosquitto password hash',
     description:
       'An existing user is never changed. A password under 8 bytes works only over MQTT.',
     permission: 'an admin',
@@ -55,7 +55,7 @@ export const userRoutes = [
   route('POST /v1/sessions/refresh', 'refresh', {
     summary: 'Exchange a refresh token for new tokens',
     description:
-      'A refresh token works once. A retry within a minute is still answered. If you also send the last access token as the bearer token, even an expired one, a refusal says more exactly why the session has ended.',
+      'A refresh token works once. A retry within a minute still succeeds. If you also send the last access token as the bearer token, even an expired one, a refusal says more exactly why the session has ended.',
     permission: 'anyone with a refresh token',
     token: 'none',
     body: schemas.RefreshRequest,
@@ -84,7 +84,7 @@ export const userRoutes = [
   route('PUT /v1/me/password', 'changePassword', {
     summary: 'Change your password',
     description:
-      'Your other sessions end. Tokens for programs stay: the header `Kept-Tokens` says how many. `GET /v1/tokens` lists them.',
+      'Your other sessions end. Service tokens stay: the header `Kept-Tokens` says how many. `GET /v1/tokens` lists them.',
     permission: 'any signed-in user with the current password, or an admin, not with a token',
     body: schemas.PasswordChange,
     answers: { 204: { description: 'Changed' } },
@@ -112,7 +112,7 @@ export const userRoutes = [
   }),
 
   route('GET /v1/users/:name', 'getUser', {
-    summary: 'Get a user with quotas and their use',
+    summary: 'Get a user with quotas and usage',
     description: 'The name `me` stands for the caller.',
     permission: 'an admin, or the user; not with a service token',
     params: schemas.UserParams,
@@ -163,9 +163,9 @@ export const userRoutes = [
   }),
 
   route('PATCH /v1/users/:name', 'updateUser', {
-    summary: 'Disable a user, change admin rights or quotas, or reset a password',
+    summary: 'Disable a user, change admin status or quotas, or reset a password',
     description:
-      'Disabling another user or resetting their password revokes all their sessions and service tokens, for good. `endedTokens` counts the tokens, and `endedTokenNames` names them.',
+      'Disabling another user or resetting their password revokes all their sessions and service tokens, permanently. `endedTokens` counts the tokens, and `endedTokenNames` names them.',
     permission: 'an admin; admins cannot demote or disable themselves',
     params: schemas.UserParams,
     body: schemas.UserPatch,

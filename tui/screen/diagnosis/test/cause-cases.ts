@@ -38,7 +38,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
   },
   not_enough_copies: {
     health: { symptoms: { lacksCopies: { partition: 1, since } } },
-    says: 'Not enough copies: partition 1 refuses new messages.',
+    says: 'Not enough replicas: partition 1 refuses new messages.',
   },
   full: {
     health: { symptoms: { full: { limit: 'maxLength', used: 50, max: 50 } } },
@@ -222,7 +222,7 @@ const nodesIn = (zones: string) =>
   }));
 
 export const nodeCases: Readonly<Record<string, NodeCase>> = {
-  node_down: { n3: { live: false }, says: 'n3 does not answer' },
+  node_down: { n3: { live: false }, says: 'n3 does not respond' },
   node_cut_off: { n3: { cutOff: true }, says: 'n3 is cut off' },
   node_stopped: { n3: { live: false, stopped: true }, says: 'n3 is stopped' },
   disk_full: { n3: { freeBytes: 0 }, says: 'The disk of n3 is full' },
@@ -262,11 +262,11 @@ export const nodeCases: Readonly<Record<string, NodeCase>> = {
   },
   not_enough_copies: {
     cluster: { partitions: [{ ...calmPartition, inSync: ['n2'], minInSync: 2 }] },
-    says: 'Not enough copies',
+    says: 'Not enough replicas',
   },
   copies_missing: {
     cluster: { partitions: [{ ...calmPartition, inSync: ['n2'] }] },
-    says: 'Copies are missing',
+    says: 'Replicas are missing',
   },
   node_overloaded: { n3: { overloaded: true }, says: 'n3 is overloaded, and refuses some sends' },
   disk_low: { n3: { freeBytes: 2e8 }, says: 'n3 is low on disk space' },

@@ -122,7 +122,7 @@ test('a healthy cluster looks as recorded', () =>
 test('partitions with fewer copies than the cluster asks for are missing a copy', () => {
   const problemsWith = (copies: number) =>
     clusterProblems({ ...clusterOf(3, 2), copies }).map(({ short }) => short);
-  assert.equal([problemsWith(3), problemsWith(4)], [[], ['copies missing']]);
+  assert.equal([problemsWith(3), problemsWith(4)], [[], ['replicas missing']]);
 });
 
 test('a troubled cluster looks as recorded, and explains each node and partition', () =>
@@ -245,7 +245,7 @@ test('one sentence says whether data is safe', () => {
     ],
     [
       after(alone, 1),
-      '○ Your data has one copy: it survives a crash, but not the loss of the disk.',
+      '○ Your data has one replica: it survives a crash, but not the loss of the disk.',
     ],
     [
       after((it) => Object.assign(it.storage.durability, { weak: 'fsync is off' })),

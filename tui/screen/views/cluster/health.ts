@@ -14,8 +14,8 @@ export const isLive = ({ nodes }: Cluster, name: string): boolean =>
 /** The problems that a partition can have, worst first. With the first two it refuses messages. */
 export const troubles = [
   'without a leader',
-  'with too few copies',
-  'missing a copy',
+  'with too few replicas',
+  'missing a replica',
   'moving',
 ] as const;
 export type Trouble = (typeof troubles)[number];

@@ -27,8 +27,8 @@ import { contentText } from './partition-contents.ts';
 
 const troubleTokens = {
   'without a leader': 'danger',
-  'with too few copies': 'danger',
-  'missing a copy': 'warn',
+  'with too few replicas': 'danger',
+  'missing a replica': 'warn',
   moving: 'accent',
 } as const;
 

@@ -33,7 +33,7 @@ export function safetyOf(cluster: Cluster): Safety {
   const absent = causesIn(cluster)
     .filter(({ row, facts }) => absences.includes(row.cause) && !facts.waiting)
     .map(({ row, facts }) => `${facts.node} is ${row.state}`);
-  if (absent.length > 0 || worstLack === 'missing a copy') {
+  if (absent.length > 0 || worstLack === 'missing a replica') {
     return { text: `! ${withClause(listText(absent) || 'copies are missing')}`, token: 'warn' };
   }
   return chosen ? { text: `○ ${state}.`, token: 'muted' } : { text: `✔ ${state}.`, token: 'ok' };

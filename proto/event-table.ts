@@ -38,11 +38,11 @@ export const eventTable = {
   },
   partitions_revived: {
     level: 'warn',
-    text: 'Partitions that were recovered without an in-sync replica: {partitions}. They may lack confirmed messages.',
+    text: 'Partitions recovered without an in-sync replica: {partitions}. They may lack confirmed messages.',
   },
   copies_set_aside: {
     level: 'warn',
-    text: 'Partitions that were recovered without this node: {partitions}. Its old replicas may hold messages that the cluster lacks, and are kept as {file}.',
+    text: 'Partitions recovered without this node: {partitions}. Its old replicas may hold messages that the cluster lacks, and are kept as {file}.',
   },
   replica_deleted: {
     level: 'info',
@@ -199,7 +199,7 @@ export const eventTable = {
   },
   clock_restored: {
     level: 'info',
-    text: 'The clock of this machine shows the time of this node again.',
+    text: 'The machine clock agrees with this node again.',
   },
   clock_off: {
     level: 'error',

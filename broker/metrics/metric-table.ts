@@ -61,7 +61,7 @@ export const nodeMetricTable = {
   },
   chasqui_quotas_full: {
     type: 'gauge',
-    help: 'Users whose byte quota is full. The label says what takes the most space: messages, dead, retention, retained or sessions. Each node counts the whole cluster.',
+    help: 'Users with a full byte quota, by its largest part: messages, dead, retention, retained or sessions. Each node counts the whole cluster.',
     labels: ['stored'],
   },
   chasqui_messages: {
@@ -111,7 +111,7 @@ export const nodeMetricTable = {
   },
   chasqui_webhook_requests_total: {
     type: 'counter',
-    help: 'Webhook requests that succeeded (status 2xx) or failed.',
+    help: 'Successful (2xx) and failed webhook requests.',
     labels: ['outcome'],
   },
   chasqui_webhook_connections: {
@@ -133,7 +133,7 @@ export const nodeMetricTable = {
   },
   chasqui_fold_bytes: {
     type: 'gauge',
-    help: 'Memory for the records of returned, scheduled, dead and settled messages, and for deadlines, senders and dedup ids.',
+    help: 'Memory for tracking returned, scheduled, dead and settled messages, and for deadlines, senders and dedup ids.',
   },
   chasqui_journal_write_seconds: {
     type: 'histogram',
@@ -142,7 +142,7 @@ export const nodeMetricTable = {
   },
   chasqui_journal_write_bytes: {
     type: 'histogram',
-    help: 'Size of a store transaction.',
+    help: 'Store transaction size.',
     buckets: [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576, 8_388_608],
   },
   chasqui_journal_bytes_total: {
@@ -153,10 +153,10 @@ export const nodeMetricTable = {
     type: 'gauge',
     help: 'Bytes of log entries not yet fsynced.',
   },
-  chasqui_storage_bytes: { type: 'gauge', help: 'Size of the store.' },
+  chasqui_storage_bytes: { type: 'gauge', help: 'Store size.' },
   chasqui_storage_free_bytes: {
     type: 'gauge',
-    help: 'Free space in the store. Omitted for a database server, which does not report it.',
+    help: 'Free store space. Omitted for a database server, which does not report it.',
   },
   chasqui_http_request_seconds: {
     type: 'histogram',
@@ -187,7 +187,7 @@ export const nodeMetricTable = {
   },
   chasqui_mqtt_bytes_total: {
     type: 'counter',
-    help: 'Bytes of MQTT packets, in and out.',
+    help: 'MQTT packet bytes, in and out.',
     labels: ['direction'],
   },
   chasqui_mqtt_waiting_bytes: {
@@ -233,7 +233,7 @@ export const nodeMetricTable = {
     help: 'Event loop delay since the last scrape, at the quantiles 0.5, 0.99 and 1. A gauge, not a summary: it has no sum or count, and promtool warns about its label.',
     labels: ['quantile'],
   },
-  process_resident_memory_bytes: { type: 'gauge', help: 'Resident memory of the process.' },
+  process_resident_memory_bytes: { type: 'gauge', help: 'Process resident memory.' },
   process_cpu_seconds_total: { type: 'counter', help: 'Process CPU time, across all threads.' },
   process_start_time_seconds: {
     type: 'gauge',
@@ -295,17 +295,17 @@ export const queueMetricTable = {
   },
   chasqui_queue_consumers: {
     type: 'gauge',
-    help: 'Consumers that wait for messages or hold leases. A subscription may have the same consumer on several nodes.',
+    help: 'Consumers waiting for messages or holding leases. A subscription may have the same consumer on several nodes.',
     labels: groupLabels,
   },
   chasqui_queue_messages_accepted_total: {
     type: 'counter',
-    help: 'Messages that the queue or subscription received. Omitted for the name private.',
+    help: 'Messages received. Omitted for the name private.',
     labels: groupLabels,
   },
   chasqui_queue_messages_acked_total: {
     type: 'counter',
-    help: 'Messages that consumers acked. Omitted for the name private.',
+    help: 'Messages acked. Omitted for the name private.',
     labels: groupLabels,
   },
 } as const satisfies Readonly<Record<string, Metric>>;

@@ -135,7 +135,7 @@ function sumByClient(symptoms: readonly DeviceSymptom[]): DeviceSymptom[] {
 }
 
 /** The facts that every row has, for the reference page. */
-export const deviceFactsText = `Their facts are the numbers \`clients\` and \`count\`, one \`client\` with its \`clientUser\`, and \`user\` if all clients have the same. A node reports at most ${symptomsMax} clients for a cause.`;
+export const deviceFactsText = `Their facts are the numbers \`clients\` and \`count\`, one \`client\` with its \`clientUser\`, and \`user\` if all clients share it. A node reports at most ${symptomsMax} clients per cause.`;
 
 export function deviceFacts({ symptoms }: DeviceFinding): Reason['facts'] {
   const { user, client } = symptoms[0]!;

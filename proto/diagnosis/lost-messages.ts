@@ -29,7 +29,7 @@ export const allowedLosses = allowedFailures((health) =>
 
 export const expiringRow = queueRow({
   cause: 'expiring',
-  meaning: 'The oldest ready message has waited for 80 % of the time until the next expiry.',
+  meaning: 'The oldest ready message has waited 80 % of the time until the next expiry.',
   since: 'the oldest ready message',
   find(health) {
     const { options, symptoms, now } = health;
@@ -61,7 +61,7 @@ export const expiringRow = queueRow({
 export const lostMessagesRow = queueRow({
   cause: 'messages_lost',
   meaning:
-    'Messages or dead letters expired, or a size limit dropped them, within the last hour. The counts begin after an hour without such a loss, or with a new leader. It is a warning (`ongoing` is 1) for a minute after a waiting message was lost, unless `full` or `expiring` says so.',
+    'Messages or dead letters expired, or a size limit dropped them, within the last hour. The counts begin after an hour without such a loss, or with a new leader. It warns (`ongoing` is 1) for a minute after a waiting message was lost, unless `full` or `expiring` says so.',
   since: 'the latest loss',
   find(health) {
     const { lost = [], full } = health.symptoms;

@@ -155,7 +155,7 @@ export const nodeRows: readonly NodeRow[] = [
   nodeRow({
     cause: 'node_cut_off',
     severity: 'failure',
-    meaning: 'A node runs, but cannot reach the others.',
+    meaning: 'A running node cannot reach the others.',
     find: (cluster) => absentNodes(cluster, ({ cutOff }) => cutOff),
     facts: { node: 'public' },
     identity: absenceOf,
@@ -193,7 +193,7 @@ export const nodeRows: readonly NodeRow[] = [
   nodeRow({
     cause: 'link_broken',
     severity: 'failure',
-    meaning: 'Two nodes run, but one cannot reach the other.',
+    meaning: 'One running node cannot reach another.',
     find: brokenLinks,
     facts: { node: 'public', peer: 'public', peers: 'public', stranded: 'public' },
     title: ({ node, peer, peers }) =>

@@ -128,7 +128,7 @@ export const failureRows = [
   queueRow({
     cause: 'quota_full',
     meaning:
-      "The [quota](../quotas.md) of the queue's or the topic's owner is full. `--sort trouble` ignores this cause.",
+      "The [quota](../quotas.md) of the queue's or topic's owner is full. `--sort trouble` ignores this cause.",
     since: 'the full quota',
     find({ symptoms: { quotaFull } }) {
       if (quotaFull === undefined) {
@@ -216,7 +216,7 @@ export const failureRows = [
   queueRow({
     cause: 'lease_too_short',
     meaning:
-      'Leases run out, and their acks or SQS deletes come afterwards. `runMs` is the slowest of these jobs.',
+      'Leases expire before their acks or SQS deletes arrive. `runMs` is the slowest of these jobs.',
     find(health) {
       const facts = lateAcksOf(health);
       return facts && { facts: { ...facts, queueLeaseMs: health.options.leaseMs } };

@@ -172,7 +172,7 @@ export const warningRows = [
   queueRow({
     cause: 'held_too_long',
     meaning:
-      'A consumer has kept a message for twice the lease time and twice the longest recent run time, and an SQS worker also for twice its visibility timeout. `user` is set if its name is unknown. `freeSlots` is 0 if no consumer asks for messages, and the acks have stopped.',
+      'A consumer has kept a message for twice the lease time and twice the longest recent run time, and an SQS worker also for twice its visibility timeout. `user` is set if its name is unknown. `freeSlots` is 0 if no consumer polls, and acks have stopped.',
     since: 'the delivery',
     find(health) {
       const { symptoms, options, now } = health;
@@ -283,7 +283,7 @@ export const warningRows = [
   }),
   queueRow({
     cause: 'rate_limited',
-    meaning: 'Messages are ready, but the queue has reached its `--rate`.',
+    meaning: 'Messages are ready, but `--rate` is reached.',
     find: ({ symptoms, counts: { ready }, paused, options: { rate = '' }, featureLevel }) =>
       symptoms.rateUsedUp && ready > 0 && !paused
         ? { facts: { ready, rate, ...symptoms.changes, featureLevel } }

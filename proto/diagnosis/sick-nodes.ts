@@ -133,7 +133,7 @@ export const sicknessRows: readonly NodeRow[] = [
     cause: 'store_slow',
     severity: 'warning',
     meaning:
-      "A node's [store](../troubleshooting.md#the-store-is-slow-or-away) is much slower than the others, stalls repeatedly, or its writes have taken over 200 ms for 15 s.",
+      "A node's [store](../troubleshooting.md#the-store-is-slow-or-away) is much slower than the others, stalls repeatedly, or has had write latency over 200 ms for 15 s.",
     find: (cluster) =>
       findAll('store_slow', cluster, ['writeMs', 'othersMs', 'returnsInMs', ...outageFigures]),
     facts: {
@@ -177,7 +177,7 @@ export const sicknessRows: readonly NodeRow[] = [
     cause: 'clock_wrong',
     severity: 'warning',
     meaning:
-      "A node's [clock](../troubleshooting.md#the-clock-is-wrong) differs from that of most nodes.",
+      "A node's [clock](../troubleshooting.md#the-clock-is-wrong) disagrees with most nodes.",
     find: (cluster) => findAll('clock_wrong', cluster, ['aheadMs']),
     facts: { node: 'public', aheadMs: 'public' },
     title: ({ node }) => `The clock of ${node} is wrong`,

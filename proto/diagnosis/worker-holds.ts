@@ -7,7 +7,7 @@ import { ageWords, countWords, instantOf, msOf } from './words.ts';
 export const onHoldRow = queueRow({
   cause: 'on_hold',
   meaning:
-    'A worker has [put delivery on hold](workers.md#holds). If only keys are held, `keys` is their number, and the other facts describe the hold that ends last.',
+    'A worker has [put delivery on hold](workers.md#holds). If only keys are held, `keys` counts them, and the other facts describe the hold that ends last.',
   since: 'the start of the hold',
   find({ symptoms, counts: { ready }, paused }) {
     if (!symptoms.hold || paused) {

@@ -54,7 +54,7 @@ test('only an admin raises the copies, never beyond the usable nodes, and nobody
     .events.filter(({ code }) => code === 'settings_changed');
   assert.equal(
     changes.map(({ facts }) => facts.changes),
-    ['the replication factor to 2', 'copies to 3 and minInSync to 2'],
+    ['the replication factor to 2', 'the replication factor to 3 and minInSync to 2'],
   );
 });
 

@@ -154,7 +154,7 @@ test('a partition that lost all its copies is revived alone, and a node that ret
     );
     assert.equal(named.sort(), queues.filter(isLost).sort());
     assert.is((await operator.recover('--accept-loss', 'another')).exitCode, 2);
-    await operator.follow('troubleshooting', 'A partition has no copy left', 'n1');
+    await operator.follow('troubleshooting', 'A partition has no replica left', 'n1');
 
     const lostQueue = queues.find(isLost)!;
     const lostPayloads = operator.confirmed.get(lostQueue)!;

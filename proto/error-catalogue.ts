@@ -160,7 +160,7 @@ export const errorCatalogue = {
     6,
     'The broker no longer knows this producer; use a new producer id and start at sequence 0.',
   ),
-  message_gone: kind(410, 4, 'The message is finished, and too old for the history.'),
+  message_gone: kind(410, 4, 'The message is finished, and is too old to be in the history.'),
   result_gone: kind(
     410,
     4,

@@ -61,7 +61,7 @@ export const adminPasswordVariable = 'CHASQUI_NODE_ADMIN_PASSWORD';
 export const storeSettingTable = {
   data: {
     type: 'text',
-    placeholder: 'folder',
+    placeholder: 'dir',
     help: 'Data directory; default $XDG_DATA_HOME/chasqui or ~/.local/share/chasqui',
   },
   store: {

@@ -61,7 +61,7 @@ export interface ChasquiOptions {
 export class Chasqui implements AsyncDisposable {
   /** Manages user accounts and their quotas. */
   readonly users: Users;
-  /** Manages the rights of users. */
+  /** Manages user permissions. */
   readonly grants: Grants;
   /** Manages tokens for programs. */
   readonly tokens: ServiceTokens;
@@ -69,7 +69,7 @@ export class Chasqui implements AsyncDisposable {
   readonly sessions: Sessions;
   /** Creates, lists and manages queues. To send and receive, use `queue(name)`. */
   readonly queues: Queues;
-  /** Creates, lists and manages topics. To publish, use `topic(name)`. */
+  /** Creates, lists and manages pub/sub topics. To publish, use `topic(name)`. */
   readonly topics: Topics;
   /** Lists and disconnects MQTT clients. */
   readonly clients: MqttClients;
@@ -160,18 +160,14 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Returns a handle for a queue. Makes no request, so you get the error for a missing queue only
-   * at the handle's first call. `queue<Order>(name)` types its payloads. `queue(name, { schema })`
-   * also checks them.
+   * Returns a handle for a queue. Makes no request, so a missing queue fails only at the first
+   * call. `queue<Order>(name)` types its payloads. `queue(name, { schema })` also checks them.
    */
   queue<Input = unknown, Output = Input>(
     name: string,
     options?: HandleOptions<Input, Output>,
   ): QueueClient<Input, Output>;
-  /**
-   * Returns an untyped handle. Use this form as a callback, as in
-   * `names.map(chasqui.queue, chasqui)`.
-   */
+  /** Returns an untyped handle, for callbacks such as `names.map(chasqui.queue, chasqui)`. */
   queue(name: string): QueueClient;
   queue(name: string, options?: HandleOptions): QueueClient {
     return new QueueClient(name, this.#queueParts, PayloadCheck.of('queue', options));
@@ -179,10 +175,7 @@ export class Chasqui implements AsyncDisposable {
 
   /** Returns a handle for a topic. Makes no request. */
   topic<Input = unknown>(name: string, options?: HandleOptions<Input, unknown>): TopicClient<Input>;
-  /**
-   * Returns an untyped handle. Use this form as a callback, as in
-   * `names.map(chasqui.topic, chasqui)`.
-   */
+  /** Returns an untyped handle, for callbacks such as `names.map(chasqui.topic, chasqui)`. */
   topic(name: string): TopicClient;
   topic(name: string, options?: HandleOptions): TopicClient {
     return new TopicClient(name, this.#topicParts, PayloadCheck.of('topic', options));
@@ -194,8 +187,7 @@ export class Chasqui implements AsyncDisposable {
     options?: HandleOptions<Input, Output>,
   ): SubscriptionClient<Input, Output>;
   /**
-   * Returns an untyped handle. Use this form as a callback, as in
-   * `names.map(chasqui.subscription, chasqui)`.
+   * Returns an untyped handle, for callbacks such as `names.map(chasqui.subscription, chasqui)`.
    */
   subscription(name: string): SubscriptionClient;
   subscription(name: string, options?: HandleOptions): SubscriptionClient {
@@ -271,10 +263,7 @@ export class Chasqui implements AsyncDisposable {
     });
   }
 
-  /**
-   * Lists the causes of the problems in the whole broker, the worst first, as far as you may see
-   * them.
-   */
+  /** Lists the causes of the broker's problems, worst first, as far as you may see them. */
   why(query: BrokerCausesQuery = {}, options: CallOptions = {}): Promise<BrokerCauses> {
     return this.#calls.ask({
       ...options,
@@ -287,8 +276,8 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Lists the times when queues and subscriptions were late or failed, the newest first, as far as
-   * you may see them.
+   * Lists the times when queues and subscriptions were late or failed, newest first, as far as you
+   * may see them.
    * @throws ChasquiError `upgrade_needed`.
    */
   incidents(query: BrokerIncidentsQuery = {}, options: CallOptions = {}): Promise<BrokerIncidents> {
@@ -298,15 +287,12 @@ export class Chasqui implements AsyncDisposable {
       .catch(explainMissingIncidents);
   }
 
-  /** Returns the status of the cluster, as the node that answers sees it. */
+  /** Returns the cluster's status, as the responding node sees it. */
   cluster(options?: CallOptions): Promise<api.Cluster> {
     return this.#discovery.cluster(options);
   }
 
-  /**
-   * Asks every known node once for its view of the cluster. Nodes that do not answer in time are
-   * left out.
-   */
+  /** Asks every known node once for its view of the cluster. Nodes that time out are omitted. */
   async clusterViews(options: CallOptions = {}): Promise<api.Cluster[]> {
     const call = {
       ...options,
@@ -387,8 +373,8 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Changes the given settings, and keeps the others. For admins. `copies` can only rise, and from
-   * three copies on a `minInSync` of 1 rises to 2. @throws ChasquiError `forbidden`,
+   * Changes only the given settings. For admins. The replication factor (`copies`) can only rise.
+   * At three or more, a `minInSync` of 1 rises to 2. @throws ChasquiError `forbidden`,
    * `invalid_request`, `upgrade_needed`
    */
   async updateClusterSettings(
@@ -436,8 +422,8 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Makes a node the leader of a partition. The node needs an in-sync copy. Leaders stay balanced,
-   * so the node may lose another partition.
+   * Makes a node the leader of a partition. The node needs an in-sync replica. Leaders stay
+   * balanced, so the node may lose another partition.
    * @throws ChasquiError `not_in_sync`, `partition_not_found`, `node_not_found`, `node_alone`,
    * `forbidden`
    */
@@ -449,7 +435,7 @@ export class Chasqui implements AsyncDisposable {
 
   /**
    * Replaces the key that signs tokens. All log-in sessions and signed tokens are revoked,
-   * including the session of this client. For admins.
+   * including this client's. For admins.
    * @throws ChasquiError `forbidden`, `upgrade_needed`
    */
   async replaceSigningKey(options: CallOptions = {}): Promise<api.KeyReplacement> {
@@ -464,7 +450,7 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Checks whether a node is ready. Needs no token. A node that is not ready answers `unavailable`
+   * Checks whether a node is ready. Needs no token. A node that is not ready returns `unavailable`
    * with a reason.
    * @throws ChasquiError `unreachable`
    */
@@ -482,8 +468,8 @@ export class Chasqui implements AsyncDisposable {
   /**
    * Stops receiving, releases unsettled messages, waits for handlers, sends and settlements, and
    * disconnects. Inside a handler, it only starts these steps and resolves at once, because it
-   * would otherwise wait for that handler. It also waits for `onDone` and `onDead`, except for the
-   * one that has called it.
+   * would otherwise wait for that handler. It also waits for `onDone` and `onDead`, except the one
+   * that called it.
    */
   close(): Promise<void> {
     CallbackRuns.forgetCallerOf(this.#closing.signal);

@@ -21,11 +21,11 @@ import {
 } from './transport/token-source.ts';
 import { type Retry, Transport } from './transport/transport.ts';
 
-/** The options of a client that work in every runtime. */
+/** Client options that work in every runtime. */
 export interface ClientOptions {
   /**
    * Node addresses, as `http://HOST:PORT`. One is enough, because the client learns the others.
-   * With several addresses, the client can start while one of those nodes is down.
+   * With several, it can start while a node is down.
    */
   readonly nodes?: string | readonly string[] | undefined;
   /**
@@ -53,14 +53,11 @@ export interface ClientOptions {
    * 30 s.
    */
   readonly timeoutMs?: number | undefined;
-  /**
-   * Size of the send buffer: the most bytes of messages that await the broker's confirmation.
-   * Default 64 MiB.
-   */
+  /** Size of the send buffer: the maximum bytes of unconfirmed messages. Default 64 MiB. */
   readonly unsentBytesMax?: number | undefined;
   /**
-   * The pauses between retries. Default: from 50 ms up to 5 s. While the cluster changes a leader,
-   * at most 2 s.
+   * Exponential backoff between retries. Default: from 50 ms up to 5 s. During a failover, at most
+   * 2 s.
    */
   readonly backoff?: Backoff | undefined;
   /**
@@ -69,7 +66,7 @@ export interface ClientOptions {
    */
   readonly onRetry?: ((retry: Retry) => void) | undefined;
   /**
-   * Called when no node has answered for two seconds, and again with `isOver` when one does.
+   * Called when no node has responded for two seconds, and again with `isOver` when one does.
    * Default: prints a line with `console.warn`.
    */
   readonly onOutage?: ((outage: Outage) => void) | undefined;

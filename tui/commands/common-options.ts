@@ -13,7 +13,7 @@ export const outputOptions = {
 export const connectionOptions = {
   url: text(
     'url',
-    'Comma-separated node addresses, instead of the context (CHASQUI_URL); one is enough, because the command learns the others from that node',
+    'Comma-separated node addresses, instead of the context (CHASQUI_URL); one is enough to discover the others',
   ),
   ca: text(
     'file',
@@ -21,7 +21,7 @@ export const connectionOptions = {
   ),
   token: text('token', 'Access token, instead of the context (CHASQUI_TOKEN)'),
   context: text('name', 'Saved connection to use (CHASQUI_CONTEXT)', { names: 'context' }),
-  timeout: duration('How long to wait for the answer; default 10s'),
+  timeout: duration('How long to wait for the response; default 10s'),
 } satisfies OptionSet;
 
 export const commonOptions = { ...outputOptions, ...connectionOptions };

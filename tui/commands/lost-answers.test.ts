@@ -42,7 +42,7 @@ test('after a lost answer, only a command that takes an idempotency key advises 
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
     for (const [command, said] of Object.entries({
-      'login ana --password-stdin': /^chasqui: The login got no answer(?!.*idempotency)/m,
+      'login ana --password-stdin': /^chasqui: The login got no response(?!.*idempotency)/m,
       'queue create q': /^chasqui: The answer was lost(?!.*idempotency)/m,
       'queue send q 1': /Sending again may create a duplicate/,
       'queue send q 1 --idempotency-key k': /again with the same --idempotency-key/,

@@ -125,7 +125,7 @@ export function flagOf(spec: OptionSpec): Option<unknown> {
     case 'choice':
       return choice('what', spec.choices, help);
     case 'boolean': {
-      const answer = choice('answer', ['no', 'yes'], help);
+      const answer = choice('yes|no', ['no', 'yes'], help);
       return { ...answer, parse: (typed) => answer.parse(typed) === 'yes' };
     }
     case 'text':

@@ -71,7 +71,7 @@ test('a person sees tables and sentences, a quiet one only the rows', () =>
     assert.match((await run('queue info q', { terminal })).out, /^name +q\nowner +ana\n/);
     assert.is(
       (await run('queue send q hello', { terminal })).out.replace(/\d+-\d+/, 'ID'),
-      'Sent ID, 1 copy.\n',
+      'Sent ID, 1 replica.\n',
     );
     assert.match(
       (await run('queue browse q', { terminal })).out,

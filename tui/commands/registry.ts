@@ -178,21 +178,21 @@ const registry: Readonly<Loaders> = {
 
 /** The description of each command group, such as `queue`, for the top-level help page. */
 export const nouns: Readonly<Record<string, string>> = {
-  queue: 'Create and look at queues, send, receive and settle',
-  topic: 'Create and look at topics, publish and read',
+  queue: 'Create and inspect queues, send, receive and settle',
+  topic: 'Create and inspect pub/sub topics, publish and read',
   sub: 'Subscribe to topics, receive and settle',
-  schedule: 'Send a message again and again, by cron or at an interval',
+  schedule: 'Send a recurring message, by cron or at an interval',
   route: 'See where a message would go',
-  client: 'Look at MQTT clients, disconnect and delete them',
+  client: 'Inspect, disconnect and delete MQTT clients',
   message: 'Follow single messages',
   cause: 'Retry, redrive or pause everything that one cause affects',
-  cluster: 'Look at the nodes',
+  cluster: 'Inspect and manage nodes and replicas',
   storage: 'The store of a node',
   cert: 'Certificates for TLS between nodes',
   user: 'Manage user accounts',
-  grant: 'Rights of users to queues, topics and subscriptions',
+  grant: 'Permissions on queues, topics and subscriptions',
   access: 'See why a user may or may not do something',
-  token: 'Tokens with limited rights, for programs',
+  token: 'Tokens with limited permissions, for programs',
   defs: 'All definitions as a file: export, compare, apply',
   context: 'Saved connections',
 };

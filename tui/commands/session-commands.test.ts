@@ -147,7 +147,7 @@ test('login --data says so when the data folder may not be read', () =>
     assert.is(ran.exitCode, 2);
     assert.match(
       ran.err,
-      /You may not read the data folder .* \(EACCES\)\. .*as the user who runs the node, .*chasqui login USER --url/,
+      /You may not read the data directory .* \(EACCES\)\. .*as the user who runs the node, .*chasqui login USER --url/,
     );
   }));
 
@@ -175,7 +175,7 @@ test('where no node serves there is no session to log in with, and nothing is st
   withCommands(async ({ folder, run }) => {
     const ran = await run(['login', '--data', join(folder, 'elsewhere')]);
     assert.is(ran.exitCode, 7);
-    assert.match(ran.err, /No node serves on the data folder .*elsewhere\. \(unreachable\)/);
+    assert.match(ran.err, /No node serves on the data directory .*elsewhere\. \(unreachable\)/);
   }));
 
 test('two passwords that differ change nothing', () =>

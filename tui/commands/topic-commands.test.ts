@@ -330,7 +330,7 @@ test('a person sees tables and sentences', () =>
     assert.is(await said('sub create eu orders/eu/#'), 'Subscription eu gets orders/eu/#.\n');
     assert.is(
       (await said('topic publish orders/eu/x hello')).replace(/\d+-\d+/, 'ID'),
-      'Published ID, 1 copy.\n',
+      'Published ID, 1 replica.\n',
     );
     assert.match(await said('topic ls'), /^NAME +OWNER +PARTITIONS.*\norders +ana +1 /);
     assert.match(await said('sub ls'), /^NAME +OWNER +FILTER +READY.*\neu +ana +orders\/eu\/# +1 /);

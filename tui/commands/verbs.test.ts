@@ -220,7 +220,7 @@ test("a form's usage error names fields, not flags", () =>
   withCommands(async () => {
     await using client = await connect();
     const { message } = await submit(client, 'token create', { name: 't' }).catch((error) => error);
-    assert.is(message, 'Give at least one right: "Publish", "Consume", "Admin", "Watch".');
+    assert.is(message, 'Give at least one permission: "Publish", "Consume", "Admin", "Watch".');
   }));
 
 test.run();

@@ -41,7 +41,7 @@ function still(): string {
 
 const title = isStill
   ? 'chasqui'
-  : 'chasqui: a flood, a failing currency and a sick worker are named and repaired, and a node dies';
+  : 'chasqui: a flood, a failing currency and an unhealthy worker are named and repaired, and a node dies';
 const frames = isStill ? [still()] : await recordStory();
 writeFileSync(file, drawSvg(frames.map(readCells), { title, isLight, frameMs }));
 const { size: bytes } = statSync(file);

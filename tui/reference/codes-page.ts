@@ -27,7 +27,7 @@ function errorsSection(): string {
   );
   return page(
     '## Errors',
-    'Every error has a stable `code`. You find it in the body of a REST answer (`application/problem+json`), in a `ChasquiError` of the SDK, and on stderr of a command with `--json`. The field `detail` describes the specific case. A *yes* in the column *retry* means that the same request may succeed later.',
+    'Every error has a stable `code`. You find it in the body of a REST response (`application/problem+json`), in a `ChasquiError` of the SDK, and on stderr of a command with `--json`. The field `detail` describes the specific case. A *yes* in the column *retry* means that the same request may succeed later.',
     table(['code', 'status', 'exit code', 'retry', 'what it means'], rows),
   );
 }
@@ -59,7 +59,7 @@ const headings = ['name', 'kind', 'labels', 'what it is'];
 function metricsSection(): string {
   return page(
     '## Metrics',
-    'Each node serves these Prometheus metrics at `/metrics`. A node counts only the messages of the partitions that it leads. To get a figure for the whole cluster, add up all nodes. [grafana.json](../deploy/grafana.json) is a dashboard, and [alerts.yaml](../deploy/alerts.yaml) has alert rules.',
+    'Each node serves these Prometheus metrics at `/metrics`. A node counts only the messages of the partitions that it leads. For the cluster total, add up all nodes. [grafana.json](../deploy/grafana.json) is a dashboard, and [alerts.yaml](../deploy/alerts.yaml) has alert rules.',
     table(headings, rowsOf(nodeMetricTable)),
     '### Metrics of queues and subscriptions',
     'The label `kind` is `queue` or `subscription`. A private queue appears under its own name only if the scrape sends a token that may see it. All other private queues are added up under the name `private`.',

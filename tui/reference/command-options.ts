@@ -19,7 +19,7 @@ export const flagList = (keys: readonly string[]): string =>
 
 export const optionsTable = (entries: readonly Entry[]): string =>
   table(
-    ['option', 'what it does'],
+    ['option', 'meaning'],
     entries.map(([key, option]) => [code(optionFlags(key, option)), prose(describeOption(option))]),
   );
 

@@ -19,10 +19,10 @@ export async function commandsPage(): Promise<string> {
   return page(
     '# Look up a command, an option or a setting',
     'This page lists every command of `chasqui`, the [options](#options) of queues, topics, messages and schedules, and the [settings of a node](#settings-of-a-node). It is generated from the code.',
-    'An option that several commands share is described once, and the other commands link to it. Most `queue` commands also exist as `sub` commands, for subscriptions. Such a pair has one section, which speaks of the queue and names the differences. `--help` prints the full text of one command.',
+    'A shared option is described once, and linked elsewhere. Most `queue` commands also exist as `sub` commands, for subscriptions. Such a pair has one section, which describes the queue and names the differences. `--help` prints the full text of one command.',
     indexTable(commands, sections),
     '## What all commands share',
-    'Write durations as `30s`, `5m`, `2h` or `7d`. An option that takes one value warns if you repeat it. The exit code of a command says how it went:',
+    'Write durations as `30s`, `5m`, `2h` or `7d`. An option that takes one value warns if you repeat it. The exit codes are:',
     table(['exit code', 'meaning'], Object.entries(exitCodes)),
     'All commands take these options:',
     optionsTable(Object.entries(outputOptions)),

@@ -34,7 +34,7 @@ const messageNotes = [
 export function optionsSection(): string {
   return page(
     '## Options',
-    'In REST and the SDK, write times in milliseconds, sizes in bytes, and switches as `true` or `false`. On the command line and the screen, write times as `90s`, sizes as `100MiB`, and switches as `yes` or `no`. `--private` alone means yes. `--replace` and `--retain` take no value.',
+    'In REST and the SDK, write times in milliseconds, sizes in bytes, and switches as `true` or `false`. On the command line and in the UI, write times as `90s`, sizes as `100MiB`, and switches as `yes` or `no`. `--private` alone means yes. `--replace` and `--retain` take no value.',
     ...Object.entries(optionTables).flatMap(([heading, options]) => [
       `### ${heading}`,
       optionRows(options),

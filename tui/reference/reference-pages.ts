@@ -60,7 +60,7 @@ const row = (keys: readonly string[], meaning: string) => [
 
 function keysSection(): string {
   return page(
-    'A key has the same meaning in every view. Rare actions have no key: press `:` and type their name. When the screen asks a question, choose an answer with the arrow keys and press Enter, or press Esc to cancel. Letters such as `y` do not answer a question.',
+    'A key has the same meaning in every view. Rare actions have no key: press `:` and type their name. When the UI asks a question, choose an answer with the arrow keys and press Enter, or press Esc to cancel. Letters such as `y` do not answer a question.',
     table(
       ['key', 'meaning'],
       [

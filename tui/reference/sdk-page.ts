@@ -125,7 +125,7 @@ function inheritedNote({ head, members }: Declaration, all: Declarations): strin
   const own = members.map(nameOf);
   const inherited = all.get(parent)![0]!.members.map(nameOf);
   const names = [...new Set(inherited)].filter((name) => !own.includes(name));
-  return `It also has these members, which ${sectionLink(parent)} describes: ${names.map(code).join(', ')}.`;
+  return `Inherited from ${sectionLink(parent)}: ${names.map(code).join(', ')}.`;
 }
 
 const hasSection = (name: string, all: Declarations): boolean => all.has(name) && linked.test(name);

@@ -16,7 +16,7 @@ function withClusterScreen(
   const command = `exec "${process.execPath}" "${main}" ui --view cluster --url ${address('n1')}`;
   const env = { CHASQUI_CONFIG_DIR: join(folder, 'config'), CHASQUI_TOKEN: token, LANG: 'C.UTF-8' };
   return withTmuxTerminal({ size, command, env }, async (terminal) => {
-    await terminal.until(/✔ all have a leader and their copies/);
+    await terminal.until(/✔ all have a leader and their replicas/);
     await body(terminal);
   });
 }
@@ -64,12 +64,12 @@ async function killAndReturn({ kill, start }: TestCluster, terminal: TmuxTermina
 
   // Once n3 is in sync, it gets its three partitions back. Meanwhile they have no leader to move.
   await start('n3');
-  await terminal.until(/n3 +● live([^\n■★]*[■★]){3}.*✔ all have a leader and their copies/s);
+  await terminal.until(/n3 +● live([^\n■★]*[■★]){3}.*✔ all have a leader and their replicas/s);
 }
 
 async function moveLeader(terminal: TmuxTerminal): Promise<void> {
   await terminal.type('\tl');
-  await terminal.until(/✔ all have a leader and their copies.*Partition 1: n\d leads/s);
+  await terminal.until(/✔ all have a leader and their replicas.*Partition 1: n\d leads/s);
   await terminal.type(':cluster lead\r');
   await terminal.until(/Which node takes over/);
   await terminal.press('Enter');

@@ -59,7 +59,7 @@ test('keys stop a node of a local cluster, start it again and kill it, and messa
     const processOfN2 = (): number =>
       (JSON.parse(readFileSync(`${folder}/data/cluster.json`, 'utf8')) as ClusterNote).serving!
         .nodes[1]!.pid;
-    const isSound = /n2 +● live.*✔ all have a leader and their copies/s;
+    const isSound = /n2 +● live.*✔ all have a leader and their replicas/s;
     await withTmuxTerminal({ size: wide, command, env }, async (terminal) => {
       await terminal.until(/No queues yet/, longPatienceMs);
       await terminal.type('corders\r');

@@ -63,7 +63,7 @@ const prompt = /exit \d+>\s*$/;
 const essence = (text: string): string =>
   text
     .replace(/^.*; trying again.*$/gm, '')
-    .replace(/, [23] copies|, stored once although it arrived twice/g, ', N copies')
+    .replace(/, [23] replicas|, stored once although it arrived twice/g, ', N replicas')
     .replace(/\b\d+-\d+\b|\b\d[\d.ms]*[ms]\b|(?<="celsius":)-\d+/g, 'N')
     .replace(/[\s│┃]+/g, ' ')
     .trim();

@@ -42,7 +42,7 @@ export function scheduleFacts(schedule: Schedule, timeText: TimeText): Record<st
     'last run': last && `${timeText(last.at)}${last.dueAt ? '' : ' by hand'}, ${outcome}`,
     runs: `${sent} sent, ${skipped} skipped`,
     pending:
-      schedule.pending && 'yes, its partition does not answer or lacks the newest definition',
+      schedule.pending && 'yes, its partition does not respond or lacks the newest definition',
     payload: payloadText(message),
     type: contentType !== 'application/json' && contentType,
     options: optionSummary(scheduleMessageOptions, options),

@@ -38,7 +38,7 @@ const twoDeadNodes: ClusterIncident = {
         `^${node} does not respond: 1 queue .*\n.* missing a replica .*\n +queue newsletter: (?:No leader|Not enough replicas)`,
       );
     return {
-      causes: [/^\d+ partitions? did not answer/, stopsQueue('n2'), stopsQueue('n3')],
+      causes: [/^\d+ partitions? did not respond/, stopsQueue('n2'), stopsQueue('n3')],
       askedNodes: scene.place.nodes.slice(0, 1),
       hitsBystander: true,
       async repair(why) {

@@ -23,7 +23,7 @@ const varying: readonly (readonly [shown: string, printed?: string])[] = [
     String.raw`(?<=127\.0\.0\.1:|partition +|"(?:partition|offset)":|version )[\d.]*\d`,
     String.raw`[\d.]+`,
   ],
-  [String.raw`leads \d+ of \d+ partitions?|\d(?= copies)`],
+  [String.raw`leads \d+ of \d+ partitions?|\d(?= replicas)`],
   [String.raw`/(?:home/ana|root|var/lib/chasqui)\b`, String.raw`/\S+`],
   ['…', '.*'],
   [' +'],

@@ -135,8 +135,8 @@ export class Definitions {
   }
 
   /**
-   * Makes the broker match the definitions, and returns the changes. A second call changes nothing,
-   * even if both calls run at the same time.
+   * Makes the broker match the definitions, and returns the changes. It is idempotent, even with
+   * concurrent calls.
    * @throws ChasquiError `invalid_request` for a mistake or a conflict. Nothing is changed then.
    */
   async apply(wanted: DefinitionSet, options: PlanOptions = {}): Promise<Change[]> {

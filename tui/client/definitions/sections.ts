@@ -28,7 +28,7 @@ export interface UserDefinition extends QuotaSettings {
   readonly name: string;
   readonly admin?: boolean;
   readonly disabled?: boolean;
-  /** A password hash of Mosquitto. Applies only when the user is created. */
+  /** A Mosquitto password hash. Applies only when the user is created. */
   readonly passwordHash?: string;
 }
 export type TopicDefinition = Owned & OptionPatch<typeof newTopicOptions>;
@@ -52,7 +52,7 @@ export interface GrantDefinition {
   readonly owner?: string;
 }
 
-/** The users, resources and grants of a broker. An option that is left out has its default. */
+/** The users, resources and grants of a broker. An omitted option has its default. */
 export interface DefinitionSet {
   readonly users?: readonly UserDefinition[];
   readonly topics?: readonly TopicDefinition[];

@@ -8,18 +8,15 @@ import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.
 export interface ReceiveOptions {
   /** Stops receiving. The loop ends without an error. */
   readonly signal?: AbortSignal | undefined;
-  /** Lease of each message in ms; default: that of the queue or subscription. */
+  /** The lease time (visibility timeout), in ms. Default: that of the queue or subscription. */
   readonly leaseMs?: number | undefined;
-  /**
-   * How long one long-poll waits for a message, in ms; default 10 s. The first three wait at most 1
-   * s.
-   */
+  /** The long polling timeout, in ms; default 10 s. The first three wait at most 1 s. */
   readonly waitMs?: number | undefined;
   /** The name shown in the list of consumers. Default: the user name. */
   readonly consumer?: string | undefined;
   /**
-   * How long to retry during an outage, in ms. By default there is no limit, provided that a node
-   * has answered this client before.
+   * How long to retry during an outage, in ms. Default: no limit, once a node has responded to this
+   * client.
    */
   readonly retryForMs?: number | undefined;
 }

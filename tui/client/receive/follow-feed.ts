@@ -18,11 +18,11 @@ export interface FeedOptions {
    * when the ticket has ended.
    */
   readonly ticket?: (() => string | Promise<string>) | undefined;
-  /** How long one long-poll waits for a message, in ms; default 10 s. */
+  /** The long polling timeout, in ms; default 10 s. */
   readonly waitMs?: number | undefined;
   /**
-   * How long to retry during an outage, in ms. By default there is no limit, provided that a node
-   * has answered this client before.
+   * How long to retry during an outage, in ms. Default: no limit, once a node has responded to this
+   * client.
    */
   readonly retryForMs?: number | undefined;
   /** Pause between polls, in ms. A longer pause gives fewer, larger responses. Default 0. */
@@ -71,7 +71,7 @@ export class FeedMessage<Payload = unknown> extends PublishedMessage<Payload> {
     return this.#json.dueAt === undefined ? undefined : new Date(this.#json.dueAt);
   }
 
-  /** The message in the format of the REST API. */
+  /** The message in the REST API's format. */
   toJSON(): FeedMessageJson {
     return this.#json;
   }

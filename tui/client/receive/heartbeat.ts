@@ -369,7 +369,7 @@ const hasCode = (error: unknown, ...codes: ChasquiError['code'][]) =>
 const isFromOlderNode = (error: unknown) => hasCode(error, 'invalid_request', 'upgrade_needed');
 
 const noAnswer = () =>
-  new ChasquiError('timed_out', { detail: 'No node answered before the lease expired.' });
+  new ChasquiError('timed_out', { detail: 'No node responded before the lease expired.' });
 
 function encodeProgress(value: unknown): string {
   const json = encodeJson(value, '/progress');

@@ -2,7 +2,7 @@ import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { wrongField } from '../send/encode-json.ts';
 import { type Handler, Reject } from './worker.ts';
 
-/** One handler for each name of a job. `Jobs` maps each name to the type of its payload. */
+/** One handler per job name. `Jobs` maps each name to the type of its payload. */
 export type NamedHandlers<Jobs> = { readonly [Name in keyof Jobs]: Handler<Jobs[Name]> };
 
 /** Returns one handler for the first argument of `work`. @throws ChasquiError `invalid_request` */

@@ -39,17 +39,17 @@ export class PublishedMessage<Payload = unknown> {
     return this.#json.id;
   }
 
-  /** The name of the job, if it was sent with one. */
+  /** The job's name, if any. */
   get name(): string | undefined {
     return jobNameOf(this.#json);
   }
 
-  /** The key that the message was sent with, if any. */
+  /** The message's key, if any. */
   get key(): string | undefined {
     return this.#json.key;
   }
 
-  /** The dedup id that the message was sent with, if any. */
+  /** The message's dedup id, if any. */
   get dedupId(): string | undefined {
     return this.#json.dedupId;
   }
@@ -64,7 +64,7 @@ export class PublishedMessage<Payload = unknown> {
     return this.#json.address;
   }
 
-  /** The headers that the message was sent with. */
+  /** The message's headers. */
   get headers(): Readonly<Record<string, string>> {
     return this.#json.headers ?? {};
   }
@@ -74,12 +74,12 @@ export class PublishedMessage<Payload = unknown> {
     return this.#json.contentType;
   }
 
-  /** The time at which the broker accepted the message. */
+  /** When the broker accepted the message. */
   get publishedAt(): Date {
     return new Date(this.#json.publishedAt);
   }
 
-  /** The name of the user who sent the message. */
+  /** The sender's user name. */
   get publishedBy(): string {
     return this.#json.publishedBy;
   }

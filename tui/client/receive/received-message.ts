@@ -20,7 +20,7 @@ interface MessageHeartbeat {
 type LeaseLoss = Error & { readonly kind: string };
 
 export interface NackOptions {
-  /** The pause before the next delivery, in ms. Default: the message's `retryPauseMs`. */
+  /** The retry delay, in ms. Default: the message's `retryPauseMs`. */
   readonly delayMs?: number | undefined;
   /** The reason for the failure. It is stored with the message. */
   readonly error?: string | undefined;
@@ -158,8 +158,8 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 
   /**
-   * Whether a failure of this attempt makes the message a dead letter. Always false with a node of
-   * an older release.
+   * Whether a failure of this attempt makes the message a dead letter. Always false with an older
+   * node.
    */
   get lastAttempt(): boolean {
     return this.#delivery.lastAttempt === true;
@@ -174,8 +174,8 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 
   /**
-   * The pause that follows a `nack` without a delay. Undefined unless the message or its queue has
-   * a retry delay.
+   * The retry delay after a `nack` without `delayMs`. Undefined unless the message or its queue
+   * sets one.
    */
   get retryPauseMs(): number | undefined {
     return this.#delivery.retryPauseMs;
@@ -197,7 +197,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     return this.#ending !== undefined;
   }
 
-  /** Outcome of `nack` or `reject` once the node has answered: `returned` or `dead`. */
+  /** Outcome of `nack` or `reject` once the node has responded: `returned` or `dead`. */
   get outcome(): Settled | undefined {
     return this.#outcome;
   }
@@ -224,7 +224,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   /**
    * Marks this attempt as failed. The message is delivered again after `delayMs`, or else after
    * `retryPauseMs`. `error` is stored with it. Use `temporary` if the message is not at fault: no
-   * attempt is counted, and the pause grows with each such failure in a row.
+   * attempt is counted, and the delay grows with each such failure in a row.
    */
   async nack(given: NackOptions = {}): Promise<void> {
     const options = knownOptions(given, nackUsage);
@@ -292,9 +292,9 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 
   /**
-   * Reports how far the work is, as a JSON value of up to 1 KiB. Call it as often as you like: only
-   * the newest value is sent, in the background. The value is kept only while the lease lasts.
-   * It never throws: a value that is too large or has no JSON form is dropped with a warning.
+   * Reports progress as a JSON value of up to 1 KiB. Call it as often as you like: only the newest
+   * value is sent, in the background. The value is kept only while the lease lasts. It never
+   * throws: a value that is too large or has no JSON form is dropped with a warning.
    */
   progress(value: unknown): void {
     if (!this.settled && this.#loss === undefined) {

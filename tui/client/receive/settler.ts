@@ -262,7 +262,7 @@ export class Settler {
     const error =
       result === undefined
         ? new ChasquiError('outcome_unknown', {
-            detail: 'The answer does not have one result per lease.',
+            detail: 'The response does not have one result per lease.',
           })
         : errorOfItem(result.error);
     pending.repeated ||= mayHaveHappened(error);

@@ -5,7 +5,7 @@ import type { ReceiveOptions } from './fetcher.ts';
 import { checked, type ReceivedMessage } from './received-message.ts';
 
 export interface WorkOptions extends ReceiveOptions {
-  /** How many calls of the handler run at once; default 1. */
+  /** How many handler calls run at once; default 1. */
   readonly concurrency?: number | undefined;
   /**
    * The maximum number of messages to fetch ahead. The worker fetches ahead only while its handlers
@@ -13,8 +13,8 @@ export interface WorkOptions extends ReceiveOptions {
    */
   readonly prefetch?: number | undefined;
   /**
-   * Pause before a failed message is retried, unless the message or its queue has a retry delay. It
-   * doubles with each attempt. Default: from 1 s up to 5 min.
+   * Exponential backoff for a failed message, unless it or its queue has a retry delay. Default:
+   * from 1 s up to 5 min.
    */
   readonly backoff?: Backoff | undefined;
   /**
@@ -23,8 +23,8 @@ export interface WorkOptions extends ReceiveOptions {
    */
   readonly results?: boolean | undefined;
   /**
-   * Time limit of one call of the handler, in ms. After that time, the handler's signal is aborted
-   * and the attempt fails. Default: no limit.
+   * Timeout of one handler call, in ms. Then the handler's signal is aborted and the attempt fails.
+   * Default: no limit.
    */
   readonly timeoutMs?: number | undefined;
   /**

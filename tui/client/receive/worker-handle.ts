@@ -1,19 +1,18 @@
 /**
  * What a worker is doing. `polling`: it takes messages whenever it can run another job. `paused`:
  * `pause()` was called, or the worker waits for a handler that ignores its aborted signal.
- * `unreachable`: no node answers. `stopped`: it takes no more messages, but its last jobs may still
- * run.
+ * `unreachable`: no node responds. `stopped`: it takes no more messages, but its last jobs may
+ * still run.
  */
 export type WorkerState = 'polling' | 'paused' | 'unreachable' | 'stopped';
 
 export interface WorkerControls {
   /** The current state of the worker, such as `polling` or `paused`. */
   readonly state: WorkerState;
-  /** The number of calls of the handler that have not ended. */
+  /** The number of running handler calls. */
   readonly running: number;
   /**
-   * How many calls of the handler run at once. If you lower the number, calls that are already
-   * running are not interrupted.
+   * How many handler calls run at once. Lowering it does not interrupt running calls.
    * @throws ChasquiError `invalid_request` when it is set out of range.
    */
   concurrency: number;
@@ -24,8 +23,8 @@ export interface WorkerControls {
   /**
    * Takes no more messages, and resolves when the running jobs have ended and are acked. It aborts
    * them only after `stopGraceMs`, if that option is set. Inside a handler of this worker, it
-   * resolves at once. It also waits for `onDone` and `onDead`, except for the one that has called
-   * it: within `stopGraceMs`, or else for five seconds.
+   * resolves at once. It also waits for `onDone` and `onDead`, except the one that called it:
+   * within `stopGraceMs`, or else for five seconds.
    */
   stop(): Promise<void>;
 }

@@ -22,10 +22,10 @@ import type { WorkerControls, WorkerState } from './worker-handle.ts';
 export type { WorkOptions } from './work-options.ts';
 
 /**
- * Processes one message. Return to ack it, throw to retry it after a pause, or throw `Reject` to
- * make it a dead letter. The return value is ignored, unless the option `results` is set.
- * `signal` fires at the timeout, at a stop, at a cancel, or when the lease is lost. Its
- * `reason.kind` says which.
+ * Processes one message. Return to ack it, throw to retry it with backoff, or throw `Reject` to
+ * make it a dead letter. The return value is ignored, unless the option `results` is set. `signal`
+ * fires at the timeout, at a stop, at a cancel, or when the lease is lost. Its `reason.kind` says
+ * which.
  */
 export type Handler<Payload = unknown> = (
   message: ReceivedMessage<Payload>,

@@ -17,8 +17,8 @@ import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 /**
- * REST calls that manage grants. A grant gives a user rights to private resources or to those of
- * other owners.
+ * Manages grants. A grant gives a user permissions on private resources or on those of other
+ * owners.
  */
 export class Grants extends RestCalls {
   /**
@@ -36,10 +36,10 @@ export class Grants extends RestCalls {
   }
 
   /**
-   * Grants rights to a user, or with `*` to every user. `pattern` is a name, a prefix followed by
-   * `*`, or an address pattern such as `fleet/%u/#`. An owner may grant rights only to the exact
-   * names and the addresses of their own resources. An admin may limit a grant to the resources of
-   * one `owner`.
+   * Grants permissions to a user, or with `*` to every user. `pattern` is a name, a prefix followed
+   * by `*`, or an address pattern such as `fleet/%u/#`. An owner may grant permissions only on the
+   * exact names and addresses of their own resources. An admin may limit a grant to the resources
+   * of one `owner`.
    * @throws ChasquiError `user_not_found`, `forbidden`
    */
   put(
@@ -53,7 +53,7 @@ export class Grants extends RestCalls {
     return this.calls.ask({ ...options, method: 'PUT', path, body, repeatable: true });
   }
 
-  /** Says whether a user may do an action to a name or an address, and by which rule. */
+  /** Says whether a user may perform an action on a name or an address, and by which rule. */
   explain(query: AccessQuery, options: CallOptions = {}): Promise<AccessExplanation> {
     return this.calls.ask({
       ...options,
@@ -73,7 +73,7 @@ export class Grants extends RestCalls {
   }
 }
 
-/** REST calls that manage your service tokens: long-lived access tokens for programs. */
+/** Manages your service tokens: long-lived access tokens for programs. */
 export class ServiceTokens extends RestCalls {
   /** Creates a token. The result contains its secret, which is never shown again. */
   create(request: CreateServiceToken, options: CallOptions = {}): Promise<NewServiceToken> {

@@ -99,7 +99,7 @@ export interface BatchOptions extends CallOptions {
   readonly max?: number | undefined;
   /** How long to wait for the first message, in ms. Default 0. */
   readonly waitMs?: number | undefined;
-  /** The lease of each message, in ms. Default: that of the queue or subscription. */
+  /** The lease time (visibility timeout), in ms. Default: that of the queue or subscription. */
   readonly leaseMs?: number | undefined;
   /** The name shown in the list of consumers. Default: the user name. */
   readonly consumer?: string | undefined;
@@ -113,8 +113,8 @@ interface GroupFacts extends GroupIdentity {
 
 /**
  * The methods that the handles of queues and subscriptions share. Call them on
- * `chasqui.queue(name)` or `chasqui.subscription(name)`. In the names of types and parameters,
- * "group" means a queue or a subscription.
+ * `chasqui.queue(name)` or `chasqui.subscription(name)`. In type and parameter names, "group" means
+ * a queue or a subscription.
  */
 export class GroupClient<View extends GroupFacts, Payload = unknown> {
   /** The name of the queue or subscription. */
@@ -137,9 +137,9 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Yields messages until the loop is left. Settle each with `ack`, `nack`, `reject` or `release`
-   * before its lease ends. Leaving the loop releases unsettled and prefetched messages without
-   * counting an attempt.
+   * Pulls messages until the loop is left. Delivery is at-least-once. Settle each with `ack`,
+   * `nack`, `reject` or `release` before its lease ends. Leaving the loop releases unsettled and
+   * prefetched messages without counting an attempt.
    * @throws ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`,
    * `invalid_token`, …
    */
@@ -201,10 +201,10 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
 
   /**
    * Calls the handler for each message until `signal` aborts, then waits for the running handlers.
-   * If the handler returns, the message is acked. If it throws, the message is retried after a
-   * growing pause. If it throws `Reject`, the message becomes a dead letter. Leases are extended
-   * while handlers run. If you pass an object of handlers, the name of each message selects its
-   * handler. The returned promise also has members that control the worker.
+   * If the handler returns, the message is acked. If it throws, the message is retried with
+   * exponential backoff. If it throws `Reject`, the message becomes a dead letter. Leases are
+   * extended while handlers run. If you pass an object of handlers, the name of each message
+   * selects its handler. The returned promise also controls the worker.
    * @throws (rejects with) ChasquiError on a permanent error: `queue_not_found`,
    * `subscription_not_found`, `invalid_token`, …
    */
@@ -282,7 +282,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Lists the times when the queue or subscription was late or failed, the newest first.
+   * Lists the times when the queue or subscription was late or failed, newest first.
    * @throws ChasquiError `upgrade_needed`.
    */
   incidents(options?: CallOptions): Promise<Incident[]> {
@@ -290,14 +290,14 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Fetches the options, message counts and rates of the queue or subscription.
+   * Fetches the options, message counts and rates.
    * @throws ChasquiError `queue_not_found`, `subscription_not_found`.
    */
   info(options?: CallOptions): Promise<View> {
     return this.#groups.info(this.name, options);
   }
 
-  /** Changes the given options of the queue or subscription and keeps the others. */
+  /** Changes only the given options. */
   update(patch: QueueOptionsPatch, options?: CallOptions): Promise<View> {
     return this.#groups.update(this.name, patch, options);
   }
@@ -307,7 +307,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     return this.#groups.pause(this.name, options);
   }
 
-  /** Ends a pause of delivery, and the holds of workers. */
+  /** Resumes delivery, and ends workers' holds. */
   resume(options?: CallOptions): Promise<void> {
     return this.#groups.resume(this.name, options);
   }
@@ -361,15 +361,15 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Takes a message back from a worker that hangs. This counts as a failed attempt. The worker may
-   * still finish the job, but cannot ack it. Its job's `signal` aborts at the next heartbeat.
+   * Takes a message back from a hung worker. This counts as a failed attempt. The worker may still
+   * finish the job, but cannot ack it. Its job's `signal` aborts at the next heartbeat.
    * @throws ChasquiError `not_leased`, `forbidden`.
    */
   takeBack(id: string, options?: TakeBackOptions): Promise<TakeBackResult> {
     return this.#groups.messages.takeBack(this.name, id, options);
   }
 
-  /** Makes dead letters ready again: those in `ids`, or all. */
+  /** Makes messages in the dead-letter queue (DLQ) ready again: those in `ids`, or all. */
   redrive(ids?: readonly string[], options?: CallOptions): Promise<RedriveResult> {
     return this.#groups.messages.redrive(this.name, ids, options);
   }

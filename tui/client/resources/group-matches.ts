@@ -83,9 +83,9 @@ export interface PostponeOptions extends CallOptions {
   readonly or?: readonly string[] | undefined;
   /** Delivers a match only when no other message can be delivered. */
   readonly whenIdle?: boolean | undefined;
-  /** The most matches that run at a time. */
+  /** The concurrency limit for matches. */
   readonly maxLeased?: number | undefined;
-  /** The highest rate at which matches run, such as `5/s`. */
+  /** The rate limit for matches, such as `5/s`. */
   readonly rate?: string | undefined;
   /** How long the rule covers further matches, in ms. Default: an hour. */
   readonly forMs?: number | undefined;

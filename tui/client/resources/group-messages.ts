@@ -331,8 +331,8 @@ export class GroupMessages {
   }
 
   /**
-   * Makes dead letters ready again: those in `ids`, or all. @throws ChasquiError `not_dead`,
-   * `seek_in_progress`.
+   * Makes messages in the dead-letter queue (DLQ) ready again: those in `ids`, or all.
+   * @throws ChasquiError `not_dead`, `seek_in_progress`.
    */
   async redrive(
     group: string,

@@ -96,7 +96,7 @@ export class Groups<View> extends RestCalls {
   }
 
   /**
-   * Lists the times when a queue or subscription was late or failed, the newest first.
+   * Lists the times when a queue or subscription was late or failed, newest first.
    * @throws ChasquiError `upgrade_needed`.
    */
   async incidents(name: string, options: CallOptions = {}): Promise<Incident[]> {
@@ -131,7 +131,7 @@ export class Groups<View> extends RestCalls {
     });
   }
 
-  /** Ends a pause of delivery, and the holds of workers. @throws ChasquiError `forbidden`. */
+  /** Resumes delivery, and ends workers' holds. @throws ChasquiError `forbidden`. */
   async resume(name: string, options: CallOptions = {}): Promise<void> {
     await this.calls.call({
       ...options,
@@ -141,10 +141,7 @@ export class Groups<View> extends RestCalls {
     });
   }
 
-  /**
-   * Changes the given options of a queue or subscription and keeps the others. @throws ChasquiError
-   * `forbidden`.
-   */
+  /** Changes only the given options. @throws ChasquiError `forbidden`. */
   async update(name: string, patch: QueueOptionsPatch, options: CallOptions = {}): Promise<View> {
     if (deletingOptionsIn('queue', patch)) {
       refuseUnknownOptions(options, 'update(patch, …)');

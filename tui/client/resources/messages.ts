@@ -158,7 +158,7 @@ export class Messages extends GroupMessages {
 
   /**
    * Waits until a message of a queue is acked, dead, expired or dropped, and returns its result if
-   * it has one. The wait continues during a change of leader or an outage.
+   * it has one. The wait survives a failover or an outage.
    * @throws ChasquiError `result_gone`, `message_not_found`, `timed_out`.
    */
   async ended<Result = unknown>(id: string, options?: WaitOptions): Promise<EndedMessage<Result>> {

@@ -10,8 +10,8 @@ import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 /**
- * REST calls that show and manage the MQTT clients of all nodes. A user manages their own clients,
- * and an admin all.
+ * Shows and manages the MQTT clients of all nodes. A user manages their own clients, and an admin
+ * all.
  */
 export class MqttClients extends RestCalls {
   /**

@@ -35,9 +35,8 @@ export interface QueueDependencies extends GroupDependencies<Queue> {
 
 /**
  * A handle for one queue. Send with `queue.send()`, and consume with `queue.work()` or
- * `queue.receive()`. A handle holds no resources, so you can create as many as you like. `Input` is
- * the type of the payloads that it sends, and `Output` of those that it receives. They differ only
- * if a schema converts values.
+ * `queue.receive()`. A handle holds no resources. `Input` is the type of the payloads that it
+ * sends, and `Output` of those that it receives. They differ only if a schema converts values.
  */
 export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Queue, Output> {
   readonly #parts: QueueDependencies;
@@ -51,12 +50,12 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
 
   /**
    * Sends one message or a list. Resolves when they are durable. Retries never create duplicates.
-   * Concurrent sends share a request and keep their order. A refused message does not stop the
-   * other messages of a list. If some are refused, the error's `results` has the outcome of each.
-   * With `wait: true` it resolves when the messages are finished, with their states and results.
+   * Concurrent sends share a request and keep their order. A refused message does not stop the rest
+   * of a list: the error's `results` has the outcome of each. With `wait: true` it resolves when
+   * the messages are finished, with their states and results.
    * @throws (rejects with) ChasquiError: `queue_not_found`, `payload_too_large`, `invalid_request`,
-   * …; `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send
-   * buffer is full.
+   * …; `outcome_unknown` when it may have been accepted, `limit_reached` when the send buffer is
+   * full (backpressure).
    */
   send<Result = unknown>(
     message: OutgoingMessage<Input>,
@@ -144,7 +143,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   }
 
   /**
-   * Returns this handle with a payload type for each name of a job:
+   * Returns this handle with a payload type per job name:
    * `named<{ resize: Picture; mail: Mail }>()`.
    */
   named<Jobs>(): NamedQueue<Jobs> {

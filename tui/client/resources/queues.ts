@@ -40,7 +40,7 @@ function mustBePrefix(prefix: unknown): void {
   }
 }
 
-/** REST calls that manage queues. */
+/** Manages queues. */
 export class Queues extends Groups<Queue> {
   constructor(calls: AuthorizedCalls) {
     super(calls, queuePaths);
@@ -147,7 +147,7 @@ export class Queues extends Groups<Queue> {
     });
   }
 
-  /** Returns one page of queues. Pass its `cursor` to get the next page. The last page has none. */
+  /** Returns one page of queues. Pass its `cursor`, if any, for the next page. */
   list(query: ListQueuesQuery = {}, options: CallOptions = {}): Promise<QueuePage> {
     return this.calls.ask({
       ...options,

@@ -14,7 +14,7 @@ import { encodeJson, wrongField } from '../send/encode-json.ts';
 
 export interface AckOptions {
   /**
-   * The answer for the sender, up to 64 KiB: a JSON value, bytes, or text with a `contentType` that
+   * The result for the sender, up to 64 KiB: a JSON value, bytes, or text with a `contentType` that
    * is not JSON. For queues only.
    */
   readonly result?: unknown;

@@ -27,7 +27,7 @@ export interface NewSchedule extends Omit<CreateSchedule, 'name' | 'message'> {
   >;
 }
 
-/** REST calls that manage schedules. A schedule sends a message to a queue at each due time. */
+/** Manages schedules. A schedule sends a message to a queue at each due time. */
 export class Schedules extends RestCalls {
   /**
    * Creates a schedule and returns it.
@@ -82,10 +82,7 @@ export class Schedules extends RestCalls {
     return this.calls.ask<{ nextTimes: string[] }>({ ...call, method: 'GET' });
   }
 
-  /**
-   * Returns one page of schedules, by name. Pass its `cursor` to get the next page. The last page
-   * has none.
-   */
+  /** Returns one page of schedules, by name. Pass its `cursor`, if any, for the next page. */
   list(query: ListSchedulesQuery = {}, options: CallOptions = {}): Promise<SchedulePage> {
     return this.calls.ask({
       ...options,
@@ -110,9 +107,8 @@ export class Schedules extends RestCalls {
   }
 
   /**
-   * Changes the given fields of a schedule and keeps the others. `{ paused: true }` pauses it.
-   * `cron` and `everyMs` replace each other, and a message is replaced as a whole. The queue cannot
-   * be changed.
+   * Changes only the given fields. `{ paused: true }` pauses the schedule. `cron` and `everyMs`
+   * replace each other, and a message is replaced as a whole. The queue cannot be changed.
    * @throws ChasquiError `schedule_not_found`, `forbidden`, and the errors of `create`
    */
   async update(
@@ -146,7 +142,7 @@ export class Schedules extends RestCalls {
   }
 
   /**
-   * Sends the schedule's message now, even while it is paused. Its next time stays as it is.
+   * Sends the schedule's message now, even while it is paused. Its next time is unchanged.
    * @throws ChasquiError `schedule_not_found`, `forbidden`, `queue_not_found`, `queue_full`
    */
   run(name: string, options: CallOptions = {}): Promise<Receipt> {

@@ -22,7 +22,7 @@ import {
 } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
 
-/** REST calls that manage subscriptions. */
+/** Manages subscriptions. */
 export class Subscriptions extends Groups<Subscription> {
   constructor(calls: AuthorizedCalls) {
     super(calls, subscriptionPaths);
@@ -90,10 +90,7 @@ export class Subscriptions extends Groups<Subscription> {
     });
   }
 
-  /**
-   * Returns one page of subscriptions, by name. Pass its `cursor` to get the next page. The last
-   * page has none.
-   */
+  /** Returns one page of subscriptions, by name. Pass its `cursor`, if any, for the next page. */
   list(query: ListSubscriptionsQuery = {}, options: CallOptions = {}): Promise<SubscriptionPage> {
     return this.calls.ask({
       ...options,

@@ -49,7 +49,7 @@ const readUsage: Usage<ReadOptions> = {
   takes: { from: true, filter: true, search: true, ...callOptions },
 };
 
-/** A handle for one topic. It holds no resources, so you can create as many as you like. */
+/** A handle for one topic. It holds no resources. */
 export class TopicClient<Payload = unknown> {
   /** The name of the topic. */
   readonly name: string;
@@ -69,11 +69,11 @@ export class TopicClient<Payload = unknown> {
   /**
    * Publishes one message or a list at `path` (such as `eu/created`, or empty). Resolves when they
    * are durable. Retries never create duplicates. The topic stores messages of one `key` (default:
-   * the path) in order. Concurrent calls share a request. A refused message does not stop the other
-   * messages of a list. If some are refused, the error's `results` has the outcome of each.
+   * the path) in order. Concurrent calls share a request. A refused message does not stop the rest
+   * of a list: the error's `results` has the outcome of each.
    * @throws (rejects with) ChasquiError: `topic_not_found`, `invalid_address`, `payload_too_large`,
-   * …; `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send
-   * buffer is full.
+   * …; `outcome_unknown` when it may have been accepted, `limit_reached` when the send buffer is
+   * full (backpressure).
    */
   publish(path: string, message: OutgoingMessage<Payload>, options?: CallOptions): Promise<Receipt>;
   publish(
@@ -168,14 +168,14 @@ export class TopicClient<Payload = unknown> {
   }
 
   /**
-   * Fetches the options, message counts and rates of the topic.
+   * Fetches the options, message counts and rates.
    * @throws ChasquiError `topic_not_found`.
    */
   info(options?: CallOptions): Promise<Topic> {
     return this.#topics.info(this.name, options);
   }
 
-  /** Changes the given options of the topic and keeps the others. */
+  /** Changes only the given options. */
   update(patch: TopicOptionsPatch, options?: CallOptions): Promise<Topic> {
     return this.#topics.update(this.name, patch, options);
   }
@@ -236,7 +236,7 @@ export class TopicMessage<Payload = unknown> extends PublishedMessage<Payload> {
     return this.#json.offset;
   }
 
-  /** The message in the format of the REST API. */
+  /** The message in the REST API's format. */
   toJSON(): TopicMessageJson {
     return this.#json;
   }

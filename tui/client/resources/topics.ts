@@ -29,7 +29,7 @@ import { previewUpdate } from './preview-update.ts';
 
 export const removeTopicOptions = { withSubscriptions: true, asOf: true } as const;
 
-/** REST calls that manage and read topics. */
+/** Manages and reads topics. */
 export class Topics extends RestCalls {
   /**
    * Creates a topic and returns it.
@@ -59,10 +59,7 @@ export class Topics extends RestCalls {
     return createIfNotExists({ create, find, kind: 'topic', wanted, optionsOf });
   }
 
-  /**
-   * Returns one page of topics, by name. Pass its `cursor` to get the next page. The last page has
-   * none.
-   */
+  /** Returns one page of topics, by name. Pass its `cursor`, if any, for the next page. */
   list(query: ListNamesQuery = {}, options: CallOptions = {}): Promise<TopicPage> {
     return this.calls.ask({
       ...options,
@@ -94,10 +91,7 @@ export class Topics extends RestCalls {
     });
   }
 
-  /**
-   * Changes the given options of a topic and keeps the others. @throws ChasquiError
-   * `topic_not_found`, `forbidden`.
-   */
+  /** Changes only the given options. @throws ChasquiError `topic_not_found`, `forbidden`. */
   async update(name: string, patch: TopicOptionsPatch, options: CallOptions = {}): Promise<Topic> {
     if (deletingOptionsIn('topic', patch)) {
       refuseUnknownOptions(options, 'update(patch, …)');
@@ -226,7 +220,7 @@ export class Topics extends RestCalls {
 
   /**
    * Says who would get a message to an address, and who would not and why. Publishes nothing.
-   * @throws ChasquiError `invalid_address`, `forbidden` if you have no right to see the topic.
+   * @throws ChasquiError `invalid_address`, `forbidden` if you may not see the topic.
    */
   explain(query: ExplainQuery, options: CallOptions = {}): Promise<RouteExplanation> {
     return this.calls.ask({

@@ -21,7 +21,7 @@ import { RestCalls } from '../transport/authorized-calls.ts';
 import { tokensOf } from '../transport/token-source.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
-/** REST calls that manage user accounts. */
+/** Manages user accounts. */
 export class Users extends RestCalls {
   /**
    * Creates a user account. @throws ChasquiError `user_exists`, `registration_closed`,
@@ -40,8 +40,7 @@ export class Users extends RestCalls {
   }
 
   /**
-   * Creates a user with a password hash of Mosquitto. For admins. @throws ChasquiError
-   * `user_exists`.
+   * Creates a user with a Mosquitto password hash. For admins. @throws ChasquiError `user_exists`.
    */
   importUser(user: ImportedUser, options: CallOptions = {}): Promise<User> {
     const body = encodeJson(user);
@@ -73,10 +72,7 @@ export class Users extends RestCalls {
     });
   }
 
-  /**
-   * Lists the actions that you may do to a queue, subscription or topic or, without one, to the
-   * cluster.
-   */
+  /** Lists your permitted actions on a queue, subscription or topic, or else on the cluster. */
   rights(query: RightsQuery = {}, options: CallOptions = {}): Promise<Rights> {
     return this.calls.ask({
       ...options,
@@ -167,9 +163,9 @@ export class Users extends RestCalls {
   }
 
   /**
-   * Lets the name of a deleted user be taken again; for admins. Grants with `%u` let a new user of
-   * this name read the data that the deleted user left at those addresses. Old client certificates
-   * with this name log in as the new user.
+   * Frees a deleted user's name; for admins. Grants with `%u` let a new user of this name read the
+   * data that the deleted user left at those addresses. Old client certificates with this name log
+   * in as the new user.
    * @throws ChasquiError `user_not_found`, `user_exists`, `user_in_use`
    */
   async freeName(username: string, options: CallOptions = {}): Promise<void> {
@@ -184,7 +180,7 @@ export class Users extends RestCalls {
   }
 }
 
-/** REST calls that log in and out. They do not change the tokens that this client uses. */
+/** Logs in and out, without changing this client's own tokens. */
 export class Sessions extends RestCalls {
   /**
    * Logs in with a user name and password, and returns the new session's tokens.

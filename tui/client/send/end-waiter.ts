@@ -13,7 +13,7 @@ import type { CallOptions } from '../transport/transport.ts';
 export interface WaitOptions {
   /** Cancels the wait. It then rejects with the signal's reason. The message is not affected. */
   readonly signal?: AbortSignal | undefined;
-  /** How long to wait, in ms. Default: for ever. */
+  /** How long to wait, in ms. Default: no limit. */
   readonly timeoutMs?: number | undefined;
   /**
    * Called with each new progress that the wait sees, and the message's id. If it fails, the wait
@@ -149,7 +149,7 @@ function refusalOf(
   if (!isDuplicate || digest !== undefined || error.code !== 'message_not_found') {
     return errorOfItem(error, about);
   }
-  const detail = `Another sender's job ${id} has this dedup id, so nothing was sent. Reading its result needs the right consume.`;
+  const detail = `Another sender's job ${id} has this dedup id, so nothing was sent. Reading its result needs the consume permission.`;
   return new ChasquiError('forbidden', { detail, about });
 }
 

@@ -59,7 +59,7 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
   readonly key?: MessageOptions['key'];
   /** Deliver the message only after this many milliseconds. */
   readonly delayMs?: MessageOptions['delayMs'];
-  /** The message expires at this age, in milliseconds. */
+  /** The message's time to live (TTL), in milliseconds. */
   readonly ttlMs?: MessageOptions['ttlMs'];
   /** The message's headers: names with text values. */
   readonly headers?: MessageOptions['headers'];
@@ -79,14 +79,11 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
    * queue.
    */
   readonly maxAttempts?: MessageOptions['maxAttempts'];
-  /**
-   * The pause after a failed attempt, in milliseconds. It replaces the retry delay, its maximum and
-   * its jitter that are set for the queue.
-   */
+  /** The retry delay, in milliseconds. It overrides the queue's retry delay, maximum and jitter. */
   readonly retryDelayMs?: MessageOptions['retryDelayMs'];
   /**
-   * The retry delay doubles after each failed attempt, up to this many milliseconds. Default: it
-   * does not grow.
+   * Exponential backoff: the retry delay doubles after each failure, up to this many milliseconds.
+   * Default: it does not grow.
    */
   readonly retryMaxDelayMs?: MessageOptions['retryMaxDelayMs'];
   /** Shortens each retry delay at random, by up to this percentage. */

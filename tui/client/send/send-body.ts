@@ -76,7 +76,7 @@ export type SendAnswer = SendResults & Omit<MessageAnswer, 'body'>;
 export function sendAnswerOf(answer: MessageAnswer): SendAnswer {
   if (!hasResults(answer.body)) {
     throw new ChasquiError('outcome_unknown', {
-      detail: 'The answer did not come from a Chasqui node.',
+      detail: 'The response did not come from a Chasqui node.',
     });
   }
 

@@ -502,7 +502,7 @@ export class SendLane {
     const results = expandRuns(answer.results, items.length);
     if (results.length !== items.length) {
       throw new ChasquiError('outcome_unknown', {
-        detail: 'The answer does not have one result per message.',
+        detail: 'The response does not have one result per message.',
       });
     }
 

@@ -1,7 +1,7 @@
 export interface Backoff {
-  /** Wait after the first failure, in ms. */
+  /** The first retry delay, in ms. */
   readonly baseMs: number;
-  /** Longest wait, in ms. The wait doubles after each failure until it reaches this. */
+  /** The delay doubles after each failure, up to this many ms. */
   readonly maxMs: number;
 }
 

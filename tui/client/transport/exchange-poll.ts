@@ -70,7 +70,7 @@ async function askToEnd(
       signal,
     });
     if (answer.status !== 200) {
-      throw new Error(`The node answered with status ${answer.status}.`);
+      throw new Error(`The node responded with status ${answer.status}.`);
     }
     if (JSON.parse(decodeUtf8(answer.body)).ended) {
       return;

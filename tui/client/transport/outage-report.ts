@@ -1,9 +1,9 @@
 import { callSafely } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 
-/** A time in which no node answers. */
+/** A period in which no node responds. */
 export interface Outage {
-  /** False when the outage is reported, and true when a node answers again. */
+  /** False when the outage is reported, and true when a node responds again. */
   readonly isOver: boolean;
   /** An `unreachable` error that names each node with its failure. */
   readonly error: ChasquiError;

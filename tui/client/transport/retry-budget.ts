@@ -10,8 +10,8 @@ export interface RetryBudgetOptions {
   /** How long a consumer or live feed retries if it knows of no node yet, in ms. */
   readonly timeoutMs: number;
   /**
-   * How long to retry during an outage, in ms. By default there is no limit, provided that a node
-   * has answered this client before.
+   * How long to retry during an outage, in ms. Default: no limit, once a node has responded to this
+   * client.
    */
   readonly retryForMs?: number | undefined;
   /** Whether any call of the client has succeeded. */

@@ -27,7 +27,7 @@ import { sleep } from './timers.ts';
 
 export type { Answer, CallOptions, RestCall } from './call.ts';
 
-/** A failed request. It is passed to `onRetry` before the client retries the request. */
+/** A failed request, passed to `onRetry` before it is retried. */
 export interface Retry {
   /** The URL of the node that the request went to. */
   readonly node: string;
@@ -35,7 +35,7 @@ export interface Retry {
   readonly error: ChasquiError;
   /** How many requests of this call have failed so far, from 1. */
   readonly failures: number;
-  /** The pause before the retry, in ms. */
+  /** The retry delay, in ms. */
   readonly delayMs: number;
 }
 

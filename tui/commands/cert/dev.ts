@@ -38,14 +38,14 @@ export const dev = defineCommand({
   summary: 'Create a CA and certificates for the nodes of a cluster, or for MQTT devices',
   details: [
     'Valid files are kept. To add a node or a host, run the command again with its name. To remove a host, first delete the certificate.',
-    'The command prints a command that tries the certificates on this machine, and the options with which each node of a real cluster uses TLS to its peers.',
+    'The output has a command to try the certificates locally, and the options that turn on TLS for gRPC between nodes.',
     'A certificate lasts a year and is renewed in its last month. Each node needs ca.pem and its own two files. Keep the signing key ca.key.pem here.',
   ].join('\n'),
   arguments: {},
   options: {
-    nodes: text('names', 'Names of the nodes, separated by commas'),
+    nodes: text('names', 'Comma-separated node names'),
     devices: text('users', 'Users that MQTT devices log in as by certificate, separated by commas'),
-    out: text('folder', `Folder for the files; default ${defaultFolder}`),
+    out: text('dir', `Directory for the files; default ${defaultFolder}`),
     host: repeated(
       'name',
       'A host name or address that clients connect to, or the URL of --advertise; nodes need none',

@@ -52,11 +52,11 @@ test('the status lists unhealthy and moving partitions, and counts the rest', ()
     'controller   n1',
     'node n1      http://127.0.0.1:7470, version 1, since 2026-01-01T00:00:00.000Z, leads 1 of 3 partitions',
     'node n2      http://127.0.0.1:7470, version 1, since 2026-01-01T00:00:00.000Z, leads 1 of 3 partitions, 3.0 GiB free, drains',
-    'node n3      down: it does not answer, leads 0 of 2 partitions',
-    'partitions   2 and the catalog; 2 are missing a copy or a leader, 1 refuse sends for lack of copies or disk space, 1 without a leader, 1 on the move',
+    'node n3      down: it does not respond, leads 0 of 2 partitions',
+    'partitions   2 and the catalog; 2 are missing a replica or a leader, 1 refuse sends for lack of replicas or disk space, 1 without a leader, 1 on the move',
     'moves        unknown while a partition has no leader',
     'moved away   unknown on n1, n2 and n3',
-    'drain of n2  2 partitions left; too few nodes can take the copies while n3 is down',
+    'drain of n2  2 partitions left; too few nodes can take the replicas while n3 is down',
     'partition 1  n2 leads in 1; n2, n3 (7 behind), moves from n3 to n1',
     'partition 2  no leader; n3',
     'storage      sqlite, 1.0 KiB used',
@@ -66,7 +66,7 @@ test('the status lists unhealthy and moving partitions, and counts the rest', ()
 
 test('the status lists a partition that has fewer copies than the cluster asks for', () => {
   const shown = clusterText({ ...cluster, copies: 3 }, isWorthALine);
-  assert.match(shown, /^partition 0 {2}n1 leads in 1; n1, n2; 2 of 3 copies$/m);
+  assert.match(shown, /^partition 0 {2}n1 leads in 1; n1, n2; 2 of 3 replicas$/m);
 });
 
 test('the status can list every partition, and shows an unreachable coordinator', () => {
@@ -103,7 +103,7 @@ const catchUp = { remainingBytes: 2 ** 20, totalBytes: 2 ** 23, stalledMs: 0 };
 
 test('the status shows how much each move has left, and calls no replica of a healthy move missing', () => {
   const shown = textOfMoves({ catchUp }, { catchUp });
-  assert.match(shown, 'all have a leader and their copies, 2 on the move');
+  assert.match(shown, 'all have a leader and their replicas, 2 on the move');
   assert.match(shown, /^moves +2 open, 2.0 MiB left$/m);
   assert.match(shown, 'n1, n2, n3 (1.0 MiB of 8.0 MiB left), moves from n2 to n3');
   assert.match(

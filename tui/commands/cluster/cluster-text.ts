@@ -35,7 +35,7 @@ export function clusterText(
   } = cluster;
   const reach = coordinatorReachable
     ? ''
-    : ', not reachable: a partition refuses sends while a node with one of its copies is down';
+    : ', not reachable: a partition refuses sends while a node with one of its replicas is down';
   const drained = nodes.filter(({ draining }) => draining);
   const isAlone = coordinator === 'standalone';
   return details([
@@ -102,11 +102,11 @@ function nodeText(node: ReportedNode, cluster: Cluster): string {
   const drains = draining ? ', drains' : '';
   const sickness = sicknessOf(cluster, node.name)?.state;
   const trouble =
-    (node.intermittent && `${sickness ?? 'running'}: it does not answer at the moment`) ||
+    (node.intermittent && `${sickness ?? 'running'}: it is not responding at the moment`) ||
     (cutOff && 'cut off: it runs, but apart from the cluster') ||
     (node.waiting && 'waiting: it runs, but has not joined the cluster') ||
     (stopped && 'stopped: it was shut down on purpose') ||
-    (!live && 'down: it does not answer');
+    (!live && 'down: it does not respond');
   const prefix = sickness === undefined || node.intermittent ? '' : `${sickness}; `;
   if (trouble) {
     return `${prefix}${trouble}, ${load}${drains}`;
@@ -134,7 +134,7 @@ function zonesText(cluster: ClusterReport): string | undefined {
     cluster.coordinatorServers === undefined
       ? ', but the nodes know only one ZooKeeper server'
       : '';
-  return `${zones}; the copies survive the loss of any one zone${doubt}`;
+  return `${zones}; the data survives the loss of any one zone${doubt}`;
 }
 
 function partitionsText(cluster: Cluster): string {
@@ -144,10 +144,10 @@ function partitionsText(cluster: Cluster): string {
   const moving = partitions.filter(({ target }) => target !== undefined).length;
   const facts = [
     lacking === 0
-      ? 'all have a leader and their copies'
-      : `${lacking} are missing a copy or a leader`,
+      ? 'all have a leader and their replicas'
+      : `${lacking} are missing a replica or a leader`,
     ...(refusingSends > 0
-      ? [`${refusingSends} refuse sends for lack of copies or disk space`]
+      ? [`${refusingSends} refuse sends for lack of replicas or disk space`]
       : []),
     ...(leaderless > 0 ? [`${leaderless} without a leader`] : []),
     ...(moving > 0 ? [`${moving} on the move`] : []),
@@ -189,11 +189,11 @@ function partitionText(partition: Partition, { copies: wanted = 0 }: Cluster): s
   );
   const lacking =
     replicas.length > 0 && replicas.length < wanted
-      ? `; ${replicas.length} of ${wanted} copies`
+      ? `; ${replicas.length} of ${wanted} replicas`
       : '';
   const move = moveOf(partition);
   const route = move === undefined ? '' : `, moves ${routeText(move)}`;
-  return `${led}; ${copies.join(', ') || 'no copies known'}${route}${lacking}`;
+  return `${led}; ${copies.join(', ') || 'no replicas known'}${route}${lacking}`;
 }
 
 function storageText({ kind, bytes, freeBytes, full }: Cluster['storage']): string {

@@ -46,7 +46,7 @@ export function drainObstacle(cluster: Cluster, name: string): string | undefine
   const stranded = held.filter((partition) => partition.leader === '' && hasNoCopyLeft(partition));
   if (!runs && stranded.length > 0) {
     const partitions = counted(stranded.length, 'partition');
-    return `No running node has a complete copy of ${partitions}. Start ${name}. If it is lost, run chasqui cluster recover.`;
+    return `No running node has a complete replica of ${partitions}. Start ${name}. If it is lost, run chasqui cluster recover.`;
   }
   const staying = stayingNodes(cluster, name);
   const needed = nodesNeeded(cluster, name);
@@ -56,7 +56,7 @@ export function drainObstacle(cluster: Cluster, name: string): string | undefine
   const rest = staying.length === 0 ? 'no other node' : `only ${listText(staying)}`;
   const lack = needed - staying.length;
   const more = lack === 1 ? 'a node' : `${lack} nodes`;
-  return `A partition needs ${counted(needed, 'node')}, and ${rest} would stay. Add ${more} to take the copies.`;
+  return `A partition needs ${counted(needed, 'node')}, and ${rest} would stay. Add ${more} to take the replicas.`;
 }
 
 const stayingNodes = ({ nodes }: Cluster, drained: string): string[] =>
@@ -91,7 +91,7 @@ export function leftText(cluster: Cluster, name: string): string {
   if (down.length === 0) {
     return left;
   }
-  return `${left}; too few nodes can take the copies while ${listText(down)} ${down.length === 1 ? 'is' : 'are'} down`;
+  return `${left}; too few nodes can take the replicas while ${listText(down)} ${down.length === 1 ? 'is' : 'are'} down`;
 }
 
 /** The state of a node's drain, for the cluster's status. */

@@ -100,7 +100,7 @@ test('a drain cannot finish if too few nodes stay, or if the node is down and ha
   assert.match(obstacle(['n1 n2'], { n1: {}, n2: down })!, 'needs 2 nodes, and only n1 would stay');
   assert.match(
     obstacle(['n2', 'n1'], { n1: {}, n2: down })!,
-    'a complete copy of 1 partition. Start n2',
+    'a complete replica of 1 partition. Start n2',
   );
 });
 
@@ -119,7 +119,7 @@ test('the status says how far each drain has come', () => {
 
 test('a drain that needs a node that is down names that node, in the status and while it waits', () => {
   const cluster = clusterOf(['n1 n2 n3'], { ...fourNodes, n4: down });
-  const holdUp = '1 partition left; too few nodes can take the copies while n4 is down';
+  const holdUp = '1 partition left; too few nodes can take the replicas while n4 is down';
   assert.match(
     clusterText(cluster, () => false),
     new RegExp(`drain of n2 +${holdUp}`),
@@ -141,7 +141,7 @@ test('a wait names each node that is behind with its reason, and no other', () =
     [{ cutOff: true }, 'it is cut off.'],
     [{ ...down, waiting: 'No cluster.' }, 'it runs, but has not joined. No cluster.'],
     [{ freeBytes: 0 }, 'its disk is full.'],
-    [{ problems }, 'it is sick (store hangs). Run chasqui why.'],
+    [{ problems }, 'it is unhealthy (store hangs). Run chasqui why.'],
     [{}, 'it is catching up.'],
   ] as const;
   for (const [n3, reason] of reasons) {
@@ -204,7 +204,7 @@ test('among three nodes a drain says why it cannot finish, its --wait fails, and
     assert.match(drain.rows[0].obstacle, 'Add a node');
     const waiting = startCommandLine(`cluster drain n2 --wait ${where}`);
     assert.is((await waiting.ended).exitCode, 6);
-    assert.match(waiting.shell.err(), 'Add a node to take the copies. n2 stays drained');
+    assert.match(waiting.shell.err(), 'Add a node to take the replicas. n2 stays drained');
     assert.is((await runCommandLine(`cluster status --wait ${where}`)).exitCode, 0);
   }));
 

@@ -19,7 +19,7 @@ export const drain = defineCommand({
   name: 'cluster drain',
   summary: 'Move the work of a node to the other nodes',
   details: [
-    'Other nodes take over as leaders at once. After a minute, the copies on the drained node move too, if enough nodes stay. The node stays drained across restarts, until you use --undo.',
+    'Other nodes take over as leaders at once. After a minute, its replicas move too, if enough nodes stay. The node stays drained across restarts, until you use --undo.',
     'Drain a node that is gone for good, so that the cluster stops expecting it.',
   ].join('\n'),
   arguments: { node: one('Name of the node', 'node') },
@@ -44,13 +44,13 @@ export const drain = defineCommand({
     if (obstacle !== undefined) {
       return `Drain ${node}? The drain cannot finish. ${obstacle}`;
     }
-    return `Drain ${node}? Its leaders move at once, its copies after a minute.`;
+    return `Drain ${node}? Its leaders move at once, its replicas after a minute.`;
   },
   view: () => text(rowText),
   async run({ args: { node }, options: { undo, wait }, context }): Promise<DrainRow> {
     if (undo && wait) {
       throw usageError(
-        'Give either --wait or --undo. To wait for copies, use cluster status --wait.',
+        'Give either --wait or --undo. To wait for replicas, use cluster status --wait.',
       );
     }
     const client = await context.client();
@@ -73,7 +73,7 @@ function rowText({ node, draining, obstacle, removable }: DrainRow): string {
     return `Drain cancelled: ${node} takes work again.`;
   }
   if (removable) {
-    return `${node} has no copies left, and can be removed.`;
+    return `${node} has no replicas left, and can be removed.`;
   }
   if (obstacle !== undefined) {
     return `Draining ${node}, but the drain cannot finish. ${obstacle}`;

@@ -6,7 +6,7 @@ export const lead = defineCommand({
   name: 'cluster lead',
   summary: 'Let another node lead a partition',
   details:
-    'The node needs a copy in sync: see cluster status --partitions. Open leases stay valid, and the node becomes the preferred leader of the partition. The cluster keeps leaders evenly spread, so it may move the leader of another partition away from that node.',
+    'The node needs an in-sync replica: see cluster status --partitions. Open leases stay valid, and the node becomes the preferred leader of the partition. Leaders stay balanced, so the node may hand over another partition.',
   arguments: {
     partition: oneInteger('Number of the partition; 0 is the catalog', 0),
     node: one('Name of the new leader', 'node'),

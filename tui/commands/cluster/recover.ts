@@ -20,11 +20,11 @@ type RecoveryRow = Plan | { readonly recovered: boolean };
 export const recover = defineCommand({
   name: 'cluster recover',
   summary:
-    "Rebuild ZooKeeper's records from the stores, or recover partitions that lost all in-sync copies",
+    "Rebuild ZooKeeper's records from the stores, or recover partitions that lost all in-sync replicas",
   details: [
     "Start all nodes first. The command talks only to ZooKeeper, and needs the cluster's secret instead of a login.",
     'It shows its plan before it changes anything. If confirmed messages may be lost, the plan has a code for --accept-loss.',
-    'If only some partitions are lost, the command recovers them while the other partitions keep serving. For any larger repair, all nodes stop confirming messages until the command is finished.',
+    'If only some partitions are lost, the others keep serving during the recovery. For any larger repair, all nodes stop confirming messages until the command is finished.',
     'It can be interrupted and run again.',
   ].join('\n'),
   arguments: {},
@@ -37,7 +37,7 @@ export const recover = defineCommand({
       'Recover only this lost partition, repeatable; default all that are lost',
     ),
     nodes: repeated('names', 'All nodes of the cluster, if the stores do not list them'),
-    wait: duration('How long to wait for nodes that do not answer; default 20s'),
+    wait: duration('How long to wait for nodes to respond; default 20s'),
     yes: confirmFlag,
   },
   examples: [
@@ -145,8 +145,8 @@ function rowText(row: RecoveryRow): string {
     return planText(row);
   }
   return row.recovered
-    ? 'Recovered. The nodes continue by themselves; chasqui cluster status --wait returns when all copies are in sync.'
-    : 'Nothing to recover: ZooKeeper has the cluster, and every partition has an in-sync copy on a registered node.';
+    ? 'Recovered. The nodes continue by themselves; chasqui cluster status --wait returns when all replicas are in sync.'
+    : 'Nothing to recover: ZooKeeper has the cluster, and every partition has an in-sync replica on a registered node.';
 }
 
 /** The limits of work that spans two partitions, when they continue from different moments. */
@@ -168,7 +168,7 @@ function planText({
   const atRisk = partitions.filter((one) => !one.safe);
   const lines = atRisk.flatMap(({ partition, node, empty, risk, holds }) => [
     `Partition ${partition} ${empty ? 'starts empty' : `continues from ${node}`}: ${risk}.`,
-    `  ${partition === 0 ? 'the catalog: users, rights, MQTT sessions and all definitions' : namesText(holds)}`,
+    `  ${partition === 0 ? 'the catalog: users, permissions, MQTT sessions and all definitions' : namesText(holds)}`,
   ]);
   if (lacking.length > 0) {
     lines.push(

@@ -9,7 +9,7 @@ export const replaceKey = defineCommand({
   summary: 'Replace the key that signs tokens; for admins',
   details: [
     'Do this when a backup or a store has leaked, because it contains the key. It works on a single node too.',
-    'Everybody is logged out at once, including you. All SQS keys and tokens for programs are revoked, except tokens that were created with --short. Passwords stay valid.',
+    'Everybody is logged out at once, including you. All SQS keys and tokens for programs are revoked, except those created with --short. Passwords stay valid.',
   ].join('\n'),
   arguments: {},
   options: { yes: confirmFlag },

@@ -52,7 +52,7 @@ test('the command says that minInSync will rise before it raises the copies, and
   const unconfirmed = await runAt(oneCopy, '--copies 3');
   assert.match(
     unconfirmed.err,
-    /3 copies instead of 1\..* Min in sync rises from 1 to 2 .*needs --yes/s,
+    /3 replicas instead of 1\..* Min in sync rises from 1 to 2 .*needs --yes/s,
   );
   assert.equal(unconfirmed.patches, []);
   const confirmed = await runAt(oneCopy, '--copies 3 --yes');

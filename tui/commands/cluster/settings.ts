@@ -11,7 +11,7 @@ import { choice, duration, integer, size } from '../option.ts';
 import { details, namingCommands, text } from '../print/view.ts';
 import { canAsk } from '../shell/shell.ts';
 
-const yesOrNo = (describe: string) => choice('answer', ['no', 'yes'], describe);
+const yesOrNo = (describe: string) => choice('yes|no', ['no', 'yes'], describe);
 const answersOf = ({
   closed,
   dropsAbsentQos0,
@@ -30,15 +30,15 @@ export const settings = defineCommand({
   name: 'cluster settings',
   summary: 'Show the settings of the whole cluster; admins can change them',
   details:
-    'Closing a broker changes nothing that exists. The command lists what stays public. Raising the copies cannot be undone, so the command asks first. With three or more copies, a message needs at least two before it is confirmed.',
+    'Closing a broker changes nothing that exists. The command lists what stays public. Raising the replication factor cannot be undone, so the command asks first. With three or more replicas, at least two must store a message before it is confirmed.',
   arguments: {},
   options: {
     closed: yesOrNo(
       'New queues, topics and subscriptions are private, and creating one needs a grant',
     ),
     keepAbsentQos0: {
-      ...yesOrNo('The session of an absent MQTT client keeps QoS 0 messages'),
-      label: 'absent QoS 0',
+      ...yesOrNo('The session of an offline MQTT client keeps QoS 0 messages'),
+      label: 'offline QoS 0',
     },
     history: duration('How long finished messages and their results are kept', {
       min: limits.historyMsMin,
@@ -48,11 +48,7 @@ export const settings = defineCommand({
       min: limits.historyBytesMin,
       max: limits.historyBytesMax,
     }),
-    copies: integer(
-      'Raise the number of copies of each partition, at most to the number of nodes',
-      1,
-      copiesMax,
-    ),
+    copies: integer('Raise the replication factor, up to the number of nodes', 1, copiesMax),
     yes: confirmFlag,
   },
   examples: [
@@ -91,7 +87,7 @@ export const settings = defineCommand({
     const changed = await (await client()).updateClusterSettings(patch, call);
     if (warning !== undefined) {
       context.note(
-        'The new copies are being made. To wait for them: chasqui cluster status --wait',
+        'The new replicas are being created. To wait for them: chasqui cluster status --wait',
       );
     }
     return changed;
@@ -130,12 +126,12 @@ async function raiseWarning(
   if (lack !== undefined) {
     throw new CommandError('invalid_request', `--copies ${lack}.`);
   }
-  const raise = `Each partition gets ${wanted} copies instead of ${copies}. This cannot be undone.`;
+  const raise = `Each partition gets ${wanted} replicas instead of ${copies}. This cannot be undone.`;
   const raised = minInSyncAfterRaise(minInSync, wanted);
   if (raised === minInSync) {
     return raise;
   }
-  return `${raise} Min in sync rises from ${minInSync} to ${raised} as each partition gets its copies: it then refuses sends while fewer than ${raised} copies are in sync.`;
+  return `${raise} Min in sync rises from ${minInSync} to ${raised} as each partition gets its replicas: it then refuses sends while fewer than ${raised} replicas are in sync.`;
 }
 
 /**

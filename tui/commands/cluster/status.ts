@@ -10,13 +10,13 @@ export const status = defineCommand({
   name: 'cluster status',
   summary: 'Show nodes, partitions and storage',
   details:
-    'The command lists the partitions that lack a leader or a copy, or are being moved, with the data that is left to copy. --partitions lists all partitions. If nodes cannot reach each other, it asks them all, and shows the view of the node that sees most.',
+    'The command lists the partitions that lack a leader or a replica, or are being moved, with the data left to copy. --partitions lists all partitions. If nodes cannot reach each other, it asks them all, and shows the view of the node that sees most.',
   arguments: {},
   options: {
-    partitions: flag('List every partition: leader, copies in sync, how far the others are behind'),
+    partitions: flag('List every partition: leader, in-sync replicas and replication lag'),
     watch: flag('Show it again whenever it changed, until Ctrl-C'),
     wait: flag(
-      'First wait until every partition has a leader and all its copies, no move is open, and drains have moved what they can; says which node it waits for',
+      'First wait until every partition has a leader and all its replicas, no move is open, and drains have moved what they can; says which node it waits for',
     ),
   },
   examples: [

@@ -97,7 +97,7 @@ export function awaitedIn(cluster: ClusterReport): Map<string, string> {
   }
   const lacksSomething = cluster.underReplicated > 0;
   if (lacksSomething && awaited.size === 0) {
-    awaited.set('', 'Waiting for the controller to choose leaders and place copies.');
+    awaited.set('', 'Waiting for the controller to choose leaders and place replicas.');
   }
   return awaited;
 }
@@ -137,7 +137,7 @@ function reasonOf(
   }
   const sickness = sicknessOf(cluster, name);
   if (sickness !== undefined) {
-    return `it is sick (${sickness.state}). Run chasqui why.`;
+    return `it is unhealthy (${sickness.state}). Run chasqui why.`;
   }
   const replicas = cluster.partitions.flatMap((partition) => partition.replicas);
   return replicas.some(({ node, catchUp }) => node === name && isStalled(catchUp))

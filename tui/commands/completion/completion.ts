@@ -25,7 +25,7 @@ export const completionOf = (
       names: choice(
         'what',
         namedThings,
-        'Print the names of this kind instead, for the scripts; nothing if no node answers',
+        'Print the names of this kind instead, for the scripts; nothing if no node responds',
       ),
       prefix: text('text', 'Only names with this prefix'),
     },

@@ -65,7 +65,7 @@ function optionRule(
   key: string,
   { short, placeholder, choices, names, describe }: Option<unknown>,
 ): string {
-  const takesFile = placeholder === 'file' || placeholder === 'folder';
+  const takesFile = placeholder === 'file' || placeholder === 'dir';
   const parts = [
     `-l ${optionName(key)}`,
     short === undefined ? '' : `-s ${short}`,

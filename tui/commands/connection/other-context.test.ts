@@ -5,7 +5,7 @@ import { ContextStore } from '../../client/contexts/context-store.ts';
 import { closedUrl, runUntilError, startCommandLine, withCommands } from '../test/with-commands.ts';
 
 const advice =
-  /The context gone does not answer, but bob does: `chasqui context use bob` switches to it\./;
+  /The context gone does not respond, but bob does: `chasqui context use bob` switches to it\./;
 
 const useDeadContext = async () =>
   new ContextStore().save(

@@ -43,7 +43,7 @@ export async function adviseOtherContext(
     if (name === undefined) {
       continue;
     }
-    return `The context ${current} does not answer, but ${name} does: \`chasqui context use ${shellWord(name)}\` switches to it.`;
+    return `The context ${current} does not respond, but ${name} does: \`chasqui context use ${shellWord(name)}\` switches to it.`;
   }
   return undefined;
 }

@@ -100,11 +100,11 @@ export const mark = defineCommand({
   name: 'context mark',
   summary: 'Give a saved connection a colour, or protect it',
   details:
-    'In a protected context, the screen asks before every change, and makes you type the name before it deletes or purges. The protection does not affect commands in a shell: they ask for confirmation as usual, unless you give --yes.',
+    'In a protected context, the terminal UI asks before every change, and makes you type the name before it deletes or purges. Shell commands are not affected: they ask as usual, unless you give --yes.',
   arguments: { context: one('Name of the context') },
   options: {
-    color: choice('color', [...contextColors, 'none'], 'Colour of its name on the screen'),
-    protected: choice('yes|no', ['yes', 'no'], 'Whether the screen asks before every change'),
+    color: choice('color', [...contextColors, 'none'], 'Colour of its name in the UI'),
+    protected: choice('yes|no', ['yes', 'no'], 'Whether the UI asks before every change'),
   },
   examples: ['chasqui context mark production --color red --protected yes'],
   client: false,

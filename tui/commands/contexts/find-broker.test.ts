@@ -131,7 +131,7 @@ test('a wrong scheme, a closed port and another server are refused, and TLS neve
     assert.match(await refusalOf({ url: `${url}/queues`, ca }), /^url: .* is not Chasqui/);
     assert.match((await find({ url: `${closed} ${url}`, ca })).warning!, 'Nothing listens');
 
-    const advice = /login got no answer.*write https:.*outcome_unknown/;
+    const advice = /login got no response.*write https:.*outcome_unknown/;
     const login = `login ana --password-stdin --url ${plain}`;
     assert.match((await runUntilError(advice, login, { stdin: password })).err, advice);
   }));

@@ -1,7 +1,7 @@
 import type { ChasquiError } from '../../client/client.ts';
 
 const probeMs = 5_000;
-const notNode = 'A server that is not a Chasqui node answered.';
+const notNode = 'A server that is not a Chasqui node responded.';
 
 /**
  * Asks an address once, without credentials. Returns the failure, or undefined if a

@@ -63,7 +63,7 @@ export const apply = defineCommand({
   name: 'defs apply',
   summary: 'Make the broker match a file',
   details:
-    'An option that the file leaves out returns to its default. Applying the same file a second time changes nothing. If the plan has a conflict, no change is applied at all. A new user has no password until an admin sets one, unless the password is imported from Mosquitto.',
+    'An option that the file leaves out returns to its default. The command is idempotent. If the plan has a conflict, nothing is applied. A new user has no password until an admin sets one, unless the password is imported from Mosquitto.',
   arguments: { file },
   options: {
     dryRun: flag('Show the changes without making them'),

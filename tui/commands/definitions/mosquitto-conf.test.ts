@@ -73,7 +73,7 @@ test('mosquitto.conf brings new users with their passwords, changes no other pas
       'hall light',
       'The password is not imported',
       'under 8 bytes',
-      'whose will is outside its rights',
+      'whose will is outside its permissions',
       '7 days',
       'with a bridge',
     ];

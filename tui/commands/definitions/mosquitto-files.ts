@@ -89,7 +89,7 @@ export async function readMosquitto(
   const linesNamedBy = async (key: string) => {
     const named = settings.filter((setting) => setting.key === key);
     const [path, other] = new Set(named.map((setting) => locate(setting, file)));
-    const cause = `Chasqui has one set of users and rights for all listeners. Join the files of ${key}, or remove one.`;
+    const cause = `Chasqui has one set of users and permissions for all listeners. Join the files of ${key}, or remove one.`;
     if (other !== undefined) {
       throw invalid(named.at(-1)!.at, cause);
     }

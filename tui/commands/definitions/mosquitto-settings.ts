@@ -6,7 +6,7 @@ import type { MosquittoSetting } from './mosquitto-files.ts';
 /** The user who stands for clients without a user name. */
 export const anonymous = 'mqtt-anonymous';
 
-const plugin = 'Users and rights that a plugin keeps are not imported.';
+const plugin = 'Users and permissions that a plugin keeps are not imported.';
 const reasons: Readonly<Record<string, string>> = {
   plugin,
   auth_plugin: plugin,

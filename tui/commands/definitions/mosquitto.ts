@@ -38,7 +38,7 @@ const reasons = {
   anonymous: `This line is only for clients without a user name. To let them in, use \`chasqui serve --mqtt-anonymous-user ${anonymous}\`. They then also get all pattern lines, whatever their deny lines say.`,
   syntax:
     'Write "user NAME", or "topic" or "pattern", then read, write, readwrite or deny, then the topic. Use ordinary spaces between the words.',
-  will: "A device whose will is outside its rights cannot connect. Mosquitto lets it in. Grant each will's topic.",
+  will: "A device whose will is outside its permissions cannot connect. Mosquitto lets it in. Grant each will's topic.",
   retention:
     'A new topic keeps all messages for 7 days, up to 1 GiB. Mosquitto keeps only retained ones. `chasqui topic update NAME --retention 1h` keeps less.',
   noAcl:
@@ -299,7 +299,7 @@ class MosquittoConversion extends Conversion {
       }
       return;
     }
-    const cause = `Left out, because the import cannot tell how ${this.#doubt!.key} limits rights.`;
+    const cause = `Left out, because the import cannot tell how ${this.#doubt!.key} limits permissions.`;
     this.skip(
       'grant',
       `${user}/${filter}`,

@@ -11,7 +11,7 @@ export const demo = defineCommand({
   name: 'demo',
   summary: 'Generate light demo traffic',
   details: [
-    'Makes a few queues, topics, subscriptions and a schedule whose names begin with demo., and sends and receives about 25 messages a second until Ctrl-C. Simulated devices publish to the topic demo.sensors.',
+    'Makes a few queues, topics, subscriptions and a schedule whose names begin with demo., and sends and receives about 25 messages per second until Ctrl-C. Simulated devices publish to the topic demo.sensors.',
     'The traffic starts healthy. Then three things go wrong, one at a time: a customer floods demo.thumbnails, the orders of demo.orders in one currency fail, and one worker of demo.mail fails. chasqui why names each culprit.',
     'The demo prints each step, and the command that repairs it. After 90 seconds without a repair, it repairs the queue itself and goes on.',
     'If a queue or topic with one of these names exists, the demo uses it and consumes its messages. When the demo stops, it deletes everything that it created, unless you give --keep.',

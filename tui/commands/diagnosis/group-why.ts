@@ -17,7 +17,7 @@ export const why = (kind: GroupKind) =>
     name: `${kind.noun} why`,
     summary: `Say why a ${kind.word} is stuck, and which command helps`,
     details:
-      'The worst cause comes first. Failed messages are grouped by their error, and compared with those that succeeded at the same time. The exit code is 0 even if the command finds a problem.',
+      'The worst cause comes first. Failed messages are grouped by their error, and compared with those that succeeded at the same time. The exit code is 0 even with problems.',
     arguments: { name: kind.argument },
     options: { past: pastFlag },
     examples: [

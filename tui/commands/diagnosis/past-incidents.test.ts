@@ -85,7 +85,7 @@ test('--past lists the incidents with their findings, for a subscription and for
 
       const { exitCode, out, err } = await run('why --past');
       assert.equal([exitCode, out], [0, `sub s: ${lines}`]);
-      assert.match(err, /2 more incidents.*1 partition did not answer/s);
+      assert.match(err, /2 more incidents.*1 partition did not respond/s);
       assert.is((await run('why s --past')).exitCode, 2);
     },
   );

@@ -8,7 +8,7 @@ import type { CommandContext } from '../command.ts';
 import { flag } from '../option.ts';
 import { block } from './cause-advice.ts';
 
-export const pastFlag = flag('List the recent times of lateness or failures, with their causes');
+export const pastFlag = flag('List recent incidents (lateness or failures) with their causes');
 
 /** The lines of an incident on a terminal. In the list of the broker, it begins with its queue. */
 export function pastText(incident: Incident | BrokerIncident): string {
@@ -29,7 +29,9 @@ export async function* brokerIncidents(
     note(`${counted(total - incidents.length, 'more incident')}. --count lists more.`);
   }
   if (missingPartitions > 0) {
-    note(`${counted(missingPartitions, 'partition')} did not answer, so incidents may be missing.`);
+    note(
+      `${counted(missingPartitions, 'partition')} did not respond, so incidents may be missing.`,
+    );
   } else if (total === 0) {
     note(noIncidentText);
   }

@@ -16,11 +16,11 @@ export const why = defineCommand({
   name: 'why',
   summary: 'Say what is wrong with the whole broker, the worst cause first',
   details:
-    'A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. Each listed queue shows the findings from the record of its incident. The ten worst queues without a record are compared now. The exit code is 0 even if the command finds a problem.',
+    'A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. Each listed queue shows the findings from the record of its incident. The ten worst queues without a record are compared now. The exit code is 0 even with problems.',
   arguments: { cause: optional('Id of one cause, to list all its queues and subscriptions') },
   options: {
     count: integer(
-      `The most causes or incidents to list; default ${limits.causesListed}`,
+      `Maximum number of causes or incidents to list; default ${limits.causesListed}`,
       1,
       limits.pageLimitMax,
     ),
@@ -83,7 +83,7 @@ async function askCauses(
   const { missingPartitions, sampled } = answer;
   if (missingPartitions > 0) {
     context.note(
-      `${counted(missingPartitions, 'partition')} did not answer, so the totals may be too low.`,
+      `${counted(missingPartitions, 'partition')} did not respond, so the totals may be too low.`,
     );
   }
   if (sampled > 0) {

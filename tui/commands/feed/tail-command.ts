@@ -26,7 +26,7 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
     name: `${noun} tail`,
     summary: 'Watch messages as they come in, without receiving them',
     details:
-      'Shows new messages until Ctrl-C. If they arrive faster than they can be printed, some are skipped and a note says how many.',
+      'Shows new messages until Ctrl-C. If printing cannot keep up, some are skipped and a note says how many.',
     arguments: { name: argument },
     options: {
       count: integer('Stop after this many messages'),

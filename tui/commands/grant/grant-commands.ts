@@ -28,14 +28,14 @@ export const flaggedRights = (typed: ValuesOf<typeof rightOptions>): Right[] =>
 export function toRights(typed: ValuesOf<typeof rightOptions>): Right[] {
   const rights = flaggedRights(typed);
   if (rights.length === 0) {
-    throw usageError('Give at least one right: --publish, --consume, --admin, --watch.');
+    throw usageError('Give at least one permission: --publish, --consume, --admin, --watch.');
   }
   return rights;
 }
 
 export const ls = defineCommand({
   name: 'grant ls',
-  summary: 'List who has which rights',
+  summary: 'List who has which permissions',
   arguments: {
     username: optional(
       'Name of the user, or * for the grants to every user; default all, for admins',
@@ -44,7 +44,7 @@ export const ls = defineCommand({
   options: {
     name: text(
       'name',
-      'Only rights to the queue, topic or subscription of this name; for its owner and admins',
+      'Only permissions on the queue, topic or subscription of this name; for its owner and admins',
     ),
     count: integer('Maximum number to list'),
   },
@@ -82,12 +82,12 @@ const granteeText = (username: string) => (username === everyUser ? 'Every user'
 
 export const add = defineCommand({
   name: 'grant add',
-  summary: 'Give a user rights to queues, topics and subscriptions',
+  summary: 'Give a user permissions on queues, topics and subscriptions',
   details: [
-    'Owners grant rights to the exact names that they own, and to addresses in their topics. Admins may use any pattern. Quote a * or a #, or the shell replaces it.',
+    'Owners grant permissions on the exact names that they own, and on addresses in their topics. Admins may use any pattern. Quote a * or a #, or the shell replaces it.',
     'An address pattern is an MQTT filter. %u stands for the user, and %c for the MQTT client id. A client chooses its own id, so %c does not prove who the client is.',
-    'Grants only add rights, so they keep nobody out of a public queue or topic.',
-    'The rights replace those that were granted for the same pattern before. A grant for one name, or for addresses in one topic, is removed when that queue, topic or subscription is deleted.',
+    'Grants only add permissions, so they keep nobody out of a public queue or topic.',
+    'The permissions replace earlier ones for the same pattern. A grant for one name, or for addresses in one topic, is removed when that queue, topic or subscription is deleted.',
   ].join('\n'),
   arguments: {
     username: one('Name of the user, or * for every user', 'user'),
@@ -124,11 +124,11 @@ export const explain = defineCommand({
   summary: 'Say whether a user may do something, and by which rule',
   details: [
     `The actions are ${explainedActions.join(', ')}.`,
-    'Everybody may ask about their own rights. Owners may also ask about the rights of others to their queues and topics, and admins may ask about any user. The exit code is 0 even if the action is not allowed.',
+    'Everybody may ask about their own permissions, and admins about any user. Owners may also ask about access to their queues and topics. The exit code is 0 even if the action is not allowed.',
   ].join('\n'),
   arguments: {
     username: one('Name of the user', 'user'),
-    action: one('A right or an action, such as publish, consume, create or purge'),
+    action: one('A permission or an action, such as publish, consume, create or purge'),
     name: one('Name of a queue, topic or subscription, an address, or an MQTT filter'),
   },
   options: { client: text('id', 'The MQTT client id, for grants with %c') },
@@ -206,7 +206,7 @@ export const rm = defineCommand({
   examples: ["chasqui grant rm ana 'orders.*'"],
   client: true,
   needs,
-  question: ({ args }) => `Remove the rights of ${args.username} to ${args.pattern}?`,
+  question: ({ args }) => `Remove the permissions of ${args.username} on ${args.pattern}?`,
   view: () => namingCommands(textView(revokedText)),
   async run({ args, context: { client, call } }): Promise<Revoked> {
     await (await client()).grants.remove(args.username, args.pattern, call);

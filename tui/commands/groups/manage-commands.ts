@@ -31,7 +31,7 @@ export const purge = (kind: GroupKind) =>
     name: `${kind.noun} purge`,
     summary: `Delete all messages, and keep the ${kind.word}`,
     details:
-      'Waiting messages are those that are ready, leased or scheduled, also the postponed ones; dead letters are kept unless --scope says so.',
+      'Waiting means ready, leased, scheduled or postponed; dead letters are kept unless --scope says so.',
     arguments: { name: kind.argument },
     options: {
       yes: confirmFlag,
@@ -112,12 +112,12 @@ export const deleteMessages = (kind: GroupKind) =>
     arguments: { name: kind.argument, id: any('Ids of messages') },
     options: {
       yes: confirmFlag,
-      ifDead: flag('Check each message first, and leave it if it is not a dead letter'),
+      ifDead: flag('Check each message first, and delete only dead letters'),
       search: requiredSearchOption,
       state: choice(
         'state',
         deletedStates,
-        'With --search: the state of the messages; default ready. The scheduled ones include the retrying and the postponed ones',
+        'With --search: the state of the messages; default ready. Scheduled includes retrying and postponed',
       ),
     },
     examples: [

@@ -21,7 +21,7 @@ export const receive = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} receive`,
     summary: 'Receive messages',
-    details: `A message stays leased until it is settled (${kind.noun} ack, nack, reject, release) or its lease expires. --ack acks each message after printing it. In a pipe, the command cannot tell which lines the reader has read, so it acks about a second after printing. Use ${kind.noun} work for a program that may fail or stop early. The exit code is 8 if no message arrives in time.`,
+    details: `The command pulls by long polling, and delivery is at-least-once. A message stays leased until it is settled (${kind.noun} ack, nack, reject, release) or its lease expires. --ack acks each message after printing it. In a pipe, the command cannot tell which lines the reader has read, so it acks about a second after printing. Use ${kind.noun} work for a program that may fail or stop early. The exit code is 8 if no message arrives in time.`,
     arguments: { name: kind.argument },
     options: {
       count: integer('Number of messages; default 1, unlimited with --follow'),
@@ -30,7 +30,7 @@ export const receive = (kind: GroupKind) =>
       timeout: duration(
         `How long to wait for the next message; default ${durationText(waitMsDefault)}, unlimited with --follow`,
       ),
-      lease: duration(`How long a message is held; default the ${kind.word}'s`),
+      lease: duration(`Lease time (visibility timeout); default the ${kind.word}'s`),
       consumer: text('name', 'Name in the list of consumers; default the user name'),
       raw: flag('Print only the payload, unchanged; several payloads are printed one per line'),
     },

@@ -166,7 +166,7 @@ export async function newSenderText(
   if (username === publishedBy) {
     return undefined;
   }
-  return `The correction will be your job. To cancel or replace it, ${publishedBy} must own the queue or have the right admin.`;
+  return `The correction will be your job. To cancel or replace it, ${publishedBy} must own the queue or have the admin permission.`;
 }
 
 /** The fields that make a send replace a unique job atomically. Undefined for other messages. */

@@ -37,7 +37,7 @@ const settleCommand =
       name: `${kind.noun} ${verb}`,
       arguments: {
         name: kind.argument,
-        lease: many(`Leases that ${kind.noun} receive printed; - reads them from stdin`),
+        lease: many(`Leases from ${kind.noun} receive; - reads them from stdin`),
       },
       examples: [
         `chasqui ${kind.noun} ${verb} ${kind.example} LEASE ${example}`.trim(),
@@ -112,7 +112,7 @@ export const nack = settleCommand('nack', {
 });
 
 export const reject = settleCommand('reject', {
-  summary: 'Move messages to the dead letters',
+  summary: 'Move messages to the dead-letter queue (DLQ)',
   done: 'Rejected',
   options: {
     reason: text('text', 'Reason to store with the message'),
@@ -125,7 +125,7 @@ export const reject = settleCommand('reject', {
 });
 
 export const extend = settleCommand('extend', {
-  summary: 'Extend leases',
+  summary: 'Extend leases (visibility timeouts)',
   done: 'Extended the lease of',
   options: {
     late,

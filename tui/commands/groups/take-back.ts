@@ -19,7 +19,7 @@ const warning = 'The worker may still finish the job, but it cannot ack it.';
 export const takeBack = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} take-back`,
-    summary: 'Take messages back from a worker that hangs',
+    summary: 'Take messages back from a hung worker',
     details: `This counts as a failed attempt. On a last attempt the message becomes a dead letter, so the command asks first. ${warning}`,
     arguments: { name: kind.argument, id: many('Ids of leased messages') },
     options: { yes: confirmFlag },

@@ -15,8 +15,8 @@ export const work = (kind: GroupKind) =>
     name: `${kind.noun} work`,
     summary: 'Run a program for each message',
     details: [
-      'The payload is on the stdin of the program; CHASQUI_ID, CHASQUI_ATTEMPT, CHASQUI_LAST_ATTEMPT (true or false), CHASQUI_KEY, CHASQUI_ADDRESS and CHASQUI_HEADERS (a JSON object) are in its environment. A NUL character in the key is replaced by ␀.',
-      'Exit code 0 acks the message. 75 means a temporary failure, such as a database outage: the message is retried at once, then after pauses from 1 s to 1 min, and no attempt is counted. Any other code fails the attempt, and the exception of a Python traceback on stderr becomes its error. The message is then retried after a pause that doubles with each attempt, and becomes a dead letter after its last attempt.',
+      'The program gets the payload on stdin; CHASQUI_ID, CHASQUI_ATTEMPT, CHASQUI_LAST_ATTEMPT (true or false), CHASQUI_KEY, CHASQUI_ADDRESS and CHASQUI_HEADERS (a JSON object) are in its environment. A NUL character in the key is replaced by ␀.',
+      'Exit code 0 acks the message. 75 means a temporary failure, such as a database outage: the message is retried at once, then with backoff from 1 s to 1 min, and no attempt is counted. Any other code fails the attempt, and the exception of a Python traceback on stderr becomes its error. The message is then retried with exponential backoff, and becomes a dead letter after its last attempt.',
       'Leases are extended while programs run. After Ctrl-C or SIGTERM, the worker takes no more messages and waits for the running programs. A second signal kills them. After SIGTERM the exit code is 0.',
       'A program that exceeds --job-timeout or --stop-grace gets SIGTERM, and SIGKILL 4 s later. Its message is not acked, whatever the exit code.',
     ].join('\n'),
@@ -33,7 +33,7 @@ export const work = (kind: GroupKind) =>
         max: limits.delayMsMax,
       }),
       lease: duration(
-        `How long a message is held before it is extended; default the ${kind.word}'s`,
+        `Lease time (visibility timeout), extended automatically; default the ${kind.word}'s`,
       ),
       consumer: text('name', 'Name in the list of consumers; default the user name'),
       ...(kind.noun === 'queue' ? { results } : {}),

@@ -10,26 +10,20 @@ import { flagsOf } from '../option-flags.ts';
 /** The flags of every command that sends. */
 export const sendOptions = {
   file: text('file', 'Read the payload from a file; - is stdin', { short: 'f', shellOnly: true }),
-  lines: flag('Send each line of the file (-f) or of stdin (-) as a message of its own', {
+  lines: flag('Send each line of the file (-f) or of stdin (-) as a separate message', {
     shellOnly: true,
   }),
   raw: flag('Send the payload as text, even when it is JSON, such as an id or a hash', {
     shellOnly: true,
   }),
   ...flagsOf(messageOptions),
-  idempotencyKey: text(
-    'key',
-    'If you repeat the command with the same key, the messages are stored only once',
-    {
-      shellOnly: true,
-    },
-  ),
+  idempotencyKey: text('key', 'Repeating the command with the same key creates no duplicates', {
+    shellOnly: true,
+  }),
 };
 
 export const payloadArgument: Argument<string | undefined> = {
-  ...optional(
-    'The payload. If you leave it out, the command reads it from a pipe; - always reads stdin',
-  ),
+  ...optional('Message body; read from a pipe if omitted; - always reads stdin'),
   hint: 'JSON or any text',
   multiline: true,
   required: true,

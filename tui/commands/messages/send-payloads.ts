@@ -39,7 +39,7 @@ export function receiptText(
   if (duplicate === true) {
     return `${sent}, stored once although it arrived twice.`;
   }
-  return `${sent}, ${copies} ${copies === 1 ? 'copy' : 'copies'}${delayMs ? `, due in ${durationText(delayMs)}` : ''}.`;
+  return `${sent}, ${copies} ${copies === 1 ? 'replica' : 'replicas'}${delayMs ? `, due in ${durationText(delayMs)}` : ''}.`;
 }
 
 export const receiptView = (verb: SendVerb): TextView<Receipt> =>

@@ -53,7 +53,7 @@ export const ls = defineCommand({
   name: 'client ls',
   summary: 'List the MQTT clients of all nodes',
   details:
-    'A client that is away is listed while it has a session. An admin sees the clients of all users.',
+    'An offline client is listed as away while it has a session. An admin sees the clients of all users.',
   arguments: {},
   options: {
     user: textOption('name', 'Only the clients of this user'),
@@ -190,12 +190,12 @@ export const rm = defineCommand({
 
 export const prune = defineCommand({
   name: 'client prune',
-  summary: 'Delete the sessions of MQTT clients that have been away for a time',
+  summary: 'Delete the sessions of MQTT clients that have been offline for a time',
   details:
     'Their filters and waiting messages are deleted. An admin deletes the sessions of all users.',
   arguments: {
     away: {
-      ...one('Delete sessions whose client has been away for at least this time, such as 30d'),
+      ...one('Minimum time offline, such as 30d'),
       check: parseDuration,
     },
   },

@@ -87,7 +87,7 @@ const faults: readonly ConnectionFault[] = [
     field: 'url',
     isOutage: true,
     sentence: ({ url }) =>
-      `No node answers at ${url.host}: check the address, and that no firewall blocks its port.`,
+      `No node responds at ${url.host}: check the address, and that no firewall blocks its port.`,
   },
   {
     pattern:

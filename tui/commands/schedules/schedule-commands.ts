@@ -70,7 +70,7 @@ const stateView = (done: string) =>
 
 export const create = defineCommand({
   name: 'schedule create',
-  summary: 'Create a schedule, which sends a message again and again',
+  summary: 'Create a schedule, which sends a recurring message',
   details:
     'Give --queue, and --cron or --every. At each due time the message is sent once, in your name.',
   arguments: {

@@ -38,7 +38,7 @@ test('a missing or impossible cluster option is a usage error with advice', () =
     [{}, {}, /--cluster-secret-file FILE, or set CHASQUI_NODE_CLUSTER_SECRET/],
     [{ clusterSecretFile: '/nowhere/secret' }, env, /--cluster-secret-file: ENOENT/],
     [{ copies: 8 }, env, /at most 7/],
-    [{ copies: 2, minInSync: 3 }, env, /it cannot exceed the copies/],
+    [{ copies: 2, minInSync: 3 }, env, /it cannot exceed the replication factor/],
     [{ peerCa: 'ca.pem' }, env, /belong together/],
   ];
   for (const [given, variables, sentence] of cases) {

@@ -49,7 +49,7 @@ export function clusterSettings(
   }
   if (minInSync > copies) {
     throw usageError(
-      `--min-in-sync ${minInSync} of --copies ${copies}: it cannot exceed the copies.`,
+      `--min-in-sync ${minInSync} of --copies ${copies}: it cannot exceed the replication factor.`,
     );
   }
   return {

@@ -44,7 +44,7 @@ export async function refuseOtherClusterStore(store: string, data: string): Prom
   if (other !== undefined) {
     throw new CommandError(
       'data_in_use',
-      `A cluster runs on this data folder already, and n1 has the store ${other}. Stop it first: ${writeCommand({ data }, 'down')}`,
+      `A cluster already runs on this data directory, and n1 has the store ${other}. Stop it first: ${writeCommand({ data }, 'down')}`,
     );
   }
 }

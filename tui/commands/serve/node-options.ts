@@ -117,7 +117,7 @@ export function defaultStoreWarning(typed: StoreOptions, shellEnv: Env): string 
     return undefined;
   }
 
-  const result = 'so messages are kept in SQLite in the data folder';
+  const result = 'so messages are kept in SQLite in the data directory';
   if (shellEnv[name] === '') {
     return `${name} is empty, ${result}. Set it to the database's URL, or remove it.`;
   }
@@ -193,7 +193,7 @@ export async function refuseOtherStore({ store, data }: StorePlace): Promise<voi
   if (other !== undefined) {
     throw new CommandError(
       'data_in_use',
-      `A node runs on this data folder already, with the store ${other}. Stop it first: ${writeCommand({ data }, 'down')}`,
+      `A node already runs on this data directory, with the store ${other}. Stop it first: ${writeCommand({ data }, 'down')}`,
     );
   }
 }
@@ -223,7 +223,7 @@ function placeOf(
   const given = { ...typed, ...fromVariables(storeOptions, typed, env) };
   // Usually an unset shell variable. An empty path would mean the current directory.
   if (given.data === '') {
-    throw usageError('--data is empty: name a folder, or leave it out.');
+    throw usageError('--data is empty: name a directory, or leave it out.');
   }
   if (given.store === '') {
     throw usageError('--store is empty: name a database, or leave it out to use SQLite.');

@@ -113,7 +113,7 @@ test('up where a node runs already says where, makes the context and leaves the 
   withCommands(async ({ url, folder }) => {
     const { exitCode, err, rows } = await runCommandLine(['up', '--data', join(folder, 'data')]);
     assert.is(exitCode, 0);
-    assert.match(err, 'A node runs on this data folder already');
+    assert.match(err, 'A node already runs on this data directory');
     assert.equal(rows, [
       {
         addresses: [url],
@@ -159,7 +159,7 @@ test('a file that a setting names and nobody can use stops the start, is named, 
         ['--tls-cert', short, '--tls-key', short, '--tls-ca', missing],
         `--tls-ca ${missing}: there is no such file.`,
       ],
-      [['--data', ''], '--data is empty: name a folder, or leave it out.'],
+      [['--data', ''], '--data is empty: name a directory, or leave it out.'],
     ] as const) {
       const place = wrong[0] === '--data' ? [] : ['--data', data];
       const ran = await runCommandLine(['serve', ...place, ...anywhere, ...quiet, ...wrong]);

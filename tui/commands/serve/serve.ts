@@ -19,9 +19,12 @@ export const serve = defineCommand({
     printConfig: flag('Print each setting and where it comes from, and start nothing', {
       group: 'Advanced',
     }),
-    localAdmin: flag('Keep a session as admin in the data folder, for chasqui up on this machine', {
-      group: 'Access and TLS',
-    }),
+    localAdmin: flag(
+      'Keep an admin session in the data directory, for chasqui up on this machine',
+      {
+        group: 'Access and TLS',
+      },
+    ),
     stopWithParent: flag('Stop when the parent process ends; needs an IPC channel', {
       group: 'Advanced',
     }),

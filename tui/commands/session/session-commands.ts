@@ -92,14 +92,14 @@ export const login = defineCommand({
   summary: 'Log in and save the connection as a context',
   details: [
     'The login is saved in the context that --context names, or else in the current context. If you give only --url, the context is named after that address. The saved context becomes the current one.',
-    'With --data you log in as admin without a password. This needs read access to the data folder of the node. The login is then saved as the context local. If that name belongs to another node, the context is named local-2, and so on. --context chooses another name.',
+    'With --data you log in to a node as admin without a password. This needs read access to its data directory. The login is then saved as the context local. If another node has that name, it is local-2, and so on. --context chooses another name.',
   ].join('\n'),
   arguments: { username: { ...optional('Name of the user'), required: true } },
   options: {
     passwordStdin,
     data: text(
-      'folder',
-      'Use the session that a node on this machine keeps in its data folder (serve --local-admin)',
+      'dir',
+      'Use the session that a node on this machine keeps in its data directory (serve --local-admin)',
       {
         shellOnly: true,
       },
@@ -164,7 +164,7 @@ function throwLoginError(error: unknown): never {
   }
   const { code, cause, requestId } = error;
   const why = cause instanceof Error ? ` (${cause.message})` : '';
-  const detail = `The login got no answer${why}. Try again.`;
+  const detail = `The login got no response${why}. Try again.`;
   throw new ChasquiError(code, { detail, cause, requestId });
 }
 
@@ -186,7 +186,7 @@ async function logInAsOwner(
     signal,
   });
   if (node === undefined) {
-    throw new CommandError('unreachable', `No node serves on the data folder ${data}.`);
+    throw new CommandError('unreachable', `No node serves on the data directory ${data}.`);
   }
   const name = context.common.context ?? (await localContextFor(node));
   await saveLocalContext([node.address], data, context, name);

@@ -17,7 +17,7 @@ export function history(kind?: ResourceKind) {
   return defineCommand({
     name,
     summary: `Show the counts of ${kind ? `a ${kind.word}` : 'the whole broker'} over time, with events`,
-    details: 'A row is left out if it equals the row before it. Times are in UTC.',
+    details: 'Unchanged rows are omitted. Times are in UTC.',
     arguments: (kind ? { name: kind.argument } : {}) as Record<string, Argument<string>>,
     options: { span: choice('period', spanNames, 'How far to look back; default 1h') },
     examples: [`${example} --span 1d`, `${example} --json | jq '.backlog | max'`],

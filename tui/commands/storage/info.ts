@@ -42,7 +42,10 @@ function infoText({
     ['store', store],
     ['storage id', storageId],
     ['cluster', cluster ?? 'none yet: no node has served with it'],
-    ['holds', `${copies} copies of ${countText(partitions + 1, 'partition')}, ${entries} entries`],
+    [
+      'holds',
+      `${copies} replicas of ${countText(partitions + 1, 'partition')}, ${entries} entries`,
+    ],
     ['size', bytesText(bytes)],
     ['free', freeBytes === undefined ? undefined : bytesText(freeBytes)],
     [

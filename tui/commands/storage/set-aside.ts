@@ -10,7 +10,7 @@ export const setAside = defineCommand({
   summary: 'Keep the store of a stopped node under another name, so that the node starts empty',
   details: [
     'Use it for a store that its cluster refuses. Nothing is deleted.',
-    'To read its messages, start a single node on the file: chasqui serve --data NEW-FOLDER --store sqlite:FILE.',
+    'To read its messages, start a single node on the file: chasqui serve --data NEW-DIR --store sqlite:FILE.',
   ].join('\n'),
   arguments: {},
   options: storeOptions,
@@ -31,7 +31,7 @@ export const setAside = defineCommand({
       return { file };
     }
     throw usageError(
-      `There is no store at ${withoutPassword(store)}. Name the node's folder with --data, or its settings with --config.`,
+      `There is no store at ${withoutPassword(store)}. Name the node's directory with --data, or its settings with --config.`,
     );
   },
 });

@@ -15,7 +15,7 @@ export const verify = defineCommand({
   name: 'storage verify',
   summary: 'Check the store of a stopped node, or a backup, for damage',
   details:
-    'The command checks every row, replays each log, and compares the result with the stored state. It changes nothing, so the folder may be read-only. Exit code 0: no damage. Exit code 3: some partitions are damaged. A node of a cluster fetches damaged copies again when it starts.',
+    'The command checks every row, replays each log, and compares the result with the stored state. It changes nothing, so the directory may be read-only. Exit code 0: no damage. Exit code 3: some partitions are damaged. A cluster node fetches damaged replicas again when it starts.',
   arguments: { file: optional('A backup; default the store of the node') },
   options: anyStoreOptions,
   examples: ['chasqui storage verify --data /var/lib/chasqui', 'chasqui storage verify today.db'],

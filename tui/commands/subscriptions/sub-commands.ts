@@ -69,7 +69,7 @@ export const create = defineCommand({
   name: 'sub create',
   summary: 'Subscribe to the messages whose address matches a filter',
   details: [
-    'In a filter * or + between slashes stands for exactly one level, and # stands for any number of levels. Quote the filter, or the shell expands it.',
+    'Each matching subscription gets the message (fan-out). The wildcards * and + match exactly one level, and # any number. Quote the filter, or the shell expands it.',
     'A filter that begins with a wildcard leaves out private topics, for admins too. A subscription to a private topic is private.',
     'You cannot change the filter or the start later. If the subscription exists with the same filter and start, its options are updated.',
   ].join('\n'),

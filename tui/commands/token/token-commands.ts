@@ -21,7 +21,9 @@ export const tokenOptions = {
     },
   ),
   ...rightOptions,
-  see: flag('To see only names, options and counts, for monitoring. Every other right includes it'),
+  see: flag(
+    'To see only names, options and counts, for monitoring. Every other permission includes it',
+  ),
   expires: duration('Lifetime; default 90d', { min: 60_000, max: limits.serviceTokenMsMax }),
 };
 
@@ -105,7 +107,7 @@ export const create = defineCommand({
   name: 'token create',
   summary: 'Make a token for a program',
   details: [
-    'The token acts as you, limited to the rights given here. It is valid until it expires or is removed. It is also revoked when an admin disables you or resets your password.',
+    'The token acts as you, limited to the permissions given here. It is valid until it expires or is removed. It is also revoked when an admin disables you or resets your password.',
     'Pass it to the program in CHASQUI_TOKEN. It is shown only once.',
   ].join('\n'),
   arguments: { name: one('Name of the token') },

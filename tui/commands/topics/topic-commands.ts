@@ -109,7 +109,7 @@ export const purge = defineCommand({
   name: 'topic purge',
   summary: 'Delete the messages that a topic keeps',
   details:
-    'The messages cannot be read any more. Retained messages are deleted too. Subscriptions keep their messages. The purge waits while a subscription loads earlier messages.',
+    'Retained messages are deleted too. Subscriptions keep their messages. The purge waits while a subscription loads earlier messages.',
   arguments: { topic: topicArgument },
   options: { yes: confirmFlag },
   examples: ['chasqui topic purge orders', 'chasqui topic purge orders --yes'],
@@ -141,7 +141,7 @@ export const publish = defineCommand({
   name: 'topic publish',
   summary: 'Publish a message to a topic, or many',
   details:
-    'The address consists of the name of the topic and an optional path, separated by slashes. Filters are matched against it. An address that begins with a slash belongs to the shared topic @mqtt. The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is valid JSON, and so is the hash 6063e25, which reads as a number. So use --raw for ids and hashes. A retry after a lost answer creates no duplicate.',
+    'The address is the topic name and an optional path, separated by slashes. Filters are matched against it. An address that begins with a slash belongs to the shared topic @mqtt. The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is valid JSON, and so is the hash 6063e25, which reads as a number. So use --raw for ids and hashes. Retries after a lost response are idempotent.',
   arguments: {
     address: one('Topic and path, like orders/eu/created', 'topic'),
     payload: payloadArgument,
@@ -249,7 +249,7 @@ function hintNoter(context: CommandContext) {
 export const read = defineCommand({
   name: 'topic read',
   summary: 'Read the messages that a topic keeps, without consuming them',
-  details: 'The messages of each partition are shown in the order of their arrival.',
+  details: 'Messages are in arrival order within each partition.',
   arguments: { topic: topicArgument },
   options: {
     from,
@@ -296,8 +296,7 @@ export const read = defineCommand({
 export const latest = defineCommand({
   name: 'topic latest',
   summary: 'Show the retained message of each address',
-  details:
-    'A message is retained if it was published with --retain, or with the retain flag of MQTT.',
+  details: 'A message is retained if it was published with --retain, or the MQTT retain flag.',
   arguments: { filter: one('Name of the topic, an address, or a filter in quotes', 'topic') },
   options: { count: integer('Show at most this many; default all') },
   examples: [

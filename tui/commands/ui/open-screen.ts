@@ -14,9 +14,7 @@ export async function openScreen(
   return { isKept: (await runScreen({ ...options, mark })) === 'keep' };
 }
 
-export const noMouse = flag(
-  'Leave the mouse to the terminal: no clicks and no wheel on the screen',
-);
+export const noMouse = flag('Leave the mouse to the terminal: the UI ignores clicks and the wheel');
 
 /** The terminal UI's settings that come from command-line flags. */
 export type ScreenFlags = Pick<

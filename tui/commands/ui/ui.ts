@@ -24,15 +24,15 @@ const viewNamed = (word: string): ViewName | 'flow' => Object(shownNames)[word] 
 
 export const ui = defineCommand({
   name: 'ui',
-  summary: 'Open the screen on the current context',
+  summary: 'Open the terminal UI on the current context',
   details:
-    'This is the default command. Without a context, it looks for a node on the default port, or offers to start one. With --url, which may be just a host, a welcome asks for the CA if one is needed, and for your login.',
+    'This is the default command. Without a context, it looks for a node on the default port, or offers to start one. With --url, which may be just a host, it asks for the CA if needed, and for your login.',
   arguments: { view: optionalChoice(viewNames, 'The view to open, as with --view') },
   options: {
     view: choice('name', viewNames, 'The view to open; flow and map are the same'),
     readOnly: flag('Look only: nothing can be changed, received or sent'),
     noMouse,
-    bell: flag('Ring the bell of the terminal when a new red cause appears'),
+    bell: flag('Ring the terminal bell when a new red cause appears'),
     snapshot: flag('Print the screen once and exit; needs no terminal'),
     size: sizeOption,
     color: flag('Leave the colours in the snapshot'),
@@ -62,7 +62,7 @@ export const ui = defineCommand({
     if (!hasScreen(context.shell)) {
       const { stdin, stdout } = context.shell.terminal;
       const where = stdin && stdout ? 'its terminal in the foreground, without &' : 'a terminal';
-      const sentence = `The screen needs ${where}; chasqui --help lists the commands for scripts.`;
+      const sentence = `The terminal UI needs ${where}; chasqui --help lists the commands for scripts.`;
       throw new CommandError('no_terminal', sentence);
     }
     const chosen = {

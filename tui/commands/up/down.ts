@@ -21,7 +21,7 @@ const stopMs = 60_000;
 
 export const down = defineCommand({
   name: 'down',
-  summary: 'Stop the node or cluster that runs on a data folder of this machine',
+  summary: 'Stop the node or cluster that runs on a local data directory',
   details: 'Running requests finish first, and all data stays. chasqui up starts it again.',
   arguments: {},
   options: { data: storeOptions.data, config: storeOptions.config },
@@ -37,7 +37,7 @@ export const down = defineCommand({
     if (pid === undefined || !isAlive(pid)) {
       throw new CommandError(
         'unreachable',
-        `No node runs on ${data}. Name its folder with --data.`,
+        `No node runs on ${data}. Name its directory with --data.`,
       );
     }
     process.kill(pid, 'SIGTERM');

@@ -88,7 +88,7 @@ export function refuseWithoutRight(error: unknown, data: string): void {
   }
   throw new CommandError(
     'file_unreadable',
-    `You may not read the data folder ${data} (${code}). Do this as the user who runs the node, or log in with a password: chasqui login USER --url ADDRESS`,
+    `You may not read the data directory ${data} (${code}). Do this as the user who runs the node, or log in with a password: chasqui login USER --url ADDRESS`,
     { cause: error },
   );
 }

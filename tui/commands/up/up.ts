@@ -27,12 +27,12 @@ import { upOnScreen } from './up-on-screen.ts';
 
 export const up = defineCommand({
   name: 'up',
-  summary: 'Start a node on this machine, unless one is running, and open the screen',
+  summary: 'Start a local node, unless one is running, and open the terminal UI',
   details: [
-    'If the command started the node, quitting the screen stops the node; its data stays. If programs use the node, you can keep it running. Without a terminal, or as a job in the background (chasqui up &), up runs the node without the screen. A background job logs only warnings and errors, unless you set --log-level.',
+    'If the command started the node, quitting the UI stops it; its data stays. If programs use the node, you can keep it running. Without a terminal, or as a background job (chasqui up &), up runs only the node. A background job logs only warnings and errors, unless you set --log-level.',
     'Without --listen, MQTT clients connect to mqtt://127.0.0.1:1883. If that port is taken, up shows the one it uses instead.',
     'The command saves the context local, in which you are logged in as admin. If another running broker has that context, the new one is named local-2, and so on. A cluster does not reuse the context of another broker, even of a stopped one.',
-    '--nodes starts a local cluster with its own ZooKeeper, or with the one in --coordinator. With two nodes, both must store each message before it is confirmed, so sends stop while one is down. A cluster of three keeps working while one node is down.',
+    '--nodes starts a local cluster with its own ZooKeeper, or with the one in --coordinator. With two nodes, both must store each message before it is confirmed, so sends stop while one is down. Three nodes give high availability: they tolerate the failure of one.',
     'With --nodes, --store mysql://…/chasqui gives the nodes the databases chasqui_n1, chasqui_n2 and so on, also in MariaDB or PostgreSQL. up creates them, or prints the SQL if it may not. --listen and --advertise name the ports of n1, and further nodes take the next ports.',
     refusedSettingsHelp,
     'If ZooKeeper or Java is missing, up names the packages. It installs them only with CHASQUI_INSTALL=yes, as root on Debian.',
@@ -126,7 +126,7 @@ async function* upInForeground(
   const { data } = plan.settings;
   const running = await findLocalNode(data, context.signal);
   if (running !== undefined) {
-    context.note('A node runs on this data folder already:');
+    context.note('A node already runs on this data directory:');
     yield* announce(
       { addresses: running.addresses ?? [running.address], data, pid: running.pid, attached: true },
       context,

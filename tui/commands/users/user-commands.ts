@@ -152,7 +152,7 @@ export const disable = patchCommand({
   verb: 'disable',
   summary: 'Lock a user out; for admins',
   details:
-    'The user is logged out at once, and all tokens of the user are revoked for good: user enable does not bring them back. So first list them with chasqui token ls --user NAME, and give their programs new tokens. Messages that are leased to the user become ready again. Queues, topics and subscriptions stay: see chasqui user handover.',
+    'The user is logged out at once, and all their tokens are revoked for good: user enable does not bring them back. So first list them with chasqui token ls --user NAME, and give their programs new tokens. Messages that are leased to the user become ready again. Queues, topics and subscriptions stay: see chasqui user handover.',
   patch: { disabled: true },
   question: async (name, context) =>
     `Disable ${name}? All their sessions and tokens are revoked for good.${await tokensAtStake(name, context)}`,
@@ -197,7 +197,7 @@ const inheritance =
 
 export const free = defineCommand({
   name: 'user free',
-  summary: 'Let the name of a deleted user be taken again; for admins',
+  summary: 'Free the name of a deleted user; for admins',
   details: inheritance,
   arguments: { username: one('Name of the deleted user') },
   options: { yes: confirmFlag },
@@ -269,7 +269,7 @@ export const passwd = defineCommand({
   name: 'user passwd',
   summary: 'Change your own password or, as an admin, reset that of another user',
   details: [
-    'When you change your own password, your other sessions are logged out, and your tokens for programs stay valid. When an admin resets a password, the user is logged out everywhere, and all tokens of the user are revoked.',
+    'When you change your own password, your other sessions are logged out, and your tokens for programs stay valid. When an admin resets a password, the user is logged out everywhere, and all their tokens are revoked.',
     'An admin needs no current password: press Enter, or give only the new one on stdin.',
   ].join('\n'),
   arguments: { username: optional('Name of the user; default your own', 'user') },

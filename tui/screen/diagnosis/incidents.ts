@@ -140,7 +140,7 @@ class IncidentsPage implements Page {
   #title(): Line {
     const missing = this.#read().value?.missingPartitions;
     const title = span(this.#group ? `Incidents of ${this.#group.name}` : 'Incidents', 'title');
-    const gap = missing && span(`  ${counted(missing, 'partition')} did not answer`, 'warn');
+    const gap = missing && span(`  ${counted(missing, 'partition')} did not respond`, 'warn');
     return gap ? [title, gap] : [title];
   }
 

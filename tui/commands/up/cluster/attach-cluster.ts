@@ -59,7 +59,7 @@ async function whenServing(
   { signal, note }: CommandContext,
 ): Promise<HeldCluster> {
   if (held.serving === undefined) {
-    note(`process ${held.pid} starts a cluster on this data folder: waiting for it`);
+    note(`process ${held.pid} starts a cluster on this data directory: waiting for it`);
   }
   const isDecided = async (): Promise<HeldCluster | 'gone' | undefined> => {
     const now = await readHeldNote(data);

@@ -75,7 +75,7 @@ test("the restart command names the node's database, but not its password", () =
 test('a node that runs is not started a second time', async () => {
   const { members } = given('n1', 'n2');
   const refusal = await members.start('n1').catch((error: Error) => error.message);
-  assert.is(refusal, 'n1 still runs, as process 4711, and may answer again.');
+  assert.is(refusal, 'n1 still runs, as process 4711, and may respond again.');
 });
 
 test('a node that the user stops is not reported as lost, and the last one is not stopped', async () => {

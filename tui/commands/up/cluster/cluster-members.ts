@@ -123,7 +123,7 @@ export class ClusterMembers implements NodesHere {
     if (ended.endReason() === undefined) {
       throw new CommandError(
         'node_failed',
-        `${name} still runs, as process ${ended.pid}, and may answer again.`,
+        `${name} still runs, as process ${ended.pid}, and may respond again.`,
       );
     }
     const again = atOldAddresses({ node: ended, settings });

@@ -97,7 +97,7 @@ test('a release that was unpacked, or a jar of one, is used as it is', () =>
     );
     assert.match(
       refusal({ CHASQUI_ZOOKEEPER: '/nowhere' }),
-      'CHASQUI_ZOOKEEPER: there is neither a jar nor a folder',
+      'CHASQUI_ZOOKEEPER: there is neither a jar nor a directory',
     );
     assert.equal(asked, []);
   }));

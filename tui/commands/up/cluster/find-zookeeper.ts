@@ -103,7 +103,7 @@ function findClassPath(env: Env, jar: string): string | undefined {
   if (kind?.isFile() === true) {
     return classPathOfJar(named);
   }
-  throw usageError(`${variable}: there is neither a jar nor a folder at ${named}.`);
+  throw usageError(`${variable}: there is neither a jar nor a directory at ${named}.`);
 }
 
 /** Builds the Java class path for a ZooKeeper jar and its dependencies. */

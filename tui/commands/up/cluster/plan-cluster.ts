@@ -112,7 +112,7 @@ export function planCluster(
   const drafts = names.map((name) => settings(name, anyCoordinator, anySecret));
   const { copies } = drafts[0]!.cluster!;
   if (copies > count) {
-    throw usageError(`--copies ${copies} with --nodes ${count}: each copy needs its own node.`);
+    throw usageError(`--copies ${copies} with --nodes ${count}: each replica needs its own node.`);
   }
 
   return {

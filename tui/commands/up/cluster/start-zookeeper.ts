@@ -54,7 +54,7 @@ export async function startZooKeeper(place: ZooKeeperPlace): Promise<LocalZooKee
     const { hasEnded } = server;
     await server.stop();
     if (!hasEnded || start === startsMax) {
-      const what = hasEnded ? 'ended at its start' : `does not answer after ${startMs / 1_000} s`;
+      const what = hasEnded ? 'ended at its start' : `does not respond after ${startMs / 1_000} s`;
       throw new CommandError('node_failed', `ZooKeeper ${what}: ${server.endReason()}`);
     }
   }

@@ -86,7 +86,7 @@ async function sayThatItRuns(rig: UpRig, { pid, nodes }: ClusterRow): Promise<vo
     assert.equal([row.attached, row.pid, row.nodes], [true, pid, nodes]);
     assert.match(
       up.err(),
-      `A cluster runs on this data folder already, started by process ${pid}.`,
+      `A cluster already runs on this data directory, started by process ${pid}.`,
     );
   }
   const { up } = await rig.up('--nodes', '2');

@@ -50,7 +50,7 @@ export async function* upAttached(
     await refuseOtherClusterStore(store, data);
   }
 
-  context.note(`A cluster runs on this data folder already, started by process ${held.pid}.`);
+  context.note(`A cluster already runs on this data directory, started by process ${held.pid}.`);
   if (names !== undefined && names.length !== held.nodes.length) {
     context.note(
       `It has ${held.nodes.length} nodes, not ${names.length}: end it first to have another number.`,

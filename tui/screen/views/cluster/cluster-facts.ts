@@ -64,11 +64,11 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
     Version: version,
     Started: uptime(node, now) && `${uptime(node, now)} ago, at ${startedAt}`,
     'Free space': freeBytes !== undefined && bytesText(freeBytes),
-    Role: cluster.controller === name && 'controller: it elects leaders and places copies',
+    Role: cluster.controller === name && 'controller: it elects leaders and places replicas',
     Leads: listed('leader') || 'no partition',
     Follows: listed('in sync'),
     'Catching up': listed('catching up'),
-    'Missing copies': listed('down', 'stopped'),
+    'Missing replicas': listed('down', 'stopped'),
     'Moving here': listed('arriving'),
     'Moving away': listed('leaving'),
     'Moved away': !isStandalone(cluster) && movedAwayText(node),
@@ -131,7 +131,7 @@ export function partitionFacts(cluster: Cluster, partition: Partition, change: s
     Epoch: thousandsText(leaderEpoch),
     Followers: copyTexts(cluster, partition),
     'Moving to': target?.join(', '),
-    Needs: `${minInSync} ${minInSync === 1 ? 'copy' : 'copies'} in sync${isShort ? '. Too few answer, so it refuses messages.' : ''}`,
+    Needs: `${minInSync} ${minInSync === 1 ? 'replica' : 'replicas'} in sync${isShort ? '. Too few respond, so it refuses messages.' : ''}`,
     Log:
       leader !== '' &&
       `ends at ${thousandsText(logEnd)}, committed up to ${thousandsText(highWatermark)}`,
@@ -141,7 +141,7 @@ export function partitionFacts(cluster: Cluster, partition: Partition, change: s
 function electionText(cluster: Cluster, { replicas }: Partition): string {
   const candidates = replicas.filter(({ inSync }) => inSync).map(({ node }) => node);
   if (!candidates.some((name) => isLive(cluster, name))) {
-    return `Waiting for ${candidates.join(' or ') || 'a node'} to return with a complete copy.`;
+    return `Waiting for ${candidates.join(' or ') || 'a node'} to return with a complete replica.`;
   }
   return cluster.coordinatorReachable
     ? 'An election is under way.'

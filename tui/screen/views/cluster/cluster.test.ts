@@ -135,7 +135,10 @@ test('a troubled cluster looks as recorded, and explains each node and partition
     await ui.expectFrames('cluster-troubled', ['60x16', '80x24', '120x40']);
     assert.match(await ui.press('<enter>'), 'Waiting for n4 to return');
     assert.match(await ui.press('<escape>:cluster lead'), 'The partition has no leader');
-    assert.match(await ui.press('<escape>llll:cluster lead'), 'No other node has a copy in sync.');
+    assert.match(
+      await ui.press('<escape>llll:cluster lead'),
+      'No other node has an in-sync replica.',
+    );
   }));
 
 test('healthy moves show their progress and the replicas that they leave behind, and are no problem', () => {
@@ -184,7 +187,7 @@ test('each node has a row with a cell for each partition, and epochs are behind 
       text,
       /n1 +● live +■ □ □ ■ □ □ .*\n.*n2 +✖ down +(✖ ){6}.*\n.*n3 +● live +□ ■ ■ □ ■ ■ /,
     );
-    assert.match(text, '■ leader · □ copy in sync · ✖ missing');
+    assert.match(text, '■ leader · □ in-sync replica · ✖ missing');
     assert.not.match(text, 'Epoch');
     assert.match(await ui.press('<enter>'), /Partition 1 .*Epoch +3.*ends at 92/s);
     assert.not.match(await ui.press('<escape><tab>/down<enter>'), /n1 +● live/);
@@ -213,14 +216,14 @@ test('one sentence says whether data is safe', () => {
   };
   const safe = 'Your data is safe: every message is on';
   const oneCopy =
-    'Your data is at risk: 6 partitions have only one complete copy on a running node';
+    'Your data is at risk: 6 partitions have only one complete replica on a running node';
   const cases: [string, string][] = [
     [after(() => {}), `✔ ${safe} 3 nodes.`],
     [after((it) => kill(it, 'n2')), `! ${safe} 2 nodes, but n2 is down.`],
     [after((it) => kill(it, 'n9'), 9), `! ${safe} 3 nodes, but n9 is down.`],
     [
       after((it) => Object.assign(it.partitions[1]!.replicas[1]!, { inSync: false })),
-      `! ${safe} at least 2 nodes, but copies are missing.`,
+      `! ${safe} at least 2 nodes, but replicas are missing.`,
     ],
     [after((it) => fillDisk(it, 0)), `✔ ${safe} 3 nodes.`],
     [after((it) => fillDisk(it, 2)), `✖ ${safe} 3 nodes, but sends are refused.`],
@@ -237,7 +240,7 @@ test('one sentence says whether data is safe', () => {
       after((it) =>
         Object.assign(kill(it, 'n2').partitions[1]!, { replicas: [{ node: 'n2', inSync: true }] }),
       ),
-      '✖ Data is out of reach: 1 partition has no complete copy on a running node, and sends are refused.',
+      '✖ Data is unavailable: 1 partition has no complete replica on a running node, and sends are refused.',
     ],
     [
       after((it) => Object.assign(it.storage, { kind: 'memory' })),

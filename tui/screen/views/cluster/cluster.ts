@@ -183,7 +183,7 @@ function moveLeaderAction(screen: Screen, cluster: Cluster, partition: Partition
   const refusal =
     (isStandalone(cluster) && onlyNode) ||
     (partition.leader === '' && 'The partition has no leader that could hand over.') ||
-    (answers.length === 0 && 'No other node has a copy in sync.');
+    (answers.length === 0 && 'No other node has an in-sync replica.');
   const text = `Which node takes over from ${partition.leader}? Leaders stay balanced, so another partition may move the other way.`;
   const run = () => ask(screen, { title: longName(partition), text, answers });
   return { label: 'move the leader', name: 'cluster lead', changes: true, refusal, run };

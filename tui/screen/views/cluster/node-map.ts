@@ -296,7 +296,7 @@ function findingLines(cluster: ClusterReport | undefined, width: number): Line[]
 function legendLines(drawn: ReadonlySet<Span>, width: number): Line[] {
   const used = Object.entries(signs).filter(([, sign]) => drawn.has(sign) && sign !== signs.none);
   const entries = used.map(([meaning, { text, token }]) => [
-    span(`${text} ${meaning === 'in sync' ? 'copy in sync' : meaning}`, token),
+    span(`${text} ${meaning === 'in sync' ? 'in-sync replica' : meaning}`, token),
   ]);
   return wrapFacts(entries, width);
 }
@@ -314,7 +314,7 @@ function factColumns({ connection }: Screen): Column<ClusterNode>[] {
   return [
     ...(hasZones ? [zone] : []),
     countColumn('leads', ({ leads }) => leads),
-    countColumn('copies', ({ replicas }) => replicas, { drop: 3 }),
+    countColumn('replicas', ({ replicas }) => replicas, { drop: 3 }),
     {
       title: 'up',
       align: 'right',

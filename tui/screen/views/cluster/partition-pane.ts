@@ -34,7 +34,7 @@ const troubleTokens = {
 
 const singleNodeHint =
   'This node runs alone. chasqui up --nodes 3 starts a cluster on this machine.';
-const clusterHint = 'A partition is a part of the data. One node leads it, others keep copies.';
+const clusterHint = 'A partition is a shard of the data. One node leads it, others replicate it.';
 
 /** The rows above the table: the selected partition in words, and a hint. */
 const summaryRows = 2;
@@ -197,6 +197,8 @@ function healthLine(cluster: Cluster): Line {
   const line = partitionsByTrouble(cluster).map(([trouble, { length }]) =>
     span(`  ${length} ${trouble}`, troubleTokens[trouble]),
   );
-  const healthy = isStandalone(cluster) ? 'all on this node' : 'all have a leader and their copies';
+  const healthy = isStandalone(cluster)
+    ? 'all on this node'
+    : 'all have a leader and their replicas';
   return line.length === 0 ? [span(`  ✔ ${healthy}`, 'ok')] : line;
 }

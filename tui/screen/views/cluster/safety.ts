@@ -34,7 +34,7 @@ export function safetyOf(cluster: Cluster): Safety {
     .filter(({ row, facts }) => absences.includes(row.cause) && !facts.waiting)
     .map(({ row, facts }) => `${facts.node} is ${row.state}`);
   if (absent.length > 0 || worstLack === 'missing a replica') {
-    return { text: `! ${withClause(listText(absent) || 'copies are missing')}`, token: 'warn' };
+    return { text: `! ${withClause(listText(absent) || 'replicas are missing')}`, token: 'warn' };
   }
   return chosen ? { text: `○ ${state}.`, token: 'muted' } : { text: `✔ ${state}.`, token: 'ok' };
 }
@@ -43,10 +43,10 @@ function copiesText(copies: readonly number[], fewest: number): string {
   const worst = copies.filter((count) => count === fewest).length;
   const have = `${counted(worst, 'partition')} ${worst === 1 ? 'has' : 'have'}`;
   if (fewest === 0) {
-    return `Data is out of reach: ${have} no complete copy on a running node`;
+    return `Data is unavailable: ${have} no complete replica on a running node`;
   }
   if (fewest === 1) {
-    return `Your data is at risk: ${have} only one complete copy on a running node`;
+    return `Your data is at risk: ${have} only one complete replica on a running node`;
   }
   return `Your data is safe: every message is on ${worst < copies.length ? 'at least ' : ''}${fewest} nodes`;
 }

@@ -222,7 +222,7 @@ test('dots move only while messages flow and the map is drawn, and never for a s
     assert.not.ok(asksForFrame(ui));
     assert.match(
       ui.frame.spoken(),
-      'The queue jobs gets 5.0 a second from senders. 0 waiting. 5.0 a second go to',
+      'The queue jobs gets 5.0 per second from senders. 0 waiting. 5.0 per second go to',
     );
     const still = edge();
     ui.screen.hasMotion = true;

@@ -322,11 +322,11 @@ function spokenLane(lane: DrawnLane): string {
   const senders = [sendersOf(lane).known, lane.hasOthers && namesText(lane.users, 'sender', 100)];
   const source = noun === 'sub' ? `topic ${topicName}` : senders.filter(Boolean).join(' and ');
   const rate = shortRateText(group?.rates.inPerSecond ?? topic!.inPerSecond);
-  const arrival = `The ${words[noun]} ${name} gets ${rate} a second from ${source}.`;
+  const arrival = `The ${words[noun]} ${name} gets ${rate} per second from ${source}.`;
   if (group === undefined) {
     return arrival;
   }
-  const exit = `${shortRateText(group.rates.outPerSecond)} a second go to ${receiverLabel(group, lane.workers, 100).text}.`;
+  const exit = `${shortRateText(group.rates.outPerSecond)} per second go to ${receiverLabel(group, lane.workers, 100).text}.`;
   return [
     arrival,
     `${knownText(group, thousandsText(waitingIn(group)))} waiting.`,

@@ -75,7 +75,7 @@ const scheduleList = (
   },
   empty: () => [
     'No schedules.',
-    'A schedule sends a message to a queue again and again.',
+    'A schedule sends a recurring message to a queue.',
     '',
     'c  create a schedule',
   ],

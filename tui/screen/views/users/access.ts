@@ -12,7 +12,7 @@ import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 
 const rightsColumn: Column<Grant | ServiceToken> = {
-  title: 'rights',
+  title: 'permissions',
   text: ({ rights }) => rightsText(rights),
 };
 
@@ -50,14 +50,14 @@ export function openGrants(screen: Screen, username: string): void {
           label: 'add',
           inFooter: true,
           values: { username },
-          form: { title: `Grant rights to ${username}` },
+          form: { title: `Grant permissions to ${username}` },
         }),
         verbAction(screen, {
           ...selected,
           verb: 'grant add',
           key: 'options',
           label: 'change',
-          form: { title: `Rights of ${username} to ${grant?.pattern}`, values: rights },
+          form: { title: `Permissions of ${username} on ${grant?.pattern}`, values: rights },
         }),
         verbAction(screen, { ...selected, verb: 'grant rm', key: 'delete', label: 'remove' }),
       ];
@@ -114,7 +114,7 @@ export function openTokens(screen: Screen): void {
       screen.read('tokens', (call) => screen.client.tokens.list(call), { everyMs: 3_000 }),
     empty: () => [
       'No tokens.',
-      'A token lets a program act as you, with the rights that you choose.',
+      'A token lets a program act as you, with the permissions you choose.',
       '',
       'c  create a token',
     ],

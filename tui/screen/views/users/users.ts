@@ -169,7 +169,7 @@ function userActions(screen: Screen, { username, admin, disabled }: User, me: Us
       form: { title: `New password for ${username}`, fields },
     }),
     change('user promote', 'make admin', admin && `${username} is already an admin.`),
-    change('user demote', 'remove admin rights', !admin && `${username} is not an admin.`),
+    change('user demote', 'remove admin role', !admin && `${username} is not an admin.`),
     change('user disable', 'disable', !!disabled && `${username} is already disabled.`),
     change('user enable', 'enable', !disabled && `${username} is not disabled.`),
     change('user quota', 'set quotas', false, { form: { title: `Quotas of ${username}` } }),

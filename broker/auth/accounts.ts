@@ -27,7 +27,7 @@ export const passwordAttempts: Allowance = {
 const failureLines: Allowance = { atOnce: 20, recoveryMs: 6_000, detail: '' };
 const localAdmin = 'admin';
 const ignoredPassword =
-  'CHASQUI_NODE_ADMIN_PASSWORD or --admin-password-file is ignored: an admin exists, and this is not the password of the user admin. To set it, start with --local-admin, then run chasqui login --data DIRECTORY and chasqui user passwd';
+  'CHASQUI_NODE_ADMIN_PASSWORD or --admin-password-file is ignored: an admin exists, and this is not the password of the user admin. To set it, start with --local-admin, then run chasqui login --data DIR and chasqui user passwd';
 /**
  * User names that nobody may register: `me` stands for the caller in queries, and the node itself
  * creates `admin`.

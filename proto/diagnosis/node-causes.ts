@@ -320,7 +320,7 @@ export const idOf = (name: string): string => hashText(name).toString(16).padSta
 /** The rows of effects, each with the partitions that it gets: those that no cause explains. */
 const effectRows = new Map<NodeRow, (effects: Effects) => boolean>([
   [noLeaderRow, ({ lack, refusedBy }) => lack === 'without a leader' && !refusedBy.length],
-  [tooFewCopiesRow, ({ lack, refusedBy }) => lack === 'with too few replicas' && !refusedBy.length],
+  [tooFewCopiesRow, ({ lack, refusedBy }) => lack === 'below min in sync' && !refusedBy.length],
   [stalledReplicaRow, ({ canCatchUp }) => canCatchUp],
   [copiesMissingRow, ({ refuses, canCatchUp, lags }) => lags && canCatchUp && !refuses],
 ]);

@@ -19,13 +19,13 @@ export function lackOf(
     return 'without a leader';
   }
   if (complete < partition.minInSync || partition.tooFewCopies) {
-    return 'with too few replicas';
+    return 'below min in sync';
   }
   return complete < plannedReplicas(partition, copies) ? 'missing a replica' : undefined;
 }
 
 export const refusesWrites = (lack: string | undefined): boolean =>
-  lack === 'without a leader' || lack === 'with too few replicas';
+  lack === 'without a leader' || lack === 'below min in sync';
 
 /** The rule of a row that gets only the partitions whose lack no other cause explains. */
 const findUnexplained = ({ partitions }: ClusterHealth) =>

@@ -115,7 +115,7 @@ export function partitionSummary(cluster: Cluster, partition: Partition, change:
   const { leader } = partition;
   const move = moveOf(partition);
   const facts = [
-    troubleOf(cluster, partition) === 'with too few replicas' && 'refuses messages',
+    troubleOf(cluster, partition) === 'below min in sync' && 'refuses messages',
     leader === '' ? 'no leader' : `${leader} leads${change}`,
     ...copyTexts(cluster, partition),
     move && `moving ${routeText(move)}`,
@@ -125,7 +125,7 @@ export function partitionSummary(cluster: Cluster, partition: Partition, change:
 
 export function partitionFacts(cluster: Cluster, partition: Partition, change: string): Facts {
   const { leader, leaderEpoch, target, minInSync, highWatermark, logEnd } = partition;
-  const isShort = troubleOf(cluster, partition) === 'with too few replicas';
+  const isShort = troubleOf(cluster, partition) === 'below min in sync';
   return {
     Leader: leader === '' ? `none. ${electionText(cluster, partition)}` : leader + change,
     Epoch: thousandsText(leaderEpoch),

@@ -14,7 +14,7 @@ export const isLive = ({ nodes }: Cluster, name: string): boolean =>
 /** The problems that a partition can have, worst first. With the first two it refuses messages. */
 export const troubles = [
   'without a leader',
-  'with too few replicas',
+  'below min in sync',
   'missing a replica',
   'moving',
 ] as const;

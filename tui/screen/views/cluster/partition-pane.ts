@@ -27,7 +27,7 @@ import { contentText } from './partition-contents.ts';
 
 const troubleTokens = {
   'without a leader': 'danger',
-  'with too few replicas': 'danger',
+  'below min in sync': 'danger',
   'missing a replica': 'warn',
   moving: 'accent',
 } as const;

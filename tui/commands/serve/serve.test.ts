@@ -217,7 +217,7 @@ test('a login from another store is called that, and each way out works', () =>
 
     await whileRunning(['up', ...place], async () => {
       const refused = await run(['up', ...second]);
-      assert.match(refused.err, /already, with the store sqlite:\S+chasqui.db. Stop it first/);
+      assert.match(refused.err, /directory, with the store sqlite:\S+chasqui.db. Stop it first/);
     });
 
     await whileRunning(['serve', ...second], async ({ shell }) => {

@@ -17,6 +17,7 @@ jobs:
       matrix:
         # The subjects of broker/test/runner/subjects.ts.
         subject:
+          - old-clusters
           - upgrades
           - diagnosis
           - faults

@@ -9,6 +9,17 @@ export type Call = (
   body?: object,
 ) => Promise<Answer['body']>;
 
+/** The questions about trouble that some releases lack. A low feature level may refuse them. */
+const laterQuestions = [
+  '/v1/why',
+  '/v1/incidents',
+  '/v1/clients',
+  '/v1/queues/{name}/workers',
+  '/v1/queues/{name}/history',
+  '/v1/queues/{name}/finished',
+  '/v1/queues/{name}/postponement',
+];
+
 /** Uses every kind of request and query that a node forwards to the leader of a queue. */
 export async function useQueue(call: Call, name: string): Promise<void> {
   const queue = `/v1/queues/${name}`;
@@ -94,6 +105,36 @@ export async function useTopic(call: Call, name: string): Promise<void> {
     return page.messages[0]?.payload === 1;
   });
   await call('DELETE', topic);
+}
+
+/**
+ * Asks why the jobs of a queue fail, in each way that the node's release knows. Then it cancels a
+ * running job.
+ */
+export async function useDiagnosis(call: Call, name: string): Promise<void> {
+  const queue = `/v1/queues/${name}`;
+  const messages = Array.from({ length: 30 }, (_, n) => ({ payload: { n } }));
+  await call('POST', '/v1/queues', { name, leaseMs: 600_000 });
+  await call('POST', `${queue}/messages`, { messages });
+
+  const received = await call('POST', `${queue}/receive`, { max: 20, waitMs: 20_000 });
+  const [running, ...failing] = received.messages;
+  const reject = pluck(failing, 'lease').map((lease) => ({ lease, reason: 'spoilt' }));
+  await call('POST', `${queue}/settle`, { reject });
+
+  assert.match(JSON.stringify(await call('GET', `${queue}/why`)), 'spoilt');
+  const { paths } = await call('GET', '/openapi.json');
+  for (const path of laterQuestions.filter((one) => one in paths)) {
+    await call('GET', path.replace('{name}', name)).catch((error) => {
+      if (!String(error).includes('upgrade_needed')) {
+        throw error;
+      }
+    });
+  }
+
+  await call('DELETE', `${queue}/messages/${running.id}`);
+  assert.is((await call('GET', queue)).counts.leased, 0);
+  await call('DELETE', queue);
 }
 
 /** Receives from all partitions, with and without a wait. */

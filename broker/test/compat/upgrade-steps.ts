@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { ServedNode } from '../faults/cluster/served-node.ts';
-import { useQueue, useTopic } from './forwarded-calls.ts';
+import { useDiagnosis, useQueue, useTopic } from './forwarded-calls.ts';
 import { type Operator, operateUnderLoad, type ThreeNodes } from './operator.ts';
 import type { Release } from './releases.ts';
 
@@ -72,8 +72,12 @@ export async function upgradeOne(
 export async function upgrade(operator: Operator, nodes: ThreeNodes, old: Release): Promise<void> {
   const [, n2, n3] = nodes;
   await upgradeOne(operator, nodes, old);
+
+  // The last old node leads new followers, and then forwards to new leaders.
   await operator.restart(n2, 'new');
+  await forwardEverything(operator, n3);
   assert.is((await operator.status(n2)).featureLevel, old.featureLevel);
+
   await operator.restart(n3, 'new');
   await expectNewLevel(operator, nodes, old);
 }
@@ -83,6 +87,7 @@ function forwardEverything(operator: Operator, node: ServedNode): Promise<void> 
   return operator.whileDrained(node, async () => {
     await operator.use(node, useQueue);
     await operator.use(node, useTopic);
+    await operator.use(node, useDiagnosis);
   });
 }
 

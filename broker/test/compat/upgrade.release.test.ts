@@ -4,14 +4,12 @@ import { levelFence } from '../../cluster/zookeeper/znode-paths.ts';
 import { mqttLogin } from '../faults/cluster/cluster-client.ts';
 import type { ServedNode } from '../faults/cluster/served-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
-import { isFullMatrix } from '../rig/full-matrix.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { attemptAfterTemporaryNack, useQueue, useTopic } from './forwarded-calls.ts';
 import { type Operator, operateUnderLoad, type ThreeNodes } from './operator.ts';
 import { unpackRelease } from './releases.ts';
-import { runUnderLoad, upgrade } from './upgrade-steps.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 const firstRelease = unpackRelease('1e71801');
@@ -92,10 +90,5 @@ test('three nodes of the first release are upgraded one by one under load, and n
     upgradeFirstRelease,
   );
 });
-
-if (isFullMatrix) {
-  test('three nodes of c4bb6b09 skip releases, and are upgraded one by one under load', () =>
-    runUnderLoad(unpackRelease('c4bb6b09'), [upgrade]));
-}
 
 test.run();

@@ -5,6 +5,7 @@
  * workflow, and a subject that outgrows its budget must be split.
  */
 const patterns = {
+  'old-clusters': /skipped-releases/,
   upgrades: /\/compat\/|old-node/,
   diagnosis: /diagnosis|incident/,
   faults: /\/faults\//,

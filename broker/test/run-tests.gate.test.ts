@@ -206,19 +206,19 @@ test('the file that was slowest starts first', () =>
   withRepository(({ add, folder, run }) => {
     // In the order of their names, the waiting files would fill the pool for ever.
     for (const name of 'abcdefgh') {
-      add(`${name}.gate.test.ts`, waitingFor(`fs.existsSync('started')`));
+      add(`${name}.release.test.ts`, waitingFor(`fs.existsSync('started')`));
     }
     add(
-      'z.gate.test.ts',
+      'z.release.test.ts',
       `import fs from 'node:fs'; test('a', () => fs.writeFileSync('started', ''));`,
     );
     const durations = join(folder, 'broker/test/runner/durations.json');
     mkdirSync(dirname(durations), { recursive: true });
     writeFileSync(
       durations,
-      JSON.stringify({ 'proto/z.gate.test.ts': 60, 'proto/gone.test.ts': 90 }),
+      JSON.stringify({ 'proto/z.release.test.ts': 60, 'proto/gone.test.ts': 90 }),
     );
-    assert.is(run(['--tier', 'gate', '--save-durations']).status, 0);
+    assert.is(run(['--tier', 'release', '--save-durations']).status, 0);
     assert.not.match(readFileSync(durations, 'utf8'), 'gone');
   }));
 

@@ -6,6 +6,7 @@ import { missingPackage } from './rig/test-unless.ts';
 import { patienceMs } from './rig/wait-until.ts';
 import { shareZooKeeper, zookeeperPackages } from './rig/with-zookeeper.ts';
 import { readDurations, saveDurations } from './runner/durations.ts';
+import { isSelfContained } from './runner/group-neighbours.ts';
 import { listTestFiles, type TestFile, tiers } from './runner/list-test-files.ts';
 import { isPlainRun, parseArguments, type Request, selectFiles } from './runner/parse-arguments.ts';
 import { jobsAtOnce, planJobs } from './runner/plan-jobs.ts';
@@ -35,10 +36,10 @@ function limitMsOf({ tier }: TestFile): number {
 }
 
 /**
- * Tests draw with the build of React that users get, which takes half the CPU. Other tiers start
- * the program, which chooses it itself.
+ * Self-contained tests draw with the build of React that users get, which takes half the CPU. Other
+ * tests start the program, which chooses it itself.
  */
-const quickVariables = { NODE_ENV: 'production' };
+const productionReact = { NODE_ENV: 'production' };
 
 async function runFiles(
   files: readonly TestFile[],
@@ -59,7 +60,7 @@ async function runFiles(
         console.log(describeResult(results.at(-1)!));
       }
     };
-    const variables = first.tier === 'quick' ? quickVariables : {};
+    const variables = isSelfContained(first) ? productionReact : {};
     const ran = await runTestFiles(programs, {
       limitMs: limitMsOf(first),
       compileCache,

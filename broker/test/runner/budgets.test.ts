@@ -11,6 +11,8 @@ import { subjects } from './subjects.ts';
 
 /** The budget of `.ci/run`, and of each subject of the release tests. */
 const budgetSeconds = 20 * 60;
+/** The budget of `npm test`. A fresh clone needs one more minute to install and build. */
+const quickBudgetSeconds = 3 * 60;
 /** The time of a fresh clone for installing, building and the linter. */
 const preparationSeconds = 130;
 
@@ -24,6 +26,14 @@ test('every file of the gate and of the release tier has a recorded duration', (
     .filter(({ source, tier }) => tier !== 'quick' && durations[source] === undefined)
     .map(({ source }) => source);
   assert.ok(unrecorded.length === 0, `Run: npm test -- --save-durations ${unrecorded.join(' ')}`);
+});
+
+test('the recorded durations of the quick tests fit into their budget', () => {
+  const seconds = secondsFor(selectFiles(files, { fragments: [], tier: 'quick' }));
+  assert.ok(
+    seconds <= quickBudgetSeconds,
+    `The quick tests take ${seconds} s of ${quickBudgetSeconds}. Move the slowest files to the gate.`,
+  );
 });
 
 test('the recorded durations of the gate fit into its budget', () => {
@@ -48,6 +58,16 @@ test('the recorded durations of each subject of the release tests fit into the b
       `The subject ${subject} takes ${seconds} s of ${budgetSeconds}. Split it in subjects.ts.`,
     );
   }
+});
+
+test('files of the gate share a process unless they start a program', () => {
+  const processes = (fragment: string) =>
+    planJobs(selectFiles(files, { fragments: [fragment], tier: 'gate' }), durations).map(
+      (job) => job.files.length,
+    );
+
+  assert.is(processes('broker/core/').length, 1);
+  assert.equal(processes('dialects/mariadb'), [1, 1]);
 });
 
 test('the daily workflow has a job for each subject', () => {

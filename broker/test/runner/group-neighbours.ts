@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { importsFile } from './imports-package.ts';
 import type { TestFile } from './list-test-files.ts';
+import { needsBuild } from './source-or-build.ts';
 
 /**
- * A quick file belongs to the first of these places that matches its path. The tests of a place use
- * much the same code. Split a place whose tests need more than a minute, because the whole run
- * would wait for it.
+ * A file belongs to the first of these places that matches its path. The tests of a place use
+ * much the same code. Split a place whose quick tests need more than a minute, because the whole
+ * run would wait for it.
  */
 const neighbourhoods = [
   /^tui\/screen\/messages\//,
@@ -19,7 +20,7 @@ const neighbourhoods = [
   /^broker\//,
 ];
 
-/** The start of a quick file that changes its process in a way that it cannot undo. */
+/** The start of a file that changes its process in a way that it cannot undo. */
 const ownProcessLine = '// Needs its own process';
 
 /**
@@ -28,8 +29,13 @@ const ownProcessLine = '// Needs its own process';
  */
 const simulator = 'broker/test/simulation/simulation.ts';
 
-function keyOf({ source, program, tier }: TestFile): string | undefined {
-  if (tier !== 'quick' || readFileSync(source, 'utf8').startsWith(ownProcessLine)) {
+/** Whether a file is quick, or belongs to the gate and starts no other program. */
+export const isSelfContained = (file: TestFile): boolean =>
+  file.tier === 'quick' || (file.tier === 'gate' && !needsBuild(file));
+
+function placeOf(file: TestFile): string | undefined {
+  const { source, program } = file;
+  if (!isSelfContained(file) || readFileSync(source, 'utf8').startsWith(ownProcessLine)) {
     return source;
   }
   if (source.startsWith('broker/test/') && importsFile(program, simulator)) {
@@ -40,9 +46,9 @@ function keyOf({ source, program, tier }: TestFile): string | undefined {
 
 /**
  * Groups the files that share a process, because loading and warming up the code takes longer than
- * most tests. The groups and their order are the same in every run. Only quick files share a
- * process.
+ * most tests. The groups and their order are the same in every run. Only self-contained files of
+ * one tier share a process.
  */
 export function groupNeighbours(files: readonly TestFile[]): TestFile[][] {
-  return [...Map.groupBy(files, keyOf).values()];
+  return [...Map.groupBy(files, (file) => `${file.tier} ${placeOf(file)}`).values()];
 }

@@ -54,19 +54,19 @@ export const diagnosisMutants: readonly Mutant[] = [
     name: 'diagnosis: an allowed share covers any failures',
     find: 'return percent <= allowed ||',
     replace: 'return percent <= 100 ||',
-    killer: { test: 'healthy-controls.test' },
+    killer: { test: 'healthy-controls.gate' },
   },
   {
     name: 'diagnosis: a look that knows less replaces a finding',
     find: 'const { merged, hasOld } = mergeFindings(fresh, findingsIn(incident));',
     replace: 'const { merged, hasOld } = mergeFindings(fresh);',
-    killer: { test: 'diagnosis/examiner.test' },
+    killer: { test: 'diagnosis/examiner.gate' },
   },
   {
     name: 'diagnosis: a new leader ignores the recorded figures of before',
     find: 'if (own.some(({ openIncidents }) => openIncidents)) {',
     replace: 'if (own.length < 0) {',
-    killer: { test: 'diagnosis/examiner.test' },
+    killer: { test: 'diagnosis/examiner.gate' },
   },
   {
     name: 'diagnosis: erased findings stay in the previous checkpoint',

@@ -222,7 +222,7 @@ export const mutants: readonly Mutant[] = [
     name: 'cluster: a new leader ignores leases that were handed over',
     find: 'for (const group of this.leader.fold.leasing)',
     replace: 'for (const group of [...this.leader.fold.leasing].slice(0, 0))',
-    killer: { test: 'scenarios/cluster-scenarios.test' },
+    killer: { test: 'scenarios/cluster-scenarios.gate' },
   },
   {
     name: 'access: every user can read a private queue',

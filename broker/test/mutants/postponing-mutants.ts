@@ -48,19 +48,19 @@ export const postponingMutants: readonly Mutant[] = [
     name: 'postponing: the pace ignores the rate of the queue',
     find: 'keyMs, byRate(count))',
     replace: 'keyMs, 0)',
-    killer: { test: 'rule-twin.test' },
+    killer: { test: 'rule-twin.gate' },
   },
   {
     name: 'postponing: the pace ignores the keys',
     find: 'longestLine(group, expiring) * runMs',
     replace: '0',
-    killer: { test: 'rule-twin.test' },
+    killer: { test: 'rule-twin.gate' },
   },
   {
     name: 'postponing: the pace ignores how seldom a program asks',
     find: 'runMs / slots, pace.askMs',
     replace: 'runMs / slots, 0',
-    killer: { test: 'rule-twin.test' },
+    killer: { test: 'rule-twin.gate' },
   },
   {
     name: 'postponing: the keys of the matches take no turns',

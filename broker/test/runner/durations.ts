@@ -4,7 +4,7 @@ import type { NamedResult } from './test-report.ts';
 
 /**
  * Test file → seconds, in a run of its whole tier on two slow cores. The record decides the order
- * of a run, and budgets.test.ts checks it against the budgets.
+ * of a run, and budgets.gate.test.ts checks it against the budgets.
  */
 export type Durations = Readonly<Record<string, number>>;
 

@@ -7,7 +7,11 @@ const files = listTestFiles('.');
 const named = (name: string) => files.find(({ source }) => source.endsWith(name))!;
 
 test('tests of the core, the router and the screen need no build', () => {
-  for (const name of ['/queue-partition.test.ts', '/node-router.test.ts', 'views/frames.test.ts']) {
+  for (const name of [
+    '/queue-partition.test.ts',
+    '/node-router.test.ts',
+    'views/frames.gate.test.ts',
+  ]) {
     assert.not(needsBuild(named(name)), name);
   }
 });

@@ -1,5 +1,5 @@
-// A case for each row in the tables of causes. every-cause.test.ts takes it through the commands
-// and the screen.
+// A case for each row in the tables of causes. every-cause.gate.test.ts takes it through the
+// commands and the screen.
 import type { ClusterView } from '../../../../broker/router/cluster/cluster-view.ts';
 import type { ClusterHealth } from '../../../../proto/diagnosis/cause-row.ts';
 import type { Health } from '../../../../proto/diagnosis/health.ts';

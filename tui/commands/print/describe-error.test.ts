@@ -58,4 +58,9 @@ test('the rules of the schema are told only where the code does not say what is 
   assert.match(said('invalid_request', { issues }), /\/path\/id must match pattern/);
 });
 
+test('a message that was received during its correction is not called finished', () => {
+  const detail = 'The message is leased. Nothing was sent.';
+  assert.is(said('message_gone', { detail }), detail);
+});
+
 test.run();

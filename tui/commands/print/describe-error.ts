@@ -108,6 +108,7 @@ const hasManyReasons: ReadonlySet<ErrorCode> = new Set([
   'forbidden',
   'invalid_token',
   'invalid_refresh_token',
+  'message_gone',
 ]);
 
 /** The codes whose next step no key of the screen takes. */

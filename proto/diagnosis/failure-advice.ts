@@ -98,7 +98,7 @@ function toMend(asked: Asked): string {
     return 'No ack came in time. Find out from the logs whether the node stalled, or whether these messages crash or hang their workers.';
   }
   if (!failure?.shared.length) {
-    return 'Fix the bug first.';
+    return 'Fix the cause first.';
   }
   return isRemote(failure.error)
     ? 'Check the service that these jobs call, and the values that they give it.'

@@ -40,7 +40,7 @@ function rightsSection(): string {
     ({ who, right = 'none' }) => `${who}/${right}`,
   );
   const rights = table(
-    ['what', 'who may', 'if it is private', 'right'],
+    ['what', 'who may', 'if it is private', 'permission'],
     [...rows.values()].map((rules) => {
       const { who, right } = rules[0]!;
       const isAboutThings = who === 'owner' || right !== undefined;

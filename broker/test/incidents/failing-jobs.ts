@@ -128,7 +128,10 @@ const byChance: Incident = {
       async repair(why) {
         const advice = await why.follow('queue why');
         // No such job has been tried again, so nothing shows that a redrive will work.
-        const steps = ['chasqui queue browse payments --state dead', 'Fix the bug first, then: .*'];
+        const steps = [
+          'chasqui queue browse payments --state dead',
+          'Fix the cause first, then: .*',
+        ];
         expectParagraphs(advice, [lines(`${count} dead letters: timeout.*`, ...steps)]);
         await advice.follow('queue redrive');
       },

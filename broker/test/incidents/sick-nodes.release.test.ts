@@ -94,7 +94,9 @@ async function expectNamed(
   askAt(node);
   const [why, status] = await Promise.all([type('why'), type('cluster', 'status')]);
   // A partition does not answer while its leader is silent.
-  const causes = why.paragraphs.filter(({ text }) => !/^\d+ partitions? did not respond/.test(text));
+  const causes = why.paragraphs.filter(
+    ({ text }) => !/^\d+ partitions? did not respond/.test(text),
+  );
   assert.is(
     causes.length,
     1,

@@ -52,7 +52,7 @@ test('why shows each cause with its own advice, and no redrive at once without e
       '  Make the workers accept such messages, then: chasqui queue redrive q --search cause:ID',
       '1 dead letter: timeout.',
       '  chasqui queue browse q --state dead --search cause:ID',
-      '  Fix the bug first, then: chasqui queue redrive q --search cause:ID',
+      '  Fix the cause first, then: chasqui queue redrive q --search cause:ID',
       '  If this is normal: chasqui queue update q --allow-failures 75%',
       '',
     ]);

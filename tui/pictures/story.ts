@@ -81,8 +81,6 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await film(2.5, 'Mails fail, and Chasqui names the unhealthy worker');
   await repair('M', 'The worker is repaired, and M delivers the mails again');
   await terminal.until(/That was all/, patienceMs);
-  await show('home');
-  await film(1, 'All is well again');
   await show('cluster');
   await terminal.type('jzj');
   await terminal.until(/Kill it/);

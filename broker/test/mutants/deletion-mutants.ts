@@ -1,7 +1,7 @@
 import type { Mutant } from './mutant.ts';
 
 const ofRecords = { test: 'recovery/may-delete.test' };
-const ofNodes = { test: 'scenarios/retired-replicas.test' };
+const ofNodes = { test: 'scenarios/retired-replicas.gate' };
 
 /** Bugs that delete a replica too early. Each removes one condition of rules 57 to 59. */
 export const deletionMutants: readonly Mutant[] = [

@@ -42,7 +42,7 @@ export const diagnosisMutants: readonly Mutant[] = [
     name: 'diagnosis: a queue that is catching up is late',
     find: 'const isCatchingUp = isMoving && waiting.isDraining && !waiting.isArriving;',
     replace: 'const isCatchingUp = false;',
-    killer: { test: 'router/diagnosis/lateness.test' },
+    killer: { test: 'router/diagnosis/lateness.gate' },
   },
   {
     name: 'diagnosis: the time without workers counts towards their pace',
@@ -72,6 +72,6 @@ export const diagnosisMutants: readonly Mutant[] = [
     name: 'diagnosis: erased findings stay in the previous checkpoint',
     find: 'this.checkpointsOwed = 2;',
     replace: 'this.checkpointsOwed = 0;',
-    killer: { test: 'erased-incidents.test' },
+    killer: { test: 'erased-incidents.gate' },
   },
 ];

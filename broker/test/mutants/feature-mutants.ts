@@ -244,19 +244,19 @@ export const featureMutants: readonly Mutant[] = [
     name: 'rights: a feed shows the messages of a deleted private topic',
     find: 'page.entries = entries.filter(visibleTo(directory, actor, feed.subject));',
     replace: 'page.entries = entries;',
-    killer: { test: 'address-grants.test' },
+    killer: { test: 'address-grants.gate' },
   },
   {
     name: 'rights: one allowed message lets the rest of its run through',
     find: 'subscription.acceptsRun = subscriber.acceptsAll(subscription, publication)',
     replace: 'subscription.acceptsRun = true',
-    killer: { test: 'address-grants.test' },
+    killer: { test: 'address-grants.gate' },
   },
   {
     name: 'rights: a client id with a wildcard widens a pattern',
     find: "name !== '' && !/[/+#*]/.test(name)",
     replace: "name !== ''",
-    killer: { test: 'address-grants.test' },
+    killer: { test: 'address-grants.gate' },
   },
   {
     name: 'rights: anybody adopts an automatic topic',
@@ -275,7 +275,7 @@ export const featureMutants: readonly Mutant[] = [
     find: 'if (setBy === undefined)',
     file: 'standing-orders',
     replace: 'if (setBy === undefined || now > 0)',
-    killer: { test: 'webhooks/setter.test' },
+    killer: { test: 'webhooks/setter.gate' },
   },
   {
     name: 'rights: a schedule sends into a new queue of the same name',
@@ -329,7 +329,7 @@ export const featureMutants: readonly Mutant[] = [
     name: 'webhooks: a new URL gets the old headers',
     find: '!url || url === before.url',
     replace: 'true',
-    killer: { test: 'webhooks/secret-headers.test' },
+    killer: { test: 'webhooks/secret-headers.gate' },
   },
   {
     name: 'dead letters: the namesake of a deleted target gets them',

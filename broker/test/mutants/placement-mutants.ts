@@ -30,6 +30,6 @@ export const placementMutants: readonly Mutant[] = [
     name: 'placement: a move removes the leader before it has answered its requests',
     find: 'const proposal = isDraining ? end :',
     replace: 'const proposal = true ? end :',
-    killer: { test: 'scenarios/moved-leader.test' },
+    killer: { test: 'scenarios/moved-leader.gate' },
   },
 ];

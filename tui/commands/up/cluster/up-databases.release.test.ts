@@ -65,7 +65,7 @@ test('a cluster creates its databases, grows, and never starts on the wrong ones
       assertPasswordIsHidden(rig, first.up);
 
       const other = ['--store', server.url('store2')];
-      assert.match(await refusal(rig, ...other), /runs .* already.*store_n1\. Stop it first/);
+      assert.match(await refusal(rig, ...other), /already runs .*store_n1\. Stop it first/);
       await down(rig, first.up);
 
       assert.match(await refusal(rig), /--store mysql:\/\/USER:PASSWORD@\S+\/store, as before/);

@@ -42,12 +42,11 @@ async function failMessages(
 }
 
 /**
- * Makes queues with one message late. Each gets a series of readings, as far as its partition has
- * room.
+ * Gives each queue a consumer that falls behind. Each gets a series of readings, as far as its
+ * partition has room.
  */
-async function makeLate({ client }: BenchBroker, queues: readonly string[]): Promise<void> {
+async function fallBehind({ client }: BenchBroker, queues: readonly string[]): Promise<void> {
   const delay = async (queue: string) => {
-    await client.queues.update(queue, { lateAfterMs: 1 });
     await client.messages.send([1, 2].map((payload) => ({ queue, payload })));
     const [first] = await client.messages.receive(queue, { max: 2, leaseMs: 3_600_000 });
     await client.messages.settle(queue, { ack: [first!.lease] });
@@ -121,7 +120,8 @@ async function answer(scale: Scale): Promise<Answer> {
   const length = Math.min(10 * scale.queues, limits.queuesMax) - 1;
   const names = Array.from({ length }, (_, n) => `q-${String(n).padStart(6, '0')}`);
   scale.note(`creating ${length} queues`);
-  await createQueues(node.client, names);
+  // `why` names a queue without consumers only once it is late.
+  await createQueues(node.client, names, { lateAfterMs: 1 });
   const few = Math.min(120, scale.queues);
   await failMessages(node, names.slice(0, few), 12);
   const findings = await timeCommand(node, `${few} queues fail`, few, scale);
@@ -135,8 +135,10 @@ async function answer(scale: Scale): Promise<Answer> {
   findings.push(
     ...(await timeCommand(node, 'all other queues also lack consumers', length, scale)),
   );
-  await makeLate(node, names.slice(scale.queues, 2 * scale.queues));
-  findings.push(...(await timeCommand(node, `${scale.queues} of these are late`, length, scale)));
+  await fallBehind(node, names.slice(scale.queues, 2 * scale.queues));
+  findings.push(
+    ...(await timeCommand(node, `${scale.queues} of these fall behind`, length, scale)),
+  );
   return { rows: [], findings, durability: node.durability };
 }
 

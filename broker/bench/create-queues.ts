@@ -1,23 +1,29 @@
 import { type Chasqui, ChasquiError } from '../../tui/client/client.ts';
 
+type NewQueue = Parameters<Chasqui['queues']['create']>[0];
+
 const atOnce = 64;
 
 /** Creates queues, many at a time. */
-export async function createQueues(client: Chasqui, names: readonly string[]): Promise<void> {
+export async function createQueues(
+  client: Chasqui,
+  names: readonly string[],
+  options: Omit<NewQueue, 'name'> = {},
+): Promise<void> {
   const left = names.values();
   const lane = async () => {
     for (const name of left) {
-      await create(client, name);
+      await create(client, { ...options, name });
     }
   };
   await Promise.all(Array.from({ length: atOnce }, lane));
 }
 
 /** Creates one queue. Retries on `outcome_unknown`, which a busy cluster may answer. */
-async function create(client: Chasqui, name: string): Promise<void> {
+async function create(client: Chasqui, queue: NewQueue): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {
-      await client.queues.create({ name });
+      await client.queues.create(queue);
       return;
     } catch (error) {
       const code = error instanceof ChasquiError ? error.code : undefined;

@@ -287,11 +287,16 @@ async function programsOf({ client, nodes }: FaultCluster, partitions: number): 
 }
 
 async function follow(storm: Storm, random: Random, faults: readonly Fault[]): Promise<void> {
-  for (const fault of faults) {
+  for (const [index, fault] of faults.entries()) {
     await storm.hold(calmMs);
     await storm.map.refresh();
+
     // Retry, because the leaders may not be known yet.
+    const deadline = performance.now() + longPatienceMs;
     while (!(await storm.injectAlone(fault, random))) {
+      if (performance.now() > deadline) {
+        throw new Error(`Fault ${index + 1} of the plan found no target in ${longPatienceMs} ms.`);
+      }
       await storm.hold(calmMs / 10);
       await storm.map.refresh();
     }

@@ -295,7 +295,7 @@ export class NodeRouter implements Router {
     const owner = actor.scope === undefined ? actor.user : undefined;
     const view = clusterView(described, cluster.partitions, now, may(actor, 'manageNodes'), owner);
     const nodes = view.nodes.map((node) => ({ ...node, ...health.about(node) }));
-    const bridged = membership.reach.brokenLinks;
+    const { bridged } = described;
     return {
       id: cluster.id,
       node: name,

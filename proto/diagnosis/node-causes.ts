@@ -392,7 +392,7 @@ function effectsOn(
     partition: { ...partition, catchUps },
     lack,
     refuses,
-    refusedBy: refuses ? blamedFor(causes, wanted, false) : [],
+    refusedBy: refuses ? blamedFor(causes, wanted, false, cluster) : [],
     lacksBy: missing.map(causeOf),
     blockedBy: target.filter(isIncomplete).map(causeOf),
     lags: !isShaken && complete + new Set(missing.filter(isExplained)).size < planned,
@@ -403,13 +403,20 @@ function effectsOn(
 
 /**
  * Chooses the causes that explain why a partition has no leader, too few copies or no disk space.
+ * They lie in the nodes of its replicas, or in the links from the viewing node to them.
  */
 export function blamedFor<Cause extends Pick<FoundCause, 'row' | 'nodes'>>(
   causes: readonly Cause[],
   replicas: readonly string[],
   lacksDisk: boolean,
+  { node: viewer = '', bridged = [] }: Partial<Pick<ClusterHealth, 'node' | 'bridged'>> = {},
 ): Cause[] {
-  const near = causes.filter(({ nodes }) => nodes.some((node) => replicas.includes(node)));
+  const isOutOfReach = replicas.some((node) => bridged.includes(node));
+  const isOnTheWay = ({ row, nodes }: Cause) =>
+    isOutOfReach && row.cause === 'link_broken' && nodes.includes(viewer);
+  const isAtReplica = ({ nodes }: Cause) => nodes.some((node) => replicas.includes(node));
+  const near = causes.filter((cause) => isAtReplica(cause) || isOnTheWay(cause));
+
   const {
     node = [],
     disk = [],

@@ -29,6 +29,7 @@ function describedCluster(
     controller: 'n1',
     copies: 3,
     absent: new Map(),
+    bridged: [],
     nodes: ['n1', 'n2', 'n3'].map((name) => {
       const description = { ...about, freeBytes: free[name], led: name === 'n1' ? led : [] };
       return { name, isDraining: false, description: name in free ? description : undefined };
@@ -81,6 +82,15 @@ test('without the coordinator, one node that is down makes every partition with 
     [3],
     'only this node lacks it',
   );
+});
+
+test('replicas that only the viewing node cannot reach still count for their leader', () => {
+  const tooFewCopiesOf = (lacksReplicas: boolean) => {
+    const described = describedCluster({ n1: gibibyte }, ['n1', 'n2', 'n3'], { lacksReplicas });
+    return clusterView({ ...described, bridged: ['n2', 'n3'] }, 1, 0).partitions[1]!.tooFewCopies;
+  };
+  assert.not(tooFewCopiesOf(false));
+  assert.ok(tooFewCopiesOf(true), 'the leader cannot reach them either');
 });
 
 test('the downtime of a node is no stall, and a node that is down has no progress', () => {

@@ -150,7 +150,7 @@ export function clusterView(
     copies,
     ...(featureLevel !== undefined && { featureLevel }),
     nodes,
-    partitions: partitions.map((one) => withRefusal(one, nodes, isReachable)),
+    partitions: partitions.map((one) => withRefusal(one, nodes, described)),
   };
 }
 
@@ -200,11 +200,12 @@ function leaderless({ remembered }: ClusterDescription, partition: number): Plac
 function withRefusal(
   { lacksReplicas, ...placement }: Placement,
   nodes: ClusterView['nodes'],
-  isCoordinatorReachable: boolean,
+  { isReachable: isCoordinatorReachable, bridged }: ClusterDescription,
 ): PartitionView {
   const { partition, leader, inSync, minInSync } = placement;
   const live = new Map(nodes.flatMap((node) => (node.live ? [[node.name, node]] : [])));
-  const answering = inSync.filter((node) => live.has(node));
+  // A replica that only this node cannot reach may still respond to its leader.
+  const answering = inSync.filter((node) => live.has(node) || bridged.includes(node));
   // Without the coordinator, a leader cannot drop a replica from the in-sync set. An older leader
   // does not report that.
   const isWaiting = lacksReplicas ?? (!isCoordinatorReachable && answering.length < inSync.length);

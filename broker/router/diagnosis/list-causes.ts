@@ -313,7 +313,8 @@ class ProblemSorter {
     const replicas = partitions.flatMap(
       (partition) => this.#cluster.partitions[partition]?.replicas ?? [],
     );
-    return blamedFor(this.#nodeCauses, replicas, lacksDisk).map(({ subject }) => subject);
+    const blamed = blamedFor(this.#nodeCauses, replicas, lacksDisk, this.#cluster);
+    return blamed.map(({ subject }) => subject);
   }
 
   #affected(record: GroupRecord, parts: readonly GroupPart[], effect: Effect): AffectedGroup {

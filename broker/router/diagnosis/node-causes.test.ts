@@ -24,12 +24,13 @@ function causesOf(
   changes: NodeChanges,
   coordinatorReachable = true,
   partitions = [partitionOf(...three)],
+  bridged: string[] = [],
 ) {
   const names = new Set([...three, ...Object.keys(changes)]);
   const nodes = [...names].map((name) => ({ name, live: true, ...changes[name] }));
   return nodeCauses(
     { node: 'n1', coordinatorReachable, nodes, partitions } as unknown as ClusterView,
-    [],
+    bridged,
     true,
   );
 }
@@ -95,6 +96,15 @@ test('stopping a sick node is advised only if the others can serve without it', 
 test('several broken links of one node are one cause, which names that node', () => {
   const cut = { n1: { unreachable: ['n3'] }, n2: { unreachable: ['n3'] }, n4: {}, n5: {} };
   assert.equal(titlesOf(causesOf(cut)), ['The links from n3 to n1 and n2 are broken']);
+});
+
+test('a node that reaches no replica of a partition blames its own links, and not an election', () => {
+  const far = ['n2', 'n3', 'n4'];
+  const cut = { n2: { live: false }, n3: { live: false }, n4: { live: false }, n5: {} };
+  const unseen = { ...partitionOf(...far), leader: '', replicas: far };
+  assert.equal(titlesOf(causesOf(cut, true, [unseen], far)), [
+    'The links from n1 to n2, n3 and n4 are broken',
+  ]);
 });
 
 test('each missing copy is counted under the cause that keeps it out, and the others are a cause of their own', () => {

@@ -384,6 +384,7 @@ export class Membership {
       copies: this.wantedCopies,
       absent: this.#absent,
       nodes: [{ name, isDraining, zone, description: own }, ...(await Promise.all(nodes))],
+      bridged: this.reach.brokenLinks,
       remembered: (partition) => this.leaders.record(partition)?.record,
     };
   }

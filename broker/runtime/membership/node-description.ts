@@ -110,6 +110,8 @@ export interface ClusterDescription {
     readonly zone?: string | undefined;
     readonly description: NodeDescription | undefined;
   }[];
+  /** The nodes that this node cannot reach, although its peers can. */
+  readonly bridged: readonly string[];
   /** Returns the last known leader and replicas of a partition. */
   remembered(partition: number): PartitionRecord | undefined;
 }

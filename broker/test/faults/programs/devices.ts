@@ -8,9 +8,10 @@ import type { ProgramContext } from './program.ts';
  */
 export const deviceTimes = { keepalive: 3, connectTimeout: 5_000 };
 
-function serversFrom(nodes: ProgramContext['nodes'], first: number) {
+/** The addresses of `length` nodes, from the `first`. They repeat if there are fewer nodes. */
+export function serversFrom(nodes: ProgramContext['nodes'], first: number, length = nodes.length) {
   const all = nodes.map(({ host, ports }) => ({ host, port: ports.mqtt }));
-  return [...all.slice(first), ...all.slice(0, first)];
+  return Array.from({ length }, (_, step) => all[(first + step) % all.length]!);
 }
 
 /**
@@ -36,7 +37,7 @@ export function startDevices({ nodes, topics, track, repeat, cleanup }: ProgramC
     device.on('close', () => {
       isResending = true;
       // mqtt.js cannot cope with a list that gets shorter.
-      device.options.servers = serversFrom(nodes, index).slice(0, servers.length);
+      device.options.servers = serversFrom(nodes, index, servers.length);
     });
     for (const topic of topics) {
       const address = `${topic}/${name}`;

@@ -12,7 +12,7 @@ import type { IEntry } from './log-messages.ts';
  * node would stop at a new kind, or drop a new field. Raise this number when a release adds a kind
  * or a field, and add the level to `docs/format.md`.
  */
-export const supportedFeatureLevel = 10;
+export const supportedFeatureLevel = 11;
 
 /**
  * The feature level that MQTT needs. It adds retained messages, automatic topics and client

@@ -14,6 +14,7 @@ const featureLevels = {
   '53d98636': 7,
   dbfc4a4f: 8,
   '3654ef45': 9,
+  '87ad01de': 10,
 } as const;
 
 export type Commit = keyof typeof featureLevels;

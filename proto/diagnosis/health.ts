@@ -50,6 +50,8 @@ export interface Symptoms {
   holders?: Readonly<Record<string, string>>;
   /** A ready message whose end a caller waits for. */
   awaited?: { readonly message: string };
+  /** The number of ready jobs that wait for their own cancelled runs. */
+  awaitingCancelled?: number;
   /** A failed message that holds back `blocks` later messages of its key. */
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
   /**

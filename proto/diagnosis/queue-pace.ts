@@ -48,7 +48,8 @@ function isFallingBehind(health: Health): boolean {
   if (now - (symptoms.lastSend?.since ?? now) >= sendingMs) {
     return false;
   }
-  return hasBacklog(health, symptoms.blocked?.blocks) && hasConsumers(health);
+  const heldBack = (symptoms.blocked?.blocks ?? 0) + (symptoms.awaitingCancelled ?? 0);
+  return hasBacklog(health, heldBack) && hasConsumers(health);
 }
 
 /**

@@ -76,7 +76,17 @@ export class UniqueIds {
 
   /** The messages that hold an id, oldest first. */
   holdersOf(id: string): UniqueIdHolder[] {
-    return this.#rows.withId(hashOf(id)).map(holderIn);
+    return this.holdersOfHash(hashOf(id));
+  }
+
+  holdersOfHash(idHash: TableRow): UniqueIdHolder[] {
+    return this.#rows.withId(idHash).map(holderIn);
+  }
+
+  /** The hash of the id that the message at this offset holds. */
+  idHashAt(offset: number): TableRow | undefined {
+    const row = this.#rows.get(offset);
+    return row && idIn(row);
   }
 
   /**

@@ -1,3 +1,4 @@
+import type { TableRow } from '../packed/sorted-table.ts';
 import type { Lease } from './lease.ts';
 import type { LeaseClaim } from './lease-token.ts';
 
@@ -8,6 +9,8 @@ export interface Place {
   readonly key: number;
   /** The rule of postponement that the message has matched. */
   readonly ruleId: number | undefined;
+  /** The hash of the job's unique id. No job with that id starts while the place is kept. */
+  readonly idHash: TableRow | undefined;
 }
 
 /**
@@ -18,6 +21,7 @@ export class CancelledLeases {
   readonly #places = new Map<string, Place>();
   readonly #byKey = new Map<number, number>();
   readonly #byRule = new Map<number | undefined, number>();
+  readonly #byIdHash = new Map<string | undefined, number>();
 
   get size(): number {
     return this.#places.size;
@@ -35,25 +39,33 @@ export class CancelledLeases {
     return this.#byRule.get(ruleId) ?? 0;
   }
 
+  hasIdHash(idHash: TableRow): boolean {
+    return this.#byIdHash.has(idHash.join());
+  }
+
   has(claim: LeaseClaim): boolean {
     return this.#places.has(idOf(claim));
   }
 
   add(place: Place): void {
     this.#places.set(idOf(place.lease), place);
-    addTo(this.#byKey, place.key, 1);
-    addTo(this.#byRule, place.ruleId, 1);
+    this.#count(place, 1);
   }
 
-  /** Frees the place of a lease. Returns the lease if it had one. */
-  remove(claim: LeaseClaim): Lease | undefined {
+  /** Frees the place of a lease. Returns the place if the lease had one. */
+  remove(claim: LeaseClaim): Place | undefined {
     const place = this.#places.get(idOf(claim));
     if (place !== undefined) {
       this.#places.delete(idOf(claim));
-      addTo(this.#byKey, place.key, -1);
-      addTo(this.#byRule, place.ruleId, -1);
+      this.#count(place, -1);
     }
-    return place?.lease;
+    return place;
+  }
+
+  #count({ key, ruleId, idHash }: Place, change: number): void {
+    addTo(this.#byKey, key, change);
+    addTo(this.#byRule, ruleId, change);
+    addTo(this.#byIdHash, idHash?.join(), change);
   }
 }
 

@@ -15,6 +15,7 @@ import { grantLease, type LeaseHost, type Taken } from './grant-lease.ts';
 import { HeadCheck } from './head-check.ts';
 import type { EndingMessage, Grant, Lease, Waiter } from './lease.ts';
 import { LeaseTable } from './lease-table.ts';
+import type { LeaseClaim } from './lease-token.ts';
 import type { Candidate } from './offset-window.ts';
 import type { RateLimits } from './rate-limits.ts';
 import { expiredAmong, pairWithRows, type ReadRow } from './read-rows.ts';
@@ -247,7 +248,7 @@ export class GroupDispatcher {
       leases: this.leases,
       now: host.now,
       roomOf: (key) => this.#roomOf(key, host),
-      isTaken: (offset) => this.isTaken(offset),
+      isTaken: (offset) => this.#isWithheld(offset),
       passesOver: (offset) => Boolean(hidden?.has(offset) || passesOver?.(offset)),
     });
     for (const offset of admitted) {
@@ -258,9 +259,19 @@ export class GroupDispatcher {
     this.#gate!.endPick();
   }
 
-  /** Whether delivery must pass over a message, because it is taken or its rule keeps it back. */
+  /** Whether delivery must pass over a message, because it is withheld or its rule keeps it back. */
   #isKept(offset: number): boolean {
-    return this.isTaken(offset) || (isStaged(this.group, offset) && !this.#gate?.admits(offset));
+    return (
+      this.#isWithheld(offset) || (isStaged(this.group, offset) && !this.#gate?.admits(offset))
+    );
+  }
+
+  /**
+   * Whether a message is taken, or waits for its own cancelled run. Delivery forgets such a message,
+   * so the code that ends this state must put it back.
+   */
+  #isWithheld(offset: number): boolean {
+    return this.isTaken(offset) || this.leases.awaitsCancelledRun(offset);
   }
 
   /** Lets `pick` choose messages, with the retries where the consumers want them. */
@@ -418,7 +429,7 @@ export class GroupDispatcher {
 
     const picked = order.main.choose(wanted, {
       below: seek?.next ?? Number.POSITIVE_INFINITY,
-      isTaken: (offset) => this.isTaken(offset),
+      isTaken: (offset) => this.#isWithheld(offset),
       passesOver,
       roomOf: (key) => this.#roomOf(key, host),
       hasPlain: () => plain.length > 0,
@@ -625,6 +636,19 @@ export class GroupDispatcher {
     this.#putBack(lease);
   }
 
+  /**
+   * Frees the place of a cancelled job, and makes the job that waited with its id deliverable.
+   * Returns the lease if it had a place.
+   */
+  freePlace(claim: LeaseClaim): Lease | undefined {
+    const place = this.leases.cancelled?.remove(claim);
+    const waiting = place && this.leases.nextRunOf(place);
+    if (waiting !== undefined) {
+      this.#putBack(waiting);
+    }
+    return place?.lease;
+  }
+
   /** Makes a message deliverable again after its expiry or removal was rolled back. */
   undoEnding(message: EndingMessage): void {
     this.ending.delete(message.offset);
@@ -726,6 +750,9 @@ export class GroupDispatcher {
 
   /** Whether a message that was picked for delivery may still be delivered. */
   #isDeliverable(offset: number): boolean {
+    if (this.leases.awaitsCancelledRun(offset)) {
+      return false;
+    }
     if (this.#isOrdered(offset) && !this.#audience?.backlog) {
       return this.group.index!.order.isChosen(offset) && !this.isTaken(offset);
     }

@@ -1,4 +1,5 @@
 import { BusyMap } from '../../../proto/busy-map.ts';
+import type { UniqueIdHolder } from '../dedup/unique-ids.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { waitedUnder } from '../groups/postponed-messages.ts';
 import { CancelledLeases, type Place } from './cancelled-leases.ts';
@@ -72,9 +73,26 @@ export class LeaseTable extends BusyMap<number, Lease> {
     }
   }
 
-  /** The place of a lease. Ask before its message is deleted, because the key is forgotten then. */
+  /** The place of a lease. Ask before its message is deleted, which forgets the key and the id. */
   placeOf(lease: Lease): Place {
-    return { lease, key: this.#keyAt(lease.offset), ruleId: this.matches.get(lease.offset) };
+    const { offset } = lease;
+    return {
+      lease,
+      key: this.#keyAt(offset),
+      ruleId: this.matches.get(offset),
+      idHash: this.#group.uniqueIds?.idHashAt(offset),
+    };
+  }
+
+  /** Whether a job must wait, because a cancelled job with its unique id keeps its place. */
+  awaitsCancelledRun(offset: number): boolean {
+    const idHash = this.cancelled && this.#group.uniqueIds?.idHashAt(offset);
+    return idHash !== undefined && this.#cancelled!.hasIdHash(idHash);
+  }
+
+  /** The job that has taken the unique id of a cancelled one. */
+  nextRunOf({ idHash }: Place): UniqueIdHolder | undefined {
+    return idHash && this.#group.uniqueIds?.holdersOfHash(idHash)[0];
   }
 
   keepPlace(place: Place): void {

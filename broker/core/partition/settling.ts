@@ -492,7 +492,7 @@ export class LeaseExpiry extends PartitionPart {
     const byGroup = Map.groupBy(due, (lease) => lease.group);
     for (const [id, leases] of byGroup) {
       const dispatcher = leader.dispatchers.get(id);
-      const freed = leases.filter((one) => dispatcher?.leases.cancelled?.remove(one));
+      const freed = leases.filter((one) => dispatcher?.freePlace(one));
       if (leader.liveGroup(id) === undefined || dispatcher === undefined) {
         continue;
       }

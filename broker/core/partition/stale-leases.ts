@@ -10,9 +10,10 @@ const stale = { refused: 'stale_lease' } as const;
  */
 export function refuseStale(
   leader: LeaderState,
-  { group, leases }: GroupDispatcher,
+  dispatcher: GroupDispatcher,
   { claim, action }: SettleItem,
 ): SettleOutcome {
+  const { group, leases } = dispatcher;
   if (claim?.group !== group.id) {
     return stale;
   }
@@ -24,7 +25,7 @@ export function refuseStale(
     return isForgotten && !cancelled ? stale : { ...stale, cancelled };
   }
 
-  const freed = leases.cancelled?.remove(claim);
+  const freed = dispatcher.freePlace(claim);
   if (freed !== undefined) {
     leader.leaseDeadlines.remove(freed, freed.deadline);
   }

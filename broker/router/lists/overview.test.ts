@@ -138,6 +138,30 @@ scenario(
 );
 
 scenario(
+  'jobs that wait for their own cancelled runs are no backlog and no deadlock',
+  async ({ queue, take, why, clock, router }) => {
+    await queue('q', 1, { dedupUntil: 'end' });
+    await take('q', 1);
+    clock.tick(6_000);
+
+    const jobs = messages(20, { queue: 'q' }).map((job) => ({ ...job, dedupId: job.key }));
+    await router.send(ann, jobs, {});
+    await take('q', jobs.length);
+    await Promise.all(jobs.map(({ dedupId }) => router.cancelJob(ann, 'q', dedupId!)));
+    await router.send(ann, jobs, {});
+
+    const { items } = await router.queues.browse(ann, 'q', { state: 'ready', limit: 1 });
+    const stop = new AbortController();
+    const wait = router.messageEnds(ann, { ids: [items[0]!.id], waitMs: 60_000 }, stop.signal);
+    for (let asked = 0; asked < 20; asked++) {
+      assert.equal(await why('q'), ['keeping_up: Catching up: 20 waiting, out 0/s.']);
+    }
+    stop.abort();
+    await wait.catch(() => {});
+  },
+);
+
+scenario(
   'a message that is held for twice the lease time names its consumer',
   async ({ queue, take, why, clock }) => {
     await queue('q', 2);

@@ -218,6 +218,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     timingSymptoms(source, group),
     { hotKey: hotKey(source, group), hold: holdSymptom(source, group) },
     ruleSymptom(group),
+    cancelledSymptom(source, group),
     runnableSymptom(source, group),
     lossSymptom(source, group),
   );
@@ -234,6 +235,14 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
 
 const ruleSymptom = ({ postponeRule }: DeliveryGroup): Symptoms =>
   postponeRule ? { postponeRule } : {};
+
+function cancelledSymptom({ leader }: QuerySource, group: DeliveryGroup): Symptoms {
+  const leases = leader?.dispatcher(group.id)?.leases;
+  const ready = [...(leases?.cancelled?.places() ?? [])]
+    .flatMap((place) => leases!.nextRunOf(place) ?? [])
+    .filter(({ offset }) => !isScheduled(group, offset));
+  return ready.length > 0 ? { awaitingCancelled: ready.length } : {};
+}
 
 function lossSymptom({ leader, now }: QuerySource, group: DeliveryGroup): Symptoms {
   const lost = leader?.activity.recentLossOf(group.id, now);
@@ -262,10 +271,11 @@ function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms
   };
 }
 
-/** Finds a ready message whose end a caller waits for. */
+/** Finds a message that lacks only a worker, and whose end a caller waits for. */
 function awaitedSymptom({ leader, partition }: QuerySource, group: DeliveryGroup): Symptoms {
   const { leases } = leader!.dispatcher(group.id)!;
-  const isReady = (offset: number) => !leases.has(offset) && !isScheduled(group, offset);
+  const isReady = (offset: number) =>
+    !leases.has(offset) && !isScheduled(group, offset) && !leases.awaitsCancelledRun(offset);
   const offset = endWaitsOf(leader!)?.find(group.id, isReady);
   return offset === undefined ? {} : { awaited: { message: formatMessageId(partition, offset) } };
 }

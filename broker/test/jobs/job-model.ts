@@ -169,6 +169,9 @@ export class JobModel {
     const running = [...cancelled, ...this.inState('leased')];
     const ofKey = running.filter(({ key }) => key !== '' && key === job.key);
     const keyMax = ordered === 'key' ? 1 : maxLeasedPerKey || never;
+    if (job.holdsId && cancelled.some(({ dedupId }) => dedupId === job.dedupId)) {
+      return true;
+    }
     return running.length >= (maxLeased || never) || ofKey.length >= keyMax;
   }
 

@@ -105,22 +105,22 @@ export class Chasqui implements AsyncDisposable {
     this.#calls = calls;
     this.#discovery = options.discovery;
     this.context = options.context;
-    this.users = new Users(calls);
-    this.grants = new Grants(calls);
-    this.tokens = new ServiceTokens(calls);
-    this.sessions = new Sessions(calls);
-    this.queues = new Queues(calls);
-    this.clients = new MqttClients(calls);
-    this.topics = new Topics(calls);
-    this.subscriptions = new Subscriptions(calls);
-    this.schedules = new Schedules(calls);
-    this.messages = new Messages(calls, { ...options, signal: this.#drained.signal });
     this.#sender = new Sender(calls, {
       ...options,
       cluster: (call) => this.cluster(call),
       isUnreachable: () => transport.isUnreachable,
       spreadOf: async (topic, call) => (await this.topics.info(topic, call)).partitions.length,
     });
+    this.users = new Users(calls);
+    this.grants = new Grants(calls);
+    this.tokens = new ServiceTokens(calls);
+    this.sessions = new Sessions(calls);
+    this.queues = new Queues(calls, this.#sender);
+    this.clients = new MqttClients(calls);
+    this.topics = new Topics(calls);
+    this.subscriptions = new Subscriptions(calls);
+    this.schedules = new Schedules(calls);
+    this.messages = new Messages(calls, this.#sender, { ...options, signal: this.#drained.signal });
     const { backoff, timeoutMs } = options;
     this.#receiving = {
       backoff,
@@ -466,10 +466,10 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Stops receiving, releases unsettled messages, waits for handlers, sends and settlements, and
-   * disconnects. Inside a handler, it only starts these steps and resolves at once, because it
-   * would otherwise wait for that handler. It also waits for `onDone` and `onDead`, except the one
-   * that called it.
+   * Stops receiving, releases unsettled messages, waits for handlers, sends, cancels and
+   * settlements, and disconnects. Inside a handler, it only starts these steps and resolves at once,
+   * because it would otherwise wait for that handler. It also waits for `onDone` and `onDead`,
+   * except the one that called it.
    */
   close(): Promise<void> {
     CallbackRuns.forgetCallerOf(this.#closing.signal);

@@ -4,6 +4,7 @@ import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { knownOptions } from '../known-options.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { OutgoingMessage } from '../send/outgoing-message.ts';
+import type { SendOne } from '../send/sender.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { ReceivedMessage } from './received-message.ts';
 import { Reject, settleFailure, type WorkOptions } from './worker.ts';
@@ -79,8 +80,8 @@ export class PayloadCheck {
    * Wraps `send` so that it gets only valid messages. They keep their order, even with an
    * asynchronous schema.
    */
-  before<T>(send: Send<T>): Send<T> {
-    return (message) => this.#send(message, send);
+  before(send: SendOne): SendOne {
+    return (message, turn) => this.#send(message, (valid) => send(valid, turn));
   }
 
   async #send<T>(message: OutgoingMessage, send: Send<T>): Promise<T> {

@@ -16,6 +16,7 @@ import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../
 import { encodeJson, isErrorOrPattern } from '../send/encode-json.ts';
 import { EndWaiter, type WaitOptions } from '../send/end-waiter.ts';
 import { type SendAnswer, sendAnswerOf, withoutOwnRetry } from '../send/send-body.ts';
+import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { hasResults } from '../transport/message-call.ts';
 import type { RetryBudgetOptions } from '../transport/retry-budget.ts';
@@ -46,17 +47,20 @@ const statusUsage: Usage<CallOptions & MessageStatusQuery> = {
  */
 export class Messages extends GroupMessages {
   readonly #calls: AuthorizedCalls;
+  readonly #sender: Sender;
   readonly #waiter: EndWaiter;
 
   /** Creates the calls of one client. `waiting.signal` aborts when the client closes. */
-  constructor(calls: AuthorizedCalls, waiting: RetryBudgetOptions) {
+  constructor(calls: AuthorizedCalls, sender: Sender, waiting: RetryBudgetOptions) {
     super(calls, queuePaths);
     this.#calls = calls;
+    this.#sender = sender;
     this.#waiter = new EndWaiter(calls, waiting);
   }
 
   /**
-   * Sends a batch. Returns one result per message, in order.
+   * Sends a batch. Returns one result per message, in order. The whole batch waits for this
+   * client's earlier cancels of its dedup ids.
    * @throws ChasquiError when the batch as a whole was refused.
    */
   async send(
@@ -77,13 +81,10 @@ export class Messages extends GroupMessages {
         encodeJson(payload, `/messages/${place}/payload`);
       }
     }
-    const answer = await this.#calls.carry({
-      ...rest,
-      kind: 'sendJson',
-      body,
-      idempotencyKey,
-      repeatable,
-    });
+
+    const answer = await this.#sender.idOrder.sendBatch(messages, rest, (call) =>
+      this.#calls.carry({ ...call, kind: 'sendJson', body, idempotencyKey, repeatable }),
+    );
     const { results, repeated } = sendAnswerOf(answer);
     return repeated ? results.map(withoutOwnRetry) : results;
   }

@@ -12,7 +12,7 @@ import {
   type SendAndWaitOptions,
   withEnds,
 } from '../send/send-and-wait.ts';
-import { type Sender, sendAll } from '../send/sender.ts';
+import { type Sender, type SendOne, sendToQueue } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Messages } from './messages.ts';
@@ -50,9 +50,10 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
 
   /**
    * Sends one message or a list. Resolves when they are durable. Retries never create duplicates.
-   * Concurrent sends share a request and keep their order. A refused message does not stop the rest
-   * of a list: the error's `results` has the outcome of each. With `wait: true` it resolves when
-   * the messages are finished, with their states and results.
+   * Concurrent sends share a request and keep their order. While a send waits for a `cancel` of its
+   * id, only the later sends with its id or its key stay behind it. A refused message does not stop
+   * the rest of a list: the error's `results` has the outcome of each. With `wait: true` it
+   * resolves when the messages are finished, with their states and results.
    * @throws (rejects with) ChasquiError: `queue_not_found`, `payload_too_large`, `invalid_request`,
    * …; `outcome_unknown` when it may have been accepted, `limit_reached` when the send buffer is
    * full (backpressure).
@@ -73,22 +74,19 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   ): Promise<Receipt | Receipt[]> {
     const options = given && knownOptions(given, sendUsage);
     const { sender, messages } = this.#parts;
-    const { order } = sender;
-    const cancel = order.openCancel(this.name);
-    const send = (message: OutgoingMessage) => sender.send(this.name, message, options, cancel);
-    const checked = this.#check?.before(send) ?? send;
-
-    const mayHaveId = Array.isArray(one) || (one as OutgoingMessage)?.dedupId !== undefined;
-    const sendWith = (sendOne: typeof send) => {
-      const sent = sendAll(sender, one, sendOne);
-      return mayHaveId ? order.track(this.name, sent) : sent;
-    };
-
+    const cancel = sender.prefixOrder.openCancel(this.name);
+    const unchecked: SendOne = (message, turn) =>
+      sender.send(this.name, message, options, cancel, turn);
+    const send = this.#check?.before(unchecked) ?? unchecked;
     if (!(options as SendAndWaitOptions | undefined)?.wait) {
-      return sendWith(checked);
+      return sendToQueue(sender, this.name, one, send);
     }
+
+    const sendWith = (sendOne: SendOne) => sendToQueue(sender, this.name, one, sendOne);
+    const resend = (message: OutgoingMessage) =>
+      sendToQueue(sender, this.name, message, send) as Promise<Receipt>;
     const keepsIds = async () => (await this.info()).options.keepAckedIds === true;
-    return withEnds({ messages, send: checked, keepsIds }, sendWith, options!);
+    return withEnds({ messages, send, resend, keepsIds }, sendWith, options!);
   }
 
   /**
@@ -121,7 +119,8 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
 
   /**
    * Drops every unfinished job with a dedup id, and frees the id. A worker that has such a job may
-   * still finish it.
+   * still finish it. The cancel waits until this client's earlier sends of the id are stored, and
+   * the later ones wait for it.
    * @throws ChasquiError `invalid_options` unless the queue has `dedupUntil: 'end'`, `forbidden`,
    * `outcome_unknown`.
    */
@@ -137,7 +136,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
    */
   cancelPrefix(prefix: string, options: CancelPrefixOptions = {}): Promise<CancelPrefixResult> {
     const { sender, groups } = this.#parts;
-    return sender.order.run(this.name, options, (call) =>
+    return sender.prefixOrder.run(this.name, options, (call) =>
       groups.cancelPrefix(this.name, prefix, call),
     );
   }

@@ -10,6 +10,7 @@ import type { MessageEnd } from '../../../proto/http/results.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
+import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
@@ -42,8 +43,11 @@ function mustBePrefix(prefix: unknown): void {
 
 /** Manages queues. */
 export class Queues extends Groups<Queue> {
-  constructor(calls: AuthorizedCalls) {
+  readonly #sender: Sender;
+
+  constructor(calls: AuthorizedCalls, sender: Sender) {
     super(calls, queuePaths);
+    this.#sender = sender;
   }
 
   /** Finds the newest job with a dedup id. See `QueueClient.find`. */
@@ -70,15 +74,12 @@ export class Queues extends Groups<Queue> {
   ): Promise<CancelResult> {
     refuseUnknownOptions(options, 'cancel(dedupId, …)');
 
+    const path = queuePaths.cancel(queue);
     const body = encodeJson({ dedupId });
     // A repeated call could cancel a newer job, and would not tell what the first one did.
-    return this.calls.ask({
-      ...options,
-      method: 'POST',
-      path: queuePaths.cancel(queue),
-      body,
-      repeatable: false,
-    });
+    return this.#sender.idOrder.cancel(queue, dedupId, options, (rest) =>
+      this.calls.ask({ ...rest, method: 'POST', path, body, repeatable: false }),
+    );
   }
 
   /** Counts the jobs that `cancelPrefix` would drop. */

@@ -8,6 +8,7 @@ import { onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import type { DigestWait, WaitOptions } from './end-waiter.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
+import type { SendOne } from './sender.ts';
 import { digests } from './unsent.ts';
 
 export interface SendAndWaitOptions extends CallOptions, Pick<WaitOptions, 'onProgress'> {
@@ -22,11 +23,11 @@ export interface SendAndWaitOptions extends CallOptions, Pick<WaitOptions, 'onPr
 /** A sent message that is finished: acked, dead, expired or dropped. */
 export type EndedReceipt<Result = unknown> = Receipt & EndedMessage<Result>;
 
-type SendOne = (message: OutgoingMessage) => Promise<Receipt>;
-
 interface WaitCalls {
   readonly messages: Messages;
   readonly send: SendOne;
+  /** Sends a message again, as a new call. */
+  readonly resend: (message: OutgoingMessage) => Promise<Receipt>;
   /** Asks whether the queue has the option `keepAckedIds`. */
   readonly keepsIds: () => Promise<boolean>;
 }
@@ -37,7 +38,7 @@ interface WaitCalls {
  * message with its argument.
  */
 export async function withEnds(
-  { messages, send, keepsIds }: WaitCalls,
+  { messages, send, resend, keepsIds }: WaitCalls,
   sendAll: (send: SendOne) => Promise<Receipt | Receipt[]>,
   {
     signal,
@@ -60,11 +61,11 @@ export async function withEnds(
     };
     return { ...receipt, ...(await messages.ended(receipt.id, wait)) };
   };
-  const sendAndStartWaiting = async (message: OutgoingMessage) => {
+  const sendAndStartWaiting: SendOne = async (message, turn) => {
     const sentAt = performance.now();
-    const receipt = await send(message);
+    const receipt = await send(message, turn);
     const end = receipt.duplicate
-      ? endOfJoined(receipt, { message, sentAt, send, keepsIds, endOf })
+      ? endOfJoined(receipt, { message, sentAt, resend, keepsIds, endOf })
       : endOf(receipt);
     // It is awaited below. Until then a rejection must not count as unhandled.
     end.then((ended) => onEnd && callSafely('onEnd', () => onEnd(ended))).catch(() => {});
@@ -85,7 +86,7 @@ export async function withEnds(
 }
 
 /** A send that was a duplicate, and so waits for an earlier job. */
-interface JoinedSend extends Omit<WaitCalls, 'messages'> {
+interface JoinedSend extends Pick<WaitCalls, 'resend' | 'keepsIds'> {
   readonly message: OutgoingMessage;
   /** In `performance.now()` ms. */
   readonly sentAt: number;
@@ -106,7 +107,7 @@ async function endOfJoined(receipt: Receipt, joined: JoinedSend): Promise<EndedR
   if (rest === undefined) {
     return end;
   }
-  const again = await joined.send(rest);
+  const again = await joined.resend(rest);
   // A dedup window outlasts its job.
   if (again.id === receipt.id) {
     return end;

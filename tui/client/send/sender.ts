@@ -6,16 +6,18 @@ import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
 import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { CancelOrder, type OpenCancel } from './cancel-order.ts';
+import { behindCancel, IdOrder, type Turn } from './id-order.ts';
 import {
   type EncodedMessage,
   encodeMessage,
   encodePath,
   type OutgoingMessage,
 } from './outgoing-message.ts';
+import { type OpenCancel, PrefixOrder } from './prefix-order.ts';
 import type { Carrier } from './send-lane.ts';
 import { SendLanes, type SendLanesOptions } from './send-lanes.ts';
 import type { SendRoute, Unsent } from './unsent.ts';
+import { msUntil } from './wait-for-turn.ts';
 
 export interface SenderOptions extends Omit<SendLanesOptions, 'onDone'> {
   /** Limit for the bytes of unconfirmed messages. Sends beyond it are refused. */
@@ -27,13 +29,24 @@ export interface Address {
   readonly path: string;
 }
 
+/** Sends one message of a call. `turn` is its position among the cancels of its client. */
+export type SendOne = (message: OutgoingMessage, turn?: Turn) => Promise<Receipt>;
+
+/** A message that waits in the send buffer, outside the lanes. */
+interface HeldMessage {
+  readonly route: SendRoute;
+  readonly message: EncodedMessage;
+  readonly options: CallOptions | undefined;
+  readonly turn: Turn | undefined;
+}
+
 /**
  * Estimated memory of an unconfirmed message in addition to its bytes. It counts against the send
  * buffer.
  */
 const overheadBytes = 256;
 const routesMax = 100_000;
-const behindCancel = { detail: 'An earlier cancelPrefix has not ended. The message was not sent.' };
+const behindPrefix = 'An earlier cancelPrefix has not ended. The message was not sent.';
 const namePattern = new RegExp(limits.namePattern);
 
 /** The send buffer of a client. It batches all sends into few requests. */
@@ -41,7 +54,8 @@ export class Sender {
   readonly #options: SenderOptions;
   readonly #calls: Carrier;
   #lanes: SendLanes | undefined;
-  #order: CancelOrder | undefined;
+  #idOrder: IdOrder | undefined;
+  #prefixOrder: PrefixOrder | undefined;
   #areLanesUsable = () => false;
   readonly #queues = new Map<string, SendRoute>();
   readonly #topics = new Map<string, SendRoute>();
@@ -54,10 +68,16 @@ export class Sender {
     this.#calls = calls;
   }
 
-  /** The order of the client's sends and cancels. It lasts as long as the lanes. */
-  get order(): CancelOrder {
+  /** The order of the client's sends and its cancels by id. It lasts as long as the lanes. */
+  get idOrder(): IdOrder {
     this.#ownLanes();
-    return this.#order!;
+    return this.#idOrder!;
+  }
+
+  /** The order of the client's sends and its cancels by prefix. It lasts as long as the lanes. */
+  get prefixOrder(): PrefixOrder {
+    this.#ownLanes();
+    return this.#prefixOrder!;
   }
 
   /** Whether the send buffer can take another message. */
@@ -80,16 +100,22 @@ export class Sender {
     queue: string,
     message: OutgoingMessage,
     options?: CallOptions,
-    earlier?: OpenCancel,
+    prefixCancel?: OpenCancel,
+    turn?: Turn,
   ): Promise<Receipt> {
     try {
       const route = this.#queues.get(queue) ?? this.#newRoute(queue, false);
       const encoded = encodeMessage(route.start, message, traceHeaders());
       this.#mustAccept();
-      if (earlier?.waiting !== undefined) {
-        return this.#takeLater(earlier.waiting, route, encoded, options);
+      if (prefixCancel?.waiting === undefined && turn?.wait === undefined) {
+        return this.#take(route, '', encoded, options);
       }
-      return this.#take(route, '', encoded, options);
+
+      const held = { route, message: encoded, options, turn };
+      if (prefixCancel?.waiting === undefined) {
+        return this.#takeInTurn(held);
+      }
+      return this.#hold(held, prefixCancel.waiting, behindPrefix, () => this.#takeInTurn(held));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -117,7 +143,8 @@ export class Sender {
    */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.order.idle();
+    await this.prefixOrder.idle();
+    await this.idOrder.idle();
     return this.#ownLanes().idle();
   }
 
@@ -128,7 +155,8 @@ export class Sender {
     }
 
     this.#areLanesUsable = markRequest();
-    this.#order = new CancelOrder(this.#options.timeoutMs);
+    this.#idOrder = new IdOrder(this.#options.timeoutMs);
+    this.#prefixOrder = new PrefixOrder(this.#options.timeoutMs);
     this.#lanes = new SendLanes(this.#calls, {
       ...this.#options,
       onDone: (item) => this.#release(item),
@@ -174,15 +202,38 @@ export class Sender {
     }
   }
 
-  /** Keeps a message in the send buffer until an earlier cancel has ended. */
-  #takeLater(
+  /** Adds a message to its lane when its turn has come. The wait counts against its timeout. */
+  #takeInTurn(held: HeldMessage): Promise<Receipt> {
+    const { route, message, options, turn } = held;
+    const take = (rest: CallOptions | undefined) => {
+      turn?.wait?.letFollow();
+      return this.#take(route, '', message, rest);
+    };
+
+    const waiting = turn?.wait?.waiting;
+    if (waiting === undefined) {
+      return take(options);
+    }
+
+    const deadline = performance.now() + (options?.timeoutMs ?? this.#options.timeoutMs);
+    const takeWithTimeLeft = () => take({ ...options, timeoutMs: msUntil(deadline) });
+    return this.#hold(held, waiting, behindCancel, takeWithTimeLeft);
+  }
+
+  /**
+   * Keeps a message in the send buffer until the functions in `waiting` are called, and then calls
+   * `next`. `detail` explains a timeout.
+   */
+  #hold(
+    { message, options = {} }: HeldMessage,
     waiting: Set<() => void>,
-    route: SendRoute,
-    message: EncodedMessage,
-    options: CallOptions = {},
+    detail: string,
+    next: () => Promise<Receipt>,
   ): Promise<Receipt> {
     const { signal, timeoutMs = this.#options.timeoutMs } = options;
-    signal?.throwIfAborted();
+    if (signal?.aborted) {
+      return Promise.reject(signal.reason);
+    }
 
     const bytes = message.fields.length + message.size;
     this.#unsentBytes += bytes + overheadBytes;
@@ -195,8 +246,8 @@ export class Sender {
         this.#release({ bytes });
         resolve(outcome);
       };
-      const start = () => end(this.#take(route, '', message, options));
-      const timeOut = () => end(Promise.reject(new ChasquiError('timed_out', behindCancel)));
+      const start = () => end(next());
+      const timeOut = () => end(Promise.reject(new ChasquiError('timed_out', { detail })));
 
       const cancelTimeout = after(timeoutMs, timeOut);
       const stopListening = signal && onAbort(signal, () => end(Promise.reject(signal.reason)));
@@ -296,35 +347,74 @@ function keepDecision(resolve: (receipt: Receipt) => void, reject: (error: unkno
   decision.reject = reject;
 }
 
+/** Sends like `sendAll`, in order with the client's cancels in a queue. */
+export function sendToQueue(
+  sender: Sender,
+  queue: string,
+  one: OutgoingMessage | readonly OutgoingMessage[],
+  send: SendOne,
+): Promise<Receipt | Receipt[]> {
+  const { idOrder, prefixOrder } = sender;
+  const turns = isList(one)
+    ? one.map((message) => idOrder.takeTurn(queue, message))
+    : [idOrder.takeTurn(queue, one)];
+
+  const sent = sendAll(sender, one, send, turns);
+  if (!isList(one) && turns[0] === undefined) {
+    return sent;
+  }
+
+  prefixOrder.track(queue, sent);
+  return sent.finally(() => {
+    prefixOrder.forget(sent);
+    for (const turn of turns) {
+      idOrder.endTurn(turn);
+    }
+  });
+}
+
 /**
  * Sends one message or a list. Tries every message of a list, then rejects with the first refusal,
- * if any.
+ * if any. `turns` has the turn of each message, and the caller must end them all afterwards.
  */
 export function sendAll(
   sender: Sender,
   one: OutgoingMessage | readonly OutgoingMessage[],
-  send: (message: OutgoingMessage) => Promise<Receipt>,
+  send: SendOne,
+  turns?: readonly (Turn | undefined)[],
 ): Promise<Receipt | Receipt[]> {
   if (isList(one)) {
-    return sendList(sender, one, send);
+    return sendList(sender, one, send, turns);
   }
-  return one?.payload instanceof Blob ? readBlob(one).then(send) : send(one);
+
+  const turn = turns?.[0];
+  if (one?.payload instanceof Blob) {
+    return readBlob(one).then((readable) => send(readable, turn));
+  }
+  return send(one, turn);
 }
 
 async function sendList(
   sender: Sender,
   messages: readonly OutgoingMessage[],
-  send: (message: OutgoingMessage) => Promise<Receipt>,
+  send: SendOne,
+  turns: readonly (Turn | undefined)[] | undefined,
 ): Promise<Receipt[]> {
+  const { idOrder } = sender;
   const sent: Promise<Receipt>[] = [];
   for (const message of messages) {
-    if (!sender.hasCapacity) {
+    // Another list may take the room first.
+    while (!sender.hasCapacity) {
       await sender.room();
     }
     const readable = message?.payload instanceof Blob ? await readBlob(message) : message;
-    const receipt = send(readable);
-    // The result is awaited below. Until then a rejection must not count as unhandled.
-    receipt.catch(() => {});
+    const turn = turns?.[sent.length];
+    const receipt = send(readable, turn);
+
+    // A cancel waits only for its own message. The result is awaited below, and until then a
+    // rejection must not count as unhandled.
+    const endTurn = () => idOrder.endTurn(turn);
+    receipt.then(endTurn, endTurn);
     sent.push(receipt);
   }
 

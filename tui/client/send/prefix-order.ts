@@ -1,6 +1,5 @@
-import { ChasquiError } from '../chasqui-error.ts';
 import type { CallOptions } from '../transport/call.ts';
-import { within } from '../transport/timers.ts';
+import { waitForTurn } from './wait-for-turn.ts';
 
 /** A cancel by prefix, for which the later sends to its queue wait. */
 export interface OpenCancel {
@@ -13,7 +12,7 @@ export interface OpenCancel {
  * Keeps a client's cancels by prefix in order with its sends to the same queue. They travel in
  * different requests, so either could overtake the other.
  */
-export class CancelOrder {
+export class PrefixOrder {
   readonly #timeoutMs: number;
   /** The unconfirmed sends that may have a dedup id, each with its queue. */
   readonly #sends = new Map<Promise<unknown>, string>();
@@ -28,10 +27,13 @@ export class CancelOrder {
     return this.#cancels.get(queue);
   }
 
-  /** Makes later cancels wait for a send. */
-  track<T>(queue: string, sent: Promise<T>): Promise<T> {
+  /** Makes later cancels wait for a send, until `forget` is called. */
+  track(queue: string, sent: Promise<unknown>): void {
     this.#sends.set(sent, queue);
-    return sent.finally(() => this.#sends.delete(sent));
+  }
+
+  forget(sent: Promise<unknown>): void {
+    this.#sends.delete(sent);
   }
 
   /** Resolves when the open cancels have ended, and their waiting sends have started. */
@@ -69,14 +71,7 @@ export class CancelOrder {
       return options;
     }
 
-    const { signal, timeoutMs = this.#timeoutMs } = options;
-    const deadline = performance.now() + timeoutMs;
-    const outcomes = await within(timeoutMs, Promise.allSettled(sends), signal);
-    signal?.throwIfAborted();
-    if (outcomes === undefined) {
-      const detail = 'Earlier sends to the queue are not confirmed yet. Nothing was cancelled.';
-      throw new ChasquiError('timed_out', { detail });
-    }
-    return { ...options, timeoutMs: Math.max(1, Math.ceil(deadline - performance.now())) };
+    const detail = 'Earlier sends to the queue are not confirmed yet. Nothing was cancelled.';
+    return waitForTurn({ ended: Promise.allSettled(sends), detail }, options, this.#timeoutMs);
   }
 }

@@ -19,7 +19,7 @@ import { maintenanceDefaults } from '../../runtime/store/maintenance.ts';
 import { ana as mqttLogin } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
-import { adminToken } from '../rig/test-users.ts';
+import { adminToken, userToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 
@@ -564,6 +564,59 @@ test('a data folder of commit 3654ef45 opens after kill -9 with its rules with c
         assert.match(incident!.since, '2026-12-31T15:');
         assert.match(JSON.stringify(incident), 'no licence');
       }
+    } finally {
+      await node.close();
+    }
+  }));
+
+test('a data folder of commit 87ad01de opens after kill -9 with its kept ids, earlier rules and options', () =>
+  withFolderOn('2027-01-02T20:30Z', async (data) => {
+    execFileSync('tar', ['-xzf', 'broker/test/compat/store-87ad01de.tgz', '-C', data]);
+    const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory }));
+    try {
+      const nodes = node.addresses[0]!;
+      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+      await using ana = await connect({ nodes, token: await userToken(nodes) });
+      await waitUntil(
+        'the level rises',
+        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
+      );
+
+      // Ana has sent all jobs. She and bo may only publish to these private queues.
+      const sendAgain = async (queue: string, dedupId: string) => {
+        const receipt = await ana.queue(queue).send({ payload: 0, dedupId }, { wait: true });
+        return [receipt.duplicate, receipt.result];
+      };
+      for (const name of ['checkpointed', 'logged']) {
+        assert.equal(await sendAgain(`${name}-kept`, 'part/1'), [true, 'result of part/1']);
+        assert.equal(await sendAgain(`${name}-kept`, 'part/2'), [true, 'result of part/2']);
+        assert.equal(await sendAgain(`${name}-kept`, 'silent'), [true, undefined]);
+        assert.is((await ana.queue(`${name}-kept`).cancelPrefix('wait')).cancelled, 1);
+
+        const { options } = await admin.queue(`${name}-calls`).info();
+        assert.equal([options.maxHoldMs, options.allowFailuresPercent], [300_000, 5]);
+
+        const rules = await admin.queue(`${name}-rules`).postponement();
+        assert.equal([rules.postponed, rules.postponedEarlier, rules.rule?.whenIdle], [4, 2, true]);
+
+        // Two jobs of this rule have run in its period.
+        const paced = await admin.queue(`${name}-paced`).postponement();
+        assert.equal([paced.postponed, paced.rule?.rate], [3, '2/h']);
+      }
+
+      // This ack is in the log after the checkpoint that has the queue's other ids.
+      assert.equal(await sendAgain('checkpointed-kept', 'part/3'), [true, 'result of part/3']);
+
+      // The order of the first two publish times is unknown, because they are from level 9.
+      await admin.subscriptions.put('since', {
+        filter: 'news/#',
+        start: { time: '2027-01-02T20:00:00Z' },
+      });
+      const news = await take(admin.subscription('since'), 4);
+      assert.equal(
+        news.map((message) => message.json()),
+        [1, 2, 'checkpointed', 'logged'],
+      );
     } finally {
       await node.close();
     }

@@ -11,6 +11,11 @@ export async function registerUser(
   username = credentials.username,
 ): Promise<string> {
   await ask(address, userPaths.users, { ...credentials, username });
+  return userToken(address, username);
+}
+
+/** Logs in a user of `registerUser`, and returns the access token. */
+export async function userToken(address: string, username = credentials.username): Promise<string> {
   return tokenOf(await ask(address, userPaths.sessions, { ...credentials, username }));
 }
 

@@ -5,6 +5,7 @@ import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { runSession } from './command-session.ts';
+import { missingAnswers } from './frozen-answers.ts';
 import { missingEntries } from './missing-entries.ts';
 import { readMqttAnswers } from './mqtt-session.ts';
 import { readContract } from './read-contract.ts';
@@ -16,23 +17,9 @@ test('everything that a program, a script or an operator could name is still the
   assert.equal(missingEntries(readFrozen('contract.json'), await readContract()), []);
 });
 
-/** The answers by command and run, so that one run of a command cannot stand in for another. */
-function byRun(answers: unknown): Record<string, unknown> {
-  const runs = Map.groupBy(answers as { command: string }[], ({ command }) => command);
-  const named = [...runs].flatMap(([command, list]) =>
-    list.map((answer, index) => [`${command}, run ${index + 1}`, answer]),
-  );
-  return Object.fromEntries(named);
-}
-
 test('commands end with the same exit codes, and their JSON has the same fields', () =>
   withCommands(async (rig) => {
-    const frozen = byRun(readFrozen('command-answers.json'));
-    // `queue resend` adds no dedup id of its own since 0.5.0, as docs/upgrading.md says.
-    const resent = frozen['queue receive failed, run 2'] as { rows: { dedupId?: string }[] };
-    delete resent.rows[0]!.dedupId;
-
-    assert.equal(missingEntries(frozen, byRun(await runSession(rig))), []);
+    assert.equal(missingAnswers(readFrozen('command-answers.json'), await runSession(rig)), []);
   }));
 
 test('MQTT clients get the same packets, and REST shows their messages in the same way', async () => {

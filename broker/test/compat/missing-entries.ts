@@ -31,7 +31,7 @@ export function missingEntries(frozen: unknown, current: unknown, path = ''): st
 }
 
 /** The members of a union, or else the item alone. */
-const membersOf = (item: unknown): unknown[] =>
+export const membersOf = (item: unknown): unknown[] =>
   typeof item === 'object' && item !== null && 'anyOf' in item
     ? (item.anyOf as unknown[]).flatMap(membersOf)
     : [item];

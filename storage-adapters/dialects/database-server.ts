@@ -1,6 +1,7 @@
 import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
+import { promisify } from 'node:util';
 import type { Knex } from 'knex';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
 import { StorageError, type StorageStats } from '../storage-adapter.ts';
@@ -17,7 +18,7 @@ export const connectMs = 10_000;
  * sends a ping after this time.
  */
 const silenceMs = 10_000;
-const noAnswer = `no response for ${silenceMs / 1000} s`;
+export const noAnswer = `no response for ${silenceMs / 1000} s`;
 /**
  * The server ends a session whose client sends or reads nothing for this long. That releases the
  * lock of a node that is frozen or has lost its machine. TCP keepalives alone would not: a proxy
@@ -150,6 +151,14 @@ export interface DriverSession {
   query(sql: string, done: (error: unknown) => void): void;
 }
 
+/** Sends each statement alone, because a proxy may refuse a multi-statement query. */
+async function runEach(session: DriverSession, statements: readonly string[]): Promise<void> {
+  const query = promisify(session.query.bind(session));
+  for (const sql of statements) {
+    await query(sql);
+  }
+}
+
 /** The SQL and the operations that differ between PostgreSQL and MySQL. */
 export abstract class DatabaseServer {
   /** The database URL without user and password, for error messages. */
@@ -176,10 +185,10 @@ export abstract class DatabaseServer {
 
   /** The Knex configuration for migrations. Their session gets the usual settings and deadline. */
   get migrations(): Knex.Config {
-    const afterCreate = (session: DriverSession, done: () => void) => {
+    const afterCreate = (session: DriverSession, done: (error?: unknown) => void) => {
       const socket = this.socketOf(session);
       socket.setTimeout(silenceMs, () => socket.destroy(new Error(noAnswer)));
-      session.query(this.setUpSession.join(';'), done);
+      runEach(session, this.setUpSession).then(() => done(), done);
     };
     const tls = this.#lacksTls ? undefined : tlsOptions(this.address);
     return { ...this.knexConfig(tls), pool: { min: 0, max: 1, afterCreate } };
@@ -188,7 +197,7 @@ export abstract class DatabaseServer {
   /** Knex's driver, and its options for connecting. */
   protected abstract knexConfig(tls: ConnectionOptions | undefined): Knex.Config;
   protected abstract socketOf(session: DriverSession): Socket;
-  /** Logs in within `connectMs`. Runs no statement, because it would have no deadline. */
+  /** Logs in within `connectMs`. Only a `ServerConnection` gives a statement a deadline. */
   protected abstract connectWith(tls: ConnectionOptions | undefined): Promise<ServerConnection>;
 
   async #logIn(): Promise<ServerConnection> {

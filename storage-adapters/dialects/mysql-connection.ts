@@ -1,7 +1,8 @@
 import type { Socket } from 'node:net';
 import type { Connection, ResultSetHeader } from 'mysql2/promise';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
-import { type Outcome, queryTimeoutMs, ServerConnection } from './database-server.ts';
+import { noAnswer, type Outcome, queryTimeoutMs, ServerConnection } from './database-server.ts';
+import type { ServerError } from './server-errors.ts';
 
 /** Marks a parameter as a 64-bit integer. Otherwise the driver sends every number as a float. */
 type AsInteger = (value: number) => unknown;
@@ -26,6 +27,9 @@ export const socketOf = (driver: unknown): Socket => (driver as { stream: Socket
  * its own. Awaiting each statement would cost a round trip, and preparing it another. So queued
  * statements are joined into a script, which the server ends at its first error. Only integers and
  * null are ever written into SQL. A statement with text or bytes is prepared, and sent alone.
+ *
+ * A proxy may refuse scripts. Each statement is then sent alone, when the one before has succeeded.
+ * `commit` is never part of a transaction's script, so the guard is checked first in both modes.
  */
 export class MysqlConnection extends ServerConnection {
   readonly session: number;
@@ -35,12 +39,38 @@ export class MysqlConnection extends ServerConnection {
   #last: Promise<unknown> | undefined;
   /** The last request, if it is a script that still takes statements. */
   #script: Script | undefined;
+  /** The most statements in one request. */
+  #statementsMax = 1;
 
   constructor(connection: Connection, place: string, asInteger: AsInteger) {
     super(connection, socketOf((connection as { connection?: unknown }).connection), place);
     this.session = connection.threadId;
     this.#connection = connection;
     this.#asInteger = asInteger;
+  }
+
+  /**
+   * Turns scripts on if a trial script runs completely. A proxy that refuses it may also close the
+   * connection.
+   */
+  async tryScripts(): Promise<void> {
+    const sql = 'select 1;select 2';
+    try {
+      const [results] = await this.#send(() =>
+        this.#connection.query({ sql, timeout: queryTimeoutMs }),
+      );
+      // A proxy may run only the first statement.
+      if ((results as unknown[]).length === 2) {
+        this.#statementsMax = scriptLengthMax;
+      }
+    } catch (error) {
+      const { kind, message } = error as ServerError;
+      // A busy or unresponsive server has not refused the script.
+      if (kind === 'temporary' || message.includes(noAnswer)) {
+        this.destroy();
+        throw error;
+      }
+    }
   }
 
   async setUp(statements: readonly string[]): Promise<void> {
@@ -78,7 +108,7 @@ export class MysqlConnection extends ServerConnection {
   }
 
   async #runInScript(sql: string): Promise<unknown> {
-    if (this.#script === undefined || this.#script.statements.length === scriptLengthMax) {
+    if (this.#script === undefined || this.#script.statements.length === this.#statementsMax) {
       this.#script = this.#queueScript();
     }
 

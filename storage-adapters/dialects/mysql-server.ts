@@ -101,6 +101,12 @@ export class MysqlServer extends DatabaseServer {
   }
 
   protected async connectWith(tls: TlsOptions | undefined): Promise<ServerConnection> {
+    const connection = await this.#open(tls);
+    await connection.tryScripts();
+    return connection.isLost ? this.#open(tls) : connection;
+  }
+
+  async #open(tls: TlsOptions | undefined): Promise<MysqlConnection> {
     const config = this.#config(tls);
     // Loaded late: most nodes use SQLite.
     const { createConnection, TypedParameter } = await import('mysql2/promise');

@@ -1,5 +1,6 @@
 import { register } from '../conformance/conformance.ts';
 import { registerLongLog } from '../test/long-log.ts';
+import { registerRefusedScripts } from '../test/refused-scripts.ts';
 import { mysqlStores } from '../test/server-stores.ts';
 import { MysqlServer } from './mysql-server.ts';
 
@@ -7,5 +8,6 @@ const { kind, server, test } = mysqlStores('mysql');
 
 register(kind, test);
 registerLongLog('mysql', test, server, MysqlServer);
+registerRefusedScripts(test, server);
 
 test.run();

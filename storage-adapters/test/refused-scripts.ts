@@ -1,0 +1,81 @@
+import * as assert from 'uvu/assert';
+import { withProxy } from '../../broker/test/rig/with-proxy.ts';
+import { refusals, withSingleStatements } from '../../broker/test/rig/with-single-statements.ts';
+import { sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
+import { assertCode, type RegisterTest } from '../conformance/suite.ts';
+import type { StorageAdapter } from '../storage-adapter.ts';
+import type { TestServer } from './server-stores.ts';
+import { emptyDatabase, withProxiedStore, withStore } from './with-store.ts';
+
+const options = { acceptWeakDurability: true };
+
+/** Appends to two partitions, so that a write has several statements. */
+const append = (adapter: StorageAdapter, from: number) =>
+  adapter.append([1, 2].map((partition) => sampleBatch({ partition, from })));
+
+const assertEntries = async (adapter: StorageAdapter, count: number) =>
+  assert.equal(
+    await adapter.read(2, 0, 1e9, unlimited),
+    sampleRows({ partition: 2, from: 0, count }),
+  );
+
+/** Registers the tests for a proxy that refuses the multi-statement queries of MySQL. */
+export function registerRefusedScripts(
+  test: RegisterTest,
+  server: () => Promise<TestServer>,
+): void {
+  for (const refusal of refusals) {
+    test(`behind a proxy that ${refusal}, a store works, and commits nothing without its lock`, async () => {
+      const { rig, database, url } = await emptyDatabase(server);
+      await withSingleStatements(rig.port, refusal, (host) => {
+        const use = async (adapter: StorageAdapter) => {
+          await append(adapter, 0);
+          await rig.endSessions(database);
+          await append(adapter, 1);
+          await assertEntries(adapter, 2);
+
+          await rig.ask(database, 'update node set boot_sequence = boot_sequence + 1');
+          await assertCode(append(adapter, 2), 'unavailable');
+        };
+        return withStore(rig.url(database, host), use, options);
+      });
+
+      await withStore(url, (adapter) => assertEntries(adapter, 2), options);
+    });
+  }
+
+  test('without scripts, a cancelled `start transaction` and a lost response leave each write done once', async () => {
+    const { rig, database } = await emptyDatabase(server);
+    await withSingleStatements(rig.port, 'responds with an error', (host) =>
+      withProxy(`http://${host}`, (proxy) => {
+        const use = async (adapter: StorageAdapter) => {
+          let end = 0;
+          proxy.replaceOnce('start transaction read write', 'kill query connection_id()');
+          await append(adapter, end++);
+          assert.ok(proxy.hasMatched);
+
+          for (let responses = 1; responses <= 8; responses++) {
+            const before = proxy.connections;
+            proxy.cutAfter(responses);
+            while (proxy.connections === before) {
+              await append(adapter, end++);
+            }
+          }
+          await assertEntries(adapter, end);
+        };
+        return withStore(rig.url(database, new URL(proxy.address).host), use, options);
+      }),
+    );
+  });
+
+  test('a proxy that allows multi-statement queries gets them', () =>
+    withProxiedStore(
+      server,
+      async (adapter, proxy) => {
+        proxy.replaceOnce('read write;update', 'read write;update');
+        await append(adapter, 0);
+        assert.ok(proxy.hasMatched);
+      },
+      options,
+    ));
+}

@@ -208,11 +208,7 @@ async function assembleNode(
     pace: () => runtime.membership.pace.told,
     health: () => runtime.health.told,
   };
-  const max = settings.queueMetrics ?? limits.queueMetricsDefault;
-  const metrics = new NodeMetrics(
-    () => runtime.figures,
-    (query) => queueFigures(runtime, max, query),
-  );
+  const metrics = createMetrics(settings, () => runtime);
   const { events, eventsSaved } = await openEventLog(
     settings,
     clock,
@@ -592,4 +588,14 @@ async function programVersion(): Promise<string> {
   const up = import.meta.url.endsWith('.ts') ? '..' : '../..';
   const text = await readFile(new URL(`${up}/package.json`, import.meta.url), 'utf8');
   return (JSON.parse(text) as { version: string }).version;
+}
+
+/** Creates the node's metrics. They exist before its runtime, so `runtime` is a function. */
+function createMetrics(settings: NodeSettings, runtime: () => NodeRuntime): NodeMetrics {
+  const max = settings.queueMetrics ?? limits.queueMetricsDefault;
+  return new NodeMetrics(
+    settings.node,
+    () => runtime().figures,
+    (query) => queueFigures(runtime(), max, query),
+  );
 }

@@ -192,7 +192,10 @@ groups:
           causes: coordinator
           runbook: docs/troubleshooting.md#a-zookeeper-server-is-down
       - alert: ChasquiDiskFillsUp
-        expr: max by (node) (max_over_time(chasqui_broker_trouble{cause=~"disk_low|disk_full"}[1m]))
+        # A node's report about itself has its instance. The second condition is for a disk that only other nodes report.
+        expr: |
+          max without (cause) (max_over_time(chasqui_broker_trouble{cause=~"disk_low|disk_full"}[1m]) and ignoring (cause) max_over_time(chasqui_node_info[1m]))
+            or on (node) max by (node) (max_over_time(chasqui_broker_trouble{cause=~"disk_low|disk_full"}[1m]))
         for: 5m
         labels: { severity: critical }
         annotations:

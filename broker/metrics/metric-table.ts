@@ -14,6 +14,11 @@ export interface Metric {
  */
 export const nodeMetricTable = {
   chasqui_ready: { type: 'gauge', help: '1 while the node is ready.' },
+  chasqui_node_info: {
+    type: 'gauge',
+    help: "Always 1. The label node is this node's name, so a query can find a node's instance.",
+    labels: ['node'],
+  },
   chasqui_coordinator_reachable: {
     type: 'gauge',
     help: '1 while ZooKeeper responds. Always 1 on a single node.',

@@ -50,6 +50,7 @@ test('a node counts accepted, acked and dead messages, and hides the name of a p
     const found = await scrape(address);
     const shown = {
       chasqui_ready: 1,
+      'chasqui_node_info{node="node1"}': 1,
       chasqui_messages_accepted_total: 4,
       chasqui_messages_delivered_total: 3,
       chasqui_messages_redelivered_total: 0,

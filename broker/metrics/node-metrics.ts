@@ -98,11 +98,13 @@ export class NodeMetrics {
   #delay: ReturnType<typeof monitorEventLoopDelay> | undefined;
 
   constructor(
+    node: string,
     figures: () => NodeFigures,
     queues: (query: QueueMetricsQuery) => Promise<readonly QueueFigures[]>,
   ) {
     this.#figures = figures;
     this.#queues = queues;
+    this.#metrics.chasqui_node_info.set({ node }, 1);
   }
 
   readonly journalWrote = (seconds: number, bytes: number): void => {

@@ -31,7 +31,7 @@ import { zoneRows } from './zone-risks.ts';
 type ClusterNode = ClusterHealth['nodes'][number];
 type Partition = ClusterHealth['partitions'][number];
 
-/** A disk is low below this free space. The alert ChasquiDiskFillsUp has the same threshold. */
+/** A disk is low below this free space. */
 const lowDiskBytes = 1e9;
 
 export const makeRoomOnDisk: Advice = {

@@ -36,6 +36,7 @@ test('no healthy control makes an alert even pending, and each fires its alert w
   withRuntime(async (rig) => {
     const { runtime, router } = rig;
     const metrics = new NodeMetrics(
+      'node1',
       () => runtime.figures,
       (query) => queueFigures(runtime, 100, query),
     );

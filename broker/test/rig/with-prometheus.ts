@@ -36,17 +36,25 @@ export const hurriedRules = (forMs = scrapesUntilFiring * scrapeMs, bridgeMs = 4
 
 /**
  * Runs `body` with a Prometheus that reads these nodes, and evaluates the rules of
- * `deploy/alerts.yaml`.
+ * `deploy/alerts.yaml`. `dropTargets` makes it forget the nodes.
  */
 export function withPrometheus(
   nodes: readonly string[],
-  body: (ask: AskPrometheus) => Promise<void>,
+  body: (ask: AskPrometheus, dropTargets: () => void) => Promise<void>,
   rules = hurriedRules(),
 ): Promise<void> {
   return withTemporaryFolder((folder) => {
     writeFileSync(join(folder, 'alerts.yaml'), rules);
-    writeFileSync(join(folder, 'prometheus.yml'), JSON.stringify(configFor(nodes)));
-    return withPrometheusIn(folder, [], body);
+    const writeTargets = (targets: readonly string[]) =>
+      writeFileSync(join(folder, 'prometheus.yml'), JSON.stringify(configFor(targets)));
+    writeTargets(nodes);
+
+    return withPrometheusIn(folder, [], (ask, reload) =>
+      body(ask, () => {
+        writeTargets([]);
+        reload();
+      }),
+    );
   });
 }
 

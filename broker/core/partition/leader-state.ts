@@ -612,14 +612,18 @@ export class LeaderState implements DispatchHost {
     this.removeLeasesOnCommit(ended, entryOffset);
   }
 
-  /** Keeps the places of cancelled jobs, until they are settled or their grace time is over. */
+  /**
+   * Keeps the places of cancelled jobs, until they are settled, or their lease or grace time is over.
+   * A cancelled lease cannot be extended, so neither can its place.
+   */
   #keepPlaces(places: readonly Place[]): void {
+    const graceEnd = this.now + limits.cancelGraceMs - leaseBucketMs;
     for (const place of places) {
       const { lease } = place;
       const dispatcher = this.dispatchers.get(lease.group);
       if (lease.settling?.isStillRunning && dispatcher?.group.stateOf(lease.offset) === 'dropped') {
         lease.progress &&= undefined;
-        lease.deadline = this.now + limits.cancelGraceMs - leaseBucketMs;
+        lease.deadline = Math.min(lease.deadline, graceEnd);
         this.leaseDeadlines.add(lease, lease.deadline);
         dispatcher.leases.keepPlace(place);
       }

@@ -72,6 +72,23 @@ for (const [limit, options] of Object.entries(limits)) {
   });
 }
 
+for (const [name, remove] of Object.entries(deletions)) {
+  test(`after a ${name}, a place ends with the lease, which a refused extension does not prolong`, () => {
+    const { leader, job } = withRunningJob({ leaseMs: 3_000 });
+    leader.pass(1_000);
+    leader.settle(job, { ...extend, leaseMs: 3_000 });
+    leader.pass(1_000);
+    remove(leader, job[0]!);
+    leader.send({ dedupId: 'job' });
+
+    leader.pass(1_900);
+    assert.equal(leader.settle(job, extend), refusal(true));
+    assert.is(leader.receive(1).length, 0);
+    leader.pass(400);
+    assert.is(leader.receive(1).length, 1);
+  });
+}
+
 const endings: SettleAction[] = [
   { kind: 'ack' },
   { kind: 'nack', delayMs: 0, error: '' },

@@ -154,6 +154,8 @@ export const exactSearchFeatureLevel = 8;
 export const conditionsFeatureLevel = 9;
 /** The level from which a new rule of postponement has an id, and takes only its own matches. */
 export const ruleIdFeatureLevel = 10;
+/** The level from which a leader hands over the rate windows of rules of postponement. */
+export const ruleWindowsFeatureLevel = 11;
 /** The level from which a checkpoint says where the publish times of a topic ascend. */
 export const timeOrderFeatureLevel = 10;
 /** The level from which a node deletes a replica that has moved away. */

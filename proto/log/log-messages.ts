@@ -24,6 +24,7 @@ export type ISettled = chasqui.v1.ISettled;
 export type IMovedLetter = chasqui.v1.IMovedLetter;
 export type IGroupState = chasqui.v1.IGroupState;
 export type IReplaced = chasqui.v1.IReplaced;
+export type IRuleWindow = chasqui.v1.IRuleWindow;
 export type IRevivedJob = chasqui.v1.IRevivedJob;
 export type IRedriven = chasqui.v1.IRedriven;
 export type IReturned = chasqui.v1.IReturned;

@@ -29,6 +29,31 @@ export function scaleRate(rate: string, numerator: number, denominator: number):
   return `${Math.ceil(total / denominator)}/${units}${unit}`;
 }
 
+/**
+ * Shortens the period of a valid rate, so that it allows the smallest bursts: `600/h` becomes
+ * `1/6s`. The result is up to 5 % slower, and never faster.
+ */
+export function evenRate(rate: string): string {
+  const { count, periodMs } = parseRate(rate)!;
+  const periodSeconds = periodMs / 1000;
+
+  for (let seconds = Math.ceil(periodSeconds / count); seconds < periodSeconds; seconds++) {
+    const exactCount = (count * seconds) / periodSeconds;
+    if (Math.floor(exactCount) >= 0.95 * exactCount) {
+      return `${Math.floor(exactCount)}/${periodText(seconds)}`;
+    }
+  }
+  return rate;
+}
+
+/** Writes a period in its largest whole unit. One with too many digits is rounded up. */
+function periodText(seconds: number): string {
+  const fitting = Object.entries(unitSeconds).filter(([, size]) => seconds / size <= 9_999);
+  const [unit, size] = fitting.findLast(([, size]) => seconds % size === 0) ?? fitting[0]!;
+  const units = Math.ceil(seconds / size);
+  return units === 1 ? unit : `${units}${unit}`;
+}
+
 /** Whether a rate has a period that nodes below feature level 5 cannot parse. */
 export const hasFreePeriod = (rate: string): boolean => /\/[\dd]/.test(rate);
 

@@ -48,6 +48,18 @@ export class RateWindow {
     slots.push({ at: now, count: count + (isSameSlot ? slots.pop()!.count : 0) });
   }
 
+  /** The deliveries for the next leader: flat pairs of time and count. */
+  encode(): number[] {
+    return this.slots.flatMap(({ at, count }) => [Math.ceil(at), count]);
+  }
+
+  /** Adds the deliveries that an earlier leader has encoded. Its clock may have been ahead. */
+  restore(pairs: readonly number[], now: number): void {
+    for (let i = 0; i < pairs.length; i += 2) {
+      this.slots.push({ at: Math.min(pairs[i]!, now), count: pairs[i + 1]! });
+    }
+  }
+
   /** Shifts the deliveries after a clock jump, so that they keep their age. */
   clockSet(byMs: number): void {
     for (const slot of this.slots) {
@@ -97,9 +109,7 @@ export class RateLimits {
    * Exports the rate limit windows for the next leader: group id → flat pairs of time and count.
    */
   recent(): Map<number, number[]> {
-    const pairs = (slots: readonly Slot[]) =>
-      slots.flatMap(({ at, count }) => [Math.ceil(at), count]);
-    return new Map(Array.from(this.#windows, ([id, { slots }]) => [id, pairs(slots)]));
+    return new Map(Array.from(this.#windows, ([id, window]) => [id, window.encode()]));
   }
 
   remove(group: number): void {
@@ -121,10 +131,7 @@ export class RateLimits {
     let window = this.#windows.get(id);
     if (window === undefined) {
       window = new RateWindow();
-      for (let i = 0; i < recentDeliveries.length; i += 2) {
-        const at = Math.min(recentDeliveries[i]!, now);
-        window.slots.push({ at, count: recentDeliveries[i + 1]! });
-      }
+      window.restore(recentDeliveries, now);
       this.#windows.set(id, window);
     }
     return window;

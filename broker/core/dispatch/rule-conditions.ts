@@ -1,4 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
+import type { IRuleWindow } from '../../../proto/log/log-messages.ts';
 import { parseRate } from '../../../proto/text/typed-rate.ts';
 import type { PostponeRule } from '../groups/postpone-rule.ts';
 import type { LeaseTable } from './lease-table.ts';
@@ -18,10 +19,44 @@ export class RuleConditions {
   readonly #rate: Rate | undefined;
   /** The deliveries of other messages that no match has made up for. */
   #overtakes = 0;
+  /** The time before which the rule's deliveries are unknown. Undefined if all are known. */
+  #unknownBefore: number | undefined;
 
   constructor(rule: PostponeRule) {
     this.rule = rule;
     this.#rate = shareOfRate(rule);
+  }
+
+  /**
+   * Continues the rule of an earlier leader. Below feature level 11, no leader logs a window. The
+   * rate then counts as evenly used until now, or the upgrade and each restart would allow a burst.
+   */
+  resume(window: IRuleWindow | undefined, now: number): void {
+    this.window.restore(window?.recentDeliveries ?? [], now);
+
+    if (window?.unknownBefore) {
+      this.#unknownBefore = Math.min(window.unknownBefore, now);
+    } else if (window === undefined && !this.rule.handsOverWindow) {
+      this.#unknownBefore = now;
+    }
+  }
+
+  /** The window for the next leader. Undefined if the rule has no rate. */
+  encodeWindow(): IRuleWindow | undefined {
+    return (
+      this.#rate && {
+        ruleOffset: this.rule.offset,
+        recentDeliveries: this.window.encode(),
+        unknownBefore: Math.ceil(this.#unknownBefore ?? 0),
+      }
+    );
+  }
+
+  clockSet(byMs: number): void {
+    this.window.clockSet(byMs);
+    if (this.#unknownBefore !== undefined) {
+      this.#unknownBefore += byMs;
+    }
   }
 
   /** The number of matches that may be leased now, if no other message can be delivered. */
@@ -33,7 +68,17 @@ export class RuleConditions {
 
   /** When the rate allows the next match. Undefined if it does now. */
   nextTurnAt(now: number): number | undefined {
-    return this.#byRate(now) === 0 ? this.window.opensAt(this.#rate!) : undefined;
+    if (this.#byRate(now) > 0) {
+      return undefined;
+    }
+
+    const { count, periodMs } = this.#rate!;
+    const assumed = this.#assumedDeliveries(now);
+    if (assumed === 0) {
+      return this.window.opensAt(this.#rate!);
+    }
+    // The next whole ms is after the turn, however the division rounds.
+    return Math.floor(this.#unknownBefore! + ((count - assumed) * periodMs) / count) + 1;
   }
 
   /** The number of matches that need not wait for the other messages. */
@@ -57,7 +102,21 @@ export class RuleConditions {
   }
 
   #byRate(now: number): number {
-    return this.#rate ? this.window.allowance(this.#rate, now) : Number.POSITIVE_INFINITY;
+    if (this.#rate === undefined) {
+      return Number.POSITIVE_INFINITY;
+    }
+    return Math.max(0, this.window.allowance(this.#rate, now) - this.#assumedDeliveries(now));
+  }
+
+  /** The unknown deliveries that are assumed to be in the window. The first leaves it at once. */
+  #assumedDeliveries(now: number): number {
+    if (this.#unknownBefore === undefined) {
+      return 0;
+    }
+
+    const { count, periodMs } = this.#rate!;
+    const gone = 1 + Math.floor(((now - this.#unknownBefore) * count) / periodMs);
+    return Math.max(0, count - gone);
   }
 }
 

@@ -1,4 +1,4 @@
-import type { ILeaseState, ILeases } from '../../../proto/log/log-messages.ts';
+import type { ILeaseState, ILeases, IRuleWindow } from '../../../proto/log/log-messages.ts';
 
 /**
  * The leases and recent deliveries of one group, as a leader logs them before a planned leader
@@ -17,14 +17,19 @@ export class GroupHandOver {
   adopted: readonly ILeaseState[] = [];
   /** The rate limit's window: flat pairs of time and delivery count. */
   recentDeliveries: readonly number[] = [];
+  /** The rate windows of the rules of postponement. */
+  ruleWindows: readonly IRuleWindow[] = [];
 
   get hasLeases(): boolean {
     return this.handedOver.length + this.adopted.length > 0;
   }
 
-  record({ leases, isFirst, recentDeliveries }: ILeases): void {
+  record({ leases, isFirst, recentDeliveries, ruleWindows }: ILeases): void {
     if (recentDeliveries?.length) {
       this.recentDeliveries = recentDeliveries;
+    }
+    if (ruleWindows?.length) {
+      this.ruleWindows = ruleWindows;
     }
     this.handedOver = [...(isFirst ? [] : this.handedOver), ...(leases ?? [])];
   }

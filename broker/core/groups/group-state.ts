@@ -43,6 +43,7 @@ export function encodeGroupState(
     handedOver: [...group.handOver.handedOver],
     adopted: [...group.handOver.adopted],
     recentDeliveries: [...group.handOver.recentDeliveries],
+    ruleWindows: [...group.handOver.ruleWindows],
     takenBack: [...group.takenBack],
     incidents: [...group.incidents],
     miscountedAt: group.miscountedAt || null,
@@ -85,6 +86,7 @@ export function decodeGroupState(
   group.handOver.handedOver = state.handedOver;
   group.handOver.adopted = state.adopted;
   group.handOver.recentDeliveries = state.recentDeliveries;
+  group.handOver.ruleWindows = state.ruleWindows;
   if (state.sealDefinedAt > 0) {
     group.seal = { definedAt: state.sealDefinedAt, at: state.sealedAt };
   }

@@ -32,6 +32,8 @@ export interface PostponeRule {
   readonly maxLeased?: number;
   /** The rate at which matches run, such as `5/s`, or empty. */
   readonly rate: string;
+  /** Whether the rule has a rate, and was set at a feature level that hands its window over. */
+  readonly handsOverWindow?: true;
   /** The number of partitions that share the rate and the limit. */
   readonly partitions: number;
   readonly by: string;
@@ -81,6 +83,7 @@ export function decodePostponeRule(stored: IPostponeRule): PostponeRule {
     ...(stored.whenIdle && { whenIdle: true }),
     ...(stored.maxLeased && { maxLeased: stored.maxLeased }),
     rate: stored.rate ?? '',
+    ...(stored.handsOverWindow && { handsOverWindow: true }),
     partitions: stored.partitions ?? 1,
     by: stored.by ?? '',
     offset: stored.offset ?? 0,

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { leasesFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { leasesFeatureLevel, ruleWindowsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import type { LeaderState } from './leader-state.ts';
@@ -66,11 +66,7 @@ export class HandOver extends PartitionPart {
       this.#append(group.id, left, stop !== undefined || isUnconfirmed);
       this.#left.add(group.id);
     }
-    for (const [group, recentDeliveries] of this.leader.rateLimits.recent()) {
-      if (this.leader.liveGroup(group)?.definition.rate) {
-        this.leader.append({ leases: { group, recentDeliveries } });
-      }
-    }
+    this.#appendRateWindows();
     // Uncommitted acks count too. Their leases are not logged, so the next leader would deliver
     // these messages again.
     const last = log.logEnd - 1;
@@ -86,6 +82,26 @@ export class HandOver extends PartitionPart {
         this.leader.refuse(id, code);
       },
     );
+  }
+
+  /** Logs the recent deliveries that count towards the rates of groups, and of their rules. */
+  #appendRateWindows(): void {
+    const { leader } = this;
+    for (const [group, recentDeliveries] of leader.rateLimits.recent()) {
+      if (leader.liveGroup(group)?.definition.rate) {
+        leader.append({ leases: { group, recentDeliveries } });
+      }
+    }
+
+    if (leader.featureLevel() < ruleWindowsFeatureLevel) {
+      return;
+    }
+    for (const [group, { rules }] of leader.gates) {
+      const ruleWindows = rules.flatMap((conditions) => conditions.encodeWindow() ?? []);
+      if (ruleWindows.length > 0 && leader.liveGroup(group)) {
+        leader.append({ leases: { group, ruleWindows } });
+      }
+    }
   }
 
   /** The open planned changes that a node has asked for. */

@@ -1,5 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
-import { conditionsFeatureLevel, ruleIdFeatureLevel } from '../../../proto/log/feature-level.ts';
+import {
+  conditionsFeatureLevel,
+  ruleIdFeatureLevel,
+  ruleWindowsFeatureLevel,
+} from '../../../proto/log/feature-level.ts';
 import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -55,6 +59,7 @@ export class RuleChanges {
     const provesLevel = or.length > 0 || whenIdle || maxLeased || followsTtl(group.postponeRule);
     const hasLevel = provesLevel || leader.featureLevel() >= conditionsFeatureLevel;
     const hasIds = group.postponeRule?.id || leader.featureLevel() >= ruleIdFeatureLevel;
+    const handsOverWindow = rate !== '' && leader.featureLevel() >= ruleWindowsFeatureLevel;
 
     const last = this.#appendRule(group, {
       search,
@@ -64,6 +69,7 @@ export class RuleChanges {
       ...(whenIdle && { whenIdle }),
       ...(maxLeased && { maxLeased }),
       rate,
+      ...(handsOverWindow && { handsOverWindow }),
       partitions,
       by,
       until: Math.ceil(leader.now + forMs),

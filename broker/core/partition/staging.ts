@@ -65,8 +65,19 @@ export class Staging extends PartitionPart {
     super.clockSet(byMs);
     for (const { rules, pace } of this.leader.gates.values()) {
       pace.clockSet();
-      for (const { window } of rules) {
-        window.clockSet(byMs);
+      for (const conditions of rules) {
+        conditions.clockSet(byMs);
+      }
+    }
+  }
+
+  /** Continues the rate windows of the rules that `Postponing` has restored. */
+  override restore(): void {
+    for (const { group, gate } of this.#watched.values()) {
+      for (const conditions of gate.rules) {
+        const { offset } = conditions.rule;
+        const window = group.handOver.ruleWindows.find(({ ruleOffset }) => ruleOffset === offset);
+        conditions.resume(window, this.leader.now);
       }
     }
   }

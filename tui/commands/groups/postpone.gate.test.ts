@@ -21,6 +21,19 @@ async function flood({ run }: CommandRig, count: number): Promise<void> {
 
 const infoOf = async ({ run }: CommandRig) => succeeded(await run('queue info q')).rows[0];
 
+test('postpone says how to get an even pace, if its rate allows a burst', () =>
+  withCommands(async (rig) => {
+    succeeded(await rig.run('queue create q'));
+    await flood(rig, 5);
+    const outputOf = async (rate: string) =>
+      succeeded(await rig.run(`queue postpone q --search json.n:1 --rate ${rate} --yes --table`))
+        .out;
+
+    const advice = 'The rate allows 600 in a burst. For an even pace, use --rate 1/6s.';
+    assert.match(await outputOf('600/h'), advice);
+    assert.not.match(await outputOf('1/6s'), 'even pace');
+  }));
+
 test('postpone makes the matches wait, shows its rule, and retry --postponed undoes it', () =>
   withCommands(async (rig) => {
     succeeded(await rig.run('queue create q'));

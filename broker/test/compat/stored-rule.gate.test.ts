@@ -1,0 +1,66 @@
+// A stored `postpone --rate 600/h` gave one job at a time in 0.6.0. No upgrade or restart may turn
+// it into a burst.
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Chasqui } from '../../../tui/client/client.ts';
+import { startNode } from '../../main.ts';
+import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { testNodeSettings } from '../rig/with-node.ts';
+import { unpackRelease } from './releases.ts';
+import { asAdmin, withOldNode } from './with-old-node.ts';
+
+const turnMs = 6_000;
+
+async function withNewNode<T>(data: string, use: (admin: Chasqui) => Promise<T>): Promise<T> {
+  const node = await startNode(testNodeSettings(data));
+  try {
+    return await asAdmin(node.addresses[0]!, data, use);
+  } finally {
+    await node.close();
+  }
+}
+
+async function postponeFlood(admin: Chasqui): Promise<void> {
+  await admin.queues.create({ name: 'jobs' });
+  const jobs = admin.queue('jobs');
+  await jobs.send(Array.from({ length: 1_300 }, () => ({ payload: { project: 7 } })));
+  await jobs.postpone('json.project:7', { rate: '600/h' });
+}
+
+/** Receives until no job is left, and returns their number. */
+async function takeAll({ queues }: Chasqui): Promise<number> {
+  const request = { max: 100, waitMs: 0, leaseMs: 3_600_000 };
+  let count = 0;
+  let batch: readonly unknown[];
+  do {
+    batch = await queues.messages.receive('jobs', request);
+    count += batch.length;
+  } while (batch.length > 0);
+  return count;
+}
+
+for (const [release, commit] of [
+  ['0.6.0', '3654ef45'],
+  ['0.7.0', '87ad01de'],
+] as const) {
+  test(`a rule that ${release} has stored gives one job at a time after the upgrade and a restart`, () =>
+    withTemporaryFolder(async (data) => {
+      await withOldNode(unpackRelease(commit).program, data, postponeFlood);
+
+      const upgradedAt = Date.now();
+      const counts = [await withNewNode(data, takeAll), await withNewNode(data, takeAll)];
+
+      const turns = 1 + Math.floor((Date.now() - upgradedAt) / turnMs);
+      assert.ok(counts[0]! >= 1 && counts[0]! + counts[1]! <= turns, `${counts} jobs began`);
+    }));
+}
+
+test('a new rule starts with its whole rate, and gets no more from a restart', () =>
+  withTemporaryFolder(async (data) => {
+    const first = await withNewNode(data, (admin) =>
+      postponeFlood(admin).then(() => takeAll(admin)),
+    );
+    assert.equal([first, await withNewNode(data, takeAll)], [600, 0]);
+  }));
+
+test.run();

@@ -93,6 +93,8 @@ export const limits = {
   progressEveryMs: 250,
   /** The longest time between two heartbeats of a job in the SDK. A shorter job needs none. */
   workerHeartbeatMs: 1_000,
+  /** The heartbeats per second of one user that do not count towards `--rate-limit`. */
+  freeHeartbeatsPerSecond: 1_000,
   /** A cancelled job keeps its place under the limits of its queue for at most this time. */
   cancelGraceMs: 10_000,
   /**

@@ -294,7 +294,7 @@ export const settingTable = {
     type: 'integer',
     min: 1,
     heading: 'Access and TLS',
-    help: 'Calls per second that one user may make; default no limit',
+    help: 'Calls per second that one user may make, apart from heartbeats of valid leases; default no limit',
   },
   queueMetrics: {
     type: 'integer',

@@ -30,6 +30,10 @@ export interface AlteredUser extends UserView {
   readonly affected?: Affected[];
 }
 
+export interface VerifyOptions {
+  readonly mayBeHeartbeat?: boolean;
+}
+
 /** Manages users, sessions and tokens. Methods report failures as `BrokerError`. */
 export interface Auth {
   readonly grants: Pick<Grants, 'list' | 'put' | 'remove' | 'explain'>;
@@ -60,8 +64,11 @@ export interface Auth {
     currentPassword: string | undefined,
     newPassword: string,
   ): Promise<void>;
-  /** Checks the token's signature and expiry, its session and user, and the user's rate limit. */
-  verify(accessToken: string): Identity;
+  /**
+   * Checks the token's signature and expiry, its session and user, and the user's rate limit. With
+   * `mayBeHeartbeat`, the caller must count the identity's `uncounted` call unless it is one.
+   */
+  verify(accessToken: string, options?: VerifyOptions): Identity;
   /**
    * Fetches the latest catalog and verifies an access token again. Call it after `invalid_token`:
    * another node may have just issued the token.

@@ -28,7 +28,15 @@ import {
   assertUnchanged,
   type PasswordAttempt as PasswordCredentials,
 } from './accounts.ts';
-import type { AlteredUser, Auth, Identity, IssuedTokens, UserChange, UserView } from './auth.ts';
+import type {
+  AlteredUser,
+  Auth,
+  Identity,
+  IssuedTokens,
+  UserChange,
+  UserView,
+  VerifyOptions,
+} from './auth.ts';
 import {
   type AuthEnvironment,
   type AuthLog,
@@ -39,6 +47,7 @@ import { affectedOf, dependingOn } from './dependent-definitions.ts';
 import { DeviceLogIns } from './device-log-ins.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
+import { HeartbeatAllowance } from './heartbeat-allowance.ts';
 import { JobsInOrder } from './jobs-in-order.ts';
 import { KnownUser } from './known-user.ts';
 import {
@@ -113,6 +122,7 @@ export class NodeAuth implements Auth {
   readonly #sessions: Sessions;
   readonly #accounts: Accounts;
   readonly #calls: Throttle | undefined;
+  readonly #heartbeats: HeartbeatAllowance | undefined;
   readonly #connections: ConnectionHost;
   readonly #keyWatchers: (() => void)[] = [];
 
@@ -122,6 +132,7 @@ export class NodeAuth implements Auth {
     const steadyClock = { now: () => clock.steady() };
     this.#calls =
       rateLimit === undefined ? undefined : new Throttle(steadyClock, callsPerSecond(rateLimit));
+    this.#heartbeats = this.#calls && new HeartbeatAllowance(steadyClock, this.#calls);
     const perUser = new JobsInOrder();
     this.#env = env;
     this.#registration = registration;
@@ -274,14 +285,19 @@ export class NodeAuth implements Auth {
     });
   }
 
-  verify(accessToken: string): Identity {
-    return this.#identifyIfLive(this.#tokens.verify(accessToken));
+  verify(accessToken: string, options?: VerifyOptions): Identity {
+    return this.#identifyIfLive(this.#tokens.verify(accessToken), options);
   }
 
-  #identifyIfLive(claims: AccessClaims): Identity {
+  #identifyIfLive(claims: AccessClaims, options?: VerifyOptions): Identity {
     const refusal = this.#refusalOf(claims);
     if (refusal !== undefined) {
       throw refusal;
+    }
+
+    const uncounted = options?.mayBeHeartbeat && this.#heartbeats?.admit(claims.user);
+    if (uncounted) {
+      return Object.assign(this.#identify(claims), { uncounted });
     }
     this.#calls?.take(claims.user);
     return this.#identify(claims);

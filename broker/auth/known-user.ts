@@ -2,6 +2,7 @@ import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import type { AccessGrant, Actor } from '../core/catalog/may.ts';
 import { type AccessClaims, isKeyReplaced } from './access-tokens.ts';
 import type { CatalogWriter } from './auth-environment.ts';
+import type { UncountedCall } from './heartbeat-allowance.ts';
 
 /** The holder of a valid access token. */
 export interface Identity extends Actor {
@@ -12,6 +13,8 @@ export interface Identity extends Actor {
   readonly expiresAt: number;
   /** Whether the key that signed the access token has been replaced since the token was checked. */
   readonly isKeyReplaced?: boolean;
+  /** Set if the call may be a heartbeat, and the rate limit has not counted it. */
+  readonly uncounted?: UncountedCall;
 }
 
 /**

@@ -61,6 +61,14 @@ export class Throttle {
     }
   }
 
+  /** Takes back one counted use. */
+  giveBack(key: string): void {
+    const forgottenAt = this.#forgottenAt.get(key);
+    if (forgottenAt !== undefined) {
+      this.#forgottenAt.set(key, forgottenAt - this.#allowance.recoveryMs);
+    }
+  }
+
   forget(key: string): void {
     this.#forgottenAt.delete(key);
   }

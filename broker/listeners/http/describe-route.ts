@@ -52,7 +52,7 @@ interface Inputs<
   readonly token?: Token;
 }
 
-interface RouteFacts extends Pick<RestRoute, 'identifyByUrl'> {
+interface RouteFacts extends Pick<RestRoute, 'takesHeartbeats' | 'identifyByUrl'> {
   readonly summary: string;
   /**
    * The users who may call the route, as a phrase for the API reference. Default: "any signed-in
@@ -102,7 +102,7 @@ export function routesOf(tag: string) {
   ): RestRoute => {
     const [method, url] = call.split(' ') as [HTTPMethods, string];
     const schema = { operationId, tags: [tag], ...schemaOf(method, url, facts as RouteFacts) };
-    const { token = 'required', answers, options, identifyByUrl, handle } = facts;
+    const { token = 'required', answers, options, takesHeartbeats, identifyByUrl, handle } = facts;
     const status = Number(Object.keys(answers)[0]);
     const { properties = {} } = (facts.body ?? {}) as { readonly properties?: object };
     const config = { bodyFields: Object.keys(properties) };
@@ -110,6 +110,7 @@ export function routesOf(tag: string) {
       options: { ...options, method, url, schema, config },
       status,
       token,
+      takesHeartbeats,
       identifyByUrl,
       handle,
     };

@@ -9,6 +9,7 @@ import { nameFault, withoutPattern } from '../../../proto/text/pattern-rules.ts'
 import { BrokerError } from '../../core/broker-error.ts';
 import { InvalidFields, type Issue, issuesMax } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
+import { countFailed } from './heartbeats.ts';
 import { thoroughValidator, type Validate } from './request-body.ts';
 
 type Log = ListenerContext['log'];
@@ -170,7 +171,8 @@ export function handleErrors(app: FastifyInstance, log: Log, metrics: Metrics): 
         ? thrown
         : new RefusedCall(validationFailure(thrown, request));
     const call = { requestId: request.id, method: request.method, url: request.routeOptions.url };
-    return sendFailure(reply, reportFailure(error, call, log, metrics));
+    const counted = countFailed(request.identity?.uncounted, error);
+    return sendFailure(reply, reportFailure(counted, call, log, metrics));
   });
 }
 

@@ -13,6 +13,7 @@ import type {
 } from '../../router/messages/message-types.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { RefusedCall } from './error-responses.ts';
+import { countIfStale, countUnlessHeartbeat } from './heartbeats.ts';
 import { withInstants } from './instant.ts';
 import { deliveriesJson, packDeliveries } from './message-json.ts';
 import {
@@ -174,9 +175,17 @@ export async function settle(
   call: GroupCall<schemas.SettleRequest>,
 ): Promise<CallResult> {
   const request = checkSettle(call.body);
-  const results = await edge.router[call.groups].settle(call.identity, call.name, request);
+  const { uncounted } = call.identity;
+  if (uncounted) {
+    countUnlessHeartbeat(uncounted, request);
+  }
 
+  const results = await edge.router[call.groups].settle(call.identity, call.name, request);
   edge.streams.settled(request, results);
+  if (uncounted) {
+    countIfStale(uncounted, results);
+  }
+
   for (const result of results) {
     if ('error' in result) {
       edge.metrics.refusedItems(result.error.code, 1);

@@ -10,6 +10,7 @@ import type { ListenerContext } from '../listener.ts';
 import type { EdgeClock } from './events/event-stream.ts';
 import type { EventStreams } from './events/event-streams.ts';
 import type { FeedViewers } from './events/feed-viewers.ts';
+import { isSmallBody } from './heartbeats.ts';
 import type { WaitingCalls } from './waiting-calls.ts';
 
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
@@ -110,14 +111,18 @@ export const bearerToken = (authorization: string): string | undefined =>
 /**
  * Returns the caller that a token names. It waits only if the token may be newer than the catalog.
  */
-export function identify(auth: Auth, token: string | undefined): Identity | Promise<Identity> {
+export function identify(
+  auth: Auth,
+  token: string | undefined,
+  mayBeHeartbeat = false,
+): Identity | Promise<Identity> {
   if (token === undefined) {
     throw new BrokerError('unauthenticated', {
       detail: 'The Authorization header is not "Bearer" and a token.',
     });
   }
   try {
-    return auth.verify(token);
+    return auth.verify(token, { mayBeHeartbeat });
   } catch (error) {
     if (error instanceof BrokerError && error.code === 'invalid_token') {
       return auth.verifyAnew(token);
@@ -146,6 +151,8 @@ export interface RestRoute {
    * `ifBearer`.
    */
   readonly token: 'required' | 'optional' | 'ifBearer' | 'none';
+  /** Whether the route takes heartbeats, which the rate limit leaves to its handler. */
+  readonly takesHeartbeats?: boolean | undefined;
   /** Identifies a caller that sent no Authorization header, or throws. */
   readonly identifyByUrl?:
     | ((edge: HttpEdge, request: FastifyRequest) => Promise<Identity>)
@@ -155,7 +162,7 @@ export interface RestRoute {
 }
 
 export function addRoute(app: FastifyInstance, edge: HttpEdge, route: RestRoute): void {
-  const { options, status, token, identifyByUrl, handle } = route;
+  const { options, status, token, takesHeartbeats, identifyByUrl, handle } = route;
   // This hook runs before the body is read, so an anonymous caller cannot make the node parse
   // anything.
   const onRequest = async (request: FastifyRequest, reply: FastifyReply) => {
@@ -164,7 +171,8 @@ export function addRoute(app: FastifyInstance, edge: HttpEdge, route: RestRoute)
       return;
     }
     if (authorization !== undefined) {
-      request.identity = await identify(edge.auth, bearerToken(authorization));
+      const mayBeHeartbeat = takesHeartbeats && isSmallBody(request.headers);
+      request.identity = await identify(edge.auth, bearerToken(authorization), mayBeHeartbeat);
     } else if (identifyByUrl !== undefined) {
       request.identity = await identifyByUrl(edge, request);
     } else if (token === 'required') {

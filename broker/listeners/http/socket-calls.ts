@@ -16,6 +16,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { GroupParams } from './describe-route.ts';
 import { checkPart, reportFailure, toProblem } from './error-responses.ts';
+import { countFailed } from './heartbeats.ts';
 import { HeldAcks } from './held-acks.ts';
 import { type CallResult, type ReceiveCall, receive, send, settle } from './message-calls.ts';
 import { readPackedBatch } from './packed-body.ts';
@@ -60,6 +61,7 @@ interface OpenCall {
    * token is checked.
    */
   user: string;
+  uncounted: Identity['uncounted'];
   receive: ReceiveCall | undefined;
   room: Reservation | undefined;
 }
@@ -157,6 +159,7 @@ export class SocketCalls {
       route,
       begunAt: performance.now(),
       user: this.#user,
+      uncounted: undefined,
       receive: undefined,
       room: undefined,
     };
@@ -179,7 +182,7 @@ export class SocketCalls {
       }
       this.#edge.waiting.mustTakeWork();
 
-      const identity = identify(this.#edge.auth, this.#token);
+      const identity = identify(this.#edge.auth, this.#token, frame.kind === frameKinds.settle);
       if (identity instanceof Promise) {
         identity
           .then((known) => this.#run(call, frame, known))
@@ -199,6 +202,7 @@ export class SocketCalls {
   #run(call: OpenCall, frame: Frame, identity: Identity): void {
     const { kind, head, body: bytes } = frame;
     call.user = identity.user;
+    call.uncounted = identity.uncounted;
 
     if (kind === frameKinds.send || kind === frameKinds.sendJson) {
       const countBytes = () => waitingCallBytes + bytes.length;
@@ -269,7 +273,8 @@ export class SocketCalls {
   #refuse(call: OpenCall, error: unknown): void {
     const { log, metrics } = this.#edge;
     const about = { requestId: requestIdOf(call.requestId), method: 'POST', url: call.route };
-    const failure = reportFailure(error as BrokerError, about, log, metrics);
+    const counted = countFailed(call.uncounted, error as BrokerError);
+    const failure = reportFailure(counted, about, log, metrics);
     const problem = toProblem(failure, about.requestId);
 
     call.receive = undefined;

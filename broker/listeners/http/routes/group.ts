@@ -93,6 +93,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
         'One outcome per lease, in the order ack, nack, reject, extend, release, ackWithResult. Only queues take results. A lease that is no longer valid gets `stale_lease` and changes nothing for the others. See `late` for an exception.',
       permission: 'the holder of the leases',
       body: schemas.SettleRequest,
+      takesHeartbeats: true,
       answers: { 200: { description: 'A result per lease', schema: schemas.SettleResults } },
       errors: noun === 'queue' ? ['result_too_large', 'batch_too_large'] : [],
       handle: async (edge, { identity, params, body }) => {

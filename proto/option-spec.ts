@@ -90,6 +90,13 @@ export type OptionSpec = OptionBase &
  */
 export type OptionTable = Readonly<Record<string, OptionSpec>>;
 
+/** The word for the value that removes an option. */
+export const unsetWord = 'default';
+
+/** Removes the sign that a typed percentage may end with. */
+export const withoutPercentSign = ({ placeholder }: OptionSpec, typed: string): string =>
+  placeholder === 'percent' ? typed.replace(/ ?%$/, '') : typed;
+
 /**
  * An option's summary and default as one line of help. `format` writes a value as a user would type
  * it.

@@ -7,6 +7,8 @@ import {
   optionHeadings,
   optionHelp,
   optionHint,
+  unsetWord,
+  withoutPercentSign,
 } from '../../proto/option-spec.ts';
 import { mapOptions, type OptionPatch, type OptionValue } from '../../proto/options.ts';
 import { notText, textOf } from '../../proto/text/text-file.ts';
@@ -15,7 +17,6 @@ import {
   optionLabel,
   optionName,
   typedText,
-  unsetWord,
   type ValuesByName,
 } from '../text/option-text.ts';
 import { isJson } from '../text/payload-text.ts';
@@ -119,7 +120,7 @@ export function flagOf(spec: OptionSpec): Option<unknown> {
       if (spec.placeholder !== 'percent') {
         return number;
       }
-      const parse = (typed: string) => number.parse(typed.replace(/ ?%$/, ''));
+      const parse = (typed: string) => number.parse(withoutPercentSign(spec, typed));
       return { ...number, placeholder: 'percent', parse };
     }
     case 'choice':

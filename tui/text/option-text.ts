@@ -1,4 +1,4 @@
-import type { OptionSpec, OptionTable } from '../../proto/option-spec.ts';
+import { type OptionSpec, type OptionTable, unsetWord } from '../../proto/option-spec.ts';
 import { bytesText, durationText, sizeText } from './numbers.ts';
 import { safeText } from './safe-text.ts';
 
@@ -24,9 +24,6 @@ export const flagKey = (name: string): string =>
 
 export const optionLabel = (name: string, { label }: OptionSpec): string =>
   label ?? optionName(flagKey(name)).replaceAll('-', ' ');
-
-/** The word for the value that removes an option. */
-export const unsetWord = 'default';
 
 /** Formats an option's value as a user would type it, such as `yes`, `30s` or `64KiB`. */
 export function typedText(spec: OptionSpec, value: unknown): string {

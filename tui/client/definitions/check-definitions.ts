@@ -2,12 +2,14 @@
 
 import { rights } from '../../../proto/access-table.ts';
 import { uniqueJobsFault } from '../../../proto/dedup-options.ts';
+import { type OptionSpec, unsetWord, withoutPercentSign } from '../../../proto/option-spec.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { patternFault } from '../../../proto/text/address-pattern.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
 import { sizeOf } from '../../../proto/text/typed-size.ts';
+import { startOf, startRule } from '../../../proto/text/typed-start.ts';
 import { durationOf } from '../../../proto/text/typed-time.ts';
 import { webhookHeadersFault } from '../../../proto/text/webhook-headers.ts';
 import type { Issue } from '../chasqui-error.ts';
@@ -216,6 +218,10 @@ export function readValue(
   });
   switch (field.type) {
     case 'text': {
+      // YAML reads the rate 0 as a number.
+      if (given === 0 && field.placeholder === 'rate') {
+        return check(true, rateRule, '0');
+      }
       if (typeof given !== 'string') {
         return check(false, 'text in quotes');
       }
@@ -231,7 +237,15 @@ export function readValue(
       const isValid = known.length > 0 && known.length === (given as unknown[]).length;
       return check(isValid, `a list with some of ${rights.join(', ')}`, known);
     }
+    case 'start':
+      return check(
+        typeof given === 'string' && startOf(given, Date.now()) !== undefined,
+        startRule,
+      );
     case 'headers': {
+      if (given === 'none' && field.secret) {
+        return check(true, 'none', {});
+      }
       const isValid =
         isMapping(given) && Object.values(given).every((one) => typeof one === 'string');
       return check(isValid, 'a mapping of names to texts. Put numbers in quotes');
@@ -243,13 +257,25 @@ export function readValue(
         isExactJson(given),
         'JSON with numbers below 2^53. Put a longer number in quotes, or use payloadBase64',
       );
-    default: {
-      const { parse, unit } = numberTypes[field.type];
-      const number = (typeof given === 'string' ? parse(given) : given) as number;
-      const isValid = Number.isInteger(number) && number >= field.min && number <= field.max;
-      return check(isValid, `${field.min} to ${field.max}${unit}`, number);
-    }
+    default:
+      return readNumber(field, given);
   }
+}
+
+type NumberField = Extract<OptionSpec, { type: keyof typeof numberTypes }>;
+
+function readNumber(field: NumberField, given: unknown): { value: unknown; rule: string } {
+  const { parse, unit } = numberTypes[field.type];
+  const rule = `a whole number from ${field.min} to ${field.max}${unit}`;
+  if (field.unset !== undefined && (given === unsetWord || given === field.unset)) {
+    return { value: field.unset, rule };
+  }
+
+  const number = (
+    typeof given === 'string' ? parse(withoutPercentSign(field, given)) : given
+  ) as number;
+  const isValid = Number.isInteger(number) && number >= field.min && number <= field.max;
+  return { value: isValid ? number : undefined, rule };
 }
 
 /** Whether an error may repeat the field's value. Payloads and headers can contain secrets too. */

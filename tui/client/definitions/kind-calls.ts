@@ -1,11 +1,13 @@
 // The calls that read and change each kind of definition.
+
 import { rights } from '../../../proto/access-table.ts';
 import type { Grant } from '../../../proto/http/access.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
 import type { Schedule } from '../../../proto/http/schedules.ts';
-import type { Subscription } from '../../../proto/http/subscriptions.ts';
+import type { PutSubscription, Subscription } from '../../../proto/http/subscriptions.ts';
 import type { Topic } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
+import { startOf } from '../../../proto/text/typed-start.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { Grants } from '../resources/access.ts';
 import { ignoring } from '../resources/create-if-not-exists.ts';
@@ -100,6 +102,12 @@ function foundTopic(topic: Topic): Found {
   return { item, whyNotEmpty: topicContent(topic), isAutomatic: automatic };
 }
 
+/** Parses a new subscription's `start`. A time such as `2h` counts back from the creation. */
+function withParsedStart({ start, ...fields }: Item): PutSubscription {
+  const parsed = typeof start === 'string' && startOf(start, Date.now());
+  return { ...fields, ...(parsed && { start: parsed }) } as PutSubscription;
+}
+
 /** Reads all pages of a list, and converts each page with `convert`. */
 async function listAll<Page extends { readonly cursor?: string }>(
   source: { list(query: { limit: number; cursor?: string }, call: CallOptions): Promise<Page> },
@@ -134,7 +142,7 @@ export function kindCalls(api: DefinitionClients, call: CallOptions): Record<Kin
     subscription: {
       list: () =>
         listAll(subscriptions, call, (page) => page.subscriptions.filter(isOfUser).map(foundGroup)),
-      create: (name, fields) => subscriptions.put(name, fields as { filter: string }, call),
+      create: (name, fields) => subscriptions.put(name, withParsedStart(fields), call),
       update: (name, fields) => subscriptions.update(name, fields, call),
       remove: async (name) =>
         groupContent(await subscriptions.info(name, call)) ?? subscriptions.remove(name, call),

@@ -64,7 +64,7 @@ export interface DefinitionSet {
 
 export type DefinitionField = (
   | OptionSpec
-  | { readonly type: 'rights' | 'message' | 'json'; readonly default?: never }
+  | { readonly type: 'rights' | 'message' | 'json' | 'start'; readonly default?: never }
 ) & {
   readonly required?: true;
   readonly fixed?: true;
@@ -155,7 +155,7 @@ export const fieldsOf: Readonly<Record<Kind, DefinitionFields>> = {
   subscription: {
     ...owned,
     filter: { ...filter, required: true, fixed: true },
-    start: { type: 'choice', choices: ['latest', 'earliest'], summary: '', onlyAtCreation: true },
+    start: { type: 'start', onlyAtCreation: true },
     ...mapOptions(groupOptions, subscriptionField),
   },
   schedule: {

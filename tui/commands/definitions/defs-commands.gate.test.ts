@@ -266,8 +266,13 @@ test('a mistake is reported with its file, line and cause', async () => {
     [`${queue}__proto__: 1`, 'stdin:3: "__proto__" is not a field'],
     [
       `${queue}leaseMs: 30`,
-      'stdin:3: leaseMs must be 1000 to 43200000 milliseconds, or a time such as 30s, not 30.',
+      'stdin:3: leaseMs must be a whole number from 1000 to 43200000 milliseconds, or a time such as 30s, not 30.',
     ],
+    [
+      `${queue}allowFailuresPercent: 0.5`,
+      'stdin:3: allowFailuresPercent must be a whole number from 0 to 100, not 0.5.',
+    ],
+    [`${subscription}start: soon`, 'stdin:3: start must be latest, earliest, a time like'],
     [`${queue}leaseMs: 5s\n    leaseMs: 6s`, 'stdin:4: Map keys must be unique'],
     [`${queue}overflow: drop-oldest`, 'stdin:3: overflow needs maxLength or maxBytes'],
     [`${queue}retryJitter: 5`, 'stdin:2: retryMaxDelayMs and retryJitter need a retryDelayMs'],
@@ -300,4 +305,31 @@ test('a mistake is reported with its file, line and cause', async () => {
 });
 
 test.after(() => unchanged.end());
+test('a file takes percentages, words and start positions as the commands do', () =>
+  asAdmin(async ({ run }) => {
+    await run('queue create crawls --late-after 5s --rate 10/s');
+    await run('topic create shop');
+    await run('topic publish shop/a 1');
+    const stdin = `
+queues:
+  - { name: crawls, allowFailuresPercent: 5%, lateAfterMs: default, rate: 0 }
+  - { name: fresh, lateAfterMs: default }
+subscriptions:
+  - { name: recent, filter: shop/#, start: 2h }
+  - { name: dated, filter: shop/#, start: 2020-01-31T12:00:00Z }
+`;
+
+    const applied = await run('defs apply -', { stdin });
+
+    assert.is(applied.exitCode, 0, applied.err);
+    const { options } = (await run('queue info crawls')).rows[0];
+    assert.equal(
+      [options.allowFailuresPercent, options.lateAfterMs, options.rate],
+      [5, undefined, undefined],
+    );
+    assert.is((await run('sub receive recent')).rows[0].payload, 1);
+    assert.equal((await run('sub info dated')).rows[0].start, { time: '2020-01-31T12:00:00.000Z' });
+    assert.equal((await run('defs apply - --dry-run', { stdin })).rows, []);
+  }));
+
 test.run();

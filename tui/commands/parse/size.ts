@@ -5,7 +5,9 @@ import { usageError } from '../command-error.ts';
 export function parseSize(text: string): number {
   const bytes = sizeOf(text);
   if (bytes === undefined) {
-    throw usageError(`"${text}" is not a size; write it like 1000000, 64KiB, 10MiB or 1GiB.`);
+    throw usageError(
+      `"${text}" is not a size; write it like 1000000, 64KiB, 10MiB or 1GiB, with a whole number.`,
+    );
   }
   return bytes;
 }

@@ -1,32 +1,15 @@
+import { startOf, startRule } from '../../../proto/text/typed-start.ts';
 import type { SubscriptionStart } from '../../client/client.ts';
 import { usageError } from '../command-error.ts';
 import type { Option } from '../option.ts';
-import { instantOf } from '../parse/instant.ts';
 
-const offsets = /^\d+:\d+(?:,\d+:\d+)*$/;
-
-/**
- * Parses a subscription's start position: `latest`, `earliest`, a time, or an offset of each
- * partition: `3:1200,4:0`.
- * @throws CommandError `usage`
- */
-export function parseStart(typed: string): SubscriptionStart {
-  if (typed === 'latest' || typed === 'earliest') {
-    return typed;
+/** Parses a subscription's start position. @throws CommandError `usage` */
+function parseStart(typed: string): SubscriptionStart {
+  const start = startOf(typed, Date.now());
+  if (start === undefined) {
+    throw usageError(`"${typed}" is no start: write ${startRule}.`);
   }
-  if (offsets.test(typed)) {
-    const pairs = typed.split(',').map((pair) => pair.split(':') as [string, string]);
-    return {
-      offsets: Object.fromEntries(pairs.map(([partition, offset]) => [partition, Number(offset)])),
-    };
-  }
-  const time = instantOf(typed, Date.now());
-  if (time === undefined) {
-    throw usageError(
-      `"${typed}" is no start: write latest, earliest, a time like 2030-01-31T12:00:00Z, 2h for two hours ago, or offsets like 3:1200,4:0.`,
-    );
-  }
-  return { time };
+  return start;
 }
 
 export const startOption: Option<SubscriptionStart | undefined> = {

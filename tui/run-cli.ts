@@ -82,11 +82,19 @@ export async function main(): Promise<void> {
   process.exit(await runCli(process.argv.slice(2), processShell()));
 }
 
+let knownVersion: string | undefined;
+
+/** The program's version. It is read once. */
+function packageVersion(): string {
+  knownVersion ??= readVersion();
+  return knownVersion;
+}
+
 /**
  * Reads the version from our package.json, whether this file runs compiled (`dist/tui`) or from
  * source (`tui`).
  */
-export function packageVersion(): string {
+function readVersion(): string {
   for (let folder = import.meta.dirname; ; folder = dirname(folder)) {
     try {
       return (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { version: string })

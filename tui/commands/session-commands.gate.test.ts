@@ -144,7 +144,7 @@ test('login --data says so when the data folder may not be read', () =>
   withCommands(async ({ folder, run }) => {
     const data = join(folder, 'data');
     const ran = await withoutRightTo(data, () => run(['login', '--data', data]));
-    assert.is(ran.exitCode, 2);
+    assert.is(ran.exitCode, 2, ran.err);
     assert.match(
       ran.err,
       /You may not read the data directory .* \(EACCES\)\. .*as the user who runs the node, .*chasqui login USER --url/,
@@ -153,12 +153,14 @@ test('login --data says so when the data folder may not be read', () =>
 
 /**
  * Runs `body` without read access to the folder. Root can read everything, so it switches user
- * meanwhile.
+ * meanwhile. That user may be unable to read the checkout, so `body` first runs once to load its
+ * code.
  */
 async function withoutRightTo<T>(folder: string, body: () => Promise<T>): Promise<T> {
   const isRoot = process.getuid!() === 0;
   await chmod(folder, 0);
   if (isRoot) {
+    await body();
     process.seteuid!(65_534);
   }
   try {

@@ -4,6 +4,8 @@ import { waitUntil } from './wait-until.ts';
 
 /** The user that database servers run as. They refuse root, and "nobody" exists on every system. */
 export const serverUser = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
+/** The options for starting a program as that user, who may be unable to enter the checkout. */
+export const asServerUser = { ...serverUser, cwd: '/' };
 
 /**
  * The words with which PostgreSQL refuses to start while a child of its killed process still runs.
@@ -69,7 +71,7 @@ export class DatabaseProcess {
     const [program, ...args] = this.#command;
     const child = spawn(program, [...args, ...more], {
       stdio: ['ignore', 'pipe', 'pipe'],
-      ...serverUser,
+      ...asServerUser,
     });
     this.#child = child;
     let said = '';

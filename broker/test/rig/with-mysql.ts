@@ -3,7 +3,7 @@ import { chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import { mysqlFolder } from '../install-system-packages.ts';
-import { DatabaseProcess, serverUser } from './database-process.ts';
+import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
 import { startAnywhere } from './start-anywhere.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 
@@ -253,7 +253,7 @@ function runOnce({ path }: Program, args: readonly string[], input = ''): void {
   const { status, stderr, error } = spawnSync(path, ['--no-defaults', ...args], {
     input,
     encoding: 'utf8',
-    ...serverUser,
+    ...asServerUser,
   });
   if (status !== 0) {
     throw new Error(`${path} did not make its tables: ${error?.message ?? ''}\n${stderr}`);

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chownSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import pg from 'pg';
-import { DatabaseProcess, serverUser } from './database-process.ts';
+import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
 import { startAnywhere } from './start-anywhere.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 import { waitUntil } from './wait-until.ts';
@@ -185,8 +185,7 @@ function initialize(data: string, passwordFile: string): void {
     [...args, `--pwfile=${passwordFile}`],
     {
       encoding: 'utf8',
-      cwd: '/',
-      ...serverUser,
+      ...asServerUser,
     },
   );
   if (status !== 0) {

@@ -1,5 +1,6 @@
 import { ChasquiError } from '../chasqui-error.ts';
 import { after } from '../transport/timers.ts';
+import { assignable } from './assignable.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
 /** The reason of a handler's signal. `cancelled` means that the message was deleted. */
@@ -108,11 +109,11 @@ export class JobContext {
    * would be slow.
    */
   static readonly #signal = {
-    enumerable: true,
-    get(this: JobContext): AbortSignal {
+    ...assignable('signal', function (this: JobContext) {
       this.#job.hasSignal = true;
       return this.#job.aborter.signal;
-    },
+    }),
+    enumerable: true,
   };
   declare readonly signal: AbortSignal;
   readonly fail: (message: ReceivedMessage, error: unknown) => void;

@@ -3,6 +3,7 @@ import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.t
 import { jobNameOf } from '../../../proto/text/job-name.ts';
 import { parseWithBigints } from '../../../proto/text/json-format.ts';
 import { knownOptions } from '../known-options.ts';
+import { makeAssignable } from './assignable.ts';
 import { isRaw, payloadBytes } from './payload-bytes.ts';
 
 /** The fields that every message from the broker has. */
@@ -16,6 +17,10 @@ export class PublishedMessage<Payload = unknown> {
   #checked: { readonly value: unknown } | undefined;
   /** The parsed payload, if it came as bytes. */
   #parsed: unknown;
+
+  static {
+    makeAssignable(PublishedMessage.prototype, ['name', 'dedupId', 'priority']);
+  }
 
   /** Makes `json()` return the value that a schema made of the payload. */
   static keepChecked(message: PublishedMessage, value: unknown): void {

@@ -5,6 +5,7 @@ import { knownOptions, type Usage } from '../known-options.ts';
 import { type AckOptions, encodeResult } from '../resources/results.ts';
 import { wrongField } from '../send/encode-json.ts';
 import { wholeDelay } from '../send/whole-delay.ts';
+import { makeAssignable } from './assignable.ts';
 import { cut } from './failure-text.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { Settlement } from './settlement.ts';
@@ -59,6 +60,17 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   #ending: Promise<Settled> | undefined;
   #outcome: Settled | undefined;
   #failure: string | undefined;
+
+  static {
+    makeAssignable(ReceivedMessage.prototype, [
+      'signal',
+      'takenBack',
+      'lastAttempt',
+      'alone',
+      'retryPauseMs',
+      'outcome',
+    ]);
+  }
 
   constructor(
     group: string,
@@ -118,6 +130,16 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   /** Whether the program has read the message's `signal`. */
   static hasSignal(message: ReceivedMessage): boolean {
     return message.#aborter !== undefined;
+  }
+
+  /** The reason of the message's `signal`, if the program has read that and it has aborted. */
+  static abortReasonOf(message: ReceivedMessage): LeaseLoss | undefined {
+    return message.#aborter?.signal.reason;
+  }
+
+  /** The message's `retryPauseMs`, even if the program has assigned that property. */
+  static retryPauseOf(message: ReceivedMessage): number | undefined {
+    return message.#delivery.retryPauseMs;
   }
 
   /** Notes the end of a message's lease, and aborts its `signal`. */

@@ -1,3 +1,5 @@
+import { assignable } from './assignable.ts';
+
 /**
  * What a worker is doing. `polling`: it takes messages whenever it can run another job. `paused`:
  * `pause()` was called, or the worker waits for a handler that ignores its aborted signal.
@@ -50,14 +52,14 @@ export function startWorker(create: () => WorkerControls & { run(): Promise<void
     await created.run();
   };
   return Object.defineProperties(run(), {
-    state: { get: () => worker.state },
-    running: { get: () => worker.running },
+    state: assignable('state', () => worker.state),
+    running: assignable('running', () => worker.running),
     concurrency: {
       get: () => worker.concurrency,
       set: (value: number) => (worker.concurrency = value),
     },
-    pause: { value: () => worker.pause() },
-    stop: { value: () => worker.stop() },
-    resume: { value: () => worker.resume() },
+    pause: { value: () => worker.pause(), writable: true },
+    stop: { value: () => worker.stop(), writable: true },
+    resume: { value: () => worker.resume(), writable: true },
   }) as WorkerHandle;
 }

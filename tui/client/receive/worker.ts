@@ -468,11 +468,10 @@ export class Worker implements WorkerControls {
     }
 
     const wasJobTold = hasSignal && aborter.signal.aborted;
-    if (!wasJobTold && !(ReceivedMessage.hasSignal(message) && message.signal.aborted)) {
+    const reason = wasJobTold ? aborter.signal.reason : ReceivedMessage.abortReasonOf(message);
+    if (reason === undefined) {
       return end;
     }
-
-    const { reason } = wasJobTold ? aborter.signal : message.signal;
     return { error: reason?.code === 'stale_lease' ? reason : new ChasquiError('stale_lease') };
   }
 
@@ -602,7 +601,8 @@ export function settleFailure(
     return message.reject(error.message);
   }
   const delayMs =
-    message.retryPauseMs ?? Math.min(backoffMs(backoff, message.attempt), limits.delayMsMax);
+    ReceivedMessage.retryPauseOf(message) ??
+    Math.min(backoffMs(backoff, message.attempt), limits.delayMsMax);
   return message.nack({ delayMs, error: failureText(error) });
 }
 

@@ -168,9 +168,14 @@ function fromSettled({
   notHeld,
   refused,
   cancelled,
+  acked,
 }: ISettleOutcome): SettleOutcome {
   if (refused) {
-    return { ...fromRefused(refused), ...(typeof cancelled === 'boolean' && { cancelled }) };
+    return {
+      ...fromRefused(refused),
+      ...(typeof cancelled === 'boolean' && { cancelled }),
+      ...(acked && { acked }),
+    };
   }
   if (outcome === 'extended') {
     return { outcome, leaseUntil: numberOf(leaseUntil) };

@@ -325,11 +325,16 @@ export const SettleRefused = component('SettleRefused', {
     description:
       'With `stale_lease`. true: the message was deleted, so stop its job, and then release the lease. false, only for an extension: the lease has ended for another reason',
   }),
+  acked: optionalBoolean({
+    description:
+      'With `stale_lease`, only for an extension. true: the message is acked. If you still held the lease and it had not expired, that ack was made with it, so its job may go on',
+  }),
 });
 export type SettleRefused = {
   lease: string;
   error: { code: string; detail?: string };
   cancelled?: boolean;
+  acked?: boolean;
 };
 /**
  * One outcome per lease, in the order of the fields of `SettleRequest`. The status is 200 even if

@@ -120,8 +120,8 @@ export type SettleOutcome =
   /** The message was requeued. `delayMs` is the pause before redelivery that the node chose. */
   | ({ readonly outcome: 'returned'; readonly delayMs?: number } & HoldResult)
   | { readonly outcome: 'extended'; readonly leaseUntil: number }
-  /** `cancelled` says whether a lease is stale because its message was deleted. */
-  | (Refused & { readonly cancelled?: boolean });
+  /** `cancelled` and `acked` say whether a lease is stale because of a deletion, or of an ack. */
+  | (Refused & { readonly cancelled?: boolean; readonly acked?: true });
 
 /**
  * One MQTT connection's progress in QoS 1 and 2 handshakes, for a partition to log. log.proto

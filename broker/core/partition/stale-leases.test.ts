@@ -154,4 +154,40 @@ test('an extension writes no entry, and an expired lease is not called cancelled
   assert.equal(leader.settle(job, extend), refusal(false));
 });
 
+const ack = { kind: 'ack' } as const;
+const ackedRefusal = {
+  type: 'settled',
+  outcomes: [{ refused: 'stale_lease', cancelled: false, acked: true }],
+};
+
+test('an extension learns that its lease was acked, also before the ack is committed', () => {
+  const { leader, job } = withRunningJob();
+  leader.slowDown();
+  leader.settle(job, ack);
+  assert.equal(leader.settle(job, extend), ackedRefusal);
+
+  leader.store();
+  assert.equal(leader.settle(job, extend), ackedRefusal);
+});
+
+const redeliveries: Record<string, (leader: OneQueueLeader, job: Grant) => unknown> = {
+  'take-back': (leader, { lease: { offset } }) =>
+    leader.ask({ type: 'takeBack', group: 1, offset, attempt: 1, by: 'u' }),
+  failover: (leader) => leader.failOver(),
+};
+
+for (const [name, redeliver] of Object.entries(redeliveries)) {
+  test(`after a ${name}, the ack of another consumer does not count as the holder's`, () => {
+    const { leader, job } = withRunningJob();
+    redeliver(leader, job[0]!);
+    const again = leader.receive(1);
+    leader.slowDown();
+    leader.settle(again, ack);
+    assert.equal(leader.settle(job, extend), refusal(false));
+
+    leader.store();
+    assert.equal(leader.settle(job, extend), refusal(false));
+  });
+}
+
 test.run();

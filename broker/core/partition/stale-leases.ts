@@ -1,4 +1,7 @@
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import { isSameLease } from '../dispatch/lease-nonce.ts';
+import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import { lastTakenBack } from '../groups/taken-back.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { SettleItem, SettleOutcome } from './partition-input.ts';
 
@@ -22,7 +25,11 @@ export function refuseStale(
   const cancelled = leases.cancelled?.has(claim) || group.stateOf(claim.offset) === 'dropped';
   if (action.kind === 'extend') {
     const isForgotten = claim.offset < leader.fold.trimmed && !group.isRetained(claim.offset);
-    return isForgotten && !cancelled ? stale : { ...stale, cancelled };
+    if (isForgotten && !cancelled) {
+      return stale;
+    }
+    const acked = !cancelled && isAckedByHolder(leader, dispatcher, claim);
+    return { ...stale, cancelled, ...(acked && { acked }) };
   }
 
   const freed = dispatcher.freePlace(claim);
@@ -30,4 +37,23 @@ export function refuseStale(
     leader.leaseDeadlines.remove(freed, freed.deadline);
   }
   return cancelled ? { ...stale, cancelled } : stale;
+}
+
+/**
+ * Whether a lease's message is acked, and neither a take-back nor a leader change can have given it
+ * to another consumer. Only the holder knows whether the lease had expired before.
+ */
+function isAckedByHolder(
+  leader: LeaderState,
+  { group, leases }: GroupDispatcher,
+  claim: LeaseClaim,
+): boolean {
+  const lease = leases.get(claim.offset);
+  if (lease !== undefined) {
+    return isSameLease(lease, claim) && lease.settling?.action === 'ack';
+  }
+
+  const wasTakenBack = claim.attempt <= lastTakenBack(group.takenBack, claim.offset);
+  const isOfThisLeader = claim.leaderEpoch === leader.leaderEpoch;
+  return group.stateOf(claim.offset) === 'acked' && isOfThisLeader && !wasTakenBack;
 }

@@ -209,7 +209,7 @@ export interface SettleRequest {
 
 export type SettleResult =
   | Exclude<SettleOutcome, Refused>
-  | (Refusal & { readonly cancelled?: boolean });
+  | (Refusal & { readonly cancelled?: boolean; readonly acked?: true });
 
 export interface BrowseMessages {
   /** `blocking` selects the messages that hold back later messages of their key. */

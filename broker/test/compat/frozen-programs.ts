@@ -7,6 +7,7 @@ import { programs as ofLevel6 } from './programs/8cfcedac/features.ts';
 import { programs as ofLevel7 } from './programs/53d98636/features.ts';
 import { programs as ofLevel10 } from './programs/87ad01de/features.ts';
 import { programs as ofLevel9 } from './programs/3654ef45/features.ts';
+import { programs as withOwnEnd } from './programs/3654ef45/own-end.ts';
 import { programs as withOwnProperties } from './programs/3654ef45/own-properties.ts';
 import { programs as upToLevel4 } from './programs/c4bb6b09/features.ts';
 import { programs as ofLevel8 } from './programs/dbfc4a4f/features.ts';
@@ -21,7 +22,7 @@ const featuresOf: Record<Commit, typeof upToLevel4> = {
   '8cfcedac': ofLevel6,
   '53d98636': ofLevel7,
   dbfc4a4f: ofLevel8,
-  '3654ef45': { ...ofLevel9, ...withOwnProperties },
+  '3654ef45': { ...ofLevel9, ...withOwnProperties, ...withOwnEnd },
   '87ad01de': ofLevel10,
 };
 

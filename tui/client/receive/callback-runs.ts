@@ -1,6 +1,8 @@
 // A stop waits for `onDone` and `onDead`. But such a callback may itself stop its worker or close
 // its client, and await that. So these calls find out which callback has made them.
 
+import { Caller } from './caller.ts';
+
 /** How long a worker without `stopGraceMs` waits for its callbacks after its last job. */
 export const callbackGraceMs = 5_000;
 
@@ -10,22 +12,7 @@ interface CallbackRun {
   hasStopped: boolean;
 }
 
-const AsyncStore = globalThis.process?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage;
-/** The callback that has led to the running code. */
-const runningCallback = AsyncStore && new AsyncStore<CallbackRun>();
-/** The callback on the stack. Browsers can tell no more than that. */
-let callbackOnStack: CallbackRun | undefined;
-
-const caller = (): CallbackRun | undefined => callbackOnStack ?? runningCallback?.getStore();
-
-function callAs(run: CallbackRun, callback: () => unknown): unknown {
-  callbackOnStack = run;
-  try {
-    return runningCallback ? runningCallback.run(run, callback) : callback();
-  } finally {
-    callbackOnStack = undefined;
-  }
-}
+const caller = new Caller<CallbackRun>();
 
 /** The calls of a worker's `onDone` and `onDead` that have not ended. */
 export class CallbackRuns {
@@ -41,7 +28,7 @@ export class CallbackRuns {
 
   /** Stops waiting for the caller, if it is a callback of the client with the signal `closing`. */
   static forgetCallerOf(closing: AbortSignal): void {
-    const run = caller();
+    const run = caller.current;
     if (run !== undefined && run.owner.#closing === closing) {
       run.owner.#forget(run);
     }
@@ -49,7 +36,7 @@ export class CallbackRuns {
 
   /** Notes that the caller has called `stop()`. Returns false if it is no running callback. */
   static noteStop(): boolean {
-    const run = caller();
+    const run = caller.current;
     if (run === undefined || !run.owner.#runs.has(run)) {
       return false;
     }
@@ -64,7 +51,7 @@ export class CallbackRuns {
     this.#runs.add(run);
     try {
       if (await isDue) {
-        await callAs(run, callback);
+        await caller.callAs(run, callback);
       }
     } finally {
       this.#forget(run);

@@ -247,4 +247,18 @@ test('a receive loop hears of a purge, and its release frees the place', () =>
     }),
   ));
 
+test('an ack from elsewhere aborts a message only if its lease had expired before', () =>
+  withClock(async (pass) => {
+    const { receive } = recorded(() => ({ ...stale, cancelled: false, acked: true }));
+    const expired = receive('expired');
+    await pass(5_000);
+    const signals = [expired.signal, receive('valid').signal];
+
+    await pass(1_100);
+    assert.equal(
+      signals.map(({ reason }) => reason?.kind),
+      ['lease_lost', undefined],
+    );
+  }));
+
 test.run();

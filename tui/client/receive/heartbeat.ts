@@ -8,7 +8,8 @@ import { encodeJson, wrongField } from '../send/encode-json.ts';
 import { Aborter } from '../transport/aborter.ts';
 import { after } from '../transport/timers.ts';
 import { continuesAs } from './continues-as.ts';
-import { cancellation, type Interruption, lostLease } from './job.ts';
+import { cancellation, type Interruption, JobRun, lostLease } from './job.ts';
+import { activeHeartbeats, isOwnEnd } from './own-ends.ts';
 import { ReceivedMessage } from './received-message.ts';
 
 /** A lease in the heartbeat. Its times are in `performance.now()` ms, not by the node's clock. */
@@ -101,6 +102,11 @@ export class Heartbeat {
     return this.#leases.get(message.id)?.message === message;
   }
 
+  /** The messages that have a lease in this heartbeat, if they are of this group. */
+  messagesOf(group: string): ReceivedMessage[] {
+    return group === this.#group ? [...this.#leases.values()].map(({ message }) => message) : [];
+  }
+
   /** Stops extending a lease. Returns whether it was still held. */
   drop(message: ReceivedMessage): boolean {
     return this.holds(message) && this.#remove(message.id);
@@ -152,6 +158,7 @@ export class Heartbeat {
     const lease = { message, leaseMs, onLost, until, dueAt: now + intervalOf(leaseMs) };
 
     this.#leases.set(keyOf(lease), lease);
+    activeHeartbeats.add(this);
     this.#beatBy(lease.dueAt);
     return lease;
   }
@@ -159,6 +166,7 @@ export class Heartbeat {
   #remove(key: string | ReceivedMessage): boolean {
     const wasKnown = this.#leases.delete(key);
     if (this.#leases.size === 0) {
+      activeHeartbeats.delete(this);
       this.#timer?.cancel();
       this.#timer = undefined;
     }
@@ -306,6 +314,12 @@ export class Heartbeat {
       return false;
     }
 
+    // After the lease's end, the ack may have been that of another worker.
+    if (result.acked && isUnexpired(lease)) {
+      void this.#lose(lease, lostLease(), true);
+      return false;
+    }
+
     const mayResume = !late && !result.cancelled && lease.leaseMs !== undefined;
     if (!mayResume) {
       void this.#lose(lease, this.#reasonOf(lease, result));
@@ -332,18 +346,31 @@ export class Heartbeat {
     return cancelled ? cancellation() : lostLease();
   }
 
-  async #lose(lease: Tracked, pendingReason: Interruption | Promise<Interruption>): Promise<void> {
+  /** Ends a lease, and aborts its job unless the job has ended its own message. */
+  async #lose(
+    lease: Tracked,
+    pendingReason: Interruption | Promise<Interruption>,
+    isOwnAck = false,
+  ): Promise<void> {
     if (!this.#isOpen(lease)) {
       return;
     }
     this.#remove(keyOf(lease));
 
+    const { message } = lease;
     const reason = await pendingReason;
-    ReceivedMessage.lose(lease.message, reason);
+    ReceivedMessage.lose(message, reason);
+    if (isOwnAck || (await isOwnEnd(message, reason))) {
+      return;
+    }
+
+    // The timer may stem from another job's handler. The listeners must not count as that handler.
+    JobRun.outside(() => {
+      ReceivedMessage.abort(message);
+      lease.onLost?.(reason);
+    });
     if (lease.onLost === undefined) {
-      await ReceivedMessage.releaseIfCancelled(lease.message);
-    } else {
-      lease.onLost(reason);
+      await ReceivedMessage.releaseIfCancelled(message);
     }
   }
 }
@@ -353,6 +380,14 @@ const keyOf = ({ message, leaseMs }: Tracked) => (leaseMs === undefined ? messag
 /** The time between two heartbeats of a lease. A short lease gets three. */
 const intervalOf = (leaseMs = Number.POSITIVE_INFINITY) =>
   Math.min(leaseMs / 3, limits.workerHeartbeatMs);
+
+/** Whether the time of a lease is not over. */
+function isUnexpired({ message, leaseMs, until, hadLastChance }: Tracked): boolean {
+  if (leaseMs === undefined) {
+    return Date.now() < message.leaseUntil.getTime();
+  }
+  return !hadLastChance && performance.now() < until;
+}
 
 const hasProgress = ({ progress }: Extension) => progress !== undefined;
 const isCheck = (one: Extension) => one.leaseMs === undefined && !hasProgress(one);

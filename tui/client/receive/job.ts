@@ -1,6 +1,7 @@
 import { ChasquiError } from '../chasqui-error.ts';
 import { after } from '../transport/timers.ts';
 import { assignable } from './assignable.ts';
+import { Caller } from './caller.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
 /** The reason of a handler's signal. `cancelled` means that the message was deleted. */
@@ -35,9 +36,7 @@ export const abandonMs = 5_000;
 /** How a handler ended. An abandoned handler still runs, until the promise resolves. */
 export type JobEnd = { result?: unknown; error?: unknown; abandoned?: Promise<unknown> };
 
-/** The job whose handler has led to the running code. Browsers cannot tell. */
-const AsyncStore = globalThis.process?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage;
-const runningJob = AsyncStore && new AsyncStore<JobRun>();
+const caller = new Caller<JobRun>();
 
 /** One call of a handler, with its signal and its time limit. */
 export class JobRun {
@@ -51,21 +50,34 @@ export class JobRun {
   /** Whether the worker has stopped waiting for the handler, which still runs. */
   isAbandoned = false;
   readonly #closing: AbortSignal;
+  readonly #messages: readonly ReceivedMessage[];
 
   /** `closing` is the signal of the job's client. */
-  constructor(closing: AbortSignal) {
+  constructor(messages: readonly ReceivedMessage[], closing: AbortSignal) {
+    this.#messages = messages;
     this.#closing = closing;
+  }
+
+  /** The messages of the caller, if it is a running handler. */
+  static messagesOfCaller(): readonly ReceivedMessage[] {
+    const job = caller.current;
+    return job?.isCaller ? job.#messages : [];
+  }
+
+  /** Runs `action` as a part of no handler, whichever handler has led to it. */
+  static outside(action: () => void): void {
+    caller.callAs(undefined, action);
   }
 
   /** Whether the caller is a running handler of the client that has the signal `closing`. */
   static isCallerOf(closing: AbortSignal): boolean {
-    const job = runningJob?.getStore();
+    const job = caller.current;
     return job !== undefined && job.#closing === closing && job.isCaller;
   }
 
   /** Whether the caller is this job's running handler. */
   get isCaller(): boolean {
-    return runningJob?.getStore() === this && this.#abandonSoon !== undefined;
+    return caller.current === this && this.#abandonSoon !== undefined;
   }
 
   /** Fires the signal, and gives the handler `abandonMs` to end. */
@@ -97,7 +109,7 @@ export class JobRun {
         resolve(end);
       };
       this.#abandonSoon = () => cancels.push(after(abandonMs, () => finish({ abandoned: ended })));
-      const ended = endOf(runningJob ? () => runningJob.run(this, handler) : handler, finish);
+      const ended = endOf(() => caller.callAs(this, handler), finish);
     });
   }
 }

@@ -27,6 +27,11 @@ export class PublishedMessage<Payload = unknown> {
     message.#checked = { value };
   }
 
+  /** The message's `dedupId`, even if the program has assigned that property. */
+  static dedupIdOf(message: PublishedMessage): string | undefined {
+    return message.#json.dedupId;
+  }
+
   /**
    * Whether two deliveries are of one message. The id alone does not tell, because it can repeat
    * after a restore.

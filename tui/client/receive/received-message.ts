@@ -55,6 +55,8 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   /** The source of `signal`. It exists once the program has read that. */
   #aborter: AbortController | undefined;
   #loss: LeaseLoss | undefined;
+  /** Whether `#loss` aborts `signal`. It does not if the job has ended its own message. */
+  #isAborted = false;
   #isReleased = false;
   /** The node's answer to the call that settled the message. */
   #ending: Promise<Settled> | undefined;
@@ -142,10 +144,16 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     return message.#delivery.retryPauseMs;
   }
 
-  /** Notes the end of a message's lease, and aborts its `signal`. */
+  /** Notes the end of a message's lease. */
   static lose(message: ReceivedMessage, reason: LeaseLoss): void {
     message.#loss = reason;
-    message.#aborter?.abort(reason);
+    message.#isAborted = false;
+  }
+
+  /** Aborts the `signal` of a message whose lease is lost. */
+  static abort(message: ReceivedMessage): void {
+    message.#isAborted = true;
+    message.#aborter?.abort(message.#loss);
   }
 
   /** Frees the place that a cancelled job keeps under its queue's limits. Never rejects. */
@@ -161,10 +169,10 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    */
   get signal(): AbortSignal {
     this.#aborter ??= new AbortController();
-    if (this.#loss !== undefined) {
-      this.#aborter.abort(this.#loss);
-    } else if (!this.settled) {
+    if (this.#loss === undefined && !this.settled) {
       this.#heartbeat?.watch(this);
+    } else if (this.#loss !== undefined && this.#isAborted) {
+      this.#aborter.abort(this.#loss);
     }
     return this.#aborter.signal;
   }

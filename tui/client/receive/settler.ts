@@ -182,7 +182,7 @@ export class Settler {
       };
       const options = onlyReleases ? { timeoutMs: releaseTimeoutMs } : { ...this.#call, onSent };
 
-      const { results, repeated } = await this.#messages.settle(
+      const { results, repeated } = await this.#messages.settleBatch(
         this.#group,
         requestOf(batch),
         options,

@@ -25,7 +25,7 @@ export type { WorkOptions } from './work-options.ts';
  * Processes one message. Return to ack it, throw to retry it with backoff, or throw `Reject` to
  * make it a dead letter. The return value is ignored, unless the option `results` is set. `signal`
  * fires at the timeout, at a stop, at a cancel, or when the lease is lost. Its `reason.kind` says
- * which.
+ * which. A cancel inside the handler itself does not fire it, and nor does an ack of its own lease.
  */
 export type Handler<Payload = unknown> = (
   message: ReceivedMessage<Payload>,
@@ -404,7 +404,7 @@ export class Worker implements WorkerControls {
   }
 
   async #handle(messages: readonly ReceivedMessage[]): Promise<void> {
-    const job = new JobRun(this.#options.closing);
+    const job = new JobRun(messages, this.#options.closing);
     this.#jobs.set(messages[0]!, job);
     const onLost = (reason: unknown) => {
       if (!messages.some((message) => !message.settled && this.#heartbeat.holds(message))) {

@@ -20,6 +20,7 @@ import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
+import { noteAcks } from '../receive/own-ends.ts';
 import { processName } from '../receive/process-name.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
@@ -196,6 +197,17 @@ export class GroupMessages {
     group: string,
     request: SettleRequest,
     options: SettleOptions = {},
+  ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
+    const call = this.settleBatch(group, request, options);
+    noteAcks(group, request, call);
+    return call;
+  }
+
+  /** Settles like `settle`, for messages that know of their settlement. @internal */
+  async settleBatch(
+    group: string,
+    request: SettleRequest,
+    options: SettleOptions,
   ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
     const known = knownOptions(options, settleUsage);
     const send = (body: SettleRequest) => this.#settle(group, body, known);

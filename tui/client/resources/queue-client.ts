@@ -3,6 +3,7 @@ import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
 import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
+import { noteCancelPrefix } from '../receive/own-ends.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import {
@@ -120,7 +121,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   /**
    * Drops every unfinished job with a dedup id, and frees the id. A worker that has such a job may
    * still finish it. The cancel waits until this client's earlier sends of the id are stored, and
-   * the later ones wait for it.
+   * the later ones wait for it. A handler that cancels its own job is not aborted.
    * @throws ChasquiError `invalid_options` unless the queue has `dedupUntil: 'end'`, `forbidden`,
    * `outcome_unknown`.
    */
@@ -136,9 +137,12 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
    */
   cancelPrefix(prefix: string, options: CancelPrefixOptions = {}): Promise<CancelPrefixResult> {
     const { sender, groups } = this.#parts;
-    return sender.prefixOrder.run(this.name, options, (call) =>
+    const result = sender.prefixOrder.run(this.name, options, (call) =>
       groups.cancelPrefix(this.name, prefix, call),
     );
+    // After the wait for earlier sends, a browser can no longer tell the caller.
+    noteCancelPrefix(this.name, prefix, result);
+    return result;
   }
 
   /**

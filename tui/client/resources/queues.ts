@@ -9,6 +9,7 @@ import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../pr
 import type { MessageEnd } from '../../../proto/http/results.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
+import { noteCancel, noteCancelPrefix } from '../receive/own-ends.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
@@ -77,9 +78,11 @@ export class Queues extends Groups<Queue> {
     const path = queuePaths.cancel(queue);
     const body = encodeJson({ dedupId });
     // A repeated call could cancel a newer job, and would not tell what the first one did.
-    return this.#sender.idOrder.cancel(queue, dedupId, options, (rest) =>
+    const call = this.#sender.idOrder.cancel<CancelResult>(queue, dedupId, options, (rest) =>
       this.calls.ask({ ...rest, method: 'POST', path, body, repeatable: false }),
     );
+    noteCancel(queue, dedupId, call);
+    return call;
   }
 
   /** Counts the jobs that `cancelPrefix` would drop. */
@@ -108,9 +111,11 @@ export class Queues extends Groups<Queue> {
     const { below, ...options } = given;
     const path = queuePaths.cancelPrefix(queue);
     const body = encodeJson({ prefix, below });
-    return this.calls
+    const call = this.calls
       .ask<CancelPrefixResult>({ ...options, method: 'POST', path, body, repeatable: false })
       .catch(noPrefixes);
+    noteCancelPrefix(queue, prefix, call);
+    return call;
   }
 
   /**

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { IsPostponed } from './messages.ts';
+import { IsPostponed, MovedTo } from './messages.ts';
 import { MessageEnd } from './results.ts';
 import { Counter, component, exact, Instant, oneOf, optionalBoolean } from './shared.ts';
 
@@ -29,6 +29,7 @@ export const Job = component('Job', {
   progress: Type.Optional(
     Type.Unknown({ description: 'The progress that its worker reported last' }),
   ),
+  movedTo: MovedTo,
 });
 export type Job = Static<typeof Job>;
 
@@ -63,7 +64,9 @@ export const PrefixQuery = exact({ prefix });
 export const PrefixCount = component('PrefixCount', {
   count: Counter,
   leased,
-  examples: Type.Array(Type.String(), { description: 'The dedup ids of the three oldest jobs' }),
+  examples: Type.Array(Type.String(), {
+    description: 'The dedup ids of the three oldest jobs that you may find',
+  }),
   below: Type.Integer({ ...Counter, description: 'The position at which the count ended' }),
 });
 export type PrefixCount = Static<typeof PrefixCount>;

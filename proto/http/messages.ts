@@ -444,6 +444,13 @@ export const TakeBackResult = component('TakeBackResult', {
 });
 export type TakeBackResult = Static<typeof TakeBackResult>;
 
+export const MovedTo = Type.Optional(
+  exact(
+    { queue: Type.String(), id: Type.String() },
+    { description: 'The copy of a dead letter that has moved' },
+  ),
+);
+
 /** One event in a message's history in one group. */
 const event = exact({
   at: Instant,
@@ -456,12 +463,7 @@ const event = exact({
   reason: optionalString(),
   error: optionalString({ description: 'The error text from the consumer' }),
   dueAt: Type.Optional(Instant),
-  movedTo: Type.Optional(
-    exact(
-      { queue: Type.String(), id: Type.String() },
-      { description: 'The copy of a dead letter that has moved' },
-    ),
-  ),
+  movedTo: MovedTo,
 });
 
 export const MessageStatusQuery = exact({

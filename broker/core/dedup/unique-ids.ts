@@ -1,4 +1,4 @@
-import type { IMessage } from '../../../proto/log/log-messages.ts';
+import type { IMessage, IRevivedJob } from '../../../proto/log/log-messages.ts';
 import { GroupBlocks } from '../groups/group-blocks.ts';
 import type { BlockObserver, TableBlock, TableRow } from '../packed/sorted-table.ts';
 import { hashOf, IdTable, idIn } from './id-table.ts';
@@ -50,10 +50,16 @@ export class UniqueIds {
   readonly #rows: IdTable;
   /** The rows of the freed ids, while `freedBy` runs. */
   #freed: TableRow[] | undefined;
+  /**
+   * A holder below this offset may be older than a finished job with its id. Checkpoints do not
+   * have this number, so it covers all holders that were loaded from one.
+   */
+  #newestFrom: number;
 
   constructor(observer: BlockObserver, blocks?: readonly TableBlock[]) {
     this.#rows = new IdTable(rowWidth, observer, blocks);
     this.prefixes = new PrefixFilter(this.#rows.keys());
+    this.#newestFrom = (this.#rows.last?.[0] ?? -1) + 1;
   }
 
   get count(): number {
@@ -109,10 +115,21 @@ export class UniqueIds {
     return last === offset ? undefined : last;
   }
 
+  /** Whether the log is known to have no later message with the id of the holder at this offset. */
+  isSurelyNewest(offset: number): boolean {
+    return offset >= this.#newestFrom;
+  }
+
   add({ offset, from, size }: Omit<UniqueIdHolder, 'sender'>, message: IMessage): void {
     const id = hashOf(message.dedupId);
     this.#rows.add([offset, offset - from, size, ...id, ...hashOf(jobOwnerOf(message))]);
     this.prefixes.add(offset, message.dedupId ?? '');
+  }
+
+  /** Gives a redriven dead letter its id back. */
+  revive(offset: number, size: number, job: IRevivedJob): void {
+    this.add({ offset, from: offset, size }, job);
+    this.#newestFrom = Math.max(this.#newestFrom, offset + 1);
   }
 
   /** Frees the ids of the messages at offsets [from, to). */
@@ -129,6 +146,8 @@ export class UniqueIds {
         this.#freed?.push(row);
       } else if (next[0]! > row[0]!) {
         this.unblocked.push(next[0]!);
+      } else {
+        this.#newestFrom = Math.max(this.#newestFrom, next[0]! + 1);
       }
     }
   }

@@ -207,7 +207,7 @@ export class GroupFold implements Fold {
     group.redrive(redriven, entryOffset, timestamp);
     for (const job of redriven.jobs ?? []) {
       const { offset, size } = group.returned.get(job.offset ?? 0)!;
-      this.uniqueIds.of(group).add({ offset, from: offset, size }, job);
+      this.uniqueIds.of(group).revive(offset, size, job);
       this.keptIds.forget(group.id, job.dedupId ?? '');
     }
   }

@@ -8,7 +8,7 @@ import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { Directory } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { ownJobsFrom } from './own-messages.ts';
-import { readEnds } from './read-results.ts';
+import { readEndOfJob } from './read-results.ts';
 import type { EndedMessage } from './result-types.ts';
 
 export interface UnfinishedJob {
@@ -21,8 +21,6 @@ export interface UnfinishedJob {
 }
 
 export type FoundJob = UnfinishedJob | EndedMessage;
-
-const never = new AbortController().signal;
 
 /**
  * The stronger action if the actor may do it, and otherwise sending, which covers the actor's own
@@ -78,7 +76,7 @@ async function describe(
     throw error;
   });
   // The end is read after the state, so a job that ends in between is reported with its result.
-  const { ends, refused } = await readEnds(directory, actor, { ids: [id] }, never);
+  const { ends, refused } = await readEndOfJob(directory, actor, port, offset);
   if (ends[0] !== undefined || refused.length > 0) {
     return ends[0];
   }

@@ -11,11 +11,12 @@ import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { allowed } from '../../core/catalog/resource-access.ts';
 import { notUnique } from '../../core/partition/cancelling.ts';
-import type { PrefixedJobs } from '../../runtime/queries/prefix-query.ts';
+import type { PrefixedJob, PrefixedJobs } from '../../runtime/queries/prefix-query.ts';
 import type { Directory } from '../directory.ts';
 import { checkFields } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { ownJobsFrom } from './own-messages.ts';
+import { mayReadEnd } from './read-results.ts';
 
 const examplesMax = 3;
 
@@ -33,12 +34,16 @@ export class JobsByPrefix {
     this.#directory = directory;
   }
 
-  /** Counts the jobs that `cancel` would drop. */
+  /** Counts the jobs that `cancel` would drop. Its examples are those that the actor may find. */
   count(actor: Actor, queue: string, prefix: string, signal?: AbortSignal): Promise<PrefixCount> {
     return this.#use(actor, queue, { prefix }, async (reach) => {
+      // A job of another user is listed only for an actor who may read the whole queue.
+      const mayFind = ({ tokenHash = 0 }: PrefixedJob) =>
+        mayReadEnd(this.#directory, actor, { queue: reach.record.id, sender: actor.user, tokenHash });
+
       const found: PrefixCount = { count: 0, leased: 0, examples: [], below: 0 };
       for await (const { jobs, below } of pagesOf(reach, { prefix }, signal)) {
-        const examples = jobs.slice(0, examplesMax - found.examples.length);
+        const examples = jobs.filter(mayFind).slice(0, examplesMax - found.examples.length);
         found.examples.push(...examples.map(({ dedupId }) => dedupId));
         found.count += jobs.length;
         found.leased += jobs.filter(({ isLeased }) => isLeased).length;

@@ -6,6 +6,7 @@ import { formatMessageId, parseMessageId } from '../../core/routing/message-id.t
 import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-query.ts';
 import type { Directory } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
+import type { PartitionPort } from '../partition-ports.ts';
 import { isSentBy } from './own-messages.ts';
 import type { EndedMessage, Ends, EndsQuery } from './result-types.ts';
 
@@ -64,6 +65,17 @@ export async function readEnds(
   return shownTo(directory, actor, partition, signal.aborted ? [] : reports);
 }
 
+/** Tells how one job has ended, without waiting. The end of a moved dead letter names its copy. */
+export async function readEndOfJob(
+  directory: Directory,
+  actor: Actor,
+  port: PartitionPort,
+  offset: number,
+) {
+  const reports = await port.query({ type: 'ends', offsets: [offset], waitMs: 0, withMoves: true });
+  return shownTo(directory, actor, port.partition, reports);
+}
+
 /**
  * Turns a leader's reports into the caller's answer, without the results that the caller may not
  * read.
@@ -116,7 +128,7 @@ async function shownTo(
  * Whether the caller may read the queue's messages, or sent this one and may still send. A service
  * token counts as the sender only of its own messages, not of those of its user.
  */
-function mayReadEnd({ catalog }: Directory, actor: Actor, origin: MessageOrigin): boolean {
+export function mayReadEnd({ catalog }: Directory, actor: Actor, origin: MessageOrigin): boolean {
   const { queue: id, sender, sentAt, tokenHash } = origin;
   const isSameToken = actor.token !== undefined && hashText(actor.token.id) === tokenHash;
   const isSender =

@@ -2,9 +2,9 @@ import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import { Entry, type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
 import { firstKept } from '../../core/log/first-kept.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
-import type { MessageEnd } from '../queries/partition-query.ts';
+import type { MessageEnd, MovedTo } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
-import { droppedReasons, listsMessage } from './message-event.ts';
+import { copyIn, droppedReasons, listsMessage } from './message-event.ts';
 
 /** An acked, expired or dropped message, whose final log entry is needed. */
 interface WantedEnd {
@@ -20,6 +20,7 @@ interface FoundEnd {
   readonly end: MessageEnd;
   /** The date of the entry, in ms. */
   readonly at: number;
+  readonly movedTo?: MovedTo | undefined;
 }
 
 type EndingEntry = { readonly settled: ISettled; readonly at: number };
@@ -155,10 +156,8 @@ function endsIn(
       contentType: stored.contentType ?? '',
       payload: stored.payload ?? new Uint8Array(),
     };
-    return [
-      offset,
-      { queue, at, end: result ? { state: 'acked', result } : endOfOutcome(entry.outcome ?? 0) },
-    ];
+    const end: MessageEnd = result ? { state: 'acked', result } : endOfOutcome(entry.outcome ?? 0);
+    return [offset, { queue, at, end, ...copyIn(entry, offset) }];
   });
 }
 

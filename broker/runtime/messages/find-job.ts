@@ -6,57 +6,64 @@ import { HistoryIdSearch } from './history-ids.ts';
 import { findOldDeadJob } from './old-dead-jobs.ts';
 import { polledJobsOf } from './polled-jobs.ts';
 
-type Found = Answers['job'] & { readonly holdsId?: true };
-
 /**
- * Finds the newest message of a queue with a dedup id: among the unfinished unique jobs, in the
- * history, and among the older dead letters.
+ * Finds the job of a queue that holds a dedup id. Without one, it finds the newest message with
+ * that id in the history, or among the older dead letters. A page may poll an id, so the leader
+ * remembers how much of the log it has searched.
  */
 export async function findJob(source: QuerySource, query: QueryOf<'job'>): Promise<Answers['job']> {
   const { group, dedupId } = query;
   const polled = polledJobsOf(source);
   const at = query.at ?? source.log.highWatermark;
-  // A page may poll an id, so the log is searched only as far back as the last search began.
   const last = polled?.lastSearch(source.log, group, dedupId);
-  const found = await search(source, query, last?.at ?? 0);
+  const searchedBelow = last?.searchedBelow ?? 0;
+
+  const { uniqueIds } = groupIn(source, group);
+  const holder = uniqueIds?.holdersOf(dedupId).at(-1)?.offset;
+  if (holder !== undefined) {
+    polled?.keepSearch(group, dedupId, {
+      offset: Math.max(holder, last?.offset ?? 0),
+      at,
+      searchedBelow: uniqueIds!.isSurelyNewest(holder) ? at : searchedBelow,
+    });
+    return { offset: holder };
+  }
+
+  const found = await searchLog(source, query, searchedBelow);
   if (found.below !== undefined) {
     return { ...found, at };
   }
+
   // The last search may have found a newer job than an old dead letter. It counts as long as it can
   // still be read.
   const isLastKept =
     last?.offset !== undefined &&
     (last.offset >= firstKept(source.log) || polled?.entry(last.offset));
-  const offset =
-    isLastKept && !found.holdsId
-      ? Math.max(found.offset ?? 0, last.offset!)
-      : (found.offset ?? last?.offset);
-  polled?.keepSearch(group, dedupId, { offset, at });
+  const offset = isLastKept
+    ? Math.max(found.offset ?? 0, last.offset!)
+    : (found.offset ?? last?.offset);
+  polled?.keepSearch(group, dedupId, { offset, at, searchedBelow: at });
   return offset === undefined ? {} : { offset };
 }
 
-async function search(
+/** Searches the history from the offset `from` on, and then the older dead letters. */
+async function searchLog(
   source: QuerySource,
   query: QueryOf<'job'>,
-  searchedBelow: number,
-): Promise<Found> {
+  from: number,
+): Promise<Answers['job']> {
   const { group, dedupId } = query;
-  const holder = groupIn(source, group).uniqueIds?.holdersOf(dedupId).at(-1);
-  if (holder !== undefined) {
-    return { offset: holder.offset, holdsId: true };
-  }
   const below = query.below ?? groupIn(source, group).nextMatchFrom;
-  const found = await new HistoryIdSearch(source, group, dedupId).findIn({
-    from: searchedBelow,
-    below,
-  });
+  const found = await new HistoryIdSearch(source, group, dedupId).findIn({ from, below });
   if (found.offset !== undefined || found.below !== undefined) {
     return found;
   }
+
   const dead = await findOldDeadJob(source, query);
   if (dead.offset !== undefined || dead.below !== undefined) {
     return dead;
   }
+
   // A deposed leader does not know the newest messages, and must not deny that they exist.
   if (await source.isStillLeader()) {
     return {};

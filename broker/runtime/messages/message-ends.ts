@@ -8,6 +8,7 @@ import type { EndReport, QueryOf } from '../queries/partition-query.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from '../queries/query-source.ts';
 import { EndSearch, endOfOutcome } from './end-search.ts';
 import { type AwaitedMessage, EndWaits, isLive } from './end-waits.ts';
+import { polledJobsOf } from './polled-jobs.ts';
 
 /** A leader's in-memory state for `ends` queries. The next leader rebuilds it from the log. */
 class LeaderMemory {
@@ -75,7 +76,28 @@ export async function messageEnds(
     throw new BrokerError('partition_unavailable');
   }
   memory.remember(source.log, asked);
-  return report(source, memory.search, asked);
+  const reports = await report(source, memory.search, asked);
+  return query.withMoves ? Promise.all(reports.map((one) => withMove(source, one))) : reports;
+}
+
+/** Names the copy of a dead letter that has moved. The partition's state only calls it deleted. */
+async function withMove(source: QuerySource, one: EndReport): Promise<EndReport> {
+  const { offset, origin, end } = one;
+  const isDeleted = typeof end === 'object' && end.state === 'dropped' && end.reason === 'deleted';
+  if (!isDeleted || source.log.fold.lastMove < offset) {
+    return one;
+  }
+
+  const { search } = memoryOf(source);
+  const polled = polledJobsOf(source)!;
+  if (!polled.moves.has(offset)) {
+    const wanted = { offset, queue: origin?.queue, from: offset + 1 };
+    const { found } = await search.find(source, [wanted]);
+    polled.keepMove(offset, found.get(offset)?.movedTo);
+  }
+
+  const movedTo = polled.moves.get(offset);
+  return movedTo ? { ...one, end: { ...end, movedTo } } : one;
 }
 
 /** Finds the queue and sender of each message. */

@@ -2,17 +2,20 @@
 // still see that end.
 import { limits } from '../../../proto/limits.ts';
 import { firstKept } from '../../core/log/first-kept.ts';
+import type { MovedTo } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
 interface Search {
-  /** The newest job with the id, if there was one. */
+  /** The newest job that was seen with the id, if there was one. */
   readonly offset: number | undefined;
   /** The commit position at which the search began. */
   readonly at: number;
+  /** The history below this offset has no newer job with the id. */
+  readonly searchedBelow: number;
 }
 
 /**
- * A leader's memory of the unfinished jobs that `status` and `find` were asked for. The oldest are
+ * A leader's memory of the jobs that `status` and `find` were asked for. The oldest are
  * forgotten first.
  */
 class PolledJobs {
@@ -21,6 +24,8 @@ class PolledJobs {
   #bytes = 0;
   /** The last search for each queue and dedup id. */
   readonly #found = new Map<string, Search>();
+  /** The copies of deleted jobs, by offset. Undefined for a job that has not moved. */
+  readonly moves = new Map<number, MovedTo | undefined>();
 
   entry(offset: number): Uint8Array | undefined {
     return this.#entries.get(offset);
@@ -52,12 +57,20 @@ class PolledJobs {
   }
 
   keepSearch(group: number, dedupId: string, search: Search): void {
-    const key = `${group}/${dedupId}`;
-    this.#found.delete(key);
-    this.#found.set(key, search);
-    if (this.#found.size > limits.polledJobs.max) {
-      this.#found.delete(this.#found.keys().next().value!);
-    }
+    setNewest(this.#found, `${group}/${dedupId}`, search);
+  }
+
+  keepMove(offset: number, movedTo: MovedTo | undefined): void {
+    setNewest(this.moves, offset, movedTo);
+  }
+}
+
+/** Sets a value, and forgets the oldest one beyond the limit. */
+function setNewest<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): void {
+  map.delete(key);
+  map.set(key, value);
+  if (map.size > limits.polledJobs.max) {
+    map.delete(map.keys().next().value!);
   }
 }
 

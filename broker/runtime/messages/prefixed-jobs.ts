@@ -34,10 +34,12 @@ export async function prefixedJobs(
     const { uniqueIds } = groupIn(source, group);
     const leases = source.leader?.dispatcher(group)?.leases;
     for (const { offset, bytes } of rows) {
-      const dedupId = Entry.decode(bytes).message?.dedupId ?? '';
+      const { message } = Entry.decode(bytes);
+      const dedupId = message?.dedupId ?? '';
       uniqueIds?.prefixes.learn(offset, dedupId);
       if (dedupId.startsWith(prefix)) {
-        jobs.push({ dedupId, isLeased: leases?.has(offset) ?? false });
+        const isLeased = leases?.has(offset) ?? false;
+        jobs.push({ dedupId, isLeased, tokenHash: message?.tokenHash ?? 0 });
       }
     }
   }

@@ -244,6 +244,8 @@ export type PartitionQuery =
       readonly offsets: readonly number[];
       readonly waitMs: number;
       readonly waiter?: string | undefined;
+      /** Asks for `movedTo`. A leader before 0.8.0 ignores it. */
+      readonly withMoves?: true;
     }
   /** Gets the offset range and size that are needed to delete one message from a group. */
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
@@ -527,8 +529,13 @@ export interface MessageEvent {
   readonly reason?: string | undefined;
   readonly error?: string | undefined;
   readonly dueAt?: number | undefined;
-  /** The copy of a dead letter that has moved. */
-  readonly movedTo?: { readonly queue: string; readonly id: string } | undefined;
+  readonly movedTo?: MovedTo | undefined;
+}
+
+/** The copy of a dead letter that has moved to another queue. */
+export interface MovedTo {
+  readonly queue: string;
+  readonly id: string;
 }
 
 /** How a message of a queue has ended. */
@@ -537,6 +544,7 @@ export interface MessageEnd {
   readonly reason?: string | undefined;
   readonly error?: string | undefined;
   readonly result?: MessageResult | undefined;
+  readonly movedTo?: MovedTo | undefined;
 }
 
 export type FinishedRow = ReadRow & MessageEnd & { readonly endedAt?: number | undefined };

@@ -11,8 +11,15 @@ export interface PrefixedJobsQuery {
   readonly below: number | undefined;
 }
 
+export interface PrefixedJob {
+  readonly dedupId: string;
+  readonly isLeased: boolean;
+  /** The hash of the service token that sent the job, or 0. A leader before 0.8.0 omits it. */
+  readonly tokenHash?: number;
+}
+
 export interface PrefixedJobs {
-  readonly jobs: { readonly dedupId: string; readonly isLeased: boolean }[];
+  readonly jobs: PrefixedJob[];
   /** The start of the next page. The last page has `below` here. */
   readonly next: number;
   readonly below: number;

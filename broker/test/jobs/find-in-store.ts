@@ -6,11 +6,12 @@ import type { QuerySource } from '../../runtime/queries/query-source.ts';
 
 /**
  * Runs the query of `find` against a test leader whose store has pruned all that it may. Returns
- * the job's offset.
+ * the job's offset. With `isFirst`, the query knows nothing of earlier ones.
  */
 export async function findInStore(
   leader: OneQueueLeader,
   dedupId: string,
+  isFirst = false,
 ): Promise<number | undefined> {
   const rowsAt = (offsets: readonly number[]) =>
     offsets
@@ -34,7 +35,7 @@ export async function findInStore(
   const source = {
     partition: 1,
     log: partition.log,
-    leader: partition,
+    leader: isFirst ? undefined : partition,
     storage,
     pace: new Pace(),
     isStillLeader: () => true,

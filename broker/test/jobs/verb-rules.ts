@@ -284,7 +284,7 @@ function cancel(model: JobModel): void {
 
 /**
  * `find` gives the holder of an id. Without one, it gives a job that is no older than any dead
- * letter with the id.
+ * letter with the id. Within the history, an earlier `find` changes nothing.
  */
 async function find(model: JobModel): Promise<void> {
   const dedupId = model.random.pick(['a', 'b']);
@@ -298,6 +298,11 @@ async function find(model: JobModel): Promise<void> {
       found >= (letter?.offset ?? -1),
       `find does not see the dead letter ${letter?.offset}`,
     );
+  }
+
+  const first = (await findInStore(model.leader, dedupId, true)) ?? -1;
+  if (Math.max(found, first) >= model.leader.fold.trimmed) {
+    assert.is(found, first, `find gives ${found} after an earlier one, and otherwise ${first}`);
   }
 }
 

@@ -14,7 +14,11 @@ const jobArguments = {
 };
 
 function jobText(job: Job): string {
-  const { id, attempts, dueAt, postponed, progress, reason, error, result } = job;
+  const { id, attempts, dueAt, postponed, progress, reason, error, result, movedTo } = job;
+  if (movedTo !== undefined) {
+    return `Job ${id} became a dead letter, and moved to the queue ${movedTo.queue} as ${movedTo.id}.`;
+  }
+
   const facts = [
     dueAt && `Due ${postponed ? 'within' : 'in'} ${ageText(dueAt, -1)}.`,
     attempts && `${countText(attempts, 'attempt')} failed.`,
@@ -122,7 +126,8 @@ export const cancel = defineCommand({
       return undefined;
     }
     const jobs = jobsText(found.count, found.leased);
-    return `Cancel ${jobs} of queue ${args.name}, such as ${found.examples.join(', ')}?`;
+    const examples = found.examples.length > 0 ? `, such as ${found.examples.join(', ')}` : '';
+    return `Cancel ${jobs} of queue ${args.name}${examples}?`;
   },
   view: () =>
     text((result: CancelResult | CancelPrefixResult) =>

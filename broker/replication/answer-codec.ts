@@ -144,6 +144,7 @@ function fromPublished({
   offset,
   duplicate,
   repeated,
+  withoutId,
   mark,
   refused,
 }: IPublishOutcome): PublishOutcome {
@@ -154,6 +155,7 @@ function fromPublished({
     offset: numberOf(offset),
     duplicate: duplicate ?? false,
     ...(repeated && { repeated }),
+    ...(withoutId && { withoutId }),
   };
   return mark ? { ...accepted, mark: numberOf(mark) } : accepted;
 }

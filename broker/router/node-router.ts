@@ -1,6 +1,7 @@
 import type { BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type { ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery } from '../../proto/http/explain.ts';
+import type { CopyRequest } from '../../proto/http/messages.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
 import { mqttFeatureLevel, openRequestsFeatureLevel } from '../../proto/log/feature-level.ts';
 import { deliveryOptions, deliveryOptionsOf, queueMessageOptions } from '../../proto/options.ts';
@@ -44,6 +45,7 @@ import { Overview } from './lists/overview.ts';
 import { statistics } from './lists/statistics.ts';
 import type { QueueView } from './lists/view-types.ts';
 import { groupView, groupViews } from './lists/views.ts';
+import { copyMessages } from './messages/copy-messages.ts';
 import { type Correction, correctMessage } from './messages/correct-message.ts';
 import { cancelJob, findJob } from './messages/jobs-by-id.ts';
 import { JobsByPrefix } from './messages/jobs-by-prefix.ts';
@@ -246,6 +248,10 @@ export class NodeRouter implements Router {
       this.#runtime.now,
     );
     return correctMessage(this.#directory, actor, { ...correction, message: message! });
+  }
+
+  copy(actor: Actor, queue: string, request: CopyRequest) {
+    return copyMessages(this.#directory, actor, queue, request);
   }
 
   cancelJob(actor: Actor, queue: string, dedupId: string) {

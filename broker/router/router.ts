@@ -2,6 +2,7 @@ import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-ca
 import type { ClusterSettings, ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery, RouteExplanation } from '../../proto/http/explain.ts';
 import type { CancelResult } from '../../proto/http/jobs.ts';
+import type { CopyRequest } from '../../proto/http/messages.ts';
 import type { UpdatePreview } from '../../proto/http/update-preview.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
@@ -22,6 +23,7 @@ import type {
   StatsView,
 } from './lists/list-types.ts';
 import type { QueueView } from './lists/view-types.ts';
+import type { CopyResult } from './messages/copy-messages.ts';
 import type { Corrected, Correction } from './messages/correct-message.ts';
 import type { FoundJob } from './messages/jobs-by-id.ts';
 import type { JobsByPrefix } from './messages/jobs-by-prefix.ts';
@@ -108,6 +110,8 @@ export interface Router {
   ): Promise<FoundJob | undefined>;
   /** Replaces a waiting message or a dead letter of the queue `correction.message.queue`. */
   correct(actor: Actor, correction: Correction): Promise<Corrected>;
+  /** Stores copies of unfinished messages in another queue. Returns one result for each id. */
+  copy(actor: Actor, queue: string, request: CopyRequest): Promise<CopyResult[]>;
   cancelJob(actor: Actor, queue: string, dedupId: string): Promise<CancelResult>;
   explainRoute(actor: Actor, query: ExplainQuery): Promise<RouteExplanation>;
   /** Counts the messages that new options of a queue, subscription or topic would delete. */

@@ -113,6 +113,13 @@ export interface Symptoms {
   };
   /** Dedup ids were last forgotten at `since`, `earlyMs` before their window ended. */
   forgetsIds?: { readonly partition: number; readonly since: number; readonly earlyMs: number };
+  /** Kept ids last ended early at `since`, when the partition's history covered only `keptMs`. */
+  keptIdsCut?: {
+    readonly partition: number;
+    readonly since: number;
+    readonly keptMs: number;
+    readonly limit: 'historyBytes' | 'disk';
+  };
   /** The newest dead letter. */
   lastDead?: { readonly since: number; readonly error: string };
   /**

@@ -321,4 +321,35 @@ export const warningRows = [
     }),
     edge: 'in',
   }),
+  queueRow({
+    cause: 'kept_ids_cut',
+    meaning:
+      'Within the last hour, [kept ids](results.md#kept-ids) ended before the age limit of the history. `limit` is `historyBytes` or `disk`.',
+    since: 'the last such end',
+    find({ symptoms: { keptIdsCut } }) {
+      if (!keptIdsCut) {
+        return undefined;
+      }
+      const { since, ...facts } = keptIdsCut;
+      return { since, facts };
+    },
+    facts: { partition: 'public', keptMs: 'public', limit: 'public' },
+    sentence({ keptMs, limit }) {
+      const cause =
+        limit === 'disk' ? 'the disk was nearly full' : 'the history reached --history-bytes';
+      return `Kept ids ended after ${ageWords(keptMs)}, because ${cause}.`;
+    },
+    details: ({ partition }) => [
+      `A job that is sent again then runs again. All queues and topics of partition ${partition} share the history.`,
+    ],
+    title: 'History too short',
+    advise: ({ facts: { limit }, own }) => ({
+      look: own('info'),
+      text:
+        limit === 'disk'
+          ? 'Free disk space.'
+          : 'An admin can keep more history: chasqui cluster settings --history-bytes SIZE.',
+    }),
+    edge: 'in',
+  }),
 ];

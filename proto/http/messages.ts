@@ -153,6 +153,26 @@ export type Refused = { error: { code: string; detail?: string; retryAfterMs?: n
 export const SendResults = component('SendResults', {
   results: Type.Array(Type.Union([Type.Ref('Receipt'), Type.Ref('Refused')])),
 });
+
+/** `POST /v1/queues/{queue}/copy` */
+export const CopyRequest = component('CopyRequest', {
+  to: QueueName,
+  ids: Type.Array(Type.String({ maxLength: 32 }), { minItems: 1, maxItems: limits.settleMax }),
+});
+export type CopyRequest = Static<typeof CopyRequest>;
+export const Copied = component('Copied', {
+  ...Receipt.properties,
+  withoutId: optionalBoolean({
+    description:
+      'true: a unique job has returned to its queue without its dedup id, because another job holds or keeps that',
+  }),
+});
+export type Copied = Static<typeof Copied>;
+export const CopyResults = component('CopyResults', {
+  results: Type.Array(Type.Union([Type.Ref('Copied'), Type.Ref('Refused')])),
+});
+export type CopyResults = { results: (Copied | Refused)[] };
+
 /**
  * The receipts of `count` neighbouring messages of a packed batch. They are stored at consecutive
  * offsets.
@@ -358,6 +378,10 @@ const keyOrder = {
   idHeldBy: optionalString({
     description:
       'With unique jobs: the other job that holds the dedup id. A repair of this message would not get the id',
+  }),
+  idKeptBy: optionalString({
+    description:
+      'With `keepAckedIds`: the acked job that keeps the dedup id. A repair of this message would run the job again, and take the id over',
   }),
 };
 

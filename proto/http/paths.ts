@@ -65,6 +65,7 @@ export const queuePaths = {
   job: (name: string) => `/v1/queues/${segment(name)}/job`,
   cancel: (name: string) => `/v1/queues/${segment(name)}/cancel`,
   countPrefix: (name: string) => `/v1/queues/${segment(name)}/count-prefix`,
+  copy: (name: string) => `/v1/queues/${segment(name)}/copy`,
   cancelPrefix: (name: string) => `/v1/queues/${segment(name)}/cancel-prefix`,
   correct: (name: string, id: string) =>
     `/v1/queues/${segment(name)}/messages/${segment(id)}/correct`,

@@ -180,6 +180,13 @@ export const clusterCausesFeatureLevel = 10;
 /** The feature level from which every leader knows the state `postponed`. */
 export const postponedStateFeatureLevel = 9;
 
+/** The feature level from which a kept id remembers its user. */
+export const keptOwnersFeatureLevel = 11;
+/** The feature level from which a queue remembers that a trim ended its kept ids early. */
+export const earlyTrimsFeatureLevel = 11;
+/** The feature level from which the moved copy of a unique job remembers its queue and its id. */
+export const jobOriginsFeatureLevel = 11;
+
 /** The size of the largest payload that a cluster at this feature level takes. */
 export function payloadBytesMaxAt(level: number): number {
   return level >= 6 ? limits.payloadBytesMax : limits.earlierPayloadBytesMax;

@@ -3,7 +3,7 @@
 // It loads no npm package, so a command that talks to no node takes `ChasquiError` and `Reject`
 // from here too.
 // biome-ignore lint/performance/noBarrelFile: this file is an entry
-export { ChasquiError, type ChasquiErrorOptions } from './chasqui-error.ts';
+export { ChasquiError, type ChasquiErrorOptions, errorOfItem } from './chasqui-error.ts';
 export {
   type ContextColor,
   type ContextMark,

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { addFoldSize, noFold } from '../groups/fold-size.ts';
+import { TableBlock } from '../packed/sorted-table.ts';
 import type { ReplyValue } from '../partition/partition-input.ts';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import { applyOne } from '../partition/test/test-leader.ts';
@@ -24,8 +25,8 @@ function told(value: ReplyValue | undefined): number | string {
 }
 
 /** Sends a job and acks it. Returns its offset. */
-function finishJob(leader: OneQueueLeader, action = ack): number {
-  leader.send(plain);
+function finishJob(leader: OneQueueLeader, action = ack, user = ''): number {
+  leader.send({ ...plain, user });
   const grants = leader.receive(1);
   leader.settle(grants, action);
   return grants[0]!.lease.offset;
@@ -110,6 +111,72 @@ for (const [cause, cut] of Object.entries(historyCuts)) {
   });
 }
 
+test('a kept id is replaced only by those who could replace its job, also after a restart', () => {
+  const leader = new OneQueueLeader(keeping);
+  const offset = finishJob(leader, ack, 'ann');
+  const hash = leader.fold.hash();
+  leader.checkpoint();
+  leader.restart();
+  assert.is(leader.fold.hash(), hash);
+
+  assert.is(told(leader.send({ ...replacing, user: 'bob' })), 'forbidden');
+  assert.is(told(leader.send({ ...replacing, user: 'ann', ownFrom: offset + 1 })), 'forbidden');
+  assert.is(told(leader.send({ ...replacing, user: 'ann' })), 'stored');
+
+  leader.settle(leader.receive(1), ack);
+  assert.is(told(leader.send({ ...plain, replace: 'any', user: 'bob' })), 'stored');
+});
+
+test("another user gets a kept id only when its result is gone, and not with the job's message", () => {
+  const leader = new OneQueueLeader(keeping);
+  const offset = finishJob(leader, ackWithResult, 'ann');
+  leader.tell({ type: 'trim', below: offset + 1 });
+  assert.is(told(leader.send({ ...plain, user: 'bob' })), offset);
+  assert.is(told(leader.send({ ...replacing, user: 'bob' })), 'forbidden');
+
+  leader.tell({ type: 'trim', below: offset + 2 });
+  assert.is(told(leader.send({ ...replacing, user: 'bob' })), 'stored');
+});
+
+test('anybody may replace an id that was kept below feature level 11, beside ids with an owner', () => {
+  let level = 10;
+  const leader = new OneQueueLeader({ ...keeping, featureLevel: () => level });
+  finishJob(leader, ack, 'ann');
+  level = 11;
+  leader.send({ dedupId: 'b', user: 'ann' });
+  leader.settle(leader.receive(1), ack);
+  leader.checkpoint();
+  leader.restart();
+
+  assert.is(told(leader.send({ ...replacing, user: 'bob' })), 'stored');
+  assert.is(told(leader.send({ ...replacing, dedupId: 'b', user: 'bob' })), 'forbidden');
+});
+
+test('below feature level 11, a block of kept ids has the seven columns that 0.7.0 reads', () => {
+  const ids = new KeptIds(new Set());
+  ids.keep([[5, 0, 0, ...hashOf('a'), ...hashOf('ann')]], { group: 1 }, 6, 0);
+
+  const rows = ids.encode([...ids.parts.keys()][0]!)!.rows!;
+  assert.equal(rows, TableBlock.decode(rows, 7).encode());
+});
+
+test('a queue remembers an early trim that ended its kept ids, and no other trim', () => {
+  const early = { keptMs: 20_000, isLowOnSpace: false };
+  const cutAfter = (level: number, lostEntries: number, isEarly: boolean) => {
+    const leader = new OneQueueLeader({ ...keeping, featureLevel: () => level });
+    const below = finishJob(leader, ackWithResult) + lostEntries;
+    leader.tell({ type: 'trim', below, early: isEarly ? early : undefined });
+    leader.checkpoint();
+    leader.restart();
+    return leader.group.keptIdsCut?.keptMs;
+  };
+
+  assert.is(cutAfter(11, 2, true), early.keptMs);
+  assert.is(cutAfter(11, 1, true), undefined);
+  assert.is(cutAfter(11, 2, false), undefined);
+  assert.is(cutAfter(10, 2, true), undefined);
+});
+
 test('kept ids take no place of a job, are measured, and go with their queue', () => {
   const leader = new OneQueueLeader({ ...keeping, maxLength: 1 });
   finishJob(leader);
@@ -141,10 +208,10 @@ test('at the limit, the queue with the most kept ids forgets its oldest ones', (
   keepAll(ids, 2, 10, 3_000);
 
   assert.ok(ids.count <= 1_000);
-  assert.ok(ids.find(1, '0'));
-  assert.ok(ids.find(2, '2500'));
-  assert.not(ids.find(2, '10'));
-  assert.not(ids.find(1, '2500'));
+  assert.ok(ids.find(1, '0', 0));
+  assert.ok(ids.find(2, '2500', 0));
+  assert.not(ids.find(2, '10', 0));
+  assert.not(ids.find(1, '2500', 0));
 });
 
 test('a trim drops stale ids in steps, later acks drop the rest, and an idle queue keeps none', () => {

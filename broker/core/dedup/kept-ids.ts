@@ -11,19 +11,23 @@
 //
 // Invariant: an id is not kept while an unfinished job holds it.
 import { limits } from '../../../proto/limits.ts';
-import type { ISettled } from '../../../proto/log/log-messages.ts';
+import type { IEarlyTrim, ISettled } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { GroupBlocks } from '../groups/group-blocks.ts';
 import type { TableBlock, TableRow } from '../packed/sorted-table.ts';
 import { hashOf, IdTable, idIn } from './id-table.ts';
+import { senderIn } from './unique-ids.ts';
 
 /** The first key under which a checkpoint stores blocks of kept ids: above queue ids. */
 const firstPart = 2 ** 47;
 /**
  * A row has a serial number, the offsets of the ack and of the message, three words of the id's
- * hash, and 1 if the ack has a result.
+ * hash, 1 if the ack has a result, and three words of the sender's hash.
  */
-const rowWidth = 7;
+const rowWidth = 10;
+/** The width of a row below feature level 11, which has no sender. */
+const firstWidth = 7;
+const noSender = [0, 0, 0];
 /**
  * The most ids that are dropped at once. These numbers and `keptIdsMax` are part of the stored
  * format, because all replicas must drop the same ids.
@@ -35,7 +39,40 @@ export interface AckedJob {
   readonly offset: number;
   readonly ackOffset: number;
   readonly hasResult: boolean;
+  /** The job's user, as in `UniqueIdHolder`. Undefined if it was acked below feature level 11. */
+  readonly sender: string | undefined;
 }
+
+function jobIn(row: TableRow): AckedJob {
+  const sender = row.slice(firstWidth);
+  return {
+    ackOffset: row[1]!,
+    offset: row[2]!,
+    hasResult: row[6] === 1,
+    sender: sender.some(Boolean) ? sender.join() : undefined,
+  };
+}
+
+/**
+ * Whether anybody can still read the end of an acked job, in a history that begins at an offset.
+ * Once the message is gone, an ack is found only by its result (message-ends.ts).
+ */
+const isReadable = ({ offset, ackOffset, hasResult }: AckedJob, historyStart: number): boolean =>
+  (hasResult ? ackOffset : offset) >= historyStart;
+
+/** A trim that ended kept ids before the history's age limit. */
+export interface KeptIdsCut {
+  readonly at: number;
+  /** The time that the history still covered. */
+  readonly keptMs: number;
+  readonly isLowOnSpace: boolean;
+}
+
+export const keptIdsCutOf = ({ at, keptMs, isLowOnSpace }: IEarlyTrim): KeptIdsCut => ({
+  at: at ?? 0,
+  keptMs: keptMs ?? 0,
+  isLowOnSpace: isLowOnSpace ?? false,
+});
 
 /** The kept ids of a partition's queues, in the order of their acks. Part of the replicated state. */
 export class KeptIds extends GroupBlocks {
@@ -45,7 +82,7 @@ export class KeptIds extends GroupBlocks {
   readonly #countMax: number;
 
   constructor(dirty: Set<number>, countMax: number = limits.keptIdsMax) {
-    super(firstPart, rowWidth, dirty);
+    super(firstPart, rowWidth, dirty, firstWidth);
     this.#countMax = countMax;
   }
 
@@ -53,10 +90,21 @@ export class KeptIds extends GroupBlocks {
     return sumOf([...this.#tables.values()], (table) => table.memoryBytes);
   }
 
-  /** The acked job with a dedup id. Its result may have left the history. */
-  find(queue: number, id: string): AckedJob | undefined {
+  /** The acked job with a dedup id, unless its end has left a history that begins at an offset. */
+  find(queue: number, id: string, historyStart: number): AckedJob | undefined {
     const row = this.#rowOf(queue, id);
-    return row && { ackOffset: row[1]!, offset: row[2]!, hasResult: row[6] === 1 };
+    const job = row && jobIn(row);
+    return job && isReadable(job, historyStart) ? job : undefined;
+  }
+
+  has(queue: number): boolean {
+    return this.#tables.has(queue);
+  }
+
+  /** The queues whose oldest kept id ends if the history is trimmed below an offset. */
+  queuesCutBy(below: number): number[] {
+    const oldestOf = (queue: number) => jobIn(this.#tables.get(queue)!.firstFrom(0)!);
+    return this.#queues().filter((queue) => !isReadable(oldestOf(queue), below));
   }
 
   /** Keeps the ids that an ack has freed. `freed` are rows of `UniqueIds`. */
@@ -71,8 +119,10 @@ export class KeptIds extends GroupBlocks {
     let serial = table.last?.[0] ?? 0;
     for (const row of freed) {
       const offset = row[0]!;
+      const hasResult = Number(withResult.has(offset));
+      const sender = ack.keepsOwners ? senderIn(row) : noSender;
       serial += 1;
-      table.add([serial, ackOffset, offset, ...idIn(row), Number(withResult.has(offset))]);
+      table.add([serial, ackOffset, offset, ...idIn(row), hasResult, ...sender]);
     }
     this.count += freed.length;
 

@@ -3,6 +3,7 @@ import type { IMessage, IProducerState, ISenderRule } from '../../../proto/log/l
 import { isMoveKey } from '../groups/moved-letters.ts';
 import type { KnownProducers } from './known-producers.ts';
 import { MarkTable } from './mark-table.ts';
+import { hasCopyKey } from './moved-jobs.ts';
 import { PendingProducers } from './pending-producers.ts';
 import { ProducerTable } from './producer-table.ts';
 
@@ -30,7 +31,7 @@ abstract class Senders<Table extends KnownProducers> {
     }
     if (!message.oneShot) {
       this.producers.record(offset, message);
-    } else if (message.mark && isMoveKey(message.producer)) {
+    } else if ((message.mark && isMoveKey(message.producer)) || hasCopyKey(message)) {
       this.moveKeys.record(offset, message);
     } else {
       this.oneShots.record(offset, message);

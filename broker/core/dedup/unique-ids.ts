@@ -21,17 +21,20 @@ export interface UniqueIdHolder {
   readonly sender: string;
 }
 
-/** The user whose job a message is. A corrected job stays with the user who sent the original. */
+/** The user whose job a message is. A repaired job stays with the user who sent the original. */
 export const jobOwnerOf = ({ jobOwner, publishedBy }: IMessage): string =>
   jobOwner || publishedBy || '';
 
 export const senderOf = (message: IMessage): string => hashOf(jobOwnerOf(message)).join();
 
+/** The three words of the sender's hash in a row of `UniqueIds`. */
+export const senderIn = (row: TableRow): TableRow => row.slice(6);
+
 const holderIn = (row: TableRow): UniqueIdHolder => ({
   offset: row[0]!,
   from: row[0]! - row[1]!,
   size: row[2]!,
-  sender: row.slice(6).join(),
+  sender: senderIn(row).join(),
 });
 
 /**

@@ -11,6 +11,7 @@ import {
 } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { assert } from '../assert.ts';
+import type { KeptIdsCut } from '../dedup/kept-ids.ts';
 import type { UniqueIds } from '../dedup/unique-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
 import { type Exception, ExceptionSet } from './exception-set.ts';
@@ -144,6 +145,8 @@ export class DeliveryGroup {
    * one.
    */
   uniqueIds: UniqueIds | undefined;
+  /** The latest trim that ended kept ids of this queue early. */
+  keptIdsCut: KeptIdsCut | undefined;
   readonly settled: IntervalSet;
   readonly #sets: GroupSets;
   readonly #observer: EndObserver;

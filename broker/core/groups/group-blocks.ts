@@ -11,26 +11,28 @@ export class GroupBlocks {
   readonly parts = new Map<number, { readonly group: number; readonly block: TableBlock }>();
   readonly #firstPart: number;
   readonly #rowWidth: number;
+  readonly #firstWidth: number;
   readonly #dirty: Set<number>;
 
   /**
    * Blocks get keys from `firstPart` on. The keys of changed blocks are added to `dirty`, for the
-   * next checkpoint.
+   * next checkpoint. `firstWidth` is the width of the rows that older releases know.
    */
-  constructor(firstPart: number, rowWidth: number, dirty: Set<number>) {
+  constructor(firstPart: number, rowWidth: number, dirty: Set<number>, firstWidth = rowWidth) {
     this.#firstPart = firstPart;
     this.#rowWidth = rowWidth;
+    this.#firstWidth = firstWidth;
     this.#dirty = dirty;
   }
 
   encode(part: number): IOrderBlock | undefined {
     const found = this.parts.get(part);
-    return found && { group: found.group, rows: found.block.encode() };
+    return found && { group: found.group, rows: found.block.encode(this.#firstWidth) };
   }
 
   /** Loads one block. `part` is its key in the checkpoint. */
   restore(part: number, { group, rows }: IOrderBlock): void {
-    const block = TableBlock.decode(rows!, this.#rowWidth);
+    const block = TableBlock.decode(rows!, this.#rowWidth, this.#firstWidth);
     block.part = part;
     this.parts.set(part, { group: group ?? 0, block });
   }

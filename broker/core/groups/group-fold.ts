@@ -11,13 +11,14 @@ import {
   type IMessage,
   type IRedriven,
   type ITopicDefined,
+  type ITrimmed,
   Outcome,
   PartState,
   PurgeScope,
 } from '../../../proto/log/log-messages.ts';
 import { assert, fail } from '../assert.ts';
 import { DedupTable, type KnownId } from '../dedup/dedup-table.ts';
-import { KeptIds } from '../dedup/kept-ids.ts';
+import { KeptIds, keptIdsCutOf } from '../dedup/kept-ids.ts';
 import { PackedDedupIds } from '../dedup/packed-dedup-ids.ts';
 import { SenderTables } from '../dedup/sender-tables.ts';
 import { UniqueIdTables } from '../dedup/unique-ids.ts';
@@ -149,7 +150,7 @@ export class GroupFold implements Fold {
     } else if (entry.topicTrimmed) {
       this.#trimTopic(entry.topicTrimmed, entry.timestamp ?? 0);
     } else if (entry.trimmed) {
-      this.#trim(entry.trimmed.below ?? 0);
+      this.#trim(entry.trimmed, entry.timestamp ?? 0);
     } else if (entry.dedupRule) {
       this.#applyDedupRule(entry.dedupRule, entry.timestamp ?? 0);
     } else if (entry.senderRule) {
@@ -696,9 +697,14 @@ export class GroupFold implements Fold {
     this.#dirty.add(id);
   }
 
-  #trim(below: number): void {
+  #trim(trimmed: ITrimmed, at: number): void {
+    const below = trimmed.below ?? 0;
     assert(below >= this.trimmed, `history trimmed below ${below} after ${this.trimmed}`);
     this.trimmed = below;
+
+    for (const queue of trimmed.early ? this.keptIds.queuesCutBy(below) : []) {
+      this.#group(queue).keptIdsCut = keptIdsCutOf({ ...trimmed.early, at });
+    }
     this.keptIds.trim(below);
     for (const group of this.groups.values()) {
       if (group.ended.isEmpty) {

@@ -1,4 +1,5 @@
 import { GroupState } from '../../../proto/log/log-messages.ts';
+import { keptIdsCutOf } from '../dedup/kept-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
 import { DeliveryGroup, type Seek } from './delivery-group.ts';
 import type { ExceptionParts } from './exception-parts.ts';
@@ -49,6 +50,7 @@ export function encodeGroupState(
     miscountedAt: group.miscountedAt || null,
     postponeRule: group.postponeRule ? encodePostponeRule(group.postponeRule) : null,
     earlierRules: group.earlierRules.map(encodePostponeRule),
+    keptIdsCut: group.keptIdsCut ?? null,
     sealDefinedAt: group.seal?.definedAt ?? null,
     sealedAt: group.seal?.at ?? null,
   }).finish();
@@ -75,6 +77,9 @@ export function decodeGroupState(
   if (state.postponeRule) {
     group.postponeRule = decodePostponeRule(state.postponeRule);
     group.earlierRules = state.earlierRules.map(decodePostponeRule);
+  }
+  if (state.keptIdsCut) {
+    group.keptIdsCut = keptIdsCutOf(state.keptIdsCut);
   }
   group.miscountedAt = state.miscountedAt;
   if (state.takenBack.length > 0) {

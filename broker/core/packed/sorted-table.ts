@@ -150,12 +150,18 @@ export class TableBlock {
 
   /**
    * Serialises this block of rows as varints: the row count, then for each column its minimum, its
-   * range and, unless the range is 0, each value minus the minimum.
+   * range and, unless the range is 0, each value minus the minimum. The columns from `firstWidth`
+   * on are left out while they have only zeros, so a table can grow wider than an older release
+   * knows it.
    */
-  encode(): Uint8Array {
+  encode(firstWidth = this.columns.length): Uint8Array {
+    const isUsed = (column: Column) => column.values(this.count).some((value) => value > 0);
+    const isWide = this.columns.slice(firstWidth).some(isUsed);
+    const columns = isWide ? this.columns : this.columns.slice(0, firstWidth);
+
     const writer = new VarintWriter(this.count * 10);
     writer.write(this.count);
-    for (const column of this.count === 0 ? [] : this.columns) {
+    for (const column of this.count === 0 ? [] : columns) {
       const values = column.values(this.count);
       const { base, span } = rangeOf(values);
       writer.write(base);
@@ -169,11 +175,14 @@ export class TableBlock {
     return writer.finish();
   }
 
-  static decode(bytes: Uint8Array, width: number): TableBlock {
+  static decode(bytes: Uint8Array, width: number, firstWidth = width): TableBlock {
     const block = new TableBlock(width);
     const reader = new VarintReader(bytes);
     block.count = reader.read();
-    for (const column of block.count === 0 ? [] : block.columns) {
+    for (const [at, column] of (block.count === 0 ? [] : block.columns).entries()) {
+      if (at === firstWidth && reader.done) {
+        break;
+      }
       const base = reader.read();
       const span = reader.read();
       const values = span === 0 ? [base] : [];

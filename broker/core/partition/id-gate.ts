@@ -1,11 +1,19 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
+import { hasCopyKey } from '../dedup/moved-jobs.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { PublishMessage } from './partition-input.ts';
 import { type Known, mayReplace, type UniqueSends } from './unique-sends.ts';
 
-/** The number of publish times above which the gate forgets them all. */
-const publishTimesMax = 20_000;
+/** The facts of a job that only its entry has. */
+interface EntryFacts {
+  readonly publishedAt: number;
+  /** The idempotency key, if `queue move` has stored the job. */
+  readonly copyKey?: string | undefined;
+}
+
+/** The number of read entries above which the gate forgets them all. */
+const entriesMax = 20_000;
 
 /**
  * Whether a holder keeps a message from being stored. A correction is stored in any case, and must
@@ -25,11 +33,8 @@ function isStoppedBy(item: PublishMessage, holder: Known): boolean {
 export class IdGate {
   readonly #leader: LeaderState;
   readonly #unique: UniqueSends;
-  /**
-   * When holders were published, by offset. The fold does not know that. Undefined while the entry
-   * is being read.
-   */
-  readonly #publishTimes = new Map<number, number | undefined>();
+  /** The facts of jobs, by offset. Undefined while the entry is being read. */
+  readonly #entries = new Map<number, EntryFacts | undefined>();
 
   constructor(leader: LeaderState, unique: UniqueSends) {
     this.#leader = leader;
@@ -43,7 +48,8 @@ export class IdGate {
   isOpenFor(messages: readonly PublishMessage[]): boolean {
     let isOpen = true;
     const rivals = new Map<DeliveryGroup, Set<number>>();
-    for (const item of messages) {
+    for (const given of messages) {
+      const item = this.#unique.returningJob(given) ?? given;
       const queue = this.#unique.queueOf(item.message);
       if (queue === undefined || this.#leader.locks.isRemoving(queue.id)) {
         continue;
@@ -60,7 +66,38 @@ export class IdGate {
         isOpen = false;
       }
     }
-    return isOpen;
+    return isOpen && this.#knowsEarlierCopies(messages);
+  }
+
+  /**
+   * The offset at which an earlier move has stored a returning job, if that job still has its id. A
+   * long move makes the partition forget the keys of its first copies.
+   */
+  earlierCopyOf(job: PublishMessage): number | undefined {
+    const offset = this.#committedRivalOf(job);
+    const key = offset === undefined ? undefined : this.#entries.get(offset)?.copyKey;
+    return key === job.message.producer ? offset : undefined;
+  }
+
+  /** Whether `earlierCopyOf` can judge all returning jobs. If not, reads what it needs. */
+  #knowsEarlierCopies(messages: readonly PublishMessage[]): boolean {
+    // A request has only copies, all for one queue, or none.
+    const first = messages[0]?.message;
+    if (first === undefined || !hasCopyKey(first)) {
+      return true;
+    }
+
+    const rivals = messages.flatMap((item) => {
+      const job = this.#unique.returningJob(item);
+      return (job && this.#committedRivalOf(job)) ?? [];
+    });
+    return this.#knowsAll(first.stream ?? 0, rivals);
+  }
+
+  /** The offset of the job that holds or keeps the id of a returning one. */
+  #committedRivalOf(job: PublishMessage): number | undefined {
+    const offset = this.#unique.originalOf(this.#unique.queueOf(job.message)!, job);
+    return offset !== undefined && offset < this.#leader.log.highWatermark ? offset : undefined;
   }
 
   /**
@@ -97,18 +134,14 @@ export class IdGate {
     const waiting = offsets.flatMap((offset) =>
       leases?.has(offset) ? [] : (queue.uniqueIds?.get(offset) ?? []),
     );
-    const unknown =
-      ttlMs === 0
-        ? []
-        : waiting.filter(({ offset }) => this.#publishTimes.get(offset) === undefined);
-    if (unknown.length > 0) {
-      this.#readPublishTimes(queue, unknown);
+    const needed = ttlMs === 0 ? [] : waiting.map(({ offset }) => offset);
+    if (!this.#knowsAll(queue.id, needed)) {
       return false;
     }
     const tooLate = waiting.filter(({ offset }) => {
       const { at = 0, isPostponed } = queue.scheduled.get(offset) ?? {};
       const nextAttemptAt = Math.max(leader.earliest, isPostponed ? 0 : at);
-      return nextAttemptAt >= queue.deadlineOf(offset, this.#publishTimes.get(offset) ?? 0);
+      return nextAttemptAt >= queue.deadlineOf(offset, this.#entries.get(offset)?.publishedAt ?? 0);
     });
     if (tooLate.length === 0) {
       return true;
@@ -124,25 +157,36 @@ export class IdGate {
     return false;
   }
 
-  #readPublishTimes(queue: DeliveryGroup, holders: readonly { readonly offset: number }[]): void {
-    const times = this.#publishTimes;
-    const offsets = holders.map(({ offset }) => offset).filter((offset) => !times.has(offset));
-    if (offsets.length === 0) {
-      return;
+  /** Whether the entries at these offsets have been read. If not, reads them. */
+  #knowsAll(queue: number, offsets: readonly number[]): boolean {
+    const entries = this.#entries;
+    const unknown = offsets.filter((offset) => entries.get(offset) === undefined);
+    const unread = [...new Set(unknown)].filter((offset) => !entries.has(offset));
+    if (unread.length > 0) {
+      this.#read(queue, unread);
     }
-    if (times.size > publishTimesMax) {
-      times.clear();
+    return unknown.length === 0;
+  }
+
+  #read(queue: number, offsets: number[]): void {
+    const entries = this.#entries;
+    if (entries.size > entriesMax) {
+      entries.clear();
     }
     for (const offset of offsets) {
-      times.set(offset, undefined);
+      entries.set(offset, undefined);
     }
-    this.#leader.rowReads.read(queue.id, {
+
+    this.#leader.rowReads.read(queue, {
       offsets: offsets.sort((a, b) => a - b),
-      pick: ({ timestamp }) => timestamp ?? 0,
+      pick: ({ timestamp, message }): EntryFacts => ({
+        publishedAt: timestamp ?? 0,
+        copyKey: message && hasCopyKey(message) ? message.producer! : undefined,
+      }),
       done: (found) => {
-        // A holder without an entry has ended meanwhile.
+        // A job without an entry has ended meanwhile.
         for (const offset of offsets) {
-          times.set(offset, found.get(offset) ?? Number.POSITIVE_INFINITY);
+          entries.set(offset, found.get(offset) ?? { publishedAt: Number.POSITIVE_INFINITY });
         }
       },
     });

@@ -1,11 +1,12 @@
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { keptOwnersFeatureLevel, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   type IDedupRule,
   type IEntry,
   type ISenderRule,
+  type ISettled,
   Outcome,
 } from '../../../proto/log/log-messages.ts';
 import { AttemptRecord } from '../diagnosis/attempt-record.ts';
@@ -454,11 +455,21 @@ export class LeaderState implements DispatchHost {
    */
   append(entry: IEntry, stream = 0): number {
     entry.timestamp = this.now;
+    if (entry.settled && this.#keepsOwners(entry.settled)) {
+      entry.settled.keepsOwners = true;
+    }
+
     const offset = this.log.append(entry, stream);
     if (!this.limited.isEmpty) {
       this.limited.appended(offset, entry);
     }
     return offset;
+  }
+
+  /** Whether an entry is an ack whose kept ids can remember their users (kept-ids.ts). */
+  #keepsOwners({ group, outcome }: ISettled): boolean {
+    const keepsIds = this.fold.groups.get(group ?? 0)?.definition.keepAckedIds === true;
+    return keepsIds && outcome === Outcome.ACKED && this.featureLevel() >= keptOwnersFeatureLevel;
   }
 
   /**

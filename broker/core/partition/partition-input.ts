@@ -1,6 +1,11 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { HoldResult, HoldScope } from '../../../proto/holds.ts';
-import type { IEntry, IMessage, IMovedLetter } from '../../../proto/log/log-messages.ts';
+import type {
+  IEarlyTrim,
+  IEntry,
+  IMessage,
+  IMovedLetter,
+} from '../../../proto/log/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
 import type { Grant, LeaseHolder, Waiter } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
@@ -111,6 +116,8 @@ export interface Accepted {
   readonly duplicate: boolean;
   /** The duplicate is this very message, which an earlier try of the request stored. */
   readonly repeated?: true;
+  /** The message is a job that has returned to its queue, where its dedup id is not free. */
+  readonly withoutId?: true;
   readonly mark?: number;
 }
 
@@ -337,7 +344,8 @@ interface Notices {
   notStored: { from: number; code: ErrorCode };
   /** Whether enough replicas are in sync to commit new entries soon. */
   replicas: { areEnough: boolean };
-  trim: { below: number };
+  /** `early` is set if the trim removes entries before their age limit. */
+  trim: { below: number; early?: IEarlyTrim | undefined };
   /**
    * Starts or stops reporting newly committed messages of one queue or subscription, or of all
    * topics.

@@ -5,6 +5,7 @@ import type { IDedupRule, IMessage, ISenderRule } from '../../../proto/log/log-m
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { DedupTable } from '../dedup/dedup-table.ts';
 import type { SequenceVerdict } from '../dedup/known-producers.ts';
+import { hasCopyKey } from '../dedup/moved-jobs.ts';
 import { PendingSenders } from '../dedup/sender-tables.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isIndexed, orderFieldsOf } from '../groups/indexed-messages.ts';
@@ -364,7 +365,7 @@ export class Publishing extends PartitionPart {
     this.#mark ||= this.leader.drawMark();
 
     return messages.map((item): PublishOutcome => {
-      const verdict = judge?.(item.sequence) ?? isNew;
+      const verdict = judge?.(item.sequence) ?? this.#judgeCopy(item.message);
       if ('kind' in verdict && verdict.kind === 'duplicate') {
         return { ...this.#accepted(verdict.offset, true), repeated: true };
       }
@@ -380,8 +381,29 @@ export class Publishing extends PartitionPart {
         return verdict;
       }
 
+      const job = this.unique.returningJob(item);
+      if (job !== undefined) {
+        return this.#appendReturning(job, item);
+      }
       return this.#appendIfAllowed(this.#decide(item), producer, log.logEnd === start);
     });
+  }
+
+  /** Recognises a repeated move. Its request has no producer, because each copy has its own key. */
+  #judgeCopy(message: IMessage): SequenceVerdict {
+    return hasCopyKey(message) ? this.#senders.moveKeys.judge(message.producer!, 0) : isNew;
+  }
+
+  /** Appends a job that returns to its queue, or else its copy if the job's id is not free. */
+  #appendReturning(job: PublishMessage, copy: PublishMessage): PublishOutcome {
+    const earlier = this.#gate.earlierCopyOf(job);
+    if (earlier !== undefined) {
+      return { ...this.#accepted(earlier, true), repeated: true };
+    }
+
+    const isFree = this.unique.isFreeFor(job, copy.message.job!);
+    const outcome = this.#appendIfAllowed(this.#decide(isFree ? job : copy), undefined, false);
+    return isFree || 'refused' in outcome ? outcome : { ...outcome, withoutId: true };
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
+import { earlyTrimsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   type IEntry,
   type IFilledMessage,
@@ -353,7 +354,10 @@ export class QueuePartition {
     },
     committed: ({ end }) => this.#advance(end),
     notStored: ({ from, code }) => this.#notStored(from, code),
-    trim: ({ below }) => this.#leader.append({ trimmed: { below } }),
+    trim: ({ below, early = null }) => {
+      const isKnown = this.#leader.featureLevel() >= earlyTrimsFeatureLevel;
+      this.#leader.append({ trimmed: { below, early: isKnown ? early : null } });
+    },
     watch: ({ what, on }) => (on ? this.#watched.add(what) : this.#watched.delete(what)),
     tick: () => {
       for (const part of this.#allParts) {

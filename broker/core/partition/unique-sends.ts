@@ -1,5 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage, IRevivedJob } from '../../../proto/log/log-messages.ts';
+import type { IJobOrigin, IMessage, IRevivedJob } from '../../../proto/log/log-messages.ts';
+import type { AckedJob } from '../dedup/kept-ids.ts';
+import { asOwnJob, hasCopyKey } from '../dedup/moved-jobs.ts';
 import { senderOf, type UniqueIdHolder } from '../dedup/unique-ids.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
@@ -51,11 +53,13 @@ const tooManyIds: Refused = {
  * A job whose `maxDelayMs` is over counts as leased for a replacement. A crash ends a lease, and
  * `next` stays behind that job.
  *
- * With `keepAckedIds`, a plain send is also a duplicate of an acked job (kept-ids.ts). In every
- * other respect, such an id has no holders.
+ * With `keepAckedIds`, a plain send is also a duplicate of an acked job (kept-ids.ts), and only
+ * a user who could have replaced that job may replace it. In every other respect, such an id has no
+ * holders.
  *
  * A dead letter holds nothing. A redrive or a correction gives it its id back if nobody holds that,
- * and otherwise it runs without one.
+ * and otherwise it runs without one. A moved copy that returns to its queue does the same, but
+ * leaves a kept id alone (moved-jobs.ts).
  *
  * A send is judged only when the fate of its id is known. So it waits behind a cancel, and for an
  * uncommitted entry that drops or revives a holder. A holder that would expire before its next
@@ -93,16 +97,39 @@ export class UniqueSends {
       return holder.offset;
     }
 
-    const { fold, log } = this.#leader;
-    const acked = fold.keptIds.find(queue.id, message.dedupId!);
+    const acked = this.#ackedWith(queue, message);
     if (acked === undefined) {
       return undefined;
     }
 
-    // Only the message names its sender. Without it, an ack is found by its result, and is shown
-    // only to the readers of the queue (message-ends.ts).
-    const neededFrom = acked.hasResult && readsQueue ? acked.ackOffset : acked.offset;
-    return neededFrom >= firstKept(log) ? acked.offset : undefined;
+    // Without its message, a result is shown only to the readers of the queue (message-ends.ts).
+    // The job's own user may then run it again.
+    const canRead = readsQueue || acked.offset >= firstKept(this.#leader.log);
+    const isOfAnother = acked.sender !== undefined && acked.sender !== senderOf(message);
+    return canRead || isOfAnother ? acked.offset : undefined;
+  }
+
+  /** The acked job that keeps the id of a message. */
+  #ackedWith(queue: DeliveryGroup, { dedupId }: IMessage): AckedJob | undefined {
+    const { fold, log } = this.#leader;
+    return fold.keptIds.find(queue.id, dedupId!, firstKept(log));
+  }
+
+  /** A copy with the id of its job, if `queue move` returns it to that job's queue. */
+  returningJob(item: PublishMessage): PublishMessage | undefined {
+    const { message } = item;
+    const isBack = message.job && message.job.queue === this.queueOf(message)?.definition.name;
+    return isBack && hasCopyKey(message) ? { ...item, message: asOwnJob(message) } : undefined;
+  }
+
+  /** Whether a returning job may have its id. `origin` is the field `job` of its copy. */
+  isFreeFor({ message }: PublishMessage, origin: IJobOrigin): boolean {
+    const queue = this.queueOf(message)!;
+    const acked = this.#ackedWith(queue, message);
+
+    // A move out of the queue acks the job, which may then keep its own id.
+    const isKept = acked !== undefined && acked.offset !== origin.offset;
+    return !isKept && this.newestWith(queue, message) === undefined;
   }
 
   /**
@@ -148,6 +175,11 @@ export class UniqueSends {
     }
     if (holders.length > 0) {
       return mayReplace(item, holders.at(-1)!) ? this.#replacing(queue, item, holders) : notOwn;
+    }
+
+    const acked = replace && this.#ackedWith(queue, message);
+    if (acked && !mayReplace(item, acked)) {
+      return notOwn;
     }
     return freePlaces(queue) > 0 ? this.#withinMaxDelay(item) : tooManyIds;
   }
@@ -356,9 +388,15 @@ export class UniqueSends {
 const freePlaces = ({ uniqueIds }: DeliveryGroup): number =>
   Math.max(0, limits.uniqueIdsMax - (uniqueIds?.count ?? 0));
 
-export const mayReplace = (
+/** Whether a send may replace a job. An id that was kept without its user belongs to nobody. */
+export function mayReplace(
   { message, replace, ownFrom = 0 }: PublishMessage,
-  { sender, offset }: Known,
-): boolean => replace === 'any' || (sender === senderOf(message) && offset >= ownFrom);
+  { sender, offset }: Known | AckedJob,
+): boolean {
+  if (replace === 'any' || sender === undefined) {
+    return true;
+  }
+  return sender === senderOf(message) && offset >= ownFrom;
+}
 
 const keyOf = ({ stream, dedupId }: IMessage): string => `${stream}/${dedupId}`;

@@ -319,6 +319,8 @@ export const apiExamples = {
   Job: messageEnd,
   FoundJob: { job: messageEnd },
   PrefixCount: { count: 1, leased: 1, examples: ['report-42/7'], below: 1235 },
+  CopyRequest: { to: 'orders', ids: ['7-1234'] },
+  CopyResults: { results: [{ id: '3-88', partition: 3, offset: 88, copies: 2, duplicate: false }] },
   CancelPrefixRequest: { prefix: 'report-42/' },
   CancelPrefixResult: { cancelled: 20, leased: 2 },
   CancelRequest: { dedupId: 'remind-42' },

@@ -283,11 +283,12 @@ export function browsePageJson(
       blocks,
       blockedBy,
       idHeldBy,
+      idKeptBy,
       postponed,
     } = message;
     const delivery = withInstants({ state, attempts, dueAt, leaseUntil, consumer, reason, error });
     return (
-      optionalFields({ ...delivery, blocks, blockedBy, idHeldBy }) +
+      optionalFields({ ...delivery, blocks, blockedBy, idHeldBy, idKeptBy }) +
       (postponed ? ',"postponed":true' : '')
     );
   };

@@ -5,11 +5,12 @@
 // The entry that deletes a letter keeps the copy. After a restore the target may be older than the
 // source, so the copies in the source's history are sent again. The target recognises those that it
 // has by their keys.
-import { marksFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { IMovedLetter } from '../../../proto/log/log-messages.ts';
+import { jobOriginsFeatureLevel, marksFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { Entry, type IMovedLetter } from '../../../proto/log/log-messages.ts';
 import { sqsIdOf, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { deadTargetOf } from '../../core/catalog/dead-to-rights.ts';
+import { originOf } from '../../core/dedup/moved-jobs.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { Exception } from '../../core/groups/exception-set.ts';
 import { moveKeyPrefix, mustMoveAgain, needsDeadTo } from '../../core/groups/moved-letters.ts';
@@ -23,7 +24,7 @@ import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { watchTargets } from '../diagnosis/watch-targets.ts';
 import type { Directory } from '../directory.ts';
 import { headersFault } from '../input-checks.ts';
-import { messageOfRow } from '../messages/read-messages.ts';
+import { messageOfRow, storedMessage } from '../messages/read-messages.ts';
 import { toEntry } from '../messages/send-messages.ts';
 import { expectReply } from '../partition-ports.ts';
 
@@ -159,7 +160,8 @@ async function copyLetter(
   if (typeof target === 'string') {
     return target;
   }
-  const letter = messageOfRow(partition, row);
+  const entry = Entry.decode(row.bytes);
+  const letter = storedMessage(partition, row.offset, entry);
   const { id, mark, address, options, headers: own, payload, contentType, key } = letter;
   const { offset, size, reason, error, attempts, at } = row;
   const facts = Object.entries({
@@ -195,6 +197,9 @@ async function copyLetter(
   copy.producer = `${moveKeyPrefix}${group}/${mark ? toMessageUuid(id, mark) : id}/${at}`;
   if (mark) {
     copy.origin = sqsIdOf(letter);
+  }
+  if (directory.runtime.featureLevel.current >= jobOriginsFeatureLevel) {
+    copy.job = originOf(record!, { message: entry.message!, offset, sentAt: letter.publishedAt });
   }
   const sent = await sendCopy(directory, { offset, queue: target.name, copy });
   if (typeof sent === 'string') {

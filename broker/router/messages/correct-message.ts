@@ -11,7 +11,7 @@ import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import type { Directory } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { MessageToSend } from './message-types.ts';
-import { isSentBy } from './own-messages.ts';
+import { isSameAccount } from './own-messages.ts';
 import { producerOf, toEntry } from './send-messages.ts';
 
 export interface Correction {
@@ -57,6 +57,7 @@ export function correctMessage(
     const message: IMessage = {
       ...toEntry(given, { stream: queue.id, address: '', isPrivate: false }, actor.user),
       ...jobFieldsOf(directory, queue, original),
+      job: original.message.job ?? null,
       replaces: { offset, ...place, isCorrected: true },
       ttlFrom: original.publishedAt,
     };
@@ -105,13 +106,9 @@ function jobFieldsOf(
   }
   const jobOwner = jobOwnerOf(message);
   // A new user with the name of a deleted sender must not get the job.
-  const isSameAccount = isSentBy(
-    catalog,
-    { user: jobOwner, admin: false },
-    { stream: queue.id, sender: jobOwner, sentAt: publishedAt },
-  );
+  const sent = { stream: queue.id, sender: jobOwner, sentAt: publishedAt };
   return {
     dedupId: message.dedupId,
-    ...(isSameAccount && { jobOwner, tokenHash: message.tokenHash || null }),
+    ...(isSameAccount(catalog, sent) && { jobOwner, tokenHash: message.tokenHash || null }),
   };
 }

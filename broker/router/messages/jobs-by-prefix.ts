@@ -39,7 +39,11 @@ export class JobsByPrefix {
     return this.#use(actor, queue, { prefix }, async (reach) => {
       // A job of another user is listed only for an actor who may read the whole queue.
       const mayFind = ({ tokenHash = 0 }: PrefixedJob) =>
-        mayReadEnd(this.#directory, actor, { queue: reach.record.id, sender: actor.user, tokenHash });
+        mayReadEnd(this.#directory, actor, {
+          queue: reach.record.id,
+          sender: actor.user,
+          tokenHash,
+        });
 
       const found: PrefixCount = { count: 0, leased: 0, examples: [], below: 0 };
       for await (const { jobs, below } of pagesOf(reach, { prefix }, signal)) {

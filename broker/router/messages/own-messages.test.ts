@@ -84,6 +84,34 @@ test("a new user of a freed name replaces their own jobs, and none of the old us
     assert.is((await boss('GET', '/v1/queues/payroll')).body.counts.ready, 8);
   }));
 
+test("a new user of a freed name gets neither the old user's kept id nor a job that is moved back", () =>
+  withBrokerEdge(async (edge) => {
+    const { boss, newLeo } = await payrollOf(edge);
+    const receive = async (queue: string) =>
+      (await boss('POST', `/v1/queues/${queue}/receive`, { json: {} })).body.messages[0];
+    const move = async (from: string, to: string) => {
+      const { id, lease } = await receive(from);
+      await boss('POST', `/v1/queues/${from}/copy`, { json: { to, ids: [id] } });
+      await boss('POST', `/v1/queues/${from}/settle`, { json: { ack: [lease] } });
+    };
+    await boss('POST', '/v1/queues', { json: { name: 'parked' } });
+    await boss('PATCH', '/v1/queues/payroll', { json: { keepAckedIds: true } });
+    const oldLeo = await newLeo();
+    await send(oldLeo, { dedupId: 'moved' });
+    await move('payroll', 'parked');
+    await send(oldLeo, { dedupId: 'kept' });
+    const { lease } = await receive('payroll');
+    await boss('POST', '/v1/queues/payroll/settle', { json: { ack: [lease] } });
+
+    await freeLeo(edge, boss);
+    const leo = await newLeo();
+    await move('parked', 'payroll');
+    for (const dedupId of ['kept', 'moved']) {
+      assert.is((await send(leo, { dedupId, replace: true })).error?.code, 'forbidden', dedupId);
+    }
+    assert.is((await receive('payroll')).dedupId, 'moved');
+  }));
+
 test('a message may seem 2 s older than its sender, and have any age in a queue that is younger than the sender', () => {
   const catalog = new CatalogFold();
   catalog.apply(5, { userDefined: { name: 'leo', createdAt: 10_000 } });

@@ -45,6 +45,10 @@ export function isSentBy(
   );
 }
 
+/** Whether the sender of a message is not a deleted user whose name a new one has taken. */
+export const isSameAccount = (catalog: CatalogFold, sent: SentMessage): boolean =>
+  isSentBy(catalog, { user: sent.sender, admin: false }, sent);
+
 /**
  * Tells each message that may replace only its user's jobs where the jobs of that account begin.
  */

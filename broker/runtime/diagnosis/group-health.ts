@@ -154,6 +154,9 @@ export function isCalm(source: QuerySource, group: DeliveryGroup): boolean {
   if (log.fold.packedIds?.cuts.has(group.id) || leader?.attempts.lateAcksOf(group.id, now)) {
     return false;
   }
+  if (keptIdsSymptom(source, group)) {
+    return false;
+  }
   const lackSince = leader?.activity.lacksCopiesSince ?? leader?.activity.diskFullSince;
   return group.live + deadCountOf(source, group) === 0 && lackSince === undefined;
 }
@@ -221,6 +224,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     cancelledSymptom(source, group),
     runnableSymptom(source, group),
     lossSymptom(source, group),
+    keptIdsSymptom(source, group),
   );
   if (leader.rateLimits.leftOfRate(group, now) === 0) {
     symptoms.rateUsedUp = true;
@@ -254,6 +258,20 @@ function lossSymptom({ leader, now }: QuerySource, group: DeliveryGroup): Sympto
     // A leased message may be past its time, and does not expire.
     ...(expiresAt > now && Number.isFinite(expiresAt) && { nextExpiry: { since: expiresAt } }),
   };
+}
+
+/** An early end of kept ids is reported for this long. */
+const keptIdsCutMs = 3_600_000;
+
+function keptIdsSymptom(
+  { partition, now }: QuerySource,
+  { keptIdsCut: cut, definition }: DeliveryGroup,
+): Symptoms | undefined {
+  if (!cut || !definition.keepAckedIds || now - cut.at >= keptIdsCutMs) {
+    return undefined;
+  }
+  const limit = cut.isLowOnSpace ? 'disk' : 'historyBytes';
+  return { keptIdsCut: { partition, since: cut.at, keptMs: cut.keptMs, limit } };
 }
 
 function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms {

@@ -73,12 +73,12 @@ export async function browseGroup(
  * nothing to tell.
  */
 export function placeOf(
-  partition: number,
+  source: QuerySource,
   group: DeliveryGroup,
   row: ReadRow,
 ): KeyOrder | undefined {
-  const ofKey = keyOrderOf(partition, group, row.offset);
-  const idHolder = idHolderOf(partition, group, row);
+  const ofKey = keyOrderOf(source.partition, group, row.offset);
+  const idHolder = idHolderOf(source, group, row);
   return idHolder ? { ...ofKey, ...idHolder } : ofKey;
 }
 
@@ -107,7 +107,7 @@ export const postponedMark = (group: DeliveryGroup, offset: number) =>
   postponedAt(group, offset) && ({ postponed: true } as const);
 
 function browsed(
-  { leader, partition }: QuerySource,
+  source: QuerySource,
   group: DeliveryGroup,
   { offset, bytes }: ReadRow,
   asked: QueryOf<'browse'>['state'],
@@ -115,12 +115,12 @@ function browsed(
 ): BrowsedRow {
   const lease =
     asked === 'leased' || asked === 'blocking'
-      ? leader?.dispatcher(group.id)?.leases.get(offset)
+      ? source.leader?.dispatcher(group.id)?.leases.get(offset)
       : undefined;
   const unleased = isScheduled(group, offset) ? 'scheduled' : 'ready';
   const listed = asked === 'retrying' || asked === 'postponed' ? 'scheduled' : asked;
   const state = listed !== 'blocking' ? listed : lease ? 'leased' : unleased;
-  const keyOrder = placeOf(partition, group, { offset, bytes });
+  const keyOrder = placeOf(source, group, { offset, bytes });
   const exception =
     group.returned.get(offset) ?? group.scheduled.get(offset) ?? group.dead.get(offset);
   return {

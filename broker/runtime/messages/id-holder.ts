@@ -1,24 +1,32 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { KeyOrder } from '../queries/partition-query.ts';
+import type { QuerySource } from '../queries/query-source.ts';
 
 /**
- * Names the other job that holds the unique id of a waiting message or a dead letter, if there is
- * one.
+ * Names the other job that holds or keeps the unique id of a waiting message or a dead letter, if
+ * there is one.
  */
 export function idHolderOf(
-  partition: number,
+  { partition, log }: QuerySource,
   group: DeliveryGroup,
   { offset, bytes }: ReadRow,
 ): KeyOrder | undefined {
-  if (!group.uniqueIds?.count || !group.isRetained(offset)) {
+  const { keptIds } = log.fold;
+  const hasIds = group.uniqueIds?.count || keptIds.has(group.id);
+  const dedupId = hasIds && group.isRetained(offset) && Entry.decode(bytes).message?.dedupId;
+  if (!dedupId) {
     return undefined;
   }
-  const dedupId = Entry.decode(bytes).message?.dedupId;
-  const holder = dedupId ? group.uniqueIds.holdersOf(dedupId).at(-1) : undefined;
-  return holder && holder.offset !== offset
-    ? { idHeldBy: formatMessageId(partition, holder.offset) }
-    : undefined;
+
+  const holder = group.uniqueIds?.holdersOf(dedupId).at(-1);
+  if (holder !== undefined && holder.offset !== offset) {
+    return { idHeldBy: formatMessageId(partition, holder.offset) };
+  }
+
+  const acked = keptIds.find(group.id, dedupId, firstKept(log));
+  return acked && { idKeptBy: formatMessageId(partition, acked.offset) };
 }

@@ -151,7 +151,7 @@ async function statusIn(
   const expiresAt =
     state === 'ready' || state === 'scheduled' ? group.deadlineOf(offset, publishedAt) : undefined;
   const expiry = Number.isFinite(expiresAt) ? { expiresAt } : {};
-  const keyOrder = placeOf(source.partition, group, { offset, bytes });
+  const keyOrder = placeOf(source, group, { offset, bytes });
   return {
     kind,
     name: group.definition.name,

@@ -1,11 +1,12 @@
-import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { firstKept } from '../../core/log/first-kept.ts';
 import { publishTimeOf } from '../queries/paced-reader.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 
 /**
  * Finds the offset after the last unique job of a queue that was published before a time. 0 if
- * there is none. Dead letters count, because a redrive gives them their ids back.
+ * there is none. Dead letters count, because a redrive gives them their ids back. So do the acked
+ * jobs whose ids are kept.
  */
 export async function endOfOlderJobs(
   source: QuerySource,
@@ -16,14 +17,9 @@ export async function endOfOlderJobs(
   // A bisection: the jobs below `low` are older, and the jobs from `high` on are not.
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    const job = firstJobFrom(groupIn(source, group), middle);
-    const publishedAt = job < high ? await publishTimeOf(source, job) : before;
-    // A job without an entry has just ended. The next round looks at its successor.
-    if (publishedAt === undefined && firstJobFrom(groupIn(source, group), job) !== job) {
-      continue;
-    }
-    if ((publishedAt ?? 0) < before) {
-      low = job + 1;
+    const job = await firstDatedJob(source, group, middle, high);
+    if (job !== undefined && job.publishedAt < before) {
+      low = job.offset + 1;
     } else {
       high = middle;
     }
@@ -31,8 +27,29 @@ export async function endOfOlderJobs(
   return low;
 }
 
-function firstJobFrom({ uniqueIds, dead }: DeliveryGroup, offset: number): number {
+/** The first job in [from, below) that has a date. A job without an entry has just ended. */
+async function firstDatedJob(source: QuerySource, group: number, from: number, below: number) {
+  let offset = firstJobFrom(source, group, from);
+  while (offset < below) {
+    const publishedAt = await publishTimeOf(source, offset);
+    if (publishedAt) {
+      return { offset, publishedAt };
+    }
+    offset = firstJobFrom(source, group, offset + 1);
+  }
+  return undefined;
+}
+
+function firstJobFrom(source: QuerySource, group: number, offset: number): number {
+  const none = Number.POSITIVE_INFINITY;
+  const { uniqueIds, dead } = groupIn(source, group);
+  const holder = uniqueIds?.firstFrom(offset) ?? none;
+
   const index = dead.indexFrom(offset);
-  const letter = index < dead.count ? dead.offsetAt(index) : Number.POSITIVE_INFINITY;
-  return Math.min(letter, uniqueIds?.firstFrom(offset) ?? Number.POSITIVE_INFINITY);
+  const letter = index < dead.count ? dead.offsetAt(index) : none;
+
+  // Kept ids are not sorted by their jobs' offsets, so each entry of the history stands in for one.
+  const hasKeptIds = source.log.fold.keptIds.has(group);
+  const acked = hasKeptIds ? Math.max(offset, firstKept(source.log)) : none;
+  return Math.min(holder, letter, acked);
 }

@@ -1,9 +1,10 @@
 // Finds the unfinished jobs whose dedup ids share a prefix. A queue keeps only hashes of its ids in
 // memory, so the ids of the candidates are read from the log.
 import { Entry } from '../../../proto/log/log-messages.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { ownershipTest } from '../../core/partition/cancelling.ts';
 import { batchSize } from '../queries/paced-reader.ts';
-import type { PrefixedJobs, PrefixedJobsQuery } from '../queries/prefix-query.ts';
+import type { PrefixedJob, PrefixedJobs, PrefixedJobsQuery } from '../queries/prefix-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 
 /** The most reads for one page. A page also ends with the first read that has a match. */
@@ -15,10 +16,9 @@ export async function prefixedJobs(
   source: QuerySource,
   query: PrefixedJobsQuery,
 ): Promise<PrefixedJobs> {
-  const { group, prefix } = query;
   const { highWatermark } = source.log;
   const below = Math.min(query.below ?? highWatermark, highWatermark);
-  const jobs: PrefixedJobs['jobs'] = [];
+  const jobs: PrefixedJob[] = [];
 
   let next = query.from;
   for (let reads = 0; reads < readsMax && next < below && jobs.length === 0; reads++) {
@@ -30,20 +30,28 @@ export async function prefixedJobs(
         : await source.storage.readOffsets(source.partition, offsets, batchSize);
     const isCut = rows.length > 0 && rows.length < offsets.length;
     next = isCut ? rows.at(-1)!.offset + 1 : end;
-
-    const { uniqueIds } = groupIn(source, group);
-    const leases = source.leader?.dispatcher(group)?.leases;
-    for (const { offset, bytes } of rows) {
-      const { message } = Entry.decode(bytes);
-      const dedupId = message?.dedupId ?? '';
-      uniqueIds?.prefixes.learn(offset, dedupId);
-      if (dedupId.startsWith(prefix)) {
-        const isLeased = leases?.has(offset) ?? false;
-        jobs.push({ dedupId, isLeased, tokenHash: message?.tokenHash ?? 0 });
-      }
-    }
+    jobs.push(...matchesAmong(source, query, rows));
   }
   return { jobs, next, below };
+}
+
+/** Yields the candidates that have the prefix. The queue's filter learns the ids of all of them. */
+function* matchesAmong(
+  source: QuerySource,
+  { group, prefix }: PrefixedJobsQuery,
+  rows: readonly ReadRow[],
+): Generator<PrefixedJob> {
+  const { uniqueIds } = groupIn(source, group);
+  const leases = source.leader?.dispatcher(group)?.leases;
+
+  for (const { offset, bytes } of rows) {
+    const { message } = Entry.decode(bytes);
+    const dedupId = message?.dedupId ?? '';
+    uniqueIds?.prefixes.learn(offset, dedupId);
+    if (dedupId.startsWith(prefix)) {
+      yield { dedupId, isLeased: leases?.has(offset) ?? false, tokenHash: message?.tokenHash ?? 0 };
+    }
+  }
 }
 
 /** The offsets of the next jobs that the user may cancel, and the offset after the examined ones. */

@@ -2,7 +2,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import type { Fold } from '../../core/log/fold.ts';
 import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
-import type { ClockSet, PartitionEffect } from '../../core/partition/partition-input.ts';
+import type { ClockSet, InputOf, PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { ReplicaSettings } from '../../core/replica/replica-settings.ts';
 import type { FeedHub } from '../feed/feed-hub.ts';
@@ -19,7 +19,7 @@ export type CommonInput =
   | { readonly type: 'committed'; readonly end: number }
   | { readonly type: 'notStored'; readonly from: number; readonly code: ErrorCode }
   | { readonly type: 'replicas'; readonly areEnough: boolean }
-  | { readonly type: 'trim'; readonly below: number }
+  | InputOf<'trim'>
   | ClockSet
   | { readonly type: 'tick' };
 

@@ -22,6 +22,7 @@ import { locateMessage, messageStatus } from '../messages/message-status.ts';
 import { endOfOlderJobs } from '../messages/older-jobs.ts';
 import { prefixedJobs } from '../messages/prefixed-jobs.ts';
 import { matchesAmong, matchesPage } from '../messages/search-matches.ts';
+import { readUnfinished } from '../messages/unfinished-messages.ts';
 import { inboxCounts, readInboxes } from '../mqtt/read-inboxes.ts';
 import { readRetained } from '../mqtt/retained-pages.ts';
 import { storedBytes } from '../quotas/stored-bytes.ts';
@@ -66,6 +67,7 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   status: messageStatus,
   ends: messageEnds,
   locate: locateMessage,
+  unfinished: readUnfinished,
   endOfOlderJobs,
   job: findJob,
   prefixedJobs,

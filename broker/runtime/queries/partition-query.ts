@@ -247,6 +247,11 @@ export type PartitionQuery =
       /** Asks for `movedTo`. A leader before 0.8.0 ignores it. */
       readonly withMoves?: true;
     }
+  /**
+   * Reads the unfinished messages of a queue among some offsets, up to a limit of bytes. Needs
+   * feature level 11.
+   */
+  | { readonly type: 'unfinished'; readonly group: number; readonly offsets: readonly number[] }
   /** Gets the offset range and size that are needed to delete one message from a group. */
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
   /**
@@ -482,6 +487,8 @@ export interface KeyOrder {
   readonly blockedBy?: string | undefined;
   /** The id of the other job that holds this message's unique id. */
   readonly idHeldBy?: string | undefined;
+  /** The id of the acked job that keeps this message's unique id. */
+  readonly idKeptBy?: string | undefined;
 }
 
 export interface StatusInGroup extends KeyOrder {
@@ -638,6 +645,8 @@ export interface Answers extends AddressAnswers {
   readonly workers: WorkerReport;
   readonly oldest: readonly OldestMessage[];
   readonly browse: PageOf<BrowsedRow>;
+  /** The query has examined the offsets below `next`, or all of them. */
+  readonly unfinished: Pick<PageOf<ReadRow>, 'rows' | 'next'>;
   readonly matches: PageOf<FoundMessage>;
   readonly matchesAmong: readonly (FoundMessage & Located)[];
   readonly postponement: PostponementPart;

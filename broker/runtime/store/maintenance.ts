@@ -12,6 +12,7 @@ import type { Fold, FoldPart } from '../../core/log/fold.ts';
 import type { HistoryLimits } from '../../core/log/history-span.ts';
 import type { TrimPoint } from '../../core/log/log-history.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
+import type { InputOf } from '../../core/partition/partition-input.ts';
 import type { Clock } from '../time/clock.ts';
 import type { EarlyTrim } from './early-trims.ts';
 import { ignoreFullDisk } from './journal.ts';
@@ -92,7 +93,7 @@ export interface MaintainedPartition {
   readonly log: PartitionLog<Fold>;
   /** Whether this node leads the partition and serves it. */
   readonly isServing: boolean;
-  tell(input: { readonly type: 'trim'; readonly below: number }): void;
+  tell(input: InputOf<'trim'>): void;
 }
 
 /** The node's part in trimming the history. */
@@ -438,15 +439,13 @@ export class Maintenance {
       return;
     }
     progress.trimRequest = { below: point.offset, at: this.#clock.steady() };
-    partition.tell({ type: 'trim', below: point.offset });
-    if (!isNew || !hasMessages || !span.isEarly(point, now)) {
-      return;
+
+    const isEarly = hasMessages && span.isEarly(point, now);
+    const early = isEarly ? { keptMs: Math.max(0, now - point.at), isLowOnSpace } : undefined;
+    partition.tell({ type: 'trim', below: point.offset, ...(early && { early }) });
+    if (isNew && early) {
+      this.#keeper.trimmedEarly({ partition: partition.partition, ...early });
     }
-    this.#keeper.trimmedEarly({
-      partition: partition.partition,
-      keptMs: Math.max(0, now - point.at),
-      isLowOnSpace,
-    });
   }
 
   /**

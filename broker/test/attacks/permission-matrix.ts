@@ -249,6 +249,12 @@ const table: Readonly<Record<string, Row>> = {
     json: () => ({ prefix: 'a' }),
     answer: 'invalid_options',
   },
+  sendCopies: {
+    needs: 'its rule',
+    rule: has('consume'),
+    json: ({ queue, queued }) => ({ to: `${queue}-missing`, ids: [queued] }),
+    answer: 'queue_not_found',
+  },
   correctQueueMessage: { ...withBoth(mayManageAnd('publish')), json: () => messages },
   endPoll: { needs: 'an account' },
   feed: { needs: 'watch', query: ({ queue }) => `?queue=${queue}` },

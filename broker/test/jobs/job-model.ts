@@ -81,8 +81,8 @@ export class JobModel {
   jobs: Job[] = [];
   /** For each dedup id of a queue with a window: the stored message, and the end of its window. */
   readonly windows = new Map<string, { readonly offset: number; readonly until: number }>();
-  /** The offset of the acked job of each kept dedup id. */
-  readonly keptIds = new Map<string, number>();
+  /** The acked job of each kept dedup id. It has no owner if it was acked below feature level 11. */
+  readonly keptIds = new Map<string, { readonly offset: number; readonly owner?: string }>();
   /** The jobs that were deleted while they were leased. */
   readonly #cancelled: Job[] = [];
   readonly deliveredAt: number[] = [];
@@ -181,7 +181,8 @@ export class JobModel {
     }
 
     if (job.holdsId && state === 'acked' && this.options.keepAckedIds && !this.hasSuccessor(job)) {
-      this.keptIds.set(job.dedupId, job.offset);
+      const { offset, owner } = job;
+      this.keptIds.set(job.dedupId, this.level >= 11 ? { offset, owner } : { offset });
     } else if (job.holdsId) {
       this.keptIds.delete(job.dedupId);
     }

@@ -104,16 +104,16 @@ function answerToHeldId(model: JobModel, { dedupId, replace, owner }: Drawn): st
   if (window && window.until > model.now) {
     return `duplicate of ${window.offset}`;
   }
-  const newest = model.holders(dedupId).at(-1);
-  if (newest === undefined) {
-    const acked = model.keptIds.get(dedupId);
-    const isKept = acked !== undefined && acked >= model.leader.fold.trimmed;
-    return isKept && !replace ? `duplicate of ${acked}` : undefined;
+  const acked = model.keptIds.get(dedupId);
+  const kept = acked && acked.offset >= model.leader.fold.trimmed ? acked : undefined;
+  const earlier = model.holders(dedupId).at(-1) ?? kept;
+  if (earlier === undefined) {
+    return undefined;
   }
   if (!replace) {
-    return `duplicate of ${newest.offset}`;
+    return `duplicate of ${earlier.offset}`;
   }
-  return newest.owner === owner ? undefined : 'forbidden';
+  return (earlier.owner ?? owner) === owner ? undefined : 'forbidden';
 }
 
 function refusalOf(model: JobModel, message: Drawn, replaced: Job | undefined): string | undefined {

@@ -72,9 +72,9 @@ export const goingBackMutants: readonly Mutant[] = [
   },
   {
     name: 'going back: the dedup ids of queue move repeat',
-    find: '`-${message.publishedAt}`',
-    file: 'queues/move',
-    replace: "''",
+    find: '`moved-${id}-${publishedAt}`',
+    file: 'moved-messages',
+    replace: '`moved-${id}`',
     killer: { seams: 'revival' },
   },
   {

@@ -4,6 +4,7 @@ import type {
   Job as JobJson,
   PrefixCount,
 } from '../../../proto/http/jobs.ts';
+import type { CopyRequest, CopyResults } from '../../../proto/http/messages.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
 import type { MessageEnd } from '../../../proto/http/results.ts';
@@ -34,6 +35,7 @@ export interface CancelPrefixOptions extends CallOptions {
 }
 
 const noPrefixes = explainMissingRoute('This node cannot cancel by a prefix.');
+const noCopies = explainMissingRoute('This node cannot copy messages.');
 
 function mustBePrefix(prefix: unknown): void {
   if (typeof prefix !== 'string' || prefix === '') {
@@ -116,6 +118,24 @@ export class Queues extends Groups<Queue> {
       .catch(noPrefixes);
     noteCancelPrefix(queue, prefix, call);
     return call;
+  }
+
+  /**
+   * Copies unfinished messages to another queue, as `chasqui queue move` does between their receive
+   * and their ack. Returns a receipt or an error for each id. Repeating it stores nothing twice.
+   * @throws ChasquiError `upgrade_needed` below feature level 11, `queue_not_found`, `forbidden`.
+   */
+  async copyMessages(
+    queue: string,
+    request: CopyRequest,
+    options: CallOptions = {},
+  ): Promise<CopyResults['results']> {
+    const path = queuePaths.copy(queue);
+    const body = encodeJson(request);
+    const { results } = await this.calls
+      .ask<CopyResults>({ ...options, method: 'POST', path, body, repeatable: true })
+      .catch(noCopies);
+    return results;
   }
 
   /**

@@ -170,8 +170,7 @@ export const resend = (kind: GroupKind) =>
   });
 
 function idWarningOf({ groups }: MessageStatus): string | undefined {
-  const holder = groups[0]?.idHeldBy;
-  return holder === undefined ? undefined : takenIdText(holder);
+  return groups[0] && takenIdText(groups[0]);
 }
 
 /**

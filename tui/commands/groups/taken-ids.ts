@@ -1,5 +1,5 @@
-// A repaired unique job gets its dedup id back, unless another job holds that. The commands say so
-// before they repair.
+// A repaired unique job gets its dedup id back, unless another job holds that. If an acked job keeps
+// the id, the repair repeats finished work. The commands warn of both before they repair.
 import type { BrowsedMessage } from '../../client/client.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { countText } from '../../text/numbers.ts';
@@ -11,38 +11,54 @@ export interface ChosenLetters {
   readonly search?: string | undefined;
 }
 
-type Letter = Pick<BrowsedMessage, 'dedupId' | 'idHeldBy'>;
+type Letter = Pick<BrowsedMessage, 'dedupId' | 'idHeldBy' | 'idKeptBy'>;
 
 /** The most dead letters that are examined for the warning. */
 const examinedMax = 10_000;
 
 const consequence = 'so both may run, and cancel reaches only the other one.';
 
-/** Warns that one job will run without its id. */
-export const takenIdText = (holder: string): string =>
-  `The job will run without its dedup id. The job ${holder} holds that, ${consequence}`;
+/** Warns that one job will run without its id, or a second time. Undefined if it will not. */
+export function takenIdText({ idHeldBy, idKeptBy }: Letter): string | undefined {
+  if (idHeldBy !== undefined) {
+    return `The job will run without its dedup id. The job ${idHeldBy} holds that, ${consequence}`;
+  }
+  return idKeptBy && `The job will run again. Its dedup id has since been acked, as ${idKeptBy}.`;
+}
 
 /**
- * Warns that redriven jobs will run without their ids. Undefined if none will, or if the user may
- * not read them.
+ * Warns that redriven jobs will run without their ids, or a second time. Undefined if none will, or
+ * if the user may not read them.
  */
 export async function takenIdsText(queue: string, chosen: ChosenLetters, context: CommandContext) {
   const { options } = await (await context.client()).queues.info(queue, context.call);
   if (options.dedupUntil !== 'end') {
     return undefined;
   }
+
+  const { examined, taken, kept } = await countIds(lettersOf(queue, chosen, context));
+  const atLeast = examined === examinedMax ? 'At least ' : '';
+  const jobs = (count: number) => `${atLeast}${countText(count, 'job')} of ${queue}`;
+  const warnings = [
+    taken &&
+      `${jobs(taken)} will run without a dedup id. Another job holds each id, ${consequence}`,
+    kept && `${jobs(kept)} will run again. A job with the same dedup id has since been acked.`,
+  ];
+  return warnings.filter(Boolean).join(' ') || undefined;
+}
+
+/** Counts the letters whose ids another job holds or keeps. A user who may not read them gets 0. */
+async function countIds(letters: AsyncIterable<Letter>) {
+  const counts = { examined: 0, taken: 0, kept: 0 };
   const seen = new Set<string>();
-  let examined = 0;
-  let taken = 0;
   try {
-    for await (const { dedupId, idHeldBy } of lettersOf(queue, chosen, context)) {
-      if (dedupId && (idHeldBy !== undefined || seen.has(dedupId))) {
-        taken += 1;
-      }
+    for await (const { dedupId, idHeldBy, idKeptBy } of letters) {
       if (dedupId) {
+        counts.taken += Number(idHeldBy !== undefined || seen.has(dedupId));
+        counts.kept += Number(idKeptBy !== undefined);
         seen.add(dedupId);
       }
-      if (++examined === examinedMax) {
+      if (++counts.examined === examinedMax) {
         break;
       }
     }
@@ -51,11 +67,7 @@ export async function takenIdsText(queue: string, chosen: ChosenLetters, context
       throw error;
     }
   }
-  if (taken === 0) {
-    return undefined;
-  }
-  const count = `${examined === examinedMax ? 'At least ' : ''}${countText(taken, 'job')}`;
-  return `${count} of ${queue} will run without a dedup id. Another job holds each id, ${consequence}`;
+  return counts;
 }
 
 /** Prints the warning in a shell. The screen has shown it with its question. */

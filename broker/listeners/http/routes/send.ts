@@ -2,6 +2,8 @@ import type { FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
 import { packedBatchType, receiptRunsType } from '../../../../proto/calls/packed-batch.ts';
 import {
+  CopyRequest,
+  CopyResults,
   CorrectRequest,
   CorrectResult,
   PackedResults,
@@ -153,6 +155,19 @@ export const sendRoutes = [
         idempotencyKey: headers['idempotency-key'],
       });
     },
+  }),
+
+  route('POST /v1/queues/:name/copy', 'sendCopies', {
+    summary: 'Copy unfinished messages to another queue',
+    description:
+      'The middle step of a move: receive the messages first, and ack them afterwards. A unique job that returns to its own queue gets its dedup id back if that is free. Repeating the call stores nothing twice. An id without an unfinished message gets the result `message_gone`.',
+    permission: 'a user who may receive from the queue, and send to the other one',
+    body: CopyRequest,
+    answers: { 200: { description: 'One result for each id, in order', schema: CopyResults } },
+    errors: ['invalid_message_id', 'upgrade_needed'],
+    handle: async ({ router }, { identity, params, body }) => ({
+      results: await router.copy(identity, params.name, body),
+    }),
   }),
 ];
 

@@ -170,6 +170,12 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     },
     says: 'About to expire: 50 waiting, the first expires in 10s.',
   },
+  kept_ids_cut: {
+    health: {
+      symptoms: { keptIdsCut: { partition: 1, since, keptMs: 20_000, limit: 'historyBytes' } },
+    },
+    says: 'Kept ids ended after 20s, because the history reached --history-bytes.',
+  },
   dedup_full: {
     health: { symptoms: { forgetsIds: { partition: 1, since, earlyMs: 60_000 } } },
     says: 'Too many dedup ids: they are forgotten 1m early.',

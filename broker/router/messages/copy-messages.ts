@@ -1,0 +1,150 @@
+// Stores copies of a queue's messages in another queue, for `queue move`. A node makes the copies,
+// because a unique job has fields that no client sees (broker/core/dedup/moved-jobs.ts).
+
+import { CopyRequest } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
+import { jobOriginsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { Entry, type IJobOrigin, type IMessage } from '../../../proto/log/log-messages.ts';
+import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
+import { hashText } from '../../../proto/log/partition-hash.ts';
+import { copyHeadersOf, copyIdOf } from '../../../proto/moved-messages.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { copyKeyPrefix, originOf } from '../../core/dedup/moved-jobs.ts';
+import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import { isRefusedForNow } from '../../core/partition/publishing.ts';
+import { parseMessageId } from '../../core/routing/message-id.ts';
+import { requireJournalCapacity } from '../../runtime/store/journal.ts';
+import type { Directory } from '../directory.ts';
+import { checkFields, invalidField } from '../input-checks.ts';
+import { expectReply, type PartitionPort } from '../partition-ports.ts';
+import type { SendResult } from './message-types.ts';
+import { isSameAccount } from './own-messages.ts';
+import { storedMessage } from './read-messages.ts';
+import { refusal, resultOf, toEntry } from './send-messages.ts';
+
+export type CopyResult = SendResult & { readonly withoutId?: true };
+
+interface Move {
+  readonly directory: Directory;
+  readonly actor: Actor;
+  readonly source: QueueRecord;
+  readonly sourcePort: PartitionPort;
+  readonly to: string;
+}
+
+const ended = refusal('message_gone', 'The queue has no unfinished message with this id.');
+
+/** Returns one result for each id, in their order. Repeating the call stores nothing twice. */
+export async function copyMessages(
+  directory: Directory,
+  actor: Actor,
+  from: string,
+  request: CopyRequest,
+): Promise<CopyResult[]> {
+  const { to, ids } = checkFields(CopyRequest, request);
+  if (to === from) {
+    throw invalidField('to', 'must be another queue');
+  }
+
+  const source = await directory.retryIfOutdated(() =>
+    directory.find(actor, 'receive', 'queue', from),
+  );
+  await directory.retryIfOutdated(() => directory.find(actor, 'send', 'queue', to));
+  await directory.runtime.featureLevel.ensure(jobOriginsFeatureLevel);
+
+  const sourcePort = directory.ports.ofQueue(source);
+  const places = ids.map(parseMessageId);
+  const isOfSource = ({ partition }: { partition: number }) => partition === sourcePort.partition;
+  const offsets = places.filter(isOfSource).map(({ offset }) => offset);
+
+  const results = await copyAll({ directory, actor, source, sourcePort, to }, offsets);
+  return places.map((place) => (isOfSource(place) && results.get(place.offset)) || ended);
+}
+
+/** Copies messages page by page, oldest first. Returns the results by offset. */
+async function copyAll(move: Move, offsets: readonly number[]): Promise<Map<number, CopyResult>> {
+  const { directory, actor, source, sourcePort } = move;
+  const results = new Map<number, CopyResult>();
+
+  let left = offsets;
+  while (left.length > 0) {
+    requireJournalCapacity(directory.runtime);
+    directory.runtime.memory.mustHaveRoom(actor.user, 'send');
+
+    const query = { type: 'unfinished', group: source.id, offsets: left } as const;
+    const { rows, next = Number.POSITIVE_INFINITY } = await sourcePort.query(query);
+    const stored = rows.length > 0 ? await storeCopies(move, rows) : [];
+    for (const [at, { offset }] of rows.entries()) {
+      results.set(offset, stored[at]!);
+    }
+    left = left.filter((offset) => offset >= next);
+  }
+  return results;
+}
+
+/** Stores the copies of one page. Throws a refusal that passes, so that the client retries. */
+function storeCopies(move: Move, rows: readonly ReadRow[]): Promise<CopyResult[]> {
+  const { directory, actor, to } = move;
+  return directory.use(actor, 'send', 'queue', to, async ({ record: target }) => {
+    const port = directory.ports.ofQueue(target);
+    const messages = rows.map((row) => ({ message: copyOf(move, target, row), sequence: 0 }));
+    const reply = await port.request({ type: 'publish', messages, producer: undefined });
+    const { outcomes, copies } = expectReply('published', reply);
+
+    return outcomes.map((outcome) => {
+      if ('refused' in outcome && isRefusedForNow(outcome)) {
+        const { refused, detail } = outcome;
+        throw new BrokerError(refused, detail === undefined ? {} : { detail });
+      }
+      const result = resultOf(port.partition, outcome, copies);
+      return 'withoutId' in outcome ? { ...result, withoutId: true } : result;
+    });
+  });
+}
+
+function copyOf(move: Move, target: QueueRecord, { offset, bytes }: ReadRow): IMessage {
+  const { directory, actor, source, sourcePort } = move;
+  const entry = Entry.decode(bytes);
+  const original = storedMessage(sourcePort.partition, offset, entry);
+  const { id, mark, publishedAt, payload, contentType, key } = original;
+
+  const outgoing = {
+    ...original.options,
+    payload,
+    contentType,
+    key,
+    headers: copyHeadersOf(original.headers, target.name),
+    dedupId: copyIdOf(id, new Date(publishedAt).toISOString(), mark !== undefined),
+    queue: target.name,
+    dueAt: 0,
+    sequence: 0,
+  };
+  const copy = toEntry(outgoing, { stream: target.id, address: '', isPrivate: false }, actor.user);
+  copy.tokenHash = actor.token ? hashText(actor.token.id) : null;
+
+  const job = originOf(source, { message: entry.message!, offset, sentAt: publishedAt });
+  copy.job = job && withPresentOwner(directory.catalog, target, job);
+
+  if (needsKey(target)) {
+    copy.producer = `${copyKeyPrefix}${target.id}/${mark ? toMessageUuid(id, mark) : id}`;
+    copy.oneShot = true;
+  }
+  return copy;
+}
+
+/**
+ * Whether the dedup id of a copy may be forgotten before its move is repeated. Other copies get no
+ * key, because each checkpoint of a partition rewrites all of its keys.
+ */
+const needsKey = ({ options }: QueueRecord): boolean =>
+  Boolean(options.dedupUntil) || options.dedupWindowMs < limits.dedupWindowMsDefault;
+
+/** Leaves out the owner of a returning job if a new user has taken that name. */
+function withPresentOwner(catalog: CatalogFold, target: QueueRecord, job: IJobOrigin): IJobOrigin {
+  const sent = { stream: target.id, sender: job.owner ?? '', sentAt: job.sentAt ?? 0 };
+  const isTaken = job.queue === target.name && !isSameAccount(catalog, sent);
+  return isTaken ? { ...job, owner: '' } : job;
+}

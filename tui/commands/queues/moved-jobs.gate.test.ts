@@ -1,0 +1,237 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { limits } from '../../../proto/limits.ts';
+import { type Chasqui, connect, type OutgoingMessage } from '../../client/client.ts';
+import { type CommandRig, withCommands } from '../test/with-commands.ts';
+
+const onTerminal = { terminal: { stdout: true } };
+const job = { payload: 1, dedupId: 'secret-ñ' };
+
+interface Rig extends CommandRig {
+  readonly ana: Chasqui;
+  /** Rejects the next message of a queue, and waits until it has moved on. */
+  kill(queue: string): Promise<void>;
+}
+
+/** Ana's unique queue `q` moves its dead letters to `dlq`. Bob may only send to `q`. */
+const withQueues = (body: (rig: Rig) => Promise<void>, settings = {}) =>
+  withCommands(async (rig) => {
+    await rig.run('queue create dlq');
+    await rig.run('queue create q --dedup-until end --keep-acked-ids --dead-to dlq --private');
+    await rig.run('grant add bob q --publish');
+    await using ana = await connect({ context: 'ana' });
+    const kill = async (queue: string) => {
+      await (await ana.queue(queue).receiveBatch({ max: 1 }))[0]!.reject();
+      const hasMoved = async () => (await ana.queues.info(queue)).counts.dead === 0;
+      await waitUntil('the dead letter has moved', hasMoved);
+    };
+    await body({ ...rig, ana, kill });
+  }, settings);
+
+const idsIn = async ({ run }: Rig, queue: string): Promise<(string | undefined)[]> =>
+  (await run(`queue browse ${queue}`)).rows.map(({ dedupId }) => dedupId);
+
+async function sendAsBob(message: OutgoingMessage) {
+  await using bob = await connect({ context: 'bob' });
+  return await bob.queue('q').send(message);
+}
+
+test('find says where a dead letter has moved, and no response of that queue has its id', () =>
+  withQueues(async ({ run, kill }) => {
+    const { id } = await sendAsBob(job);
+    await kill('q');
+
+    const browsed = await run('queue browse dlq');
+    const copy = browsed.rows[0].id;
+    const { out } = await run(`queue find q ${job.dedupId} --context bob`, onTerminal);
+    assert.match(out, `Job ${id} became a dead letter, and moved to the queue dlq as ${copy}.`);
+
+    assert.not.match(browsed.out + (await run(`message status ${copy}`)).out, 'secret');
+    assert.equal((await run('queue browse dlq --search secret')).rows, []);
+  }));
+
+const detours: Record<string, (rig: Rig) => Promise<string>> = {
+  async 'a second dead-letter queue'({ run, kill }) {
+    await kill('q');
+    await run('queue update dlq --dead-to other');
+    await kill('dlq');
+    return 'other';
+  },
+  async 'a correction of its dead letter'({ run, kill }) {
+    await kill('q');
+    const [{ id }] = (await run('queue browse dlq')).rows;
+    await run(`queue resend dlq ${id} 2 --waiting`);
+    return 'dlq';
+  },
+  async 'a move of its dead letter'({ run, kill }) {
+    await kill('q');
+    await run('queue move dlq other');
+    return 'other';
+  },
+  async 'a move of its own'({ run }) {
+    await run('queue move q other');
+    return 'other';
+  },
+};
+for (const [detour, take] of Object.entries(detours)) {
+  test(`after ${detour}, a job returns with its id, and its sender may cancel it`, () =>
+    withQueues(async (rig) => {
+      await rig.run('queue create other');
+      await sendAsBob(job);
+      await rig.run(`queue move ${await take(rig)} q`);
+
+      assert.equal(await idsIn(rig, 'q'), [job.dedupId]);
+      assert.ok((await sendAsBob(job)).duplicate);
+      const { rows } = await rig.run(`queue cancel q ${job.dedupId} --context bob`);
+      assert.is(rows[0].cancelled.length, 1);
+    }));
+}
+
+test('a job whose id is held returns without it, and gets it at a later return', () =>
+  withQueues(async (rig) => {
+    const { run, kill } = rig;
+    await sendAsBob(job);
+    await kill('q');
+    await sendAsBob(job);
+    const { out } = await run('queue move dlq q', onTerminal);
+    assert.match(out, 'Moved 1 message, 0 left. 1 job will run without a dedup id.');
+
+    await run(`queue cancel q ${job.dedupId}`);
+    assert.match((await idsIn(rig, 'q')).join(), /^moved-/);
+    await kill('q');
+    await run('queue move dlq q');
+    assert.equal(await idsIn(rig, 'q'), [job.dedupId]);
+  }));
+
+test('a job with the longest id and no room for a further header moves there and back', () =>
+  withQueues(async (rig) => {
+    const addedHeaders = 4;
+    const names = Array.from({ length: limits.headersMax - addedHeaders }, (_, at) => `h${at}`);
+    const headers = Object.fromEntries(names.map((name) => [name, 'x']));
+    const dedupId = 'i'.repeat(limits.dedupIdLengthMax);
+    await sendAsBob({ payload: 1, dedupId, headers });
+    await rig.kill('q');
+    await rig.run('queue move dlq q');
+
+    const [back] = (await rig.run('queue browse q')).rows;
+    assert.equal([back.dedupId, back.headers], [dedupId, headers]);
+  }));
+
+test('a job that moves to another unique queue does not take its id there', () =>
+  withQueues(async (rig) => {
+    await rig.run('queue create other --dedup-until end');
+    await sendAsBob(job);
+    await rig.kill('q');
+    await rig.run('queue move dlq other');
+    assert.match((await idsIn(rig, 'other')).join(), /^moved-/);
+  }));
+
+for (const options of ['--dedup-window 0', '--dedup-until end', '--dedup-window 5m']) {
+  test(`a repeated copy to a queue with ${options} is a duplicate, also of an acked one`, () =>
+    withQueues(async ({ run, ana }) => {
+      await run(`queue create other ${options}`);
+      const { id } = await ana.queue('dlq').send({ payload: 1 });
+      const copy = () => ana.queues.copyMessages('dlq', { to: 'other', ids: [id] });
+      await copy();
+      await (await ana.queue('other').receiveBatch())[0]!.ack();
+
+      await copy();
+      assert.is((await ana.queues.info('other')).counts.accepted, 1);
+    }));
+}
+
+test('a move stores no job again that the command of an older release has copied', () =>
+  withQueues(async ({ run, ana, kill }) => {
+    await sendAsBob(job);
+    await kill('q');
+    const [{ id, publishedAt }] = (await run('queue browse dlq')).rows;
+    await ana.queue('q').send({ payload: 1, dedupId: `moved-${id}-${publishedAt}` });
+
+    await run('queue move dlq q');
+    assert.is((await ana.queues.info('q')).counts.ready, 1);
+  }));
+
+test('a copy needs permission for both queues, and takes no message of a third one', () =>
+  withQueues(
+    async ({ run, ana }) => {
+      await run('queue create closed --private');
+      const hidden = await sendAsBob(job);
+      const open = await ana.queue('dlq').send({ payload: 1 });
+      await using bob = await connect({ context: 'bob' });
+      const codeOf = (from: string, to: string, id: string) =>
+        bob.queues.copyMessages(from, { to, ids: [id] }).then(
+          ([result]) => ('error' in result! ? result.error.code : 'copied'),
+          ({ code }) => code,
+        );
+
+      assert.is(await codeOf('q', 'dlq', hidden.id), 'forbidden');
+      assert.is(await codeOf('dlq', 'closed', open.id), 'forbidden');
+      assert.is(await codeOf('dlq', 'q', hidden.id), 'message_gone');
+      assert.is(await codeOf('dlq', 'dlq', open.id), 'invalid_request');
+      assert.is(await codeOf('dlq', 'q', open.id), 'copied');
+    },
+    { partitions: 1 },
+  ));
+
+test('below feature level 11, a dead letter moves back as it did in 0.7.0', () =>
+  withQueues(
+    async (rig) => {
+      await sendAsBob({ ...job, headers: { a: '1' } });
+      await rig.kill('q');
+      await rig.run('queue move dlq q');
+
+      const [back] = (await rig.run('queue browse q')).rows;
+      assert.match(back.dedupId, /^moved-/);
+      assert.equal(back.headers, { a: '1' });
+    },
+    { maxFeatureLevel: 10 },
+  ));
+
+test('redrive and resend warn before they repeat a job whose id was since acked and kept', () =>
+  withQueues(async ({ run, ana }) => {
+    await run('queue create own --dedup-until end --keep-acked-ids');
+    const queue = ana.queue('own');
+    const rejectAndAck = async (dedupId: string) => {
+      const dead = await queue.send({ payload: 1, dedupId });
+      await (await queue.receiveBatch())[0]!.reject();
+      const acked = await queue.send({ payload: 1, dedupId });
+      await (await queue.receiveBatch())[0]!.ack();
+      return { dead: dead.id, acked: acked.id };
+    };
+    const { dead, acked } = await rejectAndAck('a');
+    await rejectAndAck('b');
+
+    const resent = await run(`queue resend own ${dead} 2`);
+    assert.match(resent.err, `will run again. Its dedup id has since been acked, as ${acked}.`);
+    assert.match((await run('queue redrive own')).err, '1 job of own will run again.');
+  }));
+
+test('queue why says that the size of the history has ended kept ids, and only for their queue', () =>
+  withQueues(
+    async ({ run, ana, folder }) => {
+      await run(`login --data ${folder}/data --context admin`);
+      await run('cluster settings --history-bytes 8MiB --context admin');
+      await run('context use ana');
+      await run('queue create idle --dedup-until end --keep-acked-ids');
+      await sendAsBob(job);
+      await (await ana.queue('q').receiveBatch())[0]!.ack({ result: 1 });
+      const causesOf = async (queue: string) =>
+        (await run(`queue why ${queue}`)).rows.map(({ cause }) => cause);
+      assert.not((await causesOf('q')).includes('kept_ids_cut'));
+
+      await waitUntil('the kept id has ended', async () => {
+        await ana.queue('dlq').send({ payload: 'x'.repeat(2 ** 20) });
+        return (await ana.queue('q').find(job.dedupId)) === undefined;
+      });
+      const { out } = await run('queue why q', onTerminal);
+      assert.match(out, /Kept ids ended after \S+, because the history reached --history-bytes/);
+      assert.not((await causesOf('idle')).includes('kept_ids_cut'));
+
+      await run('queue update q --keep-acked-ids no');
+      assert.not((await causesOf('q')).includes('kept_ids_cut'));
+    },
+    { partitions: 1 },
+  ));
+
+test.run();

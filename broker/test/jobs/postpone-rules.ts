@@ -47,10 +47,13 @@ export function postpone(model: JobModel): void {
   model.rules.set(leader.group.postponeRule!.id, model.postponeRule);
   model.compare();
 
-  for (const [job, dueAt] of before) {
+  // `compare` has judged the jobs that have returned or ended meanwhile.
+  for (const job of model
+    .inState('scheduled')
+    .filter((one) => one.isPostponed && before.has(one))) {
     if (job.key !== key && !takesAll) {
-      assert.is(job.dueAt, dueAt, `the due time of job ${job.offset}, which is no match`);
-    } else if (job.isPostponed && model.deadlineOf(job) > now) {
+      assert.is(job.dueAt, before.get(job), `the due time of job ${job.offset}, which is no match`);
+    } else if (model.deadlineOf(job) > now) {
       assert.is(job.rule, model.postponeRule, `job ${job.offset} is not taken over`);
     }
   }

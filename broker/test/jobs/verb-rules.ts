@@ -3,6 +3,7 @@
 // verb without a row here fails the test.
 
 import * as assert from 'uvu/assert';
+import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import { groupOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -60,6 +61,10 @@ function update(model: JobModel): void {
   }
 }
 
+/** The rule that has just ended, because its time is over and this was its last job. */
+const endedRuleOf = ({ leader }: JobModel, job: Job) =>
+  job.isPostponed && !leader.group.postponeRule ? job.rule : undefined;
+
 function receive(model: JobModel): void {
   const max = model.random.pick([1, 3]);
   const rules = drawableOptions(model.level).map(([, rule]) => rule);
@@ -86,7 +91,7 @@ function receive(model: JobModel): void {
     // A released job is tested only by its next delivery, and may pass the rule in the same step.
     const hasPassed = hasPassedRule(model, job);
     const rule = ruleOf(model, job);
-    const isDue = job.dueAt <= model.now || hasConditions(rule);
+    const isDue = job.dueAt <= model.now || hasConditions(rule ?? endedRuleOf(model, job));
     const mayRun = isWaiting(job) && isDue && model.deadlineOf(job) > model.now;
     assert.ok(
       mayRun && !model.isPaused,
@@ -374,7 +379,9 @@ export const eventRules: Readonly<Record<string, VerbRule>> = {
   },
   upgrade: {
     weight: 1,
-    run: (model) => void Object.assign(model, { level: Math.min(10, model.level + 1) }),
+    run(model) {
+      model.level = Math.min(supportedFeatureLevel, model.level + 1);
+    },
   },
   crash: {
     weight: 2,

@@ -17,7 +17,7 @@ const patterns = {
   storage: /^storage-adapters\/|storage|database|(?:full|only)-disk|\/aging\//,
   protocols: /mqtt|mosquitto|sqs|webhooks|listeners/,
   security: /\/attacks\/|\/auth\/|\/fuzz\/|closed-broker|replace-key|certificates/,
-  simulation: /\/simulation\//,
+  simulation: /\/simulation\/|\/test\/jobs\//,
   sdk: /^tui\/(?:client|testing)\//,
   terminal: /^tui\//,
   load: /\/bench\/|large-answers|long-reads|many-viewers/,

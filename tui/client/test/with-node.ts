@@ -12,7 +12,7 @@ export interface NodeUnderTest {
   /** Refresh token of the local admin. */
   readonly adminToken: string;
   /** Closes the node in order and starts it again, on the same folder and address. */
-  restart(): Promise<void>;
+  restart(whileDown?: () => Promise<void>): Promise<void>;
   /** Registers a user and returns an access token. */
   tokenOf(username: string): Promise<string>;
 }
@@ -39,8 +39,9 @@ export async function withNode(
       );
     let node = await start(`http://127.0.0.1:${(await freePorts(1))[0]}`);
     const [url] = node.addresses as [string];
-    const restart = async () => {
+    const restart = async (whileDown?: () => Promise<void>) => {
       await node.close();
+      await whileDown?.();
       node = await start(url);
     };
     try {

@@ -122,7 +122,8 @@ export async function useDiagnosis(call: Call, name: string): Promise<void> {
   const reject = pluck(failing, 'lease').map((lease) => ({ lease, reason: 'spoilt' }));
   await call('POST', `${queue}/settle`, { reject });
 
-  assert.match(JSON.stringify(await call('GET', `${queue}/why`)), 'spoilt');
+  const why = JSON.stringify(await call('GET', `${queue}/why`));
+  assert.match(why, 'spoilt', why);
   const { paths } = await call('GET', '/openapi.json');
   for (const path of laterQuestions.filter((one) => one in paths)) {
     await call('GET', path.replace('{name}', name)).catch((error) => {

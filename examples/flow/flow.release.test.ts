@@ -1,7 +1,9 @@
 // Runs the example application of flows through deploys, refusals, cancels and a failover.
+import { randomUUID } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { unpackRelease } from '../../broker/test/compat/releases.ts';
+import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withCluster } from '../../broker/test/rig/with-cluster.ts';
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { type Chasqui, connect } from '../../tui/client/client.ts';
@@ -112,6 +114,76 @@ test('a parent that is cancelled alone cancels its children, and no others', () 
     const { ready, leased, dropped } = (await chasqui.queue('thumbnails').info()).counts;
     assert.equal([ready, leased, dropped], [18, 2, 20]);
   }));
+
+/** The steps from which a test builds a restart of one album. */
+interface Restart {
+  cancelParent(): Promise<unknown>;
+  cancelChildren(): Promise<unknown>;
+  cancelAtSite(): Promise<unknown>;
+  /** Sends the album. Resolves with a function that awaits its thumbnails. */
+  start(): ReturnType<typeof sendAlbum>;
+  /** Resolves when the newest run of the album has a finished child. */
+  untilProgress(): Promise<unknown>;
+}
+
+const restarts: Record<string, (steps: Restart) => ReturnType<Restart['start']>> = {
+  awaited: ({ cancelParent, start }) => cancelParent().then(start),
+  'not awaited': async ({ cancelParent, start }) => {
+    const [, started] = await Promise.all([cancelParent(), start()]);
+    return started;
+  },
+  'twice, not awaited': async ({ cancelParent, start }) => {
+    const [, , , started] = await Promise.all([cancelParent(), start(), cancelParent(), start()]);
+    return started;
+  },
+  'by the site': ({ cancelAtSite, start }) => cancelAtSite().then(start),
+  'as the site does, not awaited': async ({ cancelParent, cancelChildren, start }) => {
+    const [, started] = await Promise.all([cancelParent().then(cancelChildren), start()]);
+    return started;
+  },
+  'as a slow site does': async ({ cancelParent, cancelChildren, start, untilProgress }) => {
+    const started = await cancelParent().then(start);
+    await untilProgress();
+    await cancelChildren();
+    return started;
+  },
+};
+
+for (const leaseMs of [undefined, 1_000]) {
+  test(`a flow that is cancelled and at once started again finishes, with ${leaseMs ? 'short' : 'default'} leases`, () =>
+    withFlow({ CALL_MS: '500', LIMIT: '100000' }, async (app, chasqui) => {
+      await app.startWorkers({
+        'concurrency: 4,': `concurrency: 60, leaseMs: ${leaseMs},`,
+        'concurrency: 100,': `concurrency: 100, leaseMs: ${leaseMs},`,
+      });
+      const site = await app.startSite();
+      const albums = chasqui.queue('albums');
+      const stepsOf = (id: string): Restart => ({
+        cancelParent: () => albums.cancel(id),
+        cancelChildren: () => chasqui.queue('thumbnails').cancelPrefix(`${id}/`),
+        cancelAtSite: () => fetch(`${site}/albums/${id}/cancel`, { method: 'POST' }),
+        start: () => sendAlbum(chasqui, id),
+        untilProgress: () =>
+          waitUntil('a child is done', async () => !!(await albums.find(id))?.progress, slowly),
+      });
+
+      const failures: string[] = [];
+      const run = async ([name, restart]: [string, (typeof restarts)[string]]) => {
+        const steps = stepsOf(randomUUID());
+        await steps.start();
+        await steps.untilProgress();
+
+        const expectThumbnails = await restart(steps);
+        await expectThumbnails().catch((error) =>
+          failures.push(`${name}: ${JSON.stringify(error.actual)}`),
+        );
+      };
+      for (let round = 1; round <= 5; round++) {
+        await Promise.all(Object.entries(restarts).map(run));
+      }
+      assert.equal(failures, []);
+    }));
+}
 
 test("a flow finishes although the leader of its children's queue is killed", () =>
   withCluster(async (rig) => {

@@ -93,6 +93,10 @@ const parentWorker = albums.work(
     try {
       const ends = await thumbnails.send(children, { wait: true, signal, onEnd });
       const failed = ends.find(({ state }) => state !== 'acked');
+      // The late cancel of an earlier run may drop children. The next attempt sends them again.
+      if (failed?.state === 'dropped') {
+        throw new Error(`thumbnail ${failed.id} was cancelled`);
+      }
       if (failed) {
         throw new Reject(`thumbnail ${failed.id} is ${failed.state}`);
       }

@@ -365,6 +365,7 @@ export const reply: fc.Arbitrary<PeerReply> = fc.oneof(
           outcome: fc.constantFrom('acked' as const, 'returned' as const, 'dead' as const),
         }),
         record({ outcome: of('extended'), leaseUntil: natural }),
+        fc.constant({ refused: 'stale_lease', cancelled: false, acked: true } as const),
       ),
     ),
   }),

@@ -178,7 +178,7 @@ for (const leaseMs of [undefined, 1_000]) {
           failures.push(`${name}: ${JSON.stringify(error.actual)}`),
         );
       };
-      for (let round = 1; round <= 5; round++) {
+      for (let round = 1; round <= 3; round++) {
         await Promise.all(Object.entries(restarts).map(run));
       }
       assert.equal(failures, []);

@@ -301,6 +301,22 @@ test('closing waits for the open cancels and for the sends behind them', () =>
     await calls;
   }));
 
+test('a cancel waits for an open send that thousands of ended sends have followed', async () => {
+  const order = new IdOrder(60_000);
+  const open = order.takeTurn('q', job('x'));
+  for (let count = 0; count < 5_000; count++) {
+    order.endTurn(order.takeTurn('q', job('x')));
+  }
+
+  let hasStarted = false;
+  const cancelled = order.cancel('q', 'x', {}, async () => (hasStarted = true));
+  await nextTurn();
+  assert.not.ok(hasStarted);
+
+  order.endTurn(open);
+  assert.ok(await cancelled);
+});
+
 test('long chains of one id and of one key start in order', async () => {
   const order = new IdOrder(60_000);
   const started: number[] = [];

@@ -15,8 +15,10 @@
 //
 // A send takes its turn when the program calls it, before its payload is read or checked. So a call
 // only ever waits for earlier calls, and no two calls wait for each other.
+//
+// Most programs never cancel. So while no round exists, a send is only noted in a list, and joins
+// its round when a cancel comes.
 
-import { BusyMap } from '../../../proto/busy-map.ts';
 import type { CallOptions } from '../transport/call.ts';
 import { waitForTurn } from './wait-for-turn.ts';
 
@@ -41,9 +43,11 @@ export interface SendWait {
 
 /** The position of one send among the calls of its client. */
 export interface Turn {
-  /** Undefined if the message has no dedup id, or the send has ended. */
+  readonly queue: string;
+  readonly dedupId: unknown;
   round: Round | undefined;
   readonly wait: SendWait | undefined;
+  isEnded: boolean;
 }
 
 /** The fields of a message that decide its turn. The send checks their types later. */
@@ -54,6 +58,9 @@ interface Ordered {
 
 type Call<T> = (options: CallOptions) => Promise<T>;
 
+/** The number of ended turns that may stay in the list of those without a round. */
+const spareTurns = 1_000;
+
 const behindCalls = 'Earlier calls with this dedup id have not ended. Nothing was cancelled.';
 export const behindCancel = 'An earlier cancel has not ended. The message was not sent.';
 
@@ -61,7 +68,11 @@ export const behindCancel = 'An earlier cancel has not ended. The message was no
 export class IdOrder {
   readonly #timeoutMs: number;
   /** The newest round of each id that has open calls. */
-  readonly #rounds = new BusyMap<string, Round>();
+  readonly #rounds = new Map<string, Round>();
+  /** The turns that have not joined their rounds yet. Some may have ended. */
+  #unjoined: Turn[] = [];
+  /** The length at which the ended turns are removed from `#unjoined`. */
+  #unjoinedMax = spareTurns;
   /** Resolves when the newest waiting send with a key or an id has started or failed. */
   readonly #lastWaiting = new Map<string, Promise<unknown>>();
   /** The open cancels, and the batches that had to wait for one. */
@@ -73,18 +84,29 @@ export class IdOrder {
 
   /** Gives a send its turn, which `endTurn` must end. Undefined if the send needs none. */
   takeTurn(queue: string, message: Ordered | undefined): Turn | undefined {
-    const round = this.#join(queue, message?.dedupId);
-    const mayWait = round?.cancelEnded !== undefined || this.#lastWaiting.size > 0;
-    const wait = mayWait ? this.#lineUp(round, nameOf('key', queue, message?.key)) : undefined;
-    return round === undefined && wait === undefined ? undefined : { round, wait };
+    const dedupId = message?.dedupId;
+    if (this.#rounds.size === 0 && this.#lastWaiting.size === 0) {
+      return dedupId === undefined ? undefined : this.#noteForLater(queue, dedupId);
+    }
+
+    const round = this.#join(queue, dedupId);
+    const wait = this.#lineUp(round, nameOf('key', queue, message?.key));
+    if (round === undefined && wait === undefined) {
+      return undefined;
+    }
+    return { queue, dedupId, round, wait, isEnded: false };
   }
 
   /** Ends the turn of a send that is stored or has failed. A second call does nothing. */
   endTurn(turn: Turn | undefined): void {
-    turn?.wait?.letFollow();
-    if (turn?.round !== undefined) {
+    if (turn === undefined || turn.isEnded) {
+      return;
+    }
+
+    turn.isEnded = true;
+    turn.wait?.letFollow();
+    if (turn.round !== undefined) {
       this.#leave(turn.round);
-      turn.round = undefined;
     }
   }
 
@@ -95,6 +117,7 @@ export class IdOrder {
       return cancel(options);
     }
 
+    this.#joinNoted();
     const earlier = this.#rounds.get(name);
     const ended = earlier && endOf(earlier);
     const result = ended
@@ -139,6 +162,25 @@ export class IdOrder {
   #track<T>(call: Promise<T>): Promise<T> {
     this.#calls.add(call);
     return call.finally(() => this.#calls.delete(call));
+  }
+
+  #noteForLater(queue: string, dedupId: unknown): Turn {
+    if (this.#unjoined.length >= this.#unjoinedMax) {
+      this.#unjoined = this.#unjoined.filter(({ isEnded }) => !isEnded);
+      this.#unjoinedMax = 2 * this.#unjoined.length + spareTurns;
+    }
+
+    const turn: Turn = { queue, dedupId, round: undefined, wait: undefined, isEnded: false };
+    this.#unjoined.push(turn);
+    return turn;
+  }
+
+  #joinNoted(): void {
+    for (const turn of this.#unjoined.splice(0)) {
+      if (!turn.isEnded) {
+        turn.round = this.#join(turn.queue, turn.dedupId);
+      }
+    }
   }
 
   #join(queue: string | undefined, dedupId: unknown): Round | undefined {

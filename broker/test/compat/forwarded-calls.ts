@@ -122,8 +122,12 @@ export async function useDiagnosis(call: Call, name: string): Promise<void> {
   const reject = pluck(failing, 'lease').map((lease) => ({ lease, reason: 'spoilt' }));
   await call('POST', `${queue}/settle`, { reject });
 
-  const why = JSON.stringify(await call('GET', `${queue}/why`));
-  assert.match(why, 'spoilt', why);
+  // A leader leaves out the errors while its store counts as hung.
+  await waitUntil('why names the error', async () => {
+    const why = JSON.stringify(await call('GET', `${queue}/why`));
+    assert.match(why, 'spoilt', why);
+    return true;
+  });
   const { paths } = await call('GET', '/openapi.json');
   for (const path of laterQuestions.filter((one) => one in paths)) {
     await call('GET', path.replace('{name}', name)).catch((error) => {

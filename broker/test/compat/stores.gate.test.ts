@@ -607,6 +607,13 @@ test('a data folder of commit 87ad01de opens after kill -9 with its kept ids, ea
       // This ack is in the log after the checkpoint that has the queue's other ids.
       assert.equal(await sendAgain('checkpointed-kept', 'part/3'), [true, 'result of part/3']);
 
+      // An id that 0.7.0 has kept belongs to nobody.
+      await using bo = await connect({ nodes, token: await userToken(nodes, 'bo') });
+      for (const name of ['checkpointed-kept', 'logged-kept']) {
+        const receipt = await bo.queue(name).send({ payload: 0, dedupId: 'part/1', replace: true });
+        assert.not(receipt.duplicate);
+      }
+
       // The order of the first two publish times is unknown, because they are from level 9.
       await admin.subscriptions.put('since', {
         filter: 'news/#',

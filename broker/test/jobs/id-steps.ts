@@ -19,6 +19,7 @@ export interface IdRig {
 
 const dedupIds = ['job/a', 'job/b', 'job/c'];
 const placeMs = 10_000;
+const offsetOf = ({ id }: ModelJob) => Number(id!.split('-')[1]);
 const codeOf = ({ code }: { code: string }) => code;
 
 /** Starts a send. The returned check runs once the earlier calls have shown their message ids. */
@@ -199,7 +200,9 @@ async function countPrefix({ random, model, callers }: IdRig): Promise<void> {
   }
 
   const jobs = model.jobs.filter((job) => job.hasId && isLive(job) && model.mayChange(caller, job));
-  const shown = jobs.filter((job) => model.mayRead(caller, job)).map(({ dedupId }) => dedupId);
+  // A send may overtake one with another id that waits for a cancel.
+  const stored = jobs.toSorted((a, b) => offsetOf(a) - offsetOf(b));
+  const shown = stored.filter((job) => model.mayRead(caller, job)).map(({ dedupId }) => dedupId);
   assert.equal([found.count, found.examples], [jobs.length, shown.slice(0, 3)], caller.name);
 }
 

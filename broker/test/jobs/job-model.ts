@@ -53,6 +53,8 @@ export interface Job extends JobOptions {
    */
   isExpiryFinal: boolean;
   diedAt: number;
+  /** The end of its latest failed attempt. */
+  failedAt?: number;
   grant?: Grant;
   isPostponed?: boolean;
   /** The rule of postponement under which the job has had its wait. A failure ends that. */
@@ -200,6 +202,7 @@ export class JobModel {
   /** Counts a failed attempt of a leased job. `delayMs` replaces the pause of the retry options. */
   fail(job: Job, delayMs = 0): void {
     job.attempts += 1;
+    job.failedAt = this.now;
     job.waitedUnder = undefined;
     job.isPostponed = false;
     const [least, most] = delayMs > 0 ? [delayMs, delayMs] : this.#retryPause(job);
@@ -271,7 +274,9 @@ export class JobModel {
     const isShielded = this.jobs.some(
       (older) => older.offset < job.offset && (older.ttlFrom > job.ttlFrom || older.isExpiryFinal),
     );
-    return Math.min(dueAt, isShielded ? never : this.deadlineOf(job));
+    // A job does not expire while it is leased.
+    const expiresAt = Math.max(this.deadlineOf(job), job.failedAt ?? 0);
+    return Math.min(dueAt, isShielded ? never : expiresAt);
   }
 
   #deadUntil({ diedAt }: Job): number {

@@ -107,6 +107,10 @@ const onOne =
     }
   };
 
+/** Makes a step that first receives, because a burst soon cancels most running jobs. */
+const afterReceive = (step: (rig: IdRig) => Promise<void>) => (rig: IdRig) =>
+  receive(rig).then(() => step(rig));
+
 const running = ({ jobs }: IdModel) => jobs.filter(({ state }) => state === 'leased');
 
 async function ack({ model, operator }: IdRig, job: ModelJob): Promise<void> {
@@ -214,9 +218,9 @@ async function restart(rig: IdRig): Promise<void> {
 
 export const idSteps = {
   burst: { weight: 10, run: burst },
-  receive: { weight: 8, run: receive },
-  ack: { weight: 3, run: onOne(running, ack) },
-  reject: { weight: 5, run: onOne(running, reject) },
+  receive: { weight: 5, run: receive },
+  ack: { weight: 6, run: afterReceive(onOne(running, ack)) },
+  reject: { weight: 4, run: afterReceive(onOne(running, reject)) },
   'let go': { weight: 1.5, run: onOne(({ places }) => [...places.keys()], letGo) },
   move: { weight: 2, run: move },
   'interrupted move': { weight: 2, run: interruptedMove },

@@ -18,7 +18,7 @@ const weights = Object.fromEntries(
 export const runJobIds = (seed: number): Promise<void> =>
   withNodeAndClient(
     async (admin, node) => {
-      const rig = await rigOf(new Random(seed), admin, node);
+      const rig = await rigOf(seed, admin, node);
       const done: Step[] = [];
       try {
         while (done.length < steps) {
@@ -37,8 +37,10 @@ export const runJobIds = (seed: number): Promise<void> =>
     (folder) => `sqlite:${folder}/chasqui.db`,
   );
 
-async function rigOf(random: Random, admin: Chasqui, node: NodeUnderTest): Promise<IdRig> {
-  const options = { keepAckedIds: random.chance(0.6), sendersCancel: random.chance(0.7) };
+async function rigOf(seed: number, admin: Chasqui, node: NodeUnderTest): Promise<IdRig> {
+  const random = new Random(seed);
+  // Any three seeds in a row have each value of both options.
+  const options = { keepAckedIds: seed % 3 !== 0, sendersCancel: seed % 3 !== 1 };
   await admin.queues.create({ name: 'dead', private: true, ...longLease });
   await admin.queues.create({
     name: 'jobs',

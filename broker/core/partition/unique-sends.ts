@@ -19,8 +19,7 @@ const notUnique: Refused = {
 };
 const notOwn: Refused = {
   refused: 'forbidden',
-  detail:
-    'Another user sent the message with this dedup id. Replacing it needs the admin permission.',
+  detail: 'Another user sent the message with this dedup id. Replacing it needs the right admin.',
 };
 const tooManyIds: Refused = {
   refused: 'limit_reached',

@@ -80,6 +80,10 @@ export function isRefusedForNow(outcome: PublishOutcome): boolean {
 
 const isNew: SequenceVerdict = { kind: 'new' };
 
+/** Whether a message has a dedup id, and replaces no other one. */
+const isPlainWithId = ({ message, replace }: PublishMessage): boolean =>
+  Boolean(message.dedupId) && !replace && !message.replaces;
+
 /** How long publishes are refused after the store refused a write. */
 const storageRetryMs = 1_000;
 /**
@@ -362,6 +366,7 @@ export class Publishing extends PartitionPart {
 
     const judge = producer && this.#sequenceJudge(producer);
     const start = log.logEnd;
+    const refusedIds = new Set<IMessage['dedupId']>();
     this.#mark ||= this.leader.drawMark();
 
     return messages.map((item): PublishOutcome => {
@@ -371,13 +376,14 @@ export class Publishing extends PartitionPart {
       }
 
       // The dedup id is checked before a stale sequence is refused: the first try may have been
-      // answered as a duplicate.
-      const mayBeDuplicate = item.message.dedupId && !item.replace && !item.message.replaces;
+      // answered as a duplicate. But a send must not overtake a refused replacement of its id.
+      const mayBeDuplicate = isPlainWithId(item) && !refusedIds.has(item.message.dedupId);
       const duplicate = mayBeDuplicate && this.#asDuplicate(item, unconfirmed);
       if (duplicate) {
         return duplicate;
       }
       if ('refused' in verdict) {
+        refusedIds.add(item.message.dedupId);
         return verdict;
       }
 

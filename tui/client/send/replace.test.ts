@@ -127,4 +127,19 @@ test('a message shows its dedup id when it is browsed, received, finished or ask
     }
   }));
 
+test('a send stays behind a replacement of its id, also if all earlier sends were duplicates', () =>
+  withNodeAndClient(async (client, node) => {
+    await client.queues.create({ name: 'once', dedupUntil: 'end' });
+    const job = { payload: 1, dedupId: 'a' };
+    await client.queue('once').send(job);
+
+    // The partition does not know a sender that has stored nothing.
+    await using other = await connect({ nodes: node.url, token: await node.tokenOf('ana') });
+    const queue = other.queue('once');
+    await client.grants.put('ana', 'once', ['admin']);
+    await queue.send(job);
+    const [replaced, later] = await queue.send([{ ...job, replace: true }, job]);
+    assert.equal([later!.id, later!.duplicate], [replaced!.id, true]);
+  }));
+
 test.run();

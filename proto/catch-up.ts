@@ -15,7 +15,15 @@ export interface CatchUpProgress {
 /** The progress of the replica on one node. */
 export interface ReplicaCatchUp extends CatchUpProgress {
   readonly node: string;
+  /** The reason why the leader sends the replica nothing, if there is one. */
+  readonly stopped?: StopReason | undefined;
 }
+
+/**
+ * The reason why a replica copies nothing: its disk lacks the space, or it has committed entries
+ * that its leader lacks (docs/internals/replication.md, rules 65 and 70).
+ */
+export type StopReason = 'paused' | 'diverged';
 
 /** A replica is reported as stalled when it has not gained on its leader for this time. */
 export const stalledAfterMs = 60_000;

@@ -533,6 +533,9 @@ const reportFields: { readonly [K in keyof NodeReport]-?: Check } = {
   logs: (value) => value instanceof Map,
   cannotCommit: (value) => value instanceof Set,
   mustNotLead: (value) => value === undefined || value instanceof Set,
+  freeBytes: (value) => value === undefined || isNumber(value),
+  replicaBytes: (value) => value === undefined || value instanceof Map,
+  paused: (value) => value === undefined || value instanceof Map,
 };
 
 /**

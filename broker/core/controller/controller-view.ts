@@ -69,6 +69,18 @@ export interface NodeReport {
    * node may be one of them.
    */
   readonly mustNotLead?: ReadonlySet<string>;
+  /** The free space of the node's store. Undefined if unknown, and in releases before 0.8.0. */
+  readonly freeBytes?: number | undefined;
+  /**
+   * Partition that the node leads → the estimated size of a new replica. Releases before 0.8.0 leave
+   * it out.
+   */
+  readonly replicaBytes?: ReadonlyMap<number, number>;
+  /**
+   * Partition that the node leads → the nodes whose replicas it has paused for lack of space.
+   * Releases before 0.8.0 leave it out.
+   */
+  readonly paused?: ReadonlyMap<number, readonly string[]>;
   /** Partition → end of the node's log. */
   readonly logs: ReadonlyMap<number, LogReport>;
   /**

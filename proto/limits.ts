@@ -396,3 +396,7 @@ export const limits = {
 export function lacksDiskSpace(freeBytes: number): boolean {
   return freeBytes < limits.freeBytesReserve;
 }
+
+/** Whether a disk is so full that the history must shrink. Sends are still accepted at first. */
+export const isLowOnSpace = (freeBytes: number | undefined): boolean =>
+  freeBytes !== undefined && freeBytes < 2 * limits.freeBytesReserve;

@@ -65,7 +65,7 @@ export class KnexStorageAdapter implements StorageAdapter {
   constructor(dialect: Dialect) {
     this.#dialect = dialect;
     this.#room = dialect.appendRoom;
-    this.supports = { durable: true, ...dialect.statsKnow };
+    this.supports = { durable: true, ...dialect.supports };
   }
 
   get outage(): string | undefined {

@@ -116,15 +116,41 @@ export interface SeenLoss {
 export interface StorageStats {
   readonly bytes: number;
   /**
-   * Free space on the disk plus free space inside the store's files. Undefined if the store cannot
-   * tell.
+   * The space that the store may still fill: free space on the disk and inside the store's files,
+   * without the reserve of a database server. Undefined if the store cannot tell.
    */
   readonly freeBytes: number | undefined;
+  /** The facts behind `freeBytes`. They only explain it: no decision depends on them. */
+  readonly disk?: DiskFacts | undefined;
+  /** The reason why `freeBytes` is undefined, as a sentence without its full stop. */
+  readonly spaceUnknown?: string | undefined;
   /**
    * The durability settings in force, such as `{ journal_mode: 'wal', synchronous: 'FULL' }`.
    * Reports show them.
    */
   readonly durability: Readonly<Record<string, string>>;
+}
+
+/** The disk that holds a store, and what fills it. */
+export interface DiskFacts {
+  readonly totalBytes: number;
+  /** The free space that the file system reports. */
+  readonly freeBytes: number;
+  /** The free space inside the store's files, which only the store can use. */
+  readonly reusableBytes: number;
+  /** The space that the store's contents take. Deleting messages frees no more than this. */
+  readonly usedBytes: number;
+  /**
+   * Whether a database server lacks the free space for its own logs. Deleting messages does not
+   * make room then. With a binary log, the store also deletes nothing.
+   */
+  readonly isBelowFloor?: boolean;
+  /** Whether MySQL or MariaDB writes a binary log to this disk. */
+  readonly hasBinaryLog?: boolean;
+  /** The size of the binary log. Undefined if the node may not list its files. */
+  readonly binaryLogBytes?: number | undefined;
+  /** The size up to which PostgreSQL lets its write-ahead log grow: `max_wal_size`. */
+  readonly walBytesMax?: number;
 }
 
 export interface SnapshotManifest {
@@ -150,8 +176,13 @@ export interface SnapshotManifest {
 export interface StorageAdapter {
   readonly supports: {
     readonly durable: boolean;
-    /** Whether `stats` reports free space. Database servers do not tell their clients. */
+    /** Whether `stats` always reports free space. */
     readonly freeBytes: boolean;
+    /**
+     * Whether the store is in a database server, so that each call is a round trip. The default is
+     * true for a store that does not always report free space.
+     */
+    readonly onServer?: boolean;
     /**
      * Whether `stats().bytes` changes with each write. MySQL updates its sizes only now and then.
      */

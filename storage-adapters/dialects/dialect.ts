@@ -8,8 +8,7 @@ import type { StorageAdapter, StorageIdentity, StorageStats } from '../storage-a
  * and which leave its outcome unknown.
  */
 export interface Dialect extends Pick<StorageAdapter, 'outage' | 'waitForLock' | 'forgetLoss'> {
-  /** Whether this database can report its free space and its exact size. */
-  readonly statsKnow: Pick<StorageAdapter['supports'], 'freeBytes' | 'exactBytes'>;
+  readonly supports: Omit<StorageAdapter['supports'], 'durable'>;
   /**
    * Memory into which one append at a time may be packed. The dialect no longer reads it once the
    * write has ended.

@@ -26,16 +26,26 @@
 import { type StatsFs, statfsSync, statSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import type { Database as Connection } from 'better-sqlite3';
+import type { DiskFacts } from '../storage-adapter.ts';
 
 /**
  * Blocks are counted in `frsize`, which older Nodes lack. On a shared folder of Docker, `bsize` is
  * far larger.
  */
-const freeBytesOf = ({ bavail, bsize, frsize = bsize }: StatsFs): number => bavail * frsize;
+const blockBytesOf = ({ bsize, frsize = bsize }: StatsFs): number => frsize;
+const freeBytesOf = (stats: StatsFs): number => stats.bavail * blockBytesOf(stats);
+
+export type DiskSize = Pick<DiskFacts, 'totalBytes' | 'freeBytes'>;
 
 /** The free space of the disk that holds a file. */
 export const diskFreeBytes = async (path: string): Promise<number> =>
   freeBytesOf(await statfs(path));
+
+/** Measures the size and the free space of the disk that holds a file. */
+export async function measureDisk(path: string): Promise<DiskSize> {
+  const stats = await statfs(path);
+  return { totalBytes: stats.blocks * blockBytesOf(stats), freeBytes: freeBytesOf(stats) };
+}
 
 export const diskFreeBytesSync = (path: string): number => freeBytesOf(statfsSync(path));
 

@@ -24,7 +24,7 @@ const durability = { journal_mode: 'wal', synchronous: 'FULL' };
  * read-only.
  */
 export class ReadOnlySqlite implements Dialect {
-  readonly statsKnow = { freeBytes: true, exactBytes: true };
+  readonly supports = { freeBytes: true, exactBytes: true, onServer: false };
   readonly #path: string;
   #opened = new DisposableStack();
   #session: SqliteSession | undefined;

@@ -59,7 +59,7 @@ const checkMs = 2_000;
  * or a takeover, this commit is the one that records the start.
  */
 export class ServerDialect implements Dialect {
-  readonly statsKnow: Dialect['statsKnow'];
+  readonly supports: Dialect['supports'];
   readonly #server: DatabaseServer;
   readonly #retries: Retries;
   readonly #lock: ServerLock;
@@ -86,7 +86,7 @@ export class ServerDialect implements Dialect {
 
   constructor(server: DatabaseServer, options: StorageOptions) {
     this.#server = server;
-    this.statsKnow = { freeBytes: false, exactBytes: server.knowsSize };
+    this.supports = { freeBytes: false, exactBytes: server.knowsSize, onServer: true };
     this.#options = options;
     this.#retries = new Retries(options);
     this.#lock = new ServerLock(server);

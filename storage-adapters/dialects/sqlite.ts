@@ -8,7 +8,7 @@ import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import { type Dialect, standbyPauseMs } from './dialect.ts';
 import { DiskReserve } from './disk-reserve.ts';
-import { diskFreeBytes } from './disk-space.ts';
+import { measureDisk } from './disk-space.ts';
 import { unpackAnswer } from './packed-answer.ts';
 import {
   isInUse,
@@ -65,7 +65,7 @@ let idleThreads: { readonly writer: Writer; readonly readers: Reader[] } | undef
  * SQLite blocks its caller, so none of it runs in the main thread.
  */
 export class SqliteDialect implements Dialect {
-  readonly statsKnow = { freeBytes: true, exactBytes: true };
+  readonly supports = { freeBytes: true, exactBytes: true, onServer: false };
   /** Holds the journal's usual transactions. Only the pages that were used take memory. */
   readonly appendRoom = new SharedArrayBuffer(3 * 1024 * 1024);
   #path: string;
@@ -219,10 +219,12 @@ export class SqliteDialect implements Dialect {
     try {
       const [file, wal] = await Promise.all([stat(this.#path), stat(`${this.#path}-wal`)]);
       const { freePages, bytesMissingForCopy } = await this.#idlestReader().call('space', []);
-      const diskFree = await diskFreeBytes(this.#path);
+      const size = await measureDisk(this.#path);
+      const diskFree = size.freeBytes;
       // A log that cannot be copied cannot be used again.
       const walRoom = bytesMissingForCopy > 0 ? -bytesMissingForCopy : diskFree + wal.size;
-      const freeBytes = diskFree + (walRoom >= walRoomBytes.least ? freePages * pageSize : 0);
+      const reusableBytes = freePages * pageSize;
+      const freeBytes = diskFree + (walRoom >= walRoomBytes.least ? reusableBytes : 0);
       const needed = Math.min(freePages, Math.ceil((walRoomBytes.wanted - walRoom) / pageSize));
       const spare = Math.max(needed, this.#sparePages.look(freePages, performance.now()));
       if (performance.now() >= (this.#clearAt ?? Number.POSITIVE_INFINITY)) {
@@ -240,7 +242,8 @@ export class SqliteDialect implements Dialect {
       if (new DiskReserve(this.#path).isDue(bytes, diskFree)) {
         await this.#openWriter().call('fillReserve', [bytes]);
       }
-      return { bytes, freeBytes, durability: this.#durability };
+      const disk = { ...size, reusableBytes, usedBytes: Math.max(0, bytes - reusableBytes) };
+      return { bytes, freeBytes, disk, durability: this.#durability };
     } catch (error) {
       throw sqliteError(error, this.#path);
     }

@@ -9,12 +9,16 @@ const mebibyte = 1024 * 1024;
 /** A store with this much free space, which counts how often it is measured. */
 function withSpace(freeBytes: number | undefined) {
   const journal = { handedInBytes: 0 };
+  const supports = { freeBytes: freeBytes !== undefined };
   const asked = { times: 0 };
   const stats = () => {
     asked.times += 1;
     return Promise.resolve({ bytes: 0, freeBytes, durability: {} });
   };
-  const watch = new SpaceWatch({ stats } as unknown as StorageAdapter, journal as Journal);
+  const watch = new SpaceWatch(
+    { stats, supports } as unknown as StorageAdapter,
+    journal as Journal,
+  );
   return { journal, asked, watch };
 }
 
@@ -44,6 +48,14 @@ test('free space is measured sooner after large appends', async () => {
   assert.is(await watch.measure(1_050), undefined);
   journal.handedInBytes = 1.1 * mebibyte;
   assert.is(await watch.measure(1_100), 64 * mebibyte);
+});
+
+test('the rows of a snapshot bring the next measurement forward, as appends do', async () => {
+  const { watch } = withSpace(64 * mebibyte);
+  await watch.measure(1_000);
+  watch.noteWritten(1.1 * mebibyte);
+  assert.is(await watch.measure(1_050), 64 * mebibyte);
+  assert.is(await watch.measure(1_100), undefined);
 });
 
 test('a store that cannot tell its free space is never full, and is still polled every second', async () => {

@@ -1,11 +1,14 @@
-import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
+import { isLowOnSpace, lacksDiskSpace } from '../../../proto/limits.ts';
 import type { StorageAdapter, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { Journal } from './journal.ts';
+
+export { isLowOnSpace };
 
 /** The interval between checks of free disk space. Another program may fill the disk or free it. */
 const checkMs = 1_000;
 /**
  * The interval while nothing is appended and this much space is free. A check wakes three threads.
+ * A database server never rests, because the check also finds its outages.
  */
 const resting = { checkMs: 5_000, freeBytes: 1024 ** 3 };
 /**
@@ -23,12 +26,9 @@ const awayMs = { usual: 2_000, overloaded: 5_000 };
 /** The sentence that tells clients and probes why the node waits for its database. */
 export const outageText = (reason: string): string => `The node waits for its database: ${reason}`;
 
-/** Whether a store is in a database server. A local file would know its disk's free space. */
-export const isOnServer = ({ supports }: StorageAdapter): boolean => !supports.freeBytes;
-
-/** Whether a disk is so full that the history must shrink. Sends are still accepted at first. */
-export const isLowOnSpace = (freeBytes: number | undefined): boolean =>
-  freeBytes !== undefined && freeBytes < 2 * limits.freeBytesReserve;
+/** Whether a store is in a database server. */
+export const isOnServer = ({ supports }: StorageAdapter): boolean =>
+  supports.onServer ?? !supports.freeBytes;
 
 /** Polls the store's size and free space. The less space is left, the more often it asks. */
 export class SpaceWatch {
@@ -38,6 +38,8 @@ export class SpaceWatch {
   #measuredAt = Number.NEGATIVE_INFINITY;
   /** The total bytes submitted for writing when free disk space was last measured. */
   #measuredBytes = 0;
+  /** The total bytes that were written without the journal. */
+  #notedBytes = 0;
   /**
    * Whether the disk is too full for sends. It clears only when twice the required space is free,
    * because each change moves partition leaders.
@@ -74,23 +76,31 @@ export class SpaceWatch {
     this.#journal = journal;
   }
 
+  /** Counts bytes that bypass the journal, such as a snapshot, towards the next measurement. */
+  noteWritten(bytes: number): void {
+    this.#notedBytes += bytes;
+  }
+
   /**
    * Measures the free space, or returns undefined if that is not due. Infinity if the store cannot
    * tell.
    */
   async measure(now: number): Promise<number | undefined> {
-    const { handedInBytes } = this.#journal;
-    const appended = handedInBytes - this.#measuredBytes;
-    const isResting = appended === 0 && (this.freeBytes ?? 0) >= resting.freeBytes;
+    const writtenBytes = this.#journal.handedInBytes + this.#notedBytes;
+    const appended = writtenBytes - this.#measuredBytes;
+    const isResting =
+      appended === 0 && (this.freeBytes ?? 0) >= resting.freeBytes && !isOnServer(this.#storage);
     const intervalMs = isResting ? resting.checkMs : checkMs;
+    // Writes may take new space although the store's files have some.
+    const certainSpace = Math.min(this.#space, this.stats.disk?.freeBytes ?? this.#space);
     const isDue =
-      appended > this.#space * remeasureFraction || now - this.#measuredAt >= intervalMs;
+      appended > certainSpace * remeasureFraction || now - this.#measuredAt >= intervalMs;
     if (!isDue || this.#isMeasuring) {
       return undefined;
     }
     this.#isMeasuring = true;
     this.#measuredAt = now;
-    this.#measuredBytes = handedInBytes;
+    this.#measuredBytes = writtenBytes;
     try {
       this.stats = await this.#storage.stats();
       this.isFull = lacksDiskSpace(this.isFull ? this.#space / 2 : this.#space);

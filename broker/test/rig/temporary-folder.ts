@@ -3,8 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** Runs `body` with an empty folder and always removes it afterwards. */
-export async function withTemporaryFolder<T>(body: (folder: string) => T | Promise<T>): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'chasqui-'));
+export async function withTemporaryFolder<T>(
+  body: (folder: string) => T | Promise<T>,
+  parent = tmpdir(),
+): Promise<T> {
+  const folder = mkdtempSync(join(parent, 'chasqui-'));
   try {
     return await body(folder);
   } finally {

@@ -191,16 +191,21 @@ export const hastyMysql = ['--innodb-flush-log-at-trx-commit=2'];
 
 type Body<T> = (server: MysqlRig) => Promise<T>;
 
-export function withMariadb<T>(body: Body<T>, args: readonly string[] = []): Promise<T> {
-  return withServer(mariadb, body, args);
+type Args = readonly string[];
+
+export function withMariadb<T>(body: Body<T>, args: Args = [], disk?: string): Promise<T> {
+  return withServer(mariadb, body, args, disk);
 }
 
-export function withMysql<T>(body: Body<T>, args: readonly string[] = []): Promise<T> {
-  return withServer(mysqld, body, args);
+export function withMysql<T>(body: Body<T>, args: Args = [], disk?: string): Promise<T> {
+  return withServer(mysqld, body, args, disk);
 }
 
-/** Runs `body` with a server. Prints the server's log if `body` fails. */
-function withServer<T>(program: Program, body: Body<T>, args: readonly string[]): Promise<T> {
+/**
+ * Runs `body` with a server whose files are in the directory `disk`, or in the temporary one.
+ * Prints the server's log if `body` fails.
+ */
+function withServer<T>(program: Program, body: Body<T>, args: Args, disk?: string): Promise<T> {
   return withTemporaryFolder(async (folder) => {
     if (serverUser.uid !== undefined) {
       chownSync(folder, serverUser.uid, serverUser.gid);
@@ -216,7 +221,7 @@ function withServer<T>(program: Program, body: Body<T>, args: readonly string[])
     } finally {
       await server.process.stop();
     }
-  });
+  }, disk);
 }
 
 /**

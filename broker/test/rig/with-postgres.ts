@@ -143,10 +143,14 @@ export class PostgresRig {
  */
 export const hastyPostgres = ['-c', 'fsync=off'];
 
-/** Runs `body` with a server. Prints the server's log if `body` fails. */
+/**
+ * Runs `body` with a server whose files are in the directory `disk`, or in the temporary one.
+ * Prints the server's log if `body` fails.
+ */
 export async function withPostgres<T>(
   body: (server: PostgresRig) => Promise<T>,
   args: readonly string[] = [],
+  disk?: string,
 ): Promise<T> {
   return withTemporaryFolder(async (folder) => {
     if (serverUser.uid !== undefined) {
@@ -164,7 +168,7 @@ export async function withPostgres<T>(
     } finally {
       await server.process.stop();
     }
-  });
+  }, disk);
 }
 
 function initialize(data: string, passwordFile: string): void {

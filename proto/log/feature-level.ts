@@ -186,6 +186,13 @@ export const keptOwnersFeatureLevel = 11;
 export const earlyTrimsFeatureLevel = 11;
 /** The feature level from which the moved copy of a unique job remembers its queue and its id. */
 export const jobOriginsFeatureLevel = 11;
+/** The feature level from which every controller knows free space, and refills no full node. */
+export const pausedReplicasFeatureLevel = 11;
+/**
+ * The feature level from which a moved replica is deleted only if its leader has its committed
+ * entries.
+ */
+export const comparedDeletionFeatureLevel = 11;
 
 /** The size of the largest payload that a cluster at this feature level takes. */
 export function payloadBytesMaxAt(level: number): number {

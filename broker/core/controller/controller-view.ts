@@ -4,15 +4,20 @@ import type { LiveNode, LogReport } from './elect-leader.ts';
 import type { Zones } from './zones.ts';
 
 export const controllerSettings = {
-  /** The replicas of a node that is down for this long are recreated on other nodes. */
+  /** A replica that is down or paused for this long is recreated on another node. */
   reReplicateAfterMs: 900_000,
   /**
    * The shorter wait before a down node's replicas are recreated, when fewer than `minInSync`
    * replicas are live. It is not zero, because the whole cluster may be starting.
    */
   urgentAfterMs: 10_000,
-  /** The wait for a down node in a move, while the partition has too few replicas on live nodes. */
+  /**
+   * The wait of a move for a paused replica. Also its wait for a down node, while the partition has
+   * too few replicas on live nodes.
+   */
   redirectAfterMs: 60_000,
+  /** A pause has ended when its replica has been copying for this long. */
+  resumedAfterMs: 60_000,
   /** Delay before the replicas of a draining node move. It is longer than a restart. */
   drainReplicasAfterMs: 60_000,
   /** A move waits while this many moves of its own or a higher priority copy data. */
@@ -119,6 +124,11 @@ export interface ControllerView {
    * (rule 44).
    */
   readonly mayMoveForZones: boolean;
+  /**
+   * False while a release that knows no free space may become the controller. It would move the
+   * replicas back (rule 67).
+   */
+  readonly mayReplacePaused: boolean;
   /** Node that is down → when this controller first missed it. */
   readonly lastSeen: ReadonlyMap<string, number>;
   /** Live node → when this controller first saw its process. */
@@ -126,6 +136,12 @@ export interface ControllerView {
   /** Draining node, live or down → when this controller first saw the drain. */
   readonly drainingSince: ReadonlyMap<string, number>;
   readonly reports: ReadonlyMap<string, NodeReport>;
+  /** Node → its last reported free space. It outlives a restart. Absent if unknown. */
+  readonly freeBytes: ReadonlyMap<string, number>;
+  /** Partition → the last reported size of a new replica. It outlives a leader change. */
+  readonly replicaBytes: ReadonlyMap<number, number>;
+  /** Partition → live node whose replica is paused now → when this controller first saw that. */
+  readonly pausedSince: ReadonlyMap<number, ReadonlyMap<string, number>>;
   readonly leadership: ReadonlyMap<number, LeaderChanges>;
   /** Partition → when this controller first saw its latest move. */
   readonly movingSince: ReadonlyMap<number, number>;

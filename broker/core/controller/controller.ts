@@ -1,4 +1,8 @@
-import { firstFeatureLevel, zonesFeatureLevel } from '../../../proto/log/feature-level.ts';
+import {
+  firstFeatureLevel,
+  pausedReplicasFeatureLevel,
+  zonesFeatureLevel,
+} from '../../../proto/log/feature-level.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import {
   type ControllerSettings,
@@ -9,6 +13,7 @@ import {
   type NodeReport,
 } from './controller-view.ts';
 import { decide } from './decide.ts';
+import { PauseTimers } from './pause-timers.ts';
 import type { Zones } from './zones.ts';
 
 /**
@@ -32,6 +37,8 @@ export class Controller {
   readonly #known = {
     records: new Map<number, VersionedRecord>(),
     reports: new Map<string, NodeReport>(),
+    freeBytes: new Map<string, number>(),
+    replicaBytes: new Map<number, number>(),
     lastSeen: new Map<string, number>(),
     liveSince: new Map<string, number>(),
     drainingSince: new Map<string, number>(),
@@ -40,6 +47,7 @@ export class Controller {
     movedAt: Number.NEGATIVE_INFINITY,
     chosenAt: new Map<number, number>(),
   };
+  readonly #pauses = new PauseTimers();
   #nodes: ControllerView['nodes'] = new Map();
   #zones: Zones = new Map();
   #rounds = 0;
@@ -123,7 +131,17 @@ export class Controller {
   }
 
   reported(node: string, report: NodeReport): void {
-    this.#known.reports.set(node, report);
+    const { reports, freeBytes, replicaBytes } = this.#known;
+    reports.set(node, report);
+
+    if (report.freeBytes === undefined) {
+      freeBytes.delete(node);
+    } else {
+      freeBytes.set(node, report.freeBytes);
+    }
+    for (const [partition, bytes] of report.replicaBytes ?? []) {
+      replicaBytes.set(partition, bytes);
+    }
   }
 
   /**
@@ -133,16 +151,17 @@ export class Controller {
   decide(now: number, featureLevel = firstFeatureLevel): Decision[] {
     this.#noticeMissing(now);
     this.#rounds += 1;
-    const view: ControllerView = {
+    const observed = {
       ...this.#known,
       cluster: this.#cluster,
       settings: this.#settings,
       nodes: this.#nodes,
       zones: this.#zones,
       mayMoveForZones: featureLevel >= zonesFeatureLevel,
+      mayReplacePaused: featureLevel >= pausedReplicasFeatureLevel,
       nonce: `${this.#name}:${this.#rounds}`,
     };
-    return decide(view, now);
+    return decide({ ...observed, pausedSince: this.#pauses.update(observed, now) }, now);
   }
 
   /** Starts counting the downtime for nodes that were already down when this controller began. */

@@ -16,11 +16,12 @@ import {
   leadBy,
   needsLeader,
 } from './elect-leader.ts';
+import { lostNodesOf } from './lost-nodes.ts';
 import { beginMove, endMove, leadFromTarget } from './move-replicas.ts';
-import { liveMembersOf, MoveSlots } from './move-slots.ts';
+import { isPaused, MoveSlots, weakestFirst } from './move-slots.ts';
 import { placeReplicas } from './place-replicas.ts';
 import { firstLeaders } from './prefer-leaders.ts';
-import { nodesAsSeen } from './suspicion.ts';
+import { awaitsFirstReports, nodesAsSeen } from './suspicion.ts';
 import {
   hasSameNodes,
   placementOf,
@@ -41,7 +42,7 @@ interface PartitionState {
 /**
  * Returns the leader and replica changes to propose now, at most one per partition. Repeated calls
  * converge on a leader for every partition, replicas on live nodes, and an even load
- * (docs/internals/replication.md, rules 5 to 7, 27, 43 and 53).
+ * (docs/internals/replication.md, rules 5 to 7, 27, 43, 53, 67 and 68).
  */
 export function decide(view: ControllerView, now: number): Decision[] {
   const decisions = newPartitions(view);
@@ -55,7 +56,7 @@ export function decide(view: ControllerView, now: number): Decision[] {
     }
     const decision =
       election(view, state) ??
-      moveEnd(view, state, now) ??
+      moveEnd(view, state, wanted.get(partition), now) ??
       move(state, wanted.get(partition), slots) ??
       raiseMinInSync(view, state);
     if (decision !== undefined) {
@@ -66,12 +67,6 @@ export function decide(view: ControllerView, now: number): Decision[] {
     decisions.push(...preferredElections(view, now));
   }
   return decisions;
-}
-
-/** The records in the order in which they get slots for moves: the fewest live members first. */
-function weakestFirst(view: ControllerView): [number, VersionedRecord][] {
-  const members = ({ record }: VersionedRecord) => liveMembersOf(view, record).length;
-  return [...view.records].sort(([a, one], [b, other]) => members(one) - members(other) || a - b);
 }
 
 /**
@@ -173,9 +168,21 @@ function logsOf({ reports }: ControllerView, partition: number): ReadonlyMap<str
  * Takes the next step of a move whose new replicas are in sync. The leader changes first. The old
  * one stays a follower for a while, to learn whether its last requests were committed.
  */
-function moveEnd(view: ControllerView, state: PartitionState, now: number): Decision | undefined {
+function moveEnd(
+  view: ControllerView,
+  state: PartitionState,
+  wanted: WantedReplicas | undefined,
+  now: number,
+): Decision | undefined {
   const { partition, versioned, nodes, nonce } = state;
-  const end = endMove(versioned, nodes, nonce);
+  if (versioned.record.target === undefined) {
+    return undefined;
+  }
+
+  // A lost node without a redirect has no replacement.
+  const irreplaceable = wanted?.reason === 'redirect' ? [] : lostNodesOf(view, partition, now);
+  const paused = irreplaceable.filter((node) => isPaused(view, partition, node));
+  const end = endMove(versioned, nodes, nonce, paused);
   if (end === undefined) {
     return undefined;
   }
@@ -241,19 +248,6 @@ function raiseMinInSync(view: ControllerView, state: PartitionState): Decision |
   }
   const raised = { ...record, minInSync, minInSyncWanted: minInSync, nonce };
   return decisionOf(partition, 'minInSync', { ...versioned, record: raised, alive: [] });
-}
-
-/**
- * Whether a new node or controller has not had its first reports. They may say that a node must not
- * lead.
- */
-function awaitsFirstReports(
-  { nodes, reports, liveSince, settings }: ControllerView,
-  now: number,
-): boolean {
-  return [...nodes.keys()].some(
-    (node) => !reports.has(node) && now - liveSince.get(node)! < settings.logsWithinMs,
-  );
 }
 
 /** Proposes moving the leadership of a few partitions back to their preferred replica. */

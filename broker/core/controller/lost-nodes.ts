@@ -3,26 +3,44 @@ import type { ControllerView } from './controller-view.ts';
 import { liveMembersOf } from './move-slots.ts';
 
 /**
- * The nodes that have been down or draining for so long that a partition must replace them
- * (docs/internals/replication.md, rule 27).
+ * The nodes that have been down, draining or paused for so long that a partition must replace them
+ * (docs/internals/replication.md, rules 27 and 67). The paused ones come last, because they may
+ * resume without a spare node.
  */
-export function lostNodesOf(view: ControllerView, record: PartitionRecord, now: number): string[] {
+export function lostNodesOf(view: ControllerView, partition: number, now: number): string[] {
   const { nodes, lastSeen, drainingSince, settings } = view;
+  const { record } = view.records.get(partition)!;
   const placed = record.target ?? record.replicas;
   const isDownFor = (node: string, ms: number) =>
     !nodes.has(node) && now - (lastSeen.get(node) ?? now) >= ms;
+  const isPausedFor = (node: string, ms: number) =>
+    now - (view.pausedSince.get(partition)?.get(node) ?? Number.POSITIVE_INFINITY) >= ms;
   const isDrained = (node: string) =>
     drainingSince.has(node) && now - drainingSince.get(node)! >= settings.drainReplicasAfterMs;
 
-  // An urgent repair replaces all nodes that are down: a single new replica would leave no margin
-  // for another failure.
+  // An urgent repair replaces all nodes that are down or paused: a single new replica would leave
+  // no margin for another failure. An old pause does not shorten the wait for a restart.
+  const isMissingFor = placed.every((node) => nodes.has(node)) ? isPausedFor : isDownFor;
   const isUrgent =
-    liveMembersOf(view, record).length < record.minInSync &&
-    placed.some((node) => isDownFor(node, settings.urgentAfterMs));
+    cannotCommit(view, record) && placed.some((node) => isMissingFor(node, settings.urgentAfterMs));
 
-  return placed.filter(
+  const gone = placed.filter(
     (node) => isDrained(node) || isDownFor(node, isUrgent ? 0 : waitMs(view, record, node)),
   );
+  const paused = placed.filter((node) => isPausedFor(node, isUrgent ? 0 : pauseMs(view, record)));
+  return [...new Set([...gone, ...paused])];
+}
+
+export function cannotCommit(view: ControllerView, record: PartitionRecord): boolean {
+  return liveMembersOf(view, record).length < record.minInSync;
+}
+
+/** How long a partition that can commit waits for a paused replica. */
+function pauseMs({ settings, mayReplacePaused }: ControllerView, record: PartitionRecord): number {
+  if (record.target !== undefined) {
+    return Math.min(settings.redirectAfterMs, settings.reReplicateAfterMs);
+  }
+  return mayReplacePaused ? settings.reReplicateAfterMs : Number.POSITIVE_INFINITY;
 }
 
 /** How long a partition that can commit waits for a node that is down. */

@@ -40,30 +40,36 @@ export function leadFromTarget(
 /**
  * Proposes finishing a partition's reassignment: removes the old replicas, and replaces the leader
  * if it is one of them. Undefined until all new replicas are in sync
- * (docs/internals/replication.md, rule 27).
+ * (docs/internals/replication.md, rule 27). The `paused` ones need not be, if the move removes no
+ * member (rule 67).
  */
 export function endMove(
   { version, record }: VersionedRecord,
   nodes: LiveNodes,
   nonce: string,
+  paused: readonly string[] = [],
 ): Proposal | undefined {
   const { target, inSync, minInSync } = record;
   if (target === undefined) {
     return undefined;
   }
+
   const staying = inSync.filter(
     (member) => target.includes(member.node) && isHealthy(member, nodes),
   );
-  if (staying.length < target.length || staying.length < minInSync) {
+  const awaited = target.length - (staying.length === inSync.length ? paused.length : 0);
+  if (staying.length < awaited || staying.length < minInSync) {
     return undefined;
   }
+
   const moved = { ...record, inSync: staying, replicas: [...target], target: undefined, nonce };
   // Each remaining replica must still be alive with its store when the old ones are removed.
   const alive = staying.map(({ node }) => ({ node, incarnation: nodes.get(node)!.incarnation }));
   if (record.leader !== undefined && target.includes(record.leader)) {
     return { version, record: moved, alive };
   }
-  const node = target.find((name) => !nodes.get(name)!.isDraining) ?? target[0]!;
+  const members = target.filter((name) => !paused.includes(name));
+  const node = members.find((name) => !nodes.get(name)!.isDraining) ?? members[0]!;
   return {
     ...leadBy(
       { version, record: moved },

@@ -12,13 +12,37 @@ export interface Placement {
   readonly zones?: Zones;
   /** Whether a replica may move only because it shares its zone with another. Default: true. */
   readonly mayMoveForZones?: boolean;
+  /** Default: every node has room. */
+  readonly room?: Room;
+  /** Partition → the nodes whose replicas are paused. Default: none. */
+  readonly paused?: ReadonlyMap<number, ReadonlyMap<string, unknown>>;
+}
+
+/** The space that the nodes have for new replicas. */
+export interface Room {
+  has(partition: number, node: string): boolean;
+  reserve(partition: number, node: string): void;
+}
+
+const unlimitedRoom: Room = { has: () => true, reserve: () => {} };
+
+/** The state of a placement while it is computed. */
+export interface Plan {
+  readonly loads: NodeLoads;
+  readonly zones: Zones;
+  readonly room: Room;
+}
+
+interface BalancingPlan extends Plan {
+  readonly paused: NonNullable<Placement['paused']>;
 }
 
 /**
  * Places `min(copies, nodes)` replicas of each partition on different nodes, moving as few as
  * possible. Each partition is spread over the zones as evenly as their nodes allow
  * (docs/internals/replication.md, rule 43). Within that limit, the replicas are spread evenly over
- * the nodes, by the moves that spread the topics best (rule 54). The result is deterministic.
+ * the nodes, by the moves that spread the topics best (rule 54). Only a node with room gets a
+ * replica, and paused replicas move first (rule 68). The result is deterministic.
  */
 export function placeReplicas(placement: Placement): Map<number, string[]> {
   const {
@@ -28,42 +52,47 @@ export function placeReplicas(placement: Placement): Map<number, string[]> {
     stepsMax = Number.POSITIVE_INFINITY,
     zones = new Map(),
     mayMoveForZones = true,
+    room = unlimitedRoom,
+    paused = new Map(),
   } = placement;
   const sorted = [...nodes].sort((a, b) => (a < b ? -1 : 1));
   const wanted = Math.min(copies, sorted.length);
   const ids = [...partitions.keys()].sort((a, b) => a - b);
   const keptOf = (id: number) => partitions.get(id)!.filter((node) => sorted.includes(node));
   const placed = new Map(ids.map((id) => [id, keptOf(id).slice(0, wanted)]));
-  const loads = new NodeLoads(sorted, placed);
+  const plan = { loads: new NodeLoads(sorted, placed), zones, room, paused };
 
   for (const [partition, replicas] of placed) {
     while (replicas.length < wanted) {
-      const node = bestSpare(partition, replicas, loads, zones)!;
+      const node = bestSpare(partition, replicas, plan);
+      if (node === undefined) {
+        break;
+      }
       replicas.push(node);
-      loads.add(partition, node);
+      plan.loads.add(partition, node);
+      room.reserve(partition, node);
     }
     if (mayMoveForZones) {
-      spreadOverZones(partition, replicas, loads, zones);
+      spreadOverZones(partition, replicas, plan);
     }
   }
 
-  level(placed, loads, zones, stepsMax);
+  level(placed, plan, stepsMax);
   return placed;
 }
 
 /**
- * The least loaded node without one of the `replicas`, in the zones that have the fewest of them.
- * The `avoided` nodes are the last choice in those zones.
+ * The least loaded node with room and without one of the `replicas`, in the zones that have the
+ * fewest of them. The `avoided` nodes are the last choice in those zones.
  */
 export function bestSpare(
   partition: number,
   replicas: readonly string[],
-  loads: NodeLoads,
-  zones: Zones,
+  { loads, zones, room }: Plan,
   avoided: readonly string[] = [],
 ): string | undefined {
   return lowestBy(
-    loads.nodes.filter((node) => !replicas.includes(node)),
+    loads.nodes.filter((node) => !replicas.includes(node) && room.has(partition, node)),
     (node) => countInZoneOf(node, replicas, zones),
     (node) => Number(avoided.includes(node)),
     (node) => loads.count(node),
@@ -75,24 +104,33 @@ export function bestSpare(
  * Moves a partition's replicas out of their most crowded zone, as long as a less crowded one has a
  * spare node.
  */
-function spreadOverZones(
-  partition: number,
-  replicas: string[],
-  loads: NodeLoads,
-  zones: Zones,
-): void {
+function spreadOverZones(partition: number, replicas: string[], plan: BalancingPlan): void {
+  const { loads, zones } = plan;
   const crowd = (node: string) => countInZoneOf(node, replicas, zones);
   for (;;) {
     // Among equals the last replica moves, because the first is the preferred leader.
-    const from = replicas
+    const from = movableOf(partition, replicas, plan)
       .toSorted((a, b) => crowd(a) - crowd(b) || loads.count(a) - loads.count(b))
       .at(-1);
-    const to = bestSpare(partition, replicas, loads, zones);
+    const to = bestSpare(partition, replicas, plan);
     if (from === undefined || to === undefined || crowdingChange(replicas, from, to, zones) >= 0) {
       return;
     }
-    moveReplica(partition, replicas, from, to, loads);
+    moveReplica(partition, replicas, from, to, plan);
   }
+}
+
+/** The replicas that may move. A move that keeps a paused replica would have to wait for it. */
+function movableOf(
+  partition: number,
+  replicas: readonly string[],
+  plan: BalancingPlan,
+): readonly string[] {
+  if (!plan.paused.has(partition)) {
+    return replicas;
+  }
+  const paused = replicas.filter((node) => plan.paused.get(partition)!.has(node));
+  return paused.length > 0 ? paused : replicas;
 }
 
 /**
@@ -113,30 +151,35 @@ function crowdingChange(
  * Evens out the number of replicas per node, without crowding any partition's replicas into fewer
  * zones.
  */
-function level(
-  placed: ReadonlyMap<number, string[]>,
-  loads: NodeLoads,
-  zones: Zones,
-  stepsMax: number,
-): void {
+function level(placed: ReadonlyMap<number, string[]>, plan: BalancingPlan, stepsMax: number): void {
+  const { loads, zones, room, paused } = plan;
+  const pausedNodes = new Set([...paused.values()].flatMap((nodes) => [...nodes.keys()]));
+
   // The pairs of nodes between which nothing could move. Searching them again after each move would
   // be slow.
   const blocked = new Set<string>();
   const partitions = [...placed];
+  const takers = loads.nodes.filter((node) => partitions.some(([id]) => room.has(id, node)));
   const moveOne = (): boolean => {
-    for (const [from, to] of unevenPairs(loads)) {
+    for (const [from, to] of unevenPairs(loads, takers, pausedNodes)) {
       if (blocked.has(`${from} ${to}`)) {
         continue;
       }
       const movable = partitions.filter(
-        ([, replicas]) =>
+        ([partition, replicas]) =>
           replicas.includes(from) &&
           !replicas.includes(to) &&
+          room.has(partition, to) &&
+          movableOf(partition, replicas, plan).includes(from) &&
           crowdingChange(replicas, from, to, zones) <= 0,
       );
-      const best = lowestBy(movable, ([partition]) => -loads.gain(partition, from, to));
+      const best = lowestBy(
+        movable,
+        ([partition]) => (paused.get(partition)?.has(from) ? 0 : 1),
+        ([partition]) => -loads.gain(partition, from, to),
+      );
       if (best !== undefined) {
-        moveReplica(...best, from, to, loads);
+        moveReplica(...best, from, to, plan);
         return true;
       }
       blocked.add(`${from} ${to}`);
@@ -157,12 +200,20 @@ function level(
 }
 
 /**
- * Lists the pairs of nodes whose loads differ by more than one. The fullest and the emptiest node
+ * Lists the pairs of nodes whose loads differ by more than one, if the emptier one is among the
+ * `takers`. The nodes with paused replicas give first. Then the fullest and the emptiest node
  * come first.
  */
-function unevenPairs(loads: NodeLoads): [from: string, to: string][] {
-  const fullestFirst = loads.nodes.toSorted((a, b) => loads.count(b) - loads.count(a));
-  const emptiestFirst = loads.nodes.toSorted((a, b) => loads.count(a) - loads.count(b));
+function unevenPairs(
+  loads: NodeLoads,
+  takers: readonly string[],
+  pausedNodes: ReadonlySet<string>,
+): [from: string, to: string][] {
+  const rank = (node: string) => (pausedNodes.has(node) ? 0 : 1);
+  const fullestFirst = loads.nodes.toSorted(
+    (a, b) => rank(a) - rank(b) || loads.count(b) - loads.count(a),
+  );
+  const emptiestFirst = takers.toSorted((a, b) => loads.count(a) - loads.count(b));
   return fullestFirst.flatMap((from) =>
     emptiestFirst
       .filter((to) => loads.count(from) - loads.count(to) > 1)
@@ -175,8 +226,9 @@ function moveReplica(
   replicas: string[],
   from: string,
   to: string,
-  loads: NodeLoads,
+  { loads, room }: Plan,
 ): void {
   replicas[replicas.indexOf(from)] = to;
   loads.move(partition, from, to);
+  room.reserve(partition, to);
 }

@@ -72,6 +72,19 @@ export function mustNotLead(view: ControllerView, node: string, now: number): bo
 }
 
 /**
+ * Whether a new node or controller has not had its first reports. They may say that a node must not
+ * lead, or has no space.
+ */
+export function awaitsFirstReports(
+  { nodes, reports, liveSince, settings }: ControllerView,
+  now: number,
+): boolean {
+  return [...nodes.keys()].some(
+    (node) => !reports.has(node) && now - liveSince.get(node)! < settings.logsWithinMs,
+  );
+}
+
+/**
  * Whether the only two nodes cannot reach each other, and an election would not help the partition.
  * It helps only a node that can commit alone, and that has won the catalog: the other node is about
  * to be cut off (rule 42).

@@ -1,11 +1,19 @@
 import { isMember, type PartitionRecord } from '../replica/partition-record.ts';
 import type { ControllerView, MoveReason } from './controller-view.ts';
-import { hasLostSource, lostNodesOf } from './lost-nodes.ts';
-import { lacksMembers, liveMembersOf, receiversOf, usableSourcesOf } from './move-slots.ts';
+import { cannotCommit, hasLostSource, lostNodesOf } from './lost-nodes.ts';
+import {
+  isPaused,
+  lacksMembers,
+  liveMembersOf,
+  receiversOf,
+  usableSourcesOf,
+  weakestFirst,
+} from './move-slots.ts';
 import { NodeLoads } from './node-loads.ts';
+import { NodeSpace } from './node-space.ts';
 import { bestSpare, placeReplicas } from './place-replicas.ts';
 import { preferLeaders } from './prefer-leaders.ts';
-import { mustNotLead } from './suspicion.ts';
+import { awaitsFirstReports, mustNotLead } from './suspicion.ts';
 
 /** The most moves of one plan. It limits the time of a round, and a later round continues. */
 const stepsMax = 100;
@@ -28,12 +36,12 @@ export function placementOf({ records }: ControllerView): Map<number, readonly s
 
 /**
  * Returns the new replica list of each partition that should change. Repairs come first: missing
- * replicas, and replicas on failed or draining nodes. Zones and load are balanced only in a healthy
- * cluster. A lost replica without a spare node stays in the list, so it returns with its node.
+ * replicas, paused ones, and those on failed or draining nodes. Zones and load are balanced only in
+ * a healthy cluster. A lost replica without a spare node stays in the list, so that it can return.
  */
 export function wantedReplicas(view: ControllerView, now: number): Map<number, WantedReplicas> {
   const repaired = repairs(view, now);
-  if (repaired.size > 0 || !isWhole(view)) {
+  if (repaired.size > 0 || !isWhole(view) || awaitsFirstReports(view, now)) {
     return repaired;
   }
   return balancing(view, now);
@@ -52,7 +60,16 @@ function balancing(view: ControllerView, now: number): Map<number, WantedReplica
     return new Map(changed.map(([id, replicas]) => [id, { replicas, reason: 'balance' }]));
   };
 
-  const placed = placeReplicas({ nodes, copies, partitions, zones, mayMoveForZones, stepsMax });
+  const placed = placeReplicas({
+    nodes,
+    copies,
+    partitions,
+    zones,
+    mayMoveForZones,
+    stepsMax,
+    room: new NodeSpace(view).roomFor('balance'),
+    paused: view.pausedSince,
+  });
   const moves = changesTo(placed);
   if (moves.size > 0) {
     return moves;
@@ -82,25 +99,31 @@ export function usableNodes({ nodes }: ControllerView): string[] {
 
 function repairs(view: ControllerView, now: number): Map<number, WantedReplicas> {
   const loads = new NodeLoads(usableNodes(view), placementOf(view));
+  const space = new NodeSpace(view);
   const delaying = delayingNodes(view, now);
   const wanted = new Map<number, WantedReplicas>();
 
-  for (const [partition, { record }] of [...view.records].sort(([a], [b]) => a - b)) {
+  for (const [partition, { record }] of weakestFirst(view)) {
+    const room = space.roomFor(cannotCommit(view, record) ? 'urgentRepair' : 'repair');
+    const plan = { loads, zones: view.zones, room };
+
     // Keeping a source cancels the move. But a missing replica must not depend on a running copy,
     // which may be stuck.
-    const sources = usableSourcesOf(view, record);
-    const needsOwnCopy = receiversOf(view, record).length > 0 && lacksMembers(view, record);
+    const sources = usableSourcesOf(view, partition, record);
+    const needsOwnCopy =
+      receiversOf(view, partition, record).length > 0 && lacksMembers(view, record);
     const takeSpare: TakeSpare = (staying) => {
       const source = needsOwnCopy ? undefined : sources.find((node) => !staying.includes(node));
       const avoided = [...delaying, ...sources];
-      const node = source ?? bestSpare(partition, staying, loads, view.zones, avoided);
+      const node = source ?? bestSpare(partition, staying, plan, avoided);
       if (node !== undefined) {
         loads.add(partition, node);
+        room.reserve(partition, node);
       }
       return node;
     };
 
-    const replicas = repaired(view, record, lostNodesOf(view, record, now), takeSpare);
+    const replicas = repaired(view, partition, lostNodesOf(view, partition, now), takeSpare);
     const reason = record.target === undefined ? 'repair' : 'redirect';
     if (!isSameList(replicas, placedOf(record))) {
       wanted.set(partition, { replicas, reason });
@@ -117,9 +140,9 @@ function repairs(view: ControllerView, now: number): Map<number, WantedReplicas>
 /** The nodes that could delay a repair: they are unhealthy, or busy with a move that only balances. */
 function delayingNodes(view: ControllerView, now: number): string[] {
   const unhealthy = usableNodes(view).filter((node) => mustNotLead(view, node, now));
-  const busy = [...view.records.values()]
-    .filter(({ record }) => usableSourcesOf(view, record).length > 0)
-    .flatMap(({ record }) => receiversOf(view, record));
+  const busy = [...view.records]
+    .filter(([partition, { record }]) => usableSourcesOf(view, partition, record).length > 0)
+    .flatMap(([partition, { record }]) => receiversOf(view, partition, record));
   return [...unhealthy, ...busy];
 }
 
@@ -129,11 +152,12 @@ type TakeSpare = (staying: readonly string[]) => string | undefined;
 /** Returns a partition's replica list with `lost` and missing replicas placed on spare nodes. */
 function repaired(
   view: ControllerView,
-  record: PartitionRecord,
+  partition: number,
   lost: readonly string[],
   takeSpare: TakeSpare,
 ): readonly string[] {
   const { copies } = view.cluster;
+  const { record } = view.records.get(partition)!;
   const replicas = [...placedOf(record)];
   const mustGo = (node: string) => lost.includes(node);
   const takeAnother = () => takeSpare(replicas.filter((node) => !mustGo(node)));
@@ -156,24 +180,28 @@ function repaired(
   }
 
   // A reassignment can finish only if its target has no failed node. Live in-sync replicas fill the
-  // gaps, even on a draining node.
-  const kept = replicas.filter((node) => view.nodes.has(node) || !mustGo(node));
-  const spare = liveMembersOf(view, record).filter((node) => !kept.includes(node));
+  // gaps, even on a draining node. Paused replicas fill the rest: once retired, they would keep
+  // their disks full and could not resume.
+  const paused = record.replicas.filter((node) => isPaused(view, partition, node));
+  const canFollow = (node: string) => view.nodes.has(node) && !paused.includes(node);
+  const kept = replicas.filter((node) => canFollow(node) || !mustGo(node));
+  const spare = [...liveMembersOf(view, record), ...paused].filter((node) => !kept.includes(node));
   kept.push(...spare.slice(0, Math.max(0, copies - kept.length)));
   return kept.length >= record.minInSync ? kept : replicas;
 }
 
 /**
- * Whether the cluster may rebalance: every replica is on a usable node, and is in sync or being
- * moved.
+ * Whether the cluster may rebalance: every replica is on a usable node, and is in sync, paused or
+ * being moved.
  */
 function isWhole(view: ControllerView): boolean {
   const usable = new Set(usableNodes(view));
-  return [...view.records.values()].every(({ record }) =>
+  return [...view.records].every(([partition, { record }]) =>
     placedOf(record).every(
       (node) =>
         usable.has(node) &&
         (record.target !== undefined ||
+          isPaused(view, partition, node) ||
           isMember(record.inSync, { node, storageId: view.nodes.get(node)!.storageId })),
     ),
   );

@@ -1,9 +1,11 @@
-// Runs the controller of 0.6.0 in turns with today's (docs/internals/replication.md, rule 54).
+// Runs old controllers in turns with today's (docs/internals/replication.md, rules 54 and 67).
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { pausedReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Controller } from '../../core/controller/controller.ts';
+import { DiskWorld } from '../../core/controller/test/disk-world.ts';
 import {
   assertSpreadAsFounded,
   grownWorld,
@@ -75,6 +77,27 @@ test('a cluster that 0.6.0 founded spreads each topic when it grows', () => {
     startNodes(world, size);
     world.settle();
     assertSpreadAsFounded(world, grownWorld({ sizes: [size] }));
+  }
+});
+
+test('the controllers of 0.7.0 and today move no replica back and forth while a disk is full', async () => {
+  const { dist } = unpackRelease('87ad01de');
+  const previous: typeof released = await import(
+    join(dist, 'broker/core/controller/controller.js')
+  );
+  const world = new DiskWorld(['n1', 'n2', 'n3']);
+  world.featureLevel = pausedReplicasFeatureLevel - 1;
+  world.fill('n3');
+  world.pass(minute);
+  world.live('n4');
+  world.rest();
+
+  const placement = () => world.all.map(({ replicas }) => replicas.toSorted());
+  const before = placement();
+  for (const Type of [previous.Controller, Controller, previous.Controller]) {
+    world.newController(Type);
+    world.rest();
+    assert.equal(placement(), before);
   }
 });
 

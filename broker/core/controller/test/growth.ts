@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { Controller } from '../controller.ts';
-import { World } from './world.ts';
+import { World, withoutReports } from './world.ts';
 
 /** The life of a cluster. Its nodes are n1, n2 and so on. */
 export interface Growth {
@@ -24,7 +24,7 @@ export function startNodes(world: World, size: number, zones = 0): void {
 /** Founds a cluster and grows it. The moves end after each step. */
 export function grownWorld({ sizes, zones, partitions = 32 }: Growth, Type = Controller): World {
   const world = new World({ partitions, copies: 3, minInSync: Math.min(2, sizes[0]!) });
-  world.newController(Type);
+  world.newController(Type, withoutReports);
   for (const size of sizes) {
     startNodes(world, size, zones);
     world.settle();

@@ -15,6 +15,8 @@ export type Node = Omit<LiveNode, 'isSuspected'>;
 
 export const minute = 60_000;
 export const cluster = { partitions: 5, copies: 3, minInSync: 2 };
+/** Settings with which no decision waits for first reports. Most tests send none. */
+export const withoutReports = { ...controllerSettings, logsWithinMs: 0 };
 
 /** A model of nodes and records to which a controller's decisions are applied. */
 export class World {
@@ -29,8 +31,7 @@ export class World {
   #controller: Controller;
   #cluster: typeof cluster;
 
-  /** By default elections do not wait for reports, because most tests send none. */
-  constructor(of = cluster, settings = { ...controllerSettings, logsWithinMs: 0 }) {
+  constructor(of = cluster, settings = withoutReports) {
     this.#cluster = of;
     this.#controller = new Controller('seat', of, settings);
   }
@@ -45,8 +46,8 @@ export class World {
   }
 
   /** Replaces the controller with one that remembers nothing. `Type` may be an older release's. */
-  newController(Type = Controller): void {
-    this.#controller = new Type(`seat at ${this.now}`, this.#cluster);
+  newController(Type = Controller, settings = controllerSettings): void {
+    this.#controller = new Type(`seat at ${this.now}`, this.#cluster, settings);
   }
 
   /** Changes the copies as `cluster settings` does. */

@@ -48,6 +48,10 @@ export const eventTable = {
     level: 'info',
     text: 'This node deleted its replica of partition {partition}, which has moved to {nodes}.',
   },
+  replica_diverged: {
+    level: 'error',
+    text: 'This node has {entries} confirmed entries of partition {partition} that the leader {leader} lacks, because a store has gone back. It keeps them, and does not follow {leader}. Do not delete the data of this node.',
+  },
   counts_estimated: {
     level: 'warn',
     text: 'Internal error: the log of {name} contains a wrong settlement, so its counts are estimates until it is empty. One possible cause is a restore with release 0.2.0 or older. Otherwise, please report it.',
@@ -249,6 +253,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'zookeeper-has-lost-its-data': ['cluster_recovered', 'cluster_founded'],
   'a-node-waits': ['node_waits'],
   'a-node-dropped-entries': ['log_cut'],
+  'a-store-has-gone-back': ['replica_diverged'],
   'a-store-that-stopped-after-a-restore': ['counts_estimated'],
   'a-partition-has-no-copy-left': ['partitions_revived'],
   'a-node-returns-after-a-revival': ['copies_set_aside'],

@@ -4,6 +4,7 @@ import type { NodeReport } from '../core/controller/controller-view.ts';
 import type { Heartbeat } from '../core/node-health/outage-watch.ts';
 import type { PartitionInput } from '../core/partition/partition-input.ts';
 import type { HeardPeer } from '../core/reach/surroundings.ts';
+import type { CommittedLog } from '../core/replica/divergences.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { StorePace } from '../core/replica/store-pace.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
@@ -100,7 +101,7 @@ export type PeerCall =
    * Tells a leader that the caller is about to delete its retired replica. The answer is the version
    * of the partition's record, confirmed after the call arrived.
    */
-  | { readonly type: 'releaseReplica'; readonly partition: number }
+  | ({ readonly type: 'releaseReplica'; readonly partition: number } & CommittedLog)
   /** Waits for notices of backlogs in the partitions that a node leads. */
   | { readonly type: 'watch'; readonly request: WatchRequest }
   /** Asks a node for the partitions that it leads, and in which a group has no backlog. */

@@ -49,7 +49,7 @@ function toCallRequest(call: PeerCall): ICallRequest {
     case 'catalogEnd':
       return { catalogEnd: {} };
     case 'releaseReplica':
-      return { releaseReplica: call };
+      return { releaseReplica: { ...call, starts: [...call.starts] } };
     case 'watch':
       return { watch: encodePlain(call.request) };
     case 'emptyPartitions':
@@ -141,6 +141,11 @@ export function decodeCall(bytes: Uint8Array): PeerCall {
   return decoded(() => toCall(CallRequest.decode(bytes)));
 }
 
+function toRelease(release: NonNullable<ICallRequest['releaseReplica']>): PeerCall {
+  const starts = (release.starts ?? []).map(scalarsOf);
+  return { type: 'releaseReplica', ...scalarsOf(release), starts };
+}
+
 function toCall(call: ICallRequest): PeerCall {
   const { request, query, appendToCatalog, catalogEnd, obey, report, handOver, describe, feed } =
     call;
@@ -161,7 +166,7 @@ function toCall(call: ICallRequest): PeerCall {
     return { type: 'catalogEnd' };
   }
   if (call.releaseReplica) {
-    return { type: 'releaseReplica', partition: numberOf(call.releaseReplica.partition) };
+    return toRelease(call.releaseReplica);
   }
   if (call.ping) {
     return { type: 'ping' };

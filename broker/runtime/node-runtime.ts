@@ -1,4 +1,5 @@
 import { type BrokerIdentity, standaloneTimeline } from '../../proto/http/broker-identity.ts';
+import { isLowOnSpace } from '../../proto/limits.ts';
 import {
   type StorageAdapter,
   StorageError,
@@ -48,7 +49,7 @@ import { EarlyTrims } from './store/early-trims.ts';
 import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import type { SnapshotChunk } from './store/snapshot.ts';
-import { isLowOnSpace, SpaceWatch } from './store/space-watch.ts';
+import { SpaceWatch } from './store/space-watch.ts';
 import { ignoreUnavailable, isLossOfStore, ReplicaTrouble } from './store/store-loss.ts';
 import { SyncTimer } from './store/sync-timer.ts';
 import { type After, afterOn } from './time/clock.ts';
@@ -119,6 +120,7 @@ export class NodeRuntime {
   readonly #ticker: Ticker;
   readonly #startup: Startup;
   #cluster: ClusterIdentity | undefined;
+  #fullPeers = 0;
   #failure: Error | undefined;
   #failureRecorded: Promise<void> | undefined;
   #state: 'starting' | 'serving' | 'stopping' | 'failed' = 'starting';
@@ -146,6 +148,7 @@ export class NodeRuntime {
       limits: () =>
         this.reach.isCutOff || !this.catalog.log.fold.cluster ? undefined : this.historyLimits,
       neededFrom: (partition) => this.#hosted.neededFrom(partition),
+      hasLowMember: (partition) => this.#hosted.hasLowMember(partition),
       trimmedEarly: (trim) => this.#earlyTrims.note(trim, this.steadyNow),
     });
     const onFailure = (error: Error) => this.#fail(error);
@@ -160,6 +163,7 @@ export class NodeRuntime {
       replicaSettings: cluster?.replica ?? replicaSettings,
       journal: this.#journal,
       maintenance: this.#maintenance,
+      space: this.#spaceWatch,
       feeds: this.feeds,
       notices: this.notices,
       coordinator: () => this.membership.coordinator,
@@ -168,6 +172,8 @@ export class NodeRuntime {
       // The free space is reported every second, also to idle partitions.
       onInput: (type) => type === 'room' || this.#ticker.wake(),
       onLoaded: (partition) => this.hooks.partitionLoaded?.(partition),
+      onDiverged: (partition, leader, entries) =>
+        this.events.note('replica_diverged', { partition, leader, entries }),
       onFull: () => this.#startup.diskIsFull(),
       onFailure,
     });
@@ -231,7 +237,8 @@ export class NodeRuntime {
       isCutOff: this.reach.isCutOff,
       unreachable: this.health.unexplained(this.reach.unreachable()),
     };
-    const room = { freeBytes: this.freeBytes, usedUpBudgets: this.memory.usedUp };
+    const { freeBytes, disk, spaceUnknown } = this.storageStats;
+    const room = { freeBytes, disk, spaceUnknown, usedUpBudgets: this.memory.usedUp };
     const retired = this.membership.retired?.partitions ?? [];
     return describeNode(this.#hosted, {
       ...this.#options.about(),
@@ -484,10 +491,12 @@ export class NodeRuntime {
       snapshot: (partition, follower) => this.snapshot(partition, follower),
     });
     await this.membership.join(identity);
+    // A follower's first hello must have its free space.
+    await this.#checkDiskSpace();
     const hasPeers = () => this.membership.nodes.size > 1;
     await Promise.all([this.membership.clocks.start(hasPeers), this.#startup.openPartitions()]);
     await this.reach.start(() => this.#state === 'starting');
-    await this.#checkDiskSpace();
+    this.#tellSpace();
     this.#startup.mustBeStarting();
     this.#state = 'serving';
     this.#changed();
@@ -500,7 +509,7 @@ export class NodeRuntime {
     for (const runner of this.#hosted.all) {
       runner.tick(steadyNow);
     }
-    this.membership.tick(steadyNow, this.#spaceWatch.isFull);
+    this.membership.tick(steadyNow, this.#spaceWatch);
     this.notices.tick(steadyNow);
     this.backlogs.tick(steadyNow);
     this.#eventWatch.tick(
@@ -509,6 +518,14 @@ export class NodeRuntime {
       () => this.membership.clusterState,
       (peer) => this.reach.mayBlameNetworkFor(peer),
     );
+    // A starting follower already copies entries.
+    if (this.#hosted.data.length > 0 || this.#state === 'serving') {
+      this.#checkDiskSpace().catch((error) => {
+        if (this.#state === 'serving') {
+          this.#fail(error);
+        }
+      });
+    }
     if (this.#state !== 'serving') {
       return;
     }
@@ -518,11 +535,6 @@ export class NodeRuntime {
       .tick(steadyNow)
       ?.catch(ignoreFullDisk)
       .catch((error) => this.#fail(error));
-    this.#checkDiskSpace().catch((error) => {
-      if (this.#state === 'serving') {
-        this.#fail(error);
-      }
-    });
     this.definitions.tick(steadyNow);
     this.memory.tick(this.#hosted.data, steadyNow);
     this.featureLevel.tick(steadyNow).catch((error) => this.#fail(error));
@@ -556,16 +568,24 @@ export class NodeRuntime {
   }
 
   async #checkDiskSpace(): Promise<void> {
-    const freeBytes = await this.#spaceWatch.measure(this.steadyNow);
-    if (freeBytes === undefined) {
-      return;
+    const measured = await this.#spaceWatch.measure(this.steadyNow);
+
+    // A small disk of a follower may fill up between two measurements of a large one here.
+    const { fullPeers } = this.membership;
+    if (measured !== undefined || fullPeers !== this.#fullPeers) {
+      this.#fullPeers = fullPeers;
+      this.#tellSpace();
     }
+  }
+
+  #tellSpace(): void {
+    const { freeBytes } = this;
+    const ownBytes = freeBytes ?? Number.POSITIVE_INFINITY;
     this.#maintenance.isLowOnSpace = isLowOnSpace(freeBytes);
+
     for (const runner of this.#hosted.data) {
-      runner.tell({
-        type: 'room',
-        freeBytes: this.membership.roomFor(runner.partition, freeBytes),
-      });
+      runner.tellReplica({ type: 'space', freeBytes });
+      runner.tell({ type: 'room', freeBytes: this.membership.roomFor(runner.partition, ownBytes) });
     }
   }
 
@@ -611,7 +631,7 @@ export class NodeRuntime {
   /**
    * Prepares for exit after a fatal error. A store that lost data is marked as failed at the
    * coordinator. A store that contradicts the cluster saves its records and commit positions, so
-   * that the next process judges alike (rules 4 and 12).
+   * that the next process judges alike (rules 4 and 32).
    */
   #recordFailure(error: unknown): Promise<void> {
     const { membership } = this;

@@ -42,6 +42,7 @@ import { IncidentTable } from './incident-table.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
 import { KnownOffsets, type OffsetBlock } from './known-offsets.ts';
 import { decodePostponeRule } from './postpone-rule.ts';
+import { retainedBytesOf } from './retained-bytes.ts';
 
 /**
  * The version of the rules that compute state from the log. Raise it when they change. A log entry
@@ -114,6 +115,10 @@ export class GroupFold implements Fold {
   readonly inboxes = new Inboxes(this.garbage, this.#dirty);
   readonly schedules = new ScheduleTable(this.#dirty);
   readonly incidents = new IncidentTable(this.garbage, this.#dirty);
+
+  get retainedBytes(): number {
+    return retainedBytesOf(this.groups.values(), this.topics.values());
+  }
 
   // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one flat list of all kinds, the frequent ones first
   apply(offset: number, entry: IEntry): void {

@@ -18,6 +18,8 @@ export interface FoldPart {
  * the leader decides, and the entry states the outcome.
  */
 export interface Fold {
+  /** An estimate of the bytes of the entries that a snapshot must contain. Absent if it has none. */
+  readonly retainedBytes?: number;
   apply(offset: number, entry: IEntry): void;
   /**
    * Serialises the objects, such as queues, that changed since the last call, for a checkpoint.

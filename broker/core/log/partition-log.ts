@@ -197,6 +197,16 @@ export class PartitionLog<F extends Fold = Fold> {
     return Math.max(this.committed, this.committedBefore);
   }
 
+  /** An estimate of the bytes of the entries that a snapshot contains. */
+  get retainedBytes(): number {
+    return this.fold.retainedBytes ?? 0;
+  }
+
+  /** An estimate of the bytes of the stored entries: the backlog and the history, which overlap. */
+  get storedBytes(): number {
+    return Math.max(this.retainedBytes, this.span.bytesFrom(this.floor));
+  }
+
   get isEpochDurable(): boolean {
     return this.#disk.leaderEpoch === this.leaderEpoch;
   }

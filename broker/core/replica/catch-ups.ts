@@ -1,4 +1,4 @@
-import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
+import type { ReplicaCatchUp, StopReason } from '../../../proto/catch-up.ts';
 import { CatchUp } from './catch-up.ts';
 import type { Followers } from './followers.ts';
 import type { InSyncView } from './in-sync-view.ts';
@@ -13,9 +13,17 @@ export class CatchUps {
   readonly #context: ReplicaContext;
   readonly #view: InSyncView;
   readonly #followers: Followers;
+  /** Returns the nodes to which the leader sends nothing, and the reason for each. */
+  readonly #stopped: () => ReadonlyMap<string, StopReason>;
   readonly #byNode = new Map<string, CatchUp>();
 
-  constructor(context: ReplicaContext, view: InSyncView, followers: Followers) {
+  constructor(
+    context: ReplicaContext,
+    view: InSyncView,
+    followers: Followers,
+    stopped: () => ReadonlyMap<string, StopReason>,
+  ) {
+    this.#stopped = stopped;
     this.#context = context;
     this.#view = view;
     this.#followers = followers;
@@ -26,19 +34,25 @@ export class CatchUps {
     return this.#byNode.size === 0;
   }
 
-  /** The progress of the replicas and of a move's targets. */
+  /** The progress of the replicas and of a move's targets, and of every stopped replica. */
   get progress(): ReplicaCatchUp[] {
     const assigned = this.#assigned;
-    return [...this.#byNode]
-      .filter(([node]) => assigned.includes(node))
-      .map(([node, { progress }]) => ({ node, ...progress }));
+    const stopped = this.#stopped();
+    const copying = [...this.#byNode.keys()].filter((node) => assigned.includes(node));
+
+    return Array.from(new Set([...copying, ...stopped.keys()]), (node) => ({
+      node,
+      ...(this.#byNode.get(node)?.progress ?? { stalledMs: 0 }),
+      ...(stopped.has(node) && { stopped: stopped.get(node) }),
+    }));
   }
 
   /** The offset from which the leader must keep its log. Infinity if it may trim freely. */
   neededFrom(isConnected: (node: string) => boolean): number {
+    const stopped = this.#stopped();
     let lowest = Number.POSITIVE_INFINITY;
     for (const [node, catchUp] of this.#byNode) {
-      const offset = catchUp.neededFrom(isConnected(node));
+      const offset = stopped.has(node) ? undefined : catchUp.neededFrom(isConnected(node));
       // A follower below the floor needs a snapshot anyway.
       if (offset !== undefined && offset >= this.#context.log.floor) {
         lowest = Math.min(lowest, offset);

@@ -24,6 +24,10 @@ export class ConfirmRounds {
   #begunAt: number | undefined;
   #answered: Member[] = [];
   #isChecking = false;
+  /** The newest round that `askMembers` has promised. */
+  #promisedRound = 0;
+  /** The newest round that every member has answered. */
+  #answeredRound = 0;
 
   constructor(context: ReplicaContext, others: () => readonly Member[]) {
     this.#context = context;
@@ -40,6 +44,20 @@ export class ConfirmRounds {
     } else if (this.#begunAt === undefined) {
       this.#begin();
     }
+  }
+
+  /** Asks for a round that begins after this call, and returns its number. */
+  askMembers(): number {
+    this.#promisedRound = this.#round + 1;
+    if (this.#begunAt === undefined) {
+      this.#begin();
+    }
+    return this.#promisedRound;
+  }
+
+  /** Whether every member has answered this round or a later one. No other proof counts. */
+  haveAllAnswered(round: number): boolean {
+    return this.#answeredRound >= round;
   }
 
   confirmed(round: number, member: Member): void {
@@ -119,6 +137,7 @@ export class ConfirmRounds {
 
   #complete(): void {
     if (this.#missing().length === 0) {
+      this.#answeredRound = this.#round;
       this.#end();
     }
   }
@@ -126,7 +145,7 @@ export class ConfirmRounds {
   #end(): void {
     this.#begunAt = undefined;
     this.#answer(({ round }) => round <= this.#round);
-    if (this.#requests.length > 0) {
+    if (this.#requests.length > 0 || this.#promisedRound > this.#round) {
       this.#begin();
     }
   }

@@ -1,9 +1,8 @@
 import { sumOf } from '../../../proto/sum.ts';
 import { assert } from '../assert.ts';
-import { EpochStarts } from '../log/epoch-starts.ts';
 import { bytesOf, endOf, type RowBatch } from '../log/row-batch.ts';
 import type { Member } from './partition-record.ts';
-import type { PeerMessage } from './peer-message.ts';
+import type { Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 
 /** The leader's state for one follower, from its handshake on. */
@@ -27,9 +26,19 @@ export interface FollowerState extends Member {
   inFlightBytes: number;
   /** The flow-control window: the most unacknowledged bytes in flight to this follower. */
   windowBytes: number;
-  /** Whether the connection to the follower broke. Nothing is sent until its next handshake. */
+  /** Whether nothing is sent until the follower's next handshake, as after a broken connection. */
   isGone: boolean;
+  /** The free space of the follower's store, if it tells that. */
+  freeBytes: number | undefined;
 }
+
+/**
+ * The leader's plan for a follower that says hello.
+ * - `resume`: it copies the log, or gets a snapshot if its log ends below the floor.
+ * - `replace`: it gets a snapshot, wherever its log ends.
+ * - `wait`: it gets no answer, and asks again.
+ */
+export type HelloPlan = 'resume' | 'replace' | 'wait';
 
 /**
  * The leader's side of replication: sends the log to each follower and tracks its progress
@@ -81,19 +90,13 @@ export class Followers {
 
   /**
    * Answers a follower's handshake: where replication resumes, that it needs a snapshot, or that it
-   * has lost data (docs/internals/replication.md, rule 23). `isMember` says whether it is in the
-   * in-sync set. A follower that may not fetch a snapshot yet gets no answer, and asks again.
+   * has lost data (docs/internals/replication.md, rule 23). The logs are equal up to `end`.
+   * `isMember` says whether the follower is in the in-sync set.
    */
-  hello(
-    from: string,
-    hello: Extract<PeerMessage, { type: 'hello' }>,
-    isMember: boolean,
-    mayFetch = true,
-  ): void {
+  hello(from: string, hello: Hello, end: number, isMember: boolean, plan: HelloPlan): void {
     const { log, now, settings } = this.#context;
-    const { attempt, storageId, incarnation } = hello;
+    const { attempt, storageId, incarnation, freeBytes } = hello;
     const { leaderEpoch } = log;
-    const end = log.epochs.matchEnd(log.writeEnd, new EpochStarts(hello.starts), hello.end);
 
     this.#storageIds.set(from, storageId);
     const known = this.#peerOf({ node: from, storageId });
@@ -104,14 +107,17 @@ export class Followers {
       return;
     }
 
-    if (end < log.floor) {
+    if (plan === 'wait') {
+      this.stopSending(from);
+      return;
+    }
+
+    if (plan === 'replace' || end < log.floor) {
       // Forget its acknowledgements: a snapshot deletes its log, and an interrupted one leaves it
       // empty.
       this.#peers.delete(from);
       const differsFrom = end < hello.end ? end + 1 : 0;
-      if (mayFetch) {
-        this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch, differsFrom });
-      }
+      this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch, differsFrom });
       return;
     }
 
@@ -125,6 +131,7 @@ export class Followers {
       told: { at: now, highWatermark: 0 },
       next: end,
       isGone: false,
+      freeBytes,
       inFlight: [],
       inFlightBytes: 0,
       windowBytes: Math.min(settings.firstWindowBytes, settings.windowBytes),
@@ -196,11 +203,12 @@ export class Followers {
 
   acked(
     peer: FollowerState,
-    { end, incarnation }: { readonly end: number; readonly incarnation: string },
+    { end, incarnation, freeBytes }: Extract<PeerMessage, { type: 'acked' }>,
   ): void {
     const { log } = this.#context;
     // A new session with the coordinator changes the incarnation.
     peer.incarnation = incarnation;
+    peer.freeBytes = freeBytes;
     assert(end <= log.writeEnd, `${peer.node} acknowledged ${end} of ${log.writeEnd}`);
 
     peer.acked = Math.max(peer.acked ?? 0, end);
@@ -216,8 +224,8 @@ export class Followers {
     this.#peers.delete(node);
   }
 
-  /** Stops replicating to a node whose connection broke. Returns whether it was a follower. */
-  disconnected(node: string): boolean {
+  /** Stops replicating to a node until its next handshake. Returns whether it was a follower. */
+  stopSending(node: string): boolean {
     const peer = this.#peers.get(node);
     if (peer !== undefined) {
       peer.isGone = true;
@@ -281,6 +289,12 @@ export class Followers {
       return now - this.#startedAt > settings.suspectMs;
     }
     return !this.keepsUp(peer);
+  }
+
+  /** The leader, and the other members that are not failing. */
+  working(members: readonly Member[]): Member[] {
+    const { node } = this.#context.self;
+    return members.filter((member) => member.node === node || !this.isFailing(member));
   }
 
   isAnswering({ isGone, unansweredSince }: FollowerState): boolean {

@@ -65,7 +65,7 @@ test('a follower stops rather than truncate committed entries', () => {
   const effects = rig.hear('c', { type: 'matched', attempt, leaderEpoch: 2, end: 3 });
   assert.equal(
     effects.map(({ type }) => type),
-    ['quarantine'],
+    ['diverged'],
   );
 });
 
@@ -88,25 +88,46 @@ function afterRestart(
   return rig.hear('c', { ...answer, attempt, leaderEpoch: 2 });
 }
 
-const refusedCut = {
-  type: 'quarantine',
-  reason: "the leader's log differs from offset 3 on, but this replica is committed up to 4",
-};
+const refusedCut = [
+  { type: 'diverged', leader: 'c', entries: 1 },
+  { type: 'commit', highWatermark: 4 },
+];
 
 test('a restarted follower keeps the entries that its last process knew to be committed', () => {
-  assert.equal(afterRestart({ type: 'matched', end: 3 }), [refusedCut]);
+  assert.equal(afterRestart({ type: 'matched', end: 3 }), refusedCut);
   assert.equal(afterRestart({ type: 'matched', end: 4 }), [
     { type: 'write', write: { type: 'truncate', end: 4 } },
   ]);
 });
 
 test('a follower refuses a snapshot only if the leader differs from its committed entries', () => {
-  assert.equal(afterRestart({ type: 'tooFarBehind', differsFrom: 4 }), [refusedCut]);
+  assert.equal(afterRestart({ type: 'tooFarBehind', differsFrom: 4 }), refusedCut);
   for (const differsFrom of [0, 5]) {
     assert.equal(afterRestart({ type: 'tooFarBehind', differsFrom }), [
       { type: 'install', from: 'c' },
     ]);
   }
+});
+
+test('a diverged follower takes no entries, and resumes under a leader that has its own', () => {
+  const rig = followingRig(4);
+  const answer = (from: string, leaderEpoch: number, end: number) => {
+    const { attempt, committed } = helloIn(rig.read({ leader: from, leaderEpoch }));
+    assert.is(committed, 4);
+    rig.disk();
+    return rig.hear(from, { type: 'matched', attempt, leaderEpoch, end });
+  };
+
+  answer('c', 2, 3);
+  const append = { leaderEpoch: 2, base: 3, previousEpoch: 1, highWatermark: 0 };
+  assert.equal(
+    rig.hear('c', { type: 'append', append: { ...append, batches: [batch(3, 2)] } }),
+    [],
+  );
+  assert.ok(rig.machine.hasDiverged);
+
+  assert.equal(sent(answer('a', 3, 4)), [['a', 'acked']]);
+  assert.not.ok(rig.machine.hasDiverged);
 });
 
 test('a follower with uncommitted entries soon notices that its leader sends nothing', () => {

@@ -18,6 +18,8 @@ type Stage = 'detached' | 'matching' | 'installing' | 'streaming';
  * 10 to 13).
  */
 export class Following {
+  /** Whether the last leader that answered lacks entries which this replica knows as committed. */
+  hasDiverged = false;
   readonly #context: ReplicaContext;
   #leader: string | undefined;
   #stage: Stage = 'detached';
@@ -112,8 +114,14 @@ export class Following {
 
     const heldUpUntil = Math.min(this.#heldUpAt, this.#helloAt + heldUpMsMax);
     const waitsSince = Math.max(this.#helloAt, heldUpUntil);
-    const isUnanswered = this.#stage !== 'streaming' && now - waitsSince > settings.helloMs;
+    // A leader of an older release answers each hello of a diverged replica with entries.
+    const waitMs = this.hasDiverged ? settings.restingMs : settings.helloMs;
+    const isUnanswered = this.#stage !== 'streaming' && now - waitsSince > waitMs;
 
+    // This replica may be paused. After a restart, it learns its size only by folding its log.
+    if (isUnanswered && this.#context.freeBytes !== undefined) {
+      this.#context.commit(this.#context.log.knownCommitted);
+    }
     if (isTimedOut || isUnanswered) {
       this.#sayHello();
     }
@@ -155,6 +163,7 @@ export class Following {
       if (answer.differsFrom > 0 && this.#refusesCut(answer.differsFrom - 1)) {
         return;
       }
+      this.hasDiverged = false;
       this.#stage = 'installing';
       this.#context.emit({ type: 'install', from });
     } else if (answer.storageId === self.storageId) {
@@ -170,11 +179,12 @@ export class Following {
    * the leader.
    */
   installed(log: PartitionLog | undefined): void {
+    const hasFailed = log !== undefined && log.writeEnd <= this.#context.log.writeEnd;
     log?.keepEpochOf(this.#context.log);
     this.#context.log = log ?? this.#context.log;
 
     this.#stage = 'detached';
-    if (log?.writeEnd === 0) {
+    if (hasFailed) {
       // The snapshot failed or was refused. A later tick asks again, which avoids a tight loop.
       this.#helloAt = this.#context.now;
     } else {
@@ -212,7 +222,7 @@ export class Following {
 
   /** Tells the leader how far the log is synced. Called after each write and each heartbeat. */
   acknowledge(): void {
-    const { log, self, incarnation } = this.#context;
+    const { log, self, incarnation, freeBytes } = this.#context;
     if (this.#stage !== 'streaming' || this.#leader === undefined) {
       return;
     }
@@ -230,6 +240,7 @@ export class Following {
       storageId,
       incarnation,
       end: durableEnd,
+      ...(freeBytes !== undefined && { freeBytes }),
     });
   }
 
@@ -257,8 +268,14 @@ export class Following {
       return false;
     }
 
-    const reason = `the leader's log differs from offset ${end} on, but this replica is committed up to ${committed}`;
-    this.#context.emit({ type: 'quarantine', reason });
+    if (!this.hasDiverged) {
+      this.#context.emit({ type: 'diverged', leader: this.#leader!, entries: committed - end });
+    }
+    this.hasDiverged = true;
+    this.#stage = 'detached';
+
+    // A node cannot start without the state of its catalog.
+    this.#context.commit(committed);
     return true;
   }
 
@@ -272,6 +289,7 @@ export class Following {
       this.#context.emit({ type: 'write', write: log.writeTruncation(end) });
     }
 
+    this.hasDiverged = false;
     this.#stage = 'streaming';
     this.#committed = 0;
     this.#heardAt = this.#context.now;
@@ -314,7 +332,7 @@ export class Following {
       return;
     }
 
-    const { log, self, incarnation } = this.#context;
+    const { log, self, incarnation, freeBytes } = this.#context;
     const opening = self.closedBefore ? `${incarnation}.${self.closedBefore}` : incarnation;
     this.#attempts += 1;
     this.#attempt = `${opening}:${this.#attempts}`;
@@ -333,6 +351,8 @@ export class Following {
       incarnation,
       end: log.writeEnd,
       starts: [...log.epochs.starts],
+      committed: log.knownCommitted,
+      ...(freeBytes !== undefined && { freeBytes, storedBytes: log.storedBytes }),
     });
   }
 }

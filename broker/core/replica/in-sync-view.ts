@@ -99,7 +99,7 @@ export interface ReplicaStates {
    */
   readonly caughtUp: readonly Member[];
   isFailing(member: Member): boolean;
-  /** Whether the set should do without this replica, because its store is slow. */
+  /** Whether the set should do without this replica, because its store is slow or full. */
   isSpared(member: Member): boolean;
 }
 

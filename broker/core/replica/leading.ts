@@ -1,9 +1,13 @@
+import type { StopReason } from '../../../proto/catch-up.ts';
+import { EpochStarts } from '../log/epoch-starts.ts';
 import { CatchUps } from './catch-ups.ts';
 import { ConfirmRounds } from './confirm-rounds.ts';
-import { type FollowerState, Followers } from './followers.ts';
+import { Divergences } from './divergences.ts';
+import { type FollowerState, Followers, type HelloPlan } from './followers.ts';
 import { InSyncView, neededAmongSlow, nextInSync } from './in-sync-view.ts';
 import { isMember, type Member, unionOfMembers, type VersionedRecord } from './partition-record.ts';
-import type { PeerMessage } from './peer-message.ts';
+import { Pauses } from './pauses.ts';
+import type { Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 import type { ProposalOutcome } from './replica-input.ts';
 
@@ -19,6 +23,8 @@ export class Leading {
   readonly view: InSyncView;
   readonly followers: Followers;
   readonly catchUps: CatchUps;
+  readonly pauses: Pauses;
+  readonly divergences: Divergences;
   /**
    * The first offset of this epoch. Invariants: all entries that earlier leaders committed are
    * below it, and it is never beyond `log.writeEnd`.
@@ -44,10 +50,12 @@ export class Leading {
     this.#context = context;
     this.view = new InSyncView(versioned);
     this.followers = new Followers(context);
-    this.catchUps = new CatchUps(context, this.view, this.followers);
+    this.catchUps = new CatchUps(context, this.view, this.followers, () => this.#stopped());
     this.startOffset = context.log.writeEnd;
     this.#progressAt = context.now;
     this.confirms = new ConfirmRounds(context, () => this.#others());
+    this.pauses = new Pauses(context, this.view, this.followers, this.confirms);
+    this.divergences = new Divergences(context);
   }
 
   /**
@@ -114,10 +122,39 @@ export class Leading {
     return failing > 0 && !canRemove;
   }
 
-  hello(from: string, hello: Extract<PeerMessage, { type: 'hello' }>): void {
-    const isInSyncMember = this.view.holds({ node: from, storageId: hello.storageId });
-    const mayFetch = this.lacksReplicas || this.catchUps.mayFetch(from);
-    this.followers.hello(from, hello, isInSyncMember, mayFetch);
+  /** Whether this leader could remove a member from the in-sync set now. */
+  get mayRemoveMembers(): boolean {
+    return this.#isCoordinatorReachable && this.#context.mayShrink;
+  }
+
+  hello(from: string, hello: Hello): void {
+    const { log } = this.#context;
+    const { attempt, storageId, starts, committed = 0 } = hello;
+    const end = log.epochs.matchEnd(log.writeEnd, new EpochStarts(starts), hello.end);
+    const isInSyncMember = this.view.holds({ node: from, storageId });
+
+    const lacksCommitted = end < this.divergences.committedIn(hello);
+    if (lacksCommitted && isInSyncMember && log.knownCommitted <= end) {
+      const reason = `this store has gone back: it lacks committed entries that ${from} has`;
+      this.#context.emit({ type: 'rotateStorage', reason });
+      return;
+    }
+
+    if (!this.divergences.compare(from, { starts, committed })) {
+      // The follower refuses this answer, and so learns that it has diverged.
+      this.followers.stopSending(from);
+      this.#context.send(from, { type: 'matched', attempt, leaderEpoch: log.leaderEpoch, end });
+      return;
+    }
+
+    this.followers.hello(from, hello, end, isInSyncMember, this.#planFor(from, hello, end));
+  }
+
+  #planFor(node: string, hello: Hello, end: number): HelloPlan {
+    const plan = this.pauses.plan(node, hello, end, this.isServing);
+    const needsSnapshot = plan === 'replace' || end < this.#context.log.floor;
+    const mayFetch = this.lacksReplicas || this.catchUps.mayFetch(node);
+    return needsSnapshot && !mayFetch ? 'wait' : plan;
   }
 
   heard(from: string, message: Extract<PeerMessage, { type: 'acked' | 'confirmed' }>): void {
@@ -135,7 +172,9 @@ export class Leading {
   }
 
   disconnected(node: string): void {
-    if (this.followers.disconnected(node)) {
+    this.pauses.disconnected(node);
+    this.divergences.disconnected(node);
+    if (this.followers.stopSending(node)) {
       this.#changeInSync();
     }
   }
@@ -202,6 +241,7 @@ export class Leading {
       this.#context.emit({ type: 'lead', leaderEpoch: log.leaderEpoch });
     }
 
+    this.pauses.update();
     this.#changeInSync();
     this.catchUps.update();
 
@@ -273,13 +313,21 @@ export class Leading {
     );
   }
 
+  /** The nodes to which this leader sends nothing, and the reason for each. */
+  #stopped(): Map<string, StopReason> {
+    return new Map([
+      ...Array.from(this.pauses.nodes, (node) => [node, 'paused'] as const),
+      ...this.divergences.nodes.map((node) => [node, 'diverged'] as const),
+    ]);
+  }
+
   #changeInSync(): void {
     this.#findAwaited();
     if (this.view.isProposing || !this.#isCoordinatorReachable) {
       return;
     }
 
-    const { self, now, settings, mayShrink, slowNodes } = this.#context;
+    const { self, now, settings, mayShrink } = this.#context;
     // A refusal can mean that a node has a new incarnation. Until that is known here, a retry would
     // fail again.
     if (now - this.#refusedAt < settings.heartbeatMs) {
@@ -292,12 +340,19 @@ export class Leading {
       self,
       caughtUp: joining,
       isFailing: (member) => mayShrink && this.followers.isFailing(member),
-      isSpared: (member) =>
-        mayShrink && slowNodes.has(member.node) && !isMember(this.#neededSlow, member),
+      isSpared: (member) => mayShrink && this.#isSpared(member),
     });
     if (inSync !== undefined) {
       this.#propose(inSync, joining);
     }
+  }
+
+  /** Whether the in-sync set should do without a replica whose store is full or slow. */
+  #isSpared(member: Member): boolean {
+    if (this.pauses.isFull(member)) {
+      return this.pauses.isSpared(member);
+    }
+    return this.#context.slowNodes.has(member.node) && !isMember(this.#neededSlow, member);
   }
 
   /** Asks the coordinator to store a new in-sync set. `joining` are the caught-up followers. */
@@ -353,10 +408,10 @@ export class Leading {
 
     const { record } = this.view;
     const isSlow = ({ node }: Member) => node !== self.node && slowNodes.has(node);
-    const working = record.inSync.filter(
-      (member) => member.node === self.node || !this.followers.isFailing(member),
-    );
-    const following = this.followers.all.filter((peer) => this.#isFollowing(peer));
+    // A slow member is better than a full one, with which the partition would refuse sends.
+    const hasRoom = (member: Member) => !this.pauses.isFull(member);
+    const working = this.followers.working(record.inSync).filter(hasRoom);
+    const following = this.followers.all.filter((peer) => this.#isFollowing(peer) && hasRoom(peer));
 
     const fast = working.filter((member) => !isSlow(member));
     const slow = unionOfMembers(working, following).filter(isSlow);
@@ -377,6 +432,6 @@ export class Leading {
     if (peer.acked === undefined || peer.acked < neededEnd) {
       return false;
     }
-    return this.#isFollowing(peer);
+    return this.#isFollowing(peer) && !this.divergences.mayBeTakenOver;
   }
 }

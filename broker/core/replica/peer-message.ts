@@ -6,19 +6,7 @@ import type { RowBatch } from '../log/row-batch.ts';
  * 13).
  */
 export type PeerMessage =
-  /**
-   * A follower's handshake with the leader: its log's end offset and leader epochs. The answer
-   * repeats its unique id, so that a late answer is recognised.
-   */
-  | {
-      readonly type: 'hello';
-      readonly attempt: string;
-      readonly leaderEpoch: number;
-      readonly storageId: string;
-      readonly incarnation: string;
-      readonly end: number;
-      readonly starts: readonly LeaderEpochStart[];
-    }
+  | Hello
   /**
    * The logs are equal up to `end`. The follower truncates there, and the leader sends from there.
    */
@@ -28,7 +16,7 @@ export type PeerMessage =
       readonly leaderEpoch: number;
       readonly end: number;
     }
-  /** The leader has pruned entries that the follower lacks. The follower needs a snapshot. */
+  /** The follower needs a snapshot: the entries that it lacks are pruned, or would not fit. */
   | {
       readonly type: 'tooFarBehind';
       readonly attempt: string;
@@ -56,6 +44,8 @@ export type PeerMessage =
       readonly storageId: string;
       readonly incarnation: string;
       readonly end: number;
+      /** The free space of the follower's store, as in a hello. */
+      readonly freeBytes?: number;
     }
   /** Tells a deposed leader that a higher epoch exists. */
   | { readonly type: 'fenced'; readonly leaderEpoch: number }
@@ -70,6 +60,27 @@ export type PeerMessage =
       readonly round: number;
       readonly storageId: string;
     };
+
+/**
+ * A follower's handshake with the leader: its log's end offset and leader epochs. The answer
+ * repeats its unique id, so that a late answer is recognised. Releases before 0.8.0 leave out the
+ * optional fields.
+ */
+export interface Hello {
+  readonly type: 'hello';
+  readonly attempt: string;
+  readonly leaderEpoch: number;
+  readonly storageId: string;
+  readonly incarnation: string;
+  readonly end: number;
+  readonly starts: readonly LeaderEpochStart[];
+  /** The offset below which the follower knows its log to be committed. */
+  readonly committed?: number;
+  /** The free space of the follower's store. Absent if it is unknown, and in the catalog. */
+  readonly freeBytes?: number;
+  /** The estimated size of the follower's replica. It comes with `freeBytes`. */
+  readonly storedBytes?: number;
+}
 
 export interface Append {
   readonly leaderEpoch: number;

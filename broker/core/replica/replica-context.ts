@@ -42,6 +42,8 @@ export class ReplicaContext {
   log: PartitionLog;
   settings: ReplicaSettings;
   now = 0;
+  /** The free space of this node's store. Undefined if it is unknown, and in the catalog. */
+  freeBytes: number | undefined;
   /** Whether a leader may remove failed replicas from the in-sync set. */
   mayShrink = true;
   /** The nodes whose stores are slow. A leader waits for them only where it must. */

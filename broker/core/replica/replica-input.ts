@@ -73,6 +73,8 @@ export type ReplicaInput =
       readonly nodes: ReadonlySet<string>;
       readonly slowest: ReadonlySet<string>;
     }
+  /** The free space of this node's store, if known. The catalog is never told. */
+  | { readonly type: 'space'; readonly freeBytes: number | undefined }
   /** New timeouts (docs/internals/replication.md, rule 62). */
   | { readonly type: 'settings'; readonly settings: ReplicaSettings }
   /** New log entries to store and replicate. Ignored if this replica no longer leads. */
@@ -130,13 +132,15 @@ export type ReplicaEffect =
   | { readonly type: 'confirmed'; readonly id: number; readonly isLeader: boolean }
   /**
    * Give this node's store a new identity, because it lost acknowledged entries
-   * (docs/internals/replication.md, rule 23).
+   * (docs/internals/replication.md, rules 23 and 69).
    */
   | { readonly type: 'rotateStorage'; readonly reason: string }
   /**
-   * Stop this replica and keep its log for the operator (docs/internals/replication.md, rules 4 and
-   * 12).
+   * Tell the operator that this replica keeps committed entries which its leader lacks
+   * (docs/internals/replication.md, rules 12 and 70).
    */
+  | { readonly type: 'diverged'; readonly leader: string; readonly entries: number }
+  /** Stop this node and keep its log for the operator (docs/internals/replication.md, rule 4). */
   | { readonly type: 'quarantine'; readonly reason: string };
 
 export type EffectOf<T extends ReplicaEffect['type']> = Extract<ReplicaEffect, { type: T }>;

@@ -3,7 +3,7 @@ import type { RowBatch } from '../log/row-batch.ts';
 import { Following } from './following.ts';
 import { Leading } from './leading.ts';
 import { isMember, type VersionedRecord } from './partition-record.ts';
-import type { Append, PeerMessage } from './peer-message.ts';
+import type { Append, Hello, PeerMessage } from './peer-message.ts';
 import { type LocalMember, ReplicaContext } from './replica-context.ts';
 import type { ReplicaEffect, ReplicaInput } from './replica-input.ts';
 import { type ReplicaSettings, replicaSettings } from './replica-settings.ts';
@@ -33,7 +33,7 @@ export class ReplicaMachine {
    * The newest handshake of each follower that learned of this replica's election before the
    * replica did.
    */
-  readonly #earlyHellos = new Map<string, Extract<PeerMessage, { type: 'hello' }>>();
+  readonly #earlyHellos = new Map<string, Hello>();
   #isCoordinatorReachable = true;
   /** When the coordinator was last asked to verify a peer's claim of a higher leader epoch. */
   #verifiedAt = Number.NEGATIVE_INFINITY;
@@ -57,6 +57,11 @@ export class ReplicaMachine {
       return 'quarantined';
     }
     return this.leading === undefined ? 'follower' : 'leader';
+  }
+
+  /** Whether this replica has committed entries that the partition's leader lacks. */
+  get hasDiverged(): boolean {
+    return this.#following.hasDiverged;
   }
 
   step(input: ReplicaInput, now: number): ReplicaEffect[] {
@@ -114,6 +119,9 @@ export class ReplicaMachine {
         return;
       case 'mayShrink':
         this.#context.mayShrink = input.mayShrink;
+        return;
+      case 'space':
+        this.#context.freeBytes = input.freeBytes;
         return;
       case 'settings':
         this.#context.settings = input.settings;
@@ -218,6 +226,7 @@ export class ReplicaMachine {
 
   #lead(versioned: VersionedRecord): void {
     this.#following.stop();
+    this.#following.hasDiverged = false;
 
     const { leaderEpoch } = versioned.record;
     this.#context.emit({ type: 'write', write: this.#context.log.raiseEpoch(leaderEpoch) });

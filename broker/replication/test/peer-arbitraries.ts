@@ -39,16 +39,13 @@ const rowBatch: fc.Arbitrary<RowBatch> = fc
 
 const starts = fc.array(record({ leaderEpoch: natural, startOffset: natural }), { maxLength: 4 });
 const answering = { attempt: text, leaderEpoch: natural };
+const follower = { storageId: text, incarnation: text, end: natural };
+const hello = { type: of('hello'), ...answering, ...follower, starts };
+const acked = { type: of('acked'), leaderEpoch: natural, ...follower };
 
 export const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
-  record({
-    type: of('hello'),
-    ...answering,
-    storageId: text,
-    incarnation: text,
-    end: natural,
-    starts,
-  }),
+  record(hello),
+  record({ ...hello, committed: natural, freeBytes: natural, storedBytes: natural }),
   record({ type: of('matched'), ...answering, end: natural }),
   record({ type: of('tooFarBehind'), ...answering, differsFrom: natural }),
   record({ type: of('lostData'), ...answering, storageId: text }),
@@ -62,13 +59,8 @@ export const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
       highWatermark: natural,
     }),
   }),
-  record({
-    type: of('acked'),
-    leaderEpoch: natural,
-    storageId: text,
-    incarnation: text,
-    end: natural,
-  }),
+  record(acked),
+  record({ ...acked, freeBytes: natural }),
   record({ type: of('fenced'), leaderEpoch: natural }),
   record({ type: of('confirm'), leaderEpoch: natural, round: natural }),
   record({ type: of('confirmed'), leaderEpoch: natural, round: natural, storageId: text }),
@@ -315,7 +307,7 @@ export const peerCall = fc.oneof(
       ),
     }),
   }),
-  record({ type: of('releaseReplica'), partition }),
+  record({ type: of('releaseReplica'), partition, starts, committed: natural }),
   record({
     type: of('takeOver'),
     connections: fc.array(record({ name: text, from: text, at: natural })),

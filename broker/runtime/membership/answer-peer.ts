@@ -1,5 +1,6 @@
 import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { CommittedLog } from '../../core/replica/divergences.ts';
 import { namesNode } from '../../core/replica/partition-record.ts';
 import type { Definitions } from '../catalog/definitions.ts';
 import type { SharedCatalog } from '../catalog/shared-catalog.ts';
@@ -60,7 +61,7 @@ export async function answerPeer(
     case 'catalogEnd':
       return runtime.sharedCatalog.confirmedEnd();
     case 'releaseReplica':
-      return releaseReplica(ledHere(runtime, call.partition), from);
+      return releaseReplica(ledHere(runtime, call.partition), from, call);
     case 'watch':
       return runtime.notices.answer(from, call.request, signal);
     case 'emptyPartitions':
@@ -114,7 +115,11 @@ async function answerHandOver(
  * Lets a node delete its retired replica (docs/internals/replication.md, rule 58). Resolves with the
  * version of the record that this leader has after a confirm round.
  */
-async function releaseReplica(runner: QueueRunner, node: string): Promise<number> {
+async function releaseReplica(
+  runner: QueueRunner,
+  node: string,
+  retired: CommittedLog,
+): Promise<number> {
   const isConfirmed = await new Promise<boolean>((resolve) => runner.confirm(resolve));
   const { leading } = runner;
   if (!isConfirmed || leading === undefined) {
@@ -124,6 +129,10 @@ async function releaseReplica(runner: QueueRunner, node: string): Promise<number
   // A pending change may be the removal of a member that has failed.
   const { record, version, isProposing } = leading.view;
   if (isProposing || namesNode(record, node)) {
+    throw new BrokerError('partition_unavailable');
+  }
+
+  if (!leading.divergences.compare(node, retired)) {
     throw new BrokerError('partition_unavailable');
   }
 

@@ -1,3 +1,4 @@
+import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { relayedReportsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import { ControllerDriver, type Propose, reportsTrouble } from '../../cluster/controller-driver.ts';
@@ -23,6 +24,7 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { Admission, RecordsDistrusted } from '../recovery/admission.ts';
 import { MemberStore } from '../recovery/member-store.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
+import type { SpaceWatch } from '../store/space-watch.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import { ClusterClocks } from '../time/cluster-clocks.ts';
@@ -59,6 +61,8 @@ export interface MembershipOptions extends NodeBasics {
   readonly partitions: () => number;
   readonly onFailure: (error: Error) => void;
 }
+
+type OwnSpace = Pick<SpaceWatch, 'isFull' | 'freeBytes'>;
 
 const reportMs = 300;
 /** The pause between reports without news. The controller forgets a report after 2 s. */
@@ -477,7 +481,10 @@ export class Membership {
       return own;
     }
     const freeOf = (node: string) => vitals.get(node)?.freeBytes ?? Number.POSITIVE_INFINITY;
-    const { inSync, minInSync } = known.record;
+    const { inSync } = known.record;
+    const mustKeepAll =
+      this.#options.hosted.runnerOf(partition)?.leading?.mayRemoveMembers === false;
+    const minInSync = mustKeepAll ? inSync.length : known.record.minInSync;
     return roomForEntries(
       own,
       this.#options.name,
@@ -486,11 +493,15 @@ export class Membership {
     );
   };
 
-  /**
-   * Runs the cluster controller's timers, and sends it this node's health report when due. `isFull`
-   * means that this node's disk takes no more messages.
-   */
-  tick(now: number, isFull: boolean): void {
+  /** The number of peers whose last heartbeat says that they are below the minimum of free space. */
+  get fullPeers(): number {
+    const peers = [...(this.#options.cluster?.network.vitals.values() ?? [])];
+    return peers.filter(({ freeBytes }) => freeBytes !== undefined && lacksDiskSpace(freeBytes))
+      .length;
+  }
+
+  /** Runs the cluster controller's timers, and sends it this node's health report when due. */
+  tick(now: number, space: OwnSpace): void {
     this.pace.lookAtCpu(now);
     this.admission?.tick(now);
     this.peerNotes.tick(now);
@@ -501,11 +512,11 @@ export class Membership {
     }
     if (!this.isAlone && now - this.#reportedAt >= reportMs) {
       this.#reportedAt = now;
-      this.#report(now, isFull);
+      this.#report(now, space);
     }
   }
 
-  #report(now: number, isFull: boolean): void {
+  #report(now: number, { isFull, freeBytes }: OwnSpace): void {
     const seat = this.#seat;
     if (seat === undefined) {
       return;
@@ -513,7 +524,7 @@ export class Membership {
     const others = [...this.#nodes.keys()].filter((node) => node !== this.#options.name);
     const unreachable = new Set(others.filter((node) => this.#isUnreachable(node, now)));
     const mustNotLead = new Set([...this.reach.mustNotLead, ...this.pace.mustNotLead]);
-    const health = { at: now, unreachable, isFull, mustNotLead };
+    const health = { at: now, unreachable, isFull, freeBytes, mustNotLead };
     const report = nodeReport(this.#options.hosted, health);
 
     if (reportsTrouble(report)) {

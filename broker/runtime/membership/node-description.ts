@@ -1,5 +1,6 @@
 import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
 import type { Expiry } from '../../../proto/diagnosis/node-problems.ts';
+import type { StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { AbsentNodes, Coordinator } from '../../cluster/coordinator.ts';
 import type { NodeReport } from '../../core/controller/controller-view.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
@@ -50,6 +51,9 @@ export interface NodeDescription extends NodeAbout {
    * Free space in the node's store; undefined if unknown, or if the node is too old to report it.
    */
   readonly freeBytes: number | undefined;
+  /** The facts behind `freeBytes`, or the reason why it is unknown. Since release 0.8.0. */
+  readonly disk?: StorageStats['disk'];
+  readonly spaceUnknown?: StorageStats['spaceUnknown'];
   /** The highest feature level that the node offers. Level 1 releases leave it out. */
   readonly featureLevel?: number;
   readonly led: readonly LedPartition[];
@@ -138,12 +142,12 @@ export function describeNode(
 }
 
 /**
- * Builds the report for the controller: the end of each log, and the partitions in which this
- * leader cannot commit.
+ * Builds the report for the controller: the end of each log, and the state of the partitions that
+ * this node leads.
  */
 export function nodeReport(
   { all }: HostedPartitions,
-  seen: Pick<NodeReport, 'at' | 'unreachable' | 'isFull' | 'mustNotLead'>,
+  seen: Pick<NodeReport, 'at' | 'unreachable' | 'isFull' | 'freeBytes' | 'mustNotLead'>,
 ): NodeReport {
   const logs = all
     .filter(({ isRecovered }) => isRecovered)
@@ -151,5 +155,17 @@ export function nodeReport(
   const stuck = all
     .filter(({ leading }) => leading?.asksToBeReplaced)
     .map(({ partition }) => partition);
-  return { ...seen, logs: new Map(logs), cannotCommit: new Set(stuck) };
+
+  const replicaBytes = new Map<number, number>();
+  const paused = new Map<number, string[]>();
+  for (const { partition, log, leading, isServing } of all) {
+    if (isServing) {
+      replicaBytes.set(partition, log.retainedBytes);
+    }
+    if (leading !== undefined && leading.pauses.nodes.size > 0) {
+      paused.set(partition, [...leading.pauses.nodes]);
+    }
+  }
+
+  return { ...seen, logs: new Map(logs), cannotCommit: new Set(stuck), replicaBytes, paused };
 }

@@ -63,7 +63,11 @@ export class Reach {
   }
 
   get isCutOff(): boolean {
-    return this.#stage === 'watching' && this.#watch.isCutOff(this.#tools.clock.steady());
+    return this.#stage === 'watching' && this.#lacksContact(this.#tools.clock.steady());
+  }
+
+  #lacksContact(now: number): boolean {
+    return this.#watch.isCutOff(now) || this.#tools.hosted.catalog.hasDiverged;
   }
 
   /** The reason why the node refuses work, or undefined unless it is cut off. */
@@ -76,7 +80,10 @@ export class Reach {
     const overdue = this.#overdue;
     const heard = [...this.#peers.keys()].filter((node) => !overdue.includes(node));
     const uncallable = heard.filter((node) => !this.#peers.get(node)!.isCallable);
-    return { catalogEnd: this.#tools.hosted.catalog.log.highWatermark, heard, uncallable };
+
+    // The peers would be cut off for ever if they waited for the entries of a diverged catalog.
+    const { log, hasDiverged } = this.#tools.hosted.catalog;
+    return { catalogEnd: hasDiverged ? 0 : log.highWatermark, heard, uncallable };
   }
 
   /** The nodes that the controller should not let lead, as far as this node knows. */
@@ -208,6 +215,10 @@ export class Reach {
   }
 
   get #cause(): string {
+    if (this.#tools.hosted.catalog.hasDiverged) {
+      return "its replica of the catalog has confirmed changes that the catalog's leader lacks";
+    }
+
     const { isReachable } = this.#tools.membership;
     const lost = [...this.unreachable(), ...(isReachable ? [] : ['ZooKeeper'])];
     const cut = lost.length === 0 ? [] : [`it cannot reach ${listWords(lost)}`];
@@ -250,7 +261,7 @@ export class Reach {
 
   #reportCut(now: number): void {
     const { events, hosted } = this.#tools;
-    if (this.#watch.isCutOff(now) === (this.#cutAt !== undefined)) {
+    if (this.#lacksContact(now) === (this.#cutAt !== undefined)) {
       return;
     }
     if (this.#cutAt !== undefined) {

@@ -5,16 +5,20 @@
 // failed since. And a backup of the new nodes may be older than the move.
 //
 // So the node only closes the replica at first, and keeps it for a while. It then asks ZooKeeper
-// and the leader, and deletes the replica if both show the same complete partition. Any doubt
-// leaves the replica for the next attempt.
+// and the leader, and deletes the replica if both show the same complete partition, and the leader
+// has every entry that the replica knows as committed. Any doubt leaves the replica for the next
+// attempt.
 //
 //     hosted ──not named──▶ retired ──time is over, and proof──▶ deleted
 //        ▲                     │                                    │
 //        └─────────────────────┴────────────named again─────────────┘
 //
 // The steps of one partition take turns, so a replica is never opened while it is deleted.
+import { comparedDeletionFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
+import type { PeerAnswer } from '../../cluster/peer-network.ts';
 import { mayDelete, type StoredReplica } from '../../core/recovery/may-delete.ts';
+import type { CommittedLog } from '../../core/replica/divergences.ts';
 import { namesNode, type VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
@@ -22,7 +26,7 @@ import type { QueueRunner } from '../partition/partition-runner.ts';
 import type { Admission, TrustedRecords } from '../recovery/admission.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import { type After, type Clock, pause } from '../time/clock.ts';
+import type { After, Clock } from '../time/clock.ts';
 import type { Leaders } from './leaders.ts';
 import type { PeerCalls } from './peer-calls.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
@@ -49,6 +53,8 @@ interface RetiringTools {
 }
 
 const lookMs = 1_000;
+/** The time between two comparisons of a retired replica with its leader's log. */
+const showMs = 10_000;
 /** An attempt to delete reads all records, so the attempts pause for this share of `keepMs`. */
 const pauseShare = 1 / 30;
 const pauseMsMax = 60_000;
@@ -61,6 +67,7 @@ export class RetiredReplicas {
   /** Partition → the monotonic time since which its replica is closed. */
   readonly #since = new Map<number, number>();
   #lookAt = 0;
+  #showAt = 0;
   #deleteAt = 0;
 
   constructor(tools: RetiringTools) {
@@ -93,6 +100,10 @@ export class RetiredReplicas {
     }
 
     this.#startTimers(now);
+    if (now >= this.#showAt) {
+      this.#showAt = now + showMs;
+      this.#showToLeaders();
+    }
     if (now >= this.#deleteAt) {
       this.#deleteDue().catch(onFailure);
     }
@@ -111,6 +122,7 @@ export class RetiredReplicas {
     }
 
     await hosted.stop(runner);
+    await store.saveCommitsOf([runner]).catch(ignoreFullDisk);
     // The node judges its store by the hosted logs and the stored ones. One must be current.
     await store.refresh(runner.partition);
     hosted.unload(runner);
@@ -175,19 +187,18 @@ export class RetiredReplicas {
     { record, version }: VersionedRecord,
     trusted: TrustedRecords,
   ): Promise<void> {
-    const { membership, store, events } = this.#tools;
+    const { store, events, after } = this.#tools;
     if (record.leader === undefined) {
       return;
     }
 
-    const call = { type: 'releaseReplica', partition } as const;
-    const confirmed = await membership.calls.askWithin(confirmMs, record.leader, call);
+    const confirmed = await this.#askLeader(partition, record.leader);
     const isStillDue = this.#dueRecord(partition)?.version === version;
     if (confirmed !== version || !isStillDue || !trusted.areValid()) {
       return;
     }
 
-    if (!(await this.#remove(partition))) {
+    if (!(await store.removeIfPossible(partition, after))) {
       return;
     }
     this.#since.delete(partition);
@@ -197,19 +208,35 @@ export class RetiredReplicas {
     await store.save({ doubtful }).catch(ignoreFullDisk);
   }
 
+  /** Shows a retired replica to its leader. Resolves with the record's version if it may go. */
+  #askLeader(partition: number, leader: string): Promise<PeerAnswer> {
+    const call = { type: 'releaseReplica', partition, ...this.#committedLogOf(partition) } as const;
+    return this.#tools.membership.calls.askWithin(confirmMs, leader, call);
+  }
+
   /**
-   * Removes a replica from the store. Resolves with false if a full disk refuses the first step. A
-   * removal that has begun must end, because the store refuses writes to the partition until then.
+   * The part of a retired replica that its leader must have. A doubtful replica has none, so an
+   * operator gives up a diverged replica with `storage renew`.
    */
-  async #remove(partition: number): Promise<boolean> {
-    const { store, after } = this.#tools;
-    while (!(await store.remove([partition]).then(() => true, ignoreFullDisk))) {
-      await store.refresh(partition);
-      if (store.holds(partition)) {
-        return false;
-      }
-      await pause(after, lookMs);
+  #committedLogOf(partition: number): CommittedLog {
+    const { store, hosted } = this.#tools;
+    const state = store.replicas.find((replica) => replica.partition === partition);
+    const isCompared = hosted.catalog.log.fold.featureLevel >= comparedDeletionFeatureLevel;
+    if (state === undefined || !isCompared || store.note.doubtful.includes(partition)) {
+      return { starts: [], committed: 0 };
     }
-    return true;
+    return { starts: state.epochs, committed: store.committed(state) };
+  }
+
+  /** Lets the leaders compare the retired replicas, so that they report a divergence early. */
+  #showToLeaders(): void {
+    const { hosted, membership } = this.#tools;
+    for (const partition of this.#since.keys()) {
+      const leader = membership.leaders.record(partition)?.record.leader;
+      const isRetired = this.#hasMoved(partition) && hosted.runnerOf(partition) === undefined;
+      if (leader !== undefined && isRetired && this.#committedLogOf(partition).committed > 0) {
+        void this.#askLeader(partition, leader);
+      }
+    }
   }
 }

@@ -1,6 +1,6 @@
 import { createHmac, randomInt } from 'node:crypto';
 import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
-import { limits } from '../../../proto/limits.ts';
+import { isLowOnSpace, limits } from '../../../proto/limits.ts';
 import {
   exceptionPartsFeatureLevel,
   marksFeatureLevel,
@@ -29,8 +29,9 @@ import { RecordingFold } from '../charts/partition-charts.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
-import { type SnapshotChunk, takeSnapshot } from '../store/snapshot.ts';
-import { isLowOnSpace } from '../store/space-watch.ts';
+import { type SnapshotChunk, takeSnapshot, whileItFits } from '../store/snapshot.ts';
+import type { SpaceWatch } from '../store/space-watch.ts';
+import { afterOn } from '../time/clock.ts';
 import { FollowerReads } from './follower-reads.ts';
 import { type CatalogRunner, PartitionRunner, type QueueRunner } from './partition-runner.ts';
 import type { RunnerTools } from './runner-types.ts';
@@ -39,6 +40,7 @@ import { sendSnapshot } from './send-snapshot.ts';
 interface HostOptions
   extends Omit<RunnerTools, 'cache' | 'readAhead' | 'followerReads' | 'send' | 'install'> {
   readonly maintenance: Maintenance;
+  readonly space: SpaceWatch;
   readonly network: PeerNetwork | undefined;
   readonly rowCacheBytes: number | undefined;
 }
@@ -68,6 +70,7 @@ export class HostedPartitions {
   readonly #runners = new Map<number, CatalogRunner | QueueRunner>();
   readonly #tools: RunnerTools;
   readonly #maintenance: Maintenance;
+  readonly #space: SpaceWatch;
   readonly #network: PeerNetwork | undefined;
   #mayShrink: MayShrink = 'all';
   #settings: ReplicaInput;
@@ -75,6 +78,7 @@ export class HostedPartitions {
 
   constructor({
     maintenance,
+    space,
     network,
     rowCacheBytes = rowCacheBytesDefault,
     ...tools
@@ -92,6 +96,7 @@ export class HostedPartitions {
       },
     };
     this.#maintenance = maintenance;
+    this.#space = space;
     this.#network = network;
     this.#settings = { type: 'settings', settings: tools.replicaSettings };
 
@@ -138,6 +143,7 @@ export class HostedPartitions {
     runner.tellReplica(this.#settings);
 
     if (partition !== catalogPartition) {
+      runner.tellReplica({ type: 'space', freeBytes: this.#space.freeBytes });
       this.data.push(runner as QueueRunner);
       this.data.sort((a, b) => a.partition - b.partition);
     }
@@ -213,13 +219,14 @@ export class HostedPartitions {
     if (leading === undefined || vitals === undefined) {
       return Number.POSITIVE_INFINITY;
     }
-
-    // Every member keeps the entries that the leader keeps.
-    const { inSync } = leading.view.record;
-    if (inSync.some(({ node }) => isLowOnSpace(vitals.get(node)?.freeBytes))) {
-      return Number.POSITIVE_INFINITY;
-    }
     return leading.catchUps.neededFrom((node) => vitals.has(node));
+  }
+
+  /** Whether this node leads a partition, and another member of it is low on space. */
+  hasLowMember(partition: number): boolean {
+    const vitals = this.#network?.vitals;
+    const members = this.runnerOf(partition)?.leading?.view.record.inSync ?? [];
+    return members.some(({ node }) => isLowOnSpace(vitals?.get(node)?.freeBytes));
   }
 
   /** Streams a partition's snapshot. That partition is not pruned meanwhile. */
@@ -232,14 +239,22 @@ export class HostedPartitions {
     yield* sendSnapshot(runner, follower, this.#maintenance, this.#tools);
   }
 
-  async #install(network: PeerNetwork, from: string, partition: number): Promise<StoredLog> {
+  async #install(
+    network: PeerNetwork,
+    from: string,
+    partition: number,
+  ): Promise<StoredLog | undefined> {
+    const { storage, clock } = this.#tools;
+    const runner = this.runnerOf(partition)!;
+
     this.fetching += 1;
     try {
-      await this.#maintenance.remove(this.runnerOf(partition)!);
+      await this.#maintenance.remove(runner);
 
-      const chunks = network.snapshot(from, partition);
-      const stored = await takeSnapshot(this.#tools.storage, partition, chunks);
-      if (stored.end > 0) {
+      const sent = network.snapshot(from, partition);
+      const chunks = whileItFits(sent, runner.log.storedBytes, this.#space);
+      const stored = await takeSnapshot(storage, partition, chunks, afterOn(clock));
+      if (stored !== undefined && stored.end > 0) {
         this.fetched += 1;
       }
       return stored;

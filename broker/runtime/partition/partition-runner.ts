@@ -119,6 +119,11 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     return this.machine !== undefined;
   }
 
+  /** Whether this replica has committed entries that the partition's leader lacks. */
+  get hasDiverged(): boolean {
+    return this.#replica?.hasDiverged === true;
+  }
+
   /** Whether this leader refuses sends because too few replicas answer. */
   get lacksReplicas(): boolean {
     return this.isServing && !this.#hasEnoughReplicas;
@@ -155,14 +160,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
    * known to be committed.
    */
   async recover(state: PartitionState | undefined, identity: ReplicaIdentity): Promise<void> {
-    const { floor = 0, end = 0, currentEpoch = 0, epochs = [] } = state ?? {};
-    this.log = await this.#load({
-      floor,
-      end,
-      highWatermark: 0,
-      leaderEpoch: currentEpoch,
-      starts: epochs,
-    });
+    this.log = await this.#load(storedLogOf(state));
 
     this.#replica = new ReplicaMachine(identity, this.log, this.#tools.replicaSettings);
     this.#tools.onLoaded(this.partition, this.log.highWatermark);
@@ -569,6 +567,9 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       case 'install':
         this.#install(effect.from).catch(this.#failed);
         return;
+      case 'diverged':
+        this.#tools.onDiverged(this.partition, effect.leader, effect.entries);
+        return;
       case 'rotateStorage':
       case 'quarantine':
         this.#tools.onFailure(new ReplicaTrouble(effect.type, this.partition, effect.reason));
@@ -709,13 +710,19 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
   async #install(from: string): Promise<void> {
     await this.#store.pause();
-    const stored = await this.#tools.install(from, this.partition);
+    const installed = await this.#tools.install(from, this.partition);
+    const stored = installed ?? storedLogOf(await this.#tools.storage.readState(this.partition));
     if (this.#isClosed) {
       return;
     }
 
+    // A replica that was not touched is loaded again, because its pruning has stopped.
+    const { knownCommitted } = this.log;
     this.#store.evictFrom(0);
     this.log = await this.#load(stored);
+    if (installed === undefined) {
+      this.log.committedBefore = knownCommitted;
+    }
     this.#tools.onLoaded(this.partition, this.log.highWatermark);
 
     this.tellReplica({ type: 'installed', log: this.log });
@@ -731,6 +738,11 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     }
     return log;
   }
+}
+
+function storedLogOf(state: PartitionState | undefined): StoredLog {
+  const { floor = 0, end = 0, currentEpoch = 0, epochs = [] } = state ?? {};
+  return { floor, end, highWatermark: 0, leaderEpoch: currentEpoch, starts: epochs };
 }
 
 function isIntact({ entries, crcs }: RowBatch): boolean {

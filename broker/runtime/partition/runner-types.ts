@@ -68,9 +68,9 @@ export interface RunnerTools extends StoreTools, ReadTools {
   send(to: string, partition: number, message: PeerMessage): void;
   /**
    * Replaces the stored partition with a snapshot from node `from`. An incomplete snapshot leaves
-   * it empty.
+   * it empty. Resolves with undefined if the store has refused to begin.
    */
-  install(from: string, partition: number): Promise<StoredLog>;
+  install(from: string, partition: number): Promise<StoredLog | undefined>;
   /** Called when a replica has loaded its log, at recovery or after a snapshot. */
   onLoaded(partition: number, checkpointOffset: number): void;
   /** Called when the state of a partition has changed. */
@@ -79,6 +79,8 @@ export interface RunnerTools extends StoreTools, ReadTools {
    * Called for each input of the leader's state machine, because any of them may set a deadline.
    */
   onInput?(type: string): void;
+  /** Called when a replica finds that it has committed `entries` which its leader lacks. */
+  onDiverged(partition: number, leader: string, entries: number): void;
   /** Called when a write has failed because the disk is full. */
   onFull(): void;
   /** Called at a fatal error in a partition, to stop the node. */

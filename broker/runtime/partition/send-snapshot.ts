@@ -1,6 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { SnapshotProgress } from '../../core/replica/replica-input.ts';
 import type { CheckpointPin, Maintenance } from '../store/maintenance.ts';
@@ -11,8 +9,6 @@ import type { RunnerTools } from './runner-types.ts';
 
 /** The interval of empty chunks. The receiver needs them while finished messages are skipped. */
 const keepAliveMs = 1_000;
-/** The usual size of a message's entry, without its payload, key and headers. */
-const entryOverheadBytes = 40;
 
 /**
  * Streams a partition's snapshot, and stops that partition's pruning meanwhile. If `follower` is
@@ -93,25 +89,7 @@ async function* withFewEmptyChunks(
   }
 }
 
-/**
- * Estimates the bytes that a snapshot reads: the backlog and the history, which overlap. Topics and
- * subscriptions share their messages too.
- */
-function estimateBytes({ fold, span, floor }: PartitionLog): number {
-  if (!(fold instanceof GroupFold)) {
-    return 0;
-  }
-
-  const inGroups = sumOf(
-    [...fold.groups.values()],
-    ({ live, liveBytes, dead }) =>
-      liveBytes + dead.bytes + (live + dead.count) * entryOverheadBytes,
-  );
-  const inTopics = sumOf(
-    [...fold.topics.values()],
-    ({ kept, keptBytes }) => keptBytes + kept * entryOverheadBytes,
-  );
-
-  const largest = Math.max(inGroups, inTopics, span.bytesFrom(floor));
-  return Math.min(largest, span.totalBytes);
+/** Estimates the bytes that a snapshot reads. That of the catalog reads no entries. */
+function estimateBytes({ fold, span, storedBytes }: PartitionLog): number {
+  return fold.retainedBytes === undefined ? 0 : Math.min(storedBytes, span.totalBytes);
 }

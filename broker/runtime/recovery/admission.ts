@@ -629,20 +629,8 @@ export class Admission {
     return isStamped;
   }
 
-  async #saveCommits(): Promise<void> {
-    const { commits } = this.#store;
-    const changed = this.#tools.hosted.all.flatMap(
-      ({ partition, log: { knownCommitted: end, epochs } }) =>
-        end === 0 || end === commits[partition]?.[0]
-          ? []
-          : [[partition, [end, epochs.at(end - 1)]] as const],
-    );
-    if (changed.length === 0) {
-      return;
-    }
-    await this.#store
-      .saveCommits({ ...commits, ...Object.fromEntries(changed) })
-      .catch(ignoreFullDisk);
+  #saveCommits(): Promise<void> {
+    return this.#store.saveCommitsOf(this.#tools.hosted.all).catch(ignoreFullDisk);
   }
 }
 

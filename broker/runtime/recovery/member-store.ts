@@ -9,13 +9,22 @@ import {
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
 import { EpochStarts } from '../../core/log/epoch-starts.ts';
+import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { StoredLogEnd } from '../../core/recovery/judge-store.ts';
 import { blankNote, type MemberNote } from '../../core/recovery/member-note.ts';
 import type { CatalogExtension, RecoveredStore } from '../../core/recovery/timeline.ts';
 import { storedCluster } from '../membership/stored-cluster.ts';
+import { ignoreFullDisk } from '../store/journal.ts';
 import { type CommitNote, replicasOf, StoreNote } from '../store/store-notes.ts';
+import { type After, pause } from '../time/clock.ts';
 
 const paddingAtOnce = 10_000;
+const removeAgainMs = 1_000;
+
+interface OpenReplica {
+  readonly partition: number;
+  readonly log: Pick<PartitionLog, 'knownCommitted' | 'epochs'>;
+}
 
 /**
  * A node's store with its notes: its place in the cluster, and how far its logs are known to be
@@ -83,6 +92,19 @@ export class MemberStore {
     return this.#commits.write(commits);
   }
 
+  /** Stores the commit positions of these open replicas, if any has changed. */
+  async saveCommitsOf(replicas: readonly OpenReplica[]): Promise<void> {
+    const { commits } = this;
+    const changed = replicas.flatMap(({ partition, log: { knownCommitted: end, epochs } }) =>
+      end === 0 || end === commits[partition]?.[0]
+        ? []
+        : [[partition, [end, epochs.at(end - 1)]] as const],
+    );
+    if (changed.length > 0) {
+      await this.saveCommits({ ...commits, ...Object.fromEntries(changed) });
+    }
+  }
+
   /**
    * Takes a new storage id, and marks every replica as doubtful (docs/internals/replication.md,
    * rule 22).
@@ -136,6 +158,21 @@ export class MemberStore {
       await removal;
       await this.refresh(partition);
     }
+  }
+
+  /**
+   * Deletes a replica. Resolves with false if a full disk refuses the first step. A removal that
+   * has begun must end, because the store refuses writes to the partition until then.
+   */
+  async removeIfPossible(partition: number, after: After): Promise<boolean> {
+    while (!(await this.remove([partition]).then(() => true, ignoreFullDisk))) {
+      await this.refresh(partition);
+      if (this.holds(partition)) {
+        return false;
+      }
+      await pause(after, removeAgainMs);
+    }
+    return true;
   }
 
   /** Reads the state of a replica. It waits for a running deletion, which may be this replica's. */

@@ -39,8 +39,7 @@ export async function replaceDoubtful(partition: number, tools: DoubtTools): Pro
     if (isClosed()) {
       return;
     }
-    if (isElsewhere) {
-      await store.storage.removePartition(partition);
+    if (isElsewhere && (await store.removeIfPossible(partition, after))) {
       const reason = `its replica was doubtful, and is fetched from ${versioned.record.leader}`;
       events.note('log_cut', { partition, entries: end - floor, reason });
       break;

@@ -173,7 +173,12 @@ test('two pauses and a maintenance round run one after the other', async () => {
       every: () => () => {},
     },
     { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 1, ms: 1 }, sweepOffsets: 1 },
-    { limits: () => undefined, neededFrom: () => 0, trimmedEarly: () => {} },
+    {
+      limits: () => undefined,
+      neededFrom: () => 0,
+      hasLowMember: () => false,
+      trimmedEarly: () => {},
+    },
   );
   const course: string[] = [];
   const readings = ['first', 'second'].map((name) =>

@@ -105,6 +105,8 @@ export interface HistoryKeeper {
   limits(): HistoryLimits | undefined;
   /** Returns the offset from which followers need a partition's log to catch up, or infinity. */
   neededFrom(partition: number): number;
+  /** Whether another in-sync replica of a partition is low on space. It stores the history too. */
+  hasLowMember(partition: number): boolean;
   trimmedEarly(trim: EarlyTrim): void;
 }
 
@@ -423,12 +425,9 @@ export class Maintenance {
     if (!partition.isServing || knowsNoTime || this.#keepsMoves(partition, progress)) {
       return;
     }
-    const { isLowOnSpace } = this;
+    const isLowOnSpace = this.isLowOnSpace || this.#keeper.hasLowMember(partition.partition);
     const now = this.#clock.earliest();
-    const bytesMax = isLowOnSpace
-      ? Math.min(history.bytes, this.#settings.history.bytes / shortHistory)
-      : undefined;
-    const point = this.#spareFollowers(partition, span.dueTrim(now, bytesMax));
+    const point = this.#dueTrim(partition, now, isLowOnSpace);
     if (point === undefined) {
       return;
     }
@@ -449,15 +448,22 @@ export class Maintenance {
   }
 
   /**
-   * Lowers a due trim, so that it keeps the entries that followers need to catch up
-   * (docs/internals/replication.md, rule 52).
+   * The point at which to trim now. Unless space is low, it keeps the entries that followers need
+   * to catch up (docs/internals/replication.md, rule 52).
    */
-  #spareFollowers(
+  #dueTrim(
     { partition, log }: MaintainedPartition,
-    due: TrimPoint | undefined,
+    now: number,
+    isLowOnSpace: boolean,
   ): TrimPoint | undefined {
-    if (due === undefined || this.isLowOnSpace) {
-      return due;
+    if (isLowOnSpace) {
+      const shortBytes = this.#settings.history.bytes / shortHistory;
+      return log.span.dueTrim(now, Math.min(log.span.limits.bytes, shortBytes));
+    }
+
+    const due = log.span.dueTrim(now);
+    if (due === undefined) {
+      return undefined;
     }
 
     const neededFrom = this.#keeper.neededFrom(partition);

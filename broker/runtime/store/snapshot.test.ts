@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
@@ -5,7 +6,17 @@ import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-a
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { contents, maintenance, makeHistory } from '../test/pruned-history.ts';
 import { withRuntime } from '../test/with-runtime.ts';
-import { installSnapshot, type SnapshotChunk, takeSnapshot } from './snapshot.ts';
+import type { After } from '../time/clock.ts';
+import { ignoreFullDisk } from './journal.ts';
+import { installSnapshot, type SnapshotChunk, takeSnapshot, whileItFits } from './snapshot.ts';
+
+const MiB = 1024 * 1024;
+const full = new StorageError('full', 'The disk is full.');
+
+const atOnce: After = (_, callback) => {
+  queueMicrotask(callback);
+  return () => {};
+};
 
 test('a store filled from snapshots holds what the first one held: every retained row, dead letters with their reasons', async () => {
   const copy = new MemoryStorageAdapter();
@@ -81,9 +92,9 @@ test('an interrupted snapshot leaves the partition empty, and a later one is ins
         ({ log }) => log.fold.liveTotal > 5,
       )!.partition;
       const take = (count: number) =>
-        takeSnapshot(copy, partition, brokenOff(rig.runtime.snapshot(partition), count));
+        takeSnapshot(copy, partition, brokenOff(rig.runtime.snapshot(partition), count), atOnce);
       const whole = await take(Number.POSITIVE_INFINITY);
-      assert.ok(whole.end > 50);
+      assert.ok(whole!.end > 50);
       for (const count of [0, 1, 2, 3]) {
         assert.equal(await take(count), { floor: 0, end: 0, highWatermark: 0, starts: [] });
         assert.is((await copy.readState(partition))?.end ?? 0, 0);
@@ -95,6 +106,60 @@ test('an interrupted snapshot leaves the partition empty, and a later one is ins
     },
     { maintenance },
   ));
+
+async function storeWithOneEntry(): Promise<MemoryStorageAdapter> {
+  const store = new MemoryStorageAdapter();
+  await store.open();
+  const rows = { streams: [0], entries: [new Uint8Array()], crcs: [0] };
+  await store.append([{ partition: 1, baseOffset: 0, leaderEpoch: 1, ...rows }]);
+  return store;
+}
+
+/** Yields chunks with one row of 1 MiB each. */
+async function* largeRows(count: number): AsyncGenerator<SnapshotChunk> {
+  for (let offset = 0; offset < count; offset++) {
+    const row = { offset, leaderEpoch: 1, stream: 1, crc: 0, bytes: new Uint8Array(MiB) };
+    yield { type: 'rows', rows: [row] };
+  }
+}
+
+test('a snapshot that a full disk does not let begin leaves the replica as it was', async () => {
+  const store = await storeWithOneEntry();
+  store.beginInstall = () => Promise.reject(full);
+
+  assert.is(await takeSnapshot(store, 1, largeRows(0), atOnce), undefined);
+  assert.is((await store.readState(1))!.end, 1);
+});
+
+test('an interrupted snapshot is cancelled as soon as a full disk allows that', async () => {
+  const store = await storeWithOneEntry();
+  const truncate = store.truncate.bind(store);
+  let refusals = 2;
+  store.truncate = (...call) => (refusals-- > 0 ? Promise.reject(full) : truncate(...call));
+
+  assert.is((await takeSnapshot(store, 1, largeRows(0), atOnce))!.end, 0);
+  assert.is(refusals, -1);
+});
+
+test('a snapshot ends when it outgrows the old replica on a disk below half the minimum', async () => {
+  const storedMiB = async (freeMiB: number, replacedMiB: number) => {
+    let written = 0;
+    const space = {
+      freeBytes: freeMiB * MiB,
+      noteWritten(bytes: number) {
+        written += bytes;
+        space.freeBytes -= bytes;
+      },
+    };
+    const chunks = whileItFits(largeRows(20), replacedMiB * MiB, space);
+    await Readable.from(chunks).toArray().catch(ignoreFullDisk);
+    return written / MiB;
+  };
+
+  assert.is(await storedMiB(100, 0), 20);
+  assert.is(await storedMiB(40, 0), 9);
+  assert.is(await storedMiB(10, 5), 5);
+});
 
 test('a snapshot stops the pruning of its own partition only, and fails when it is not read for five minutes', () =>
   withRuntime(

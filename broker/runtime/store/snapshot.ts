@@ -12,7 +12,11 @@ import {
 } from '../../../storage-adapters/storage-adapter.ts';
 import { GroupFold } from '../../core/groups/group-fold.ts';
 import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
+import { emergencyBytes, emergencyFloorBytes } from '../../core/replica/room-for-entries.ts';
+import { type After, pause } from '../time/clock.ts';
+import { ignoreFullDisk } from './journal.ts';
 import { isRowRetained } from './prune.ts';
+import type { SpaceWatch } from './space-watch.ts';
 import { storedLog } from './stored-rows.ts';
 
 /**
@@ -30,6 +34,7 @@ export const emptyChunk: SnapshotChunk = { type: 'blocks', blocks: [] };
 
 const chunkLimit = { rows: 1_000, bytes: 512 * 1024 };
 const blocksAtOnce = 32;
+const cancelAgainMs = 1_000;
 
 /**
  * Streams a partition's newest checkpoint and every earlier log entry that is still needed. Pruning
@@ -101,13 +106,15 @@ export async function installSnapshot(
 
 /**
  * Installs a snapshot received from another node, and returns the new log's offsets and epochs. The
- * log is empty if the snapshot was incomplete or the disk is full. Rejects only if the store fails.
+ * log is empty if the snapshot was incomplete or the disk is full. Resolves with undefined if a full
+ * disk has left the old replica untouched. Rejects only if the store fails.
  */
 export async function takeSnapshot(
   storage: StorageAdapter,
   partition: number,
   chunks: AsyncIterable<SnapshotChunk>,
-): Promise<StoredLog> {
+  after: After,
+): Promise<StoredLog | undefined> {
   try {
     const { floor, end, epochs } = await installSnapshot(storage, partition, chunks);
     return { floor, end, highWatermark: end, starts: epochs };
@@ -115,8 +122,40 @@ export async function takeSnapshot(
     if (error instanceof StorageError && error.code !== 'invalid' && error.code !== 'full') {
       throw error;
     }
-    await storage.truncate(partition, 0);
-    return { floor: 0, end: 0, highWatermark: 0, starts: [] };
+  }
+
+  const { end = 0 } = (await storage.readState(partition)) ?? {};
+  if (end > 0) {
+    return undefined;
+  }
+
+  // The store refuses other writes to the partition until the installation is cancelled.
+  while (!(await storage.truncate(partition, 0).then(() => true, ignoreFullDisk))) {
+    await pause(after, cancelAgainMs);
+  }
+  return { floor: 0, end: 0, highWatermark: 0, starts: [] };
+}
+
+/**
+ * Passes a snapshot on, and fails it when it takes space that the follower must keep
+ * (docs/internals/replication.md, rule 66). `replacedBytes` is the size of the old replica.
+ */
+export async function* whileItFits(
+  chunks: AsyncIterable<SnapshotChunk>,
+  replacedBytes: number,
+  space: Pick<SpaceWatch, 'freeBytes' | 'noteWritten'>,
+): AsyncGenerator<SnapshotChunk> {
+  let grownBytes = -replacedBytes;
+  for await (const chunk of chunks) {
+    const bytes = chunk.type === 'rows' ? sumOf(chunk.rows, (row) => row.bytes.length) : 0;
+    const isShort = (space.freeBytes ?? Number.POSITIVE_INFINITY) < emergencyFloorBytes;
+    grownBytes += bytes;
+    if (bytes > 0 && isShort && grownBytes > emergencyBytes) {
+      throw new StorageError('full', 'The snapshot does not fit.');
+    }
+
+    yield chunk;
+    space.noteWritten(bytes);
   }
 }
 

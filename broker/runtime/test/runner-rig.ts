@@ -218,6 +218,7 @@ export class RunnerRig {
       coordinator: () => ({ propose: () => {}, read: () => {}, checkVersion: () => {} }),
       send: (to, _, message) => this.sent.push({ to, message }),
       install: () => new Promise((resolve) => this.installing.push(resolve)),
+      onDiverged: () => {},
       onFull: () => {},
       onChange: () => {},
       onLoaded: () => {},

@@ -61,6 +61,10 @@ export class FaultInjector {
       case 'disk full':
         node.isFull = true;
         return true;
+      case 'low on space':
+        node.setFreeBytes(0);
+        this.#world.time.plan(soonMs, () => node.setFreeBytes(2 ** 30));
+        return true;
       case 'prune':
         node.prune();
         return true;

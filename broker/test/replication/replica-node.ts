@@ -1,6 +1,7 @@
 import { ControllerDriver } from '../../cluster/controller-driver.ts';
 import type { CoordinatorEvent } from '../../cluster/coordinator.ts';
 import { assert } from '../../core/assert.ts';
+import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
 import { ReplicaMachine } from '../../core/replica/replica-machine.ts';
 import { logOf } from '../../core/replica/test/replica-rig.ts';
@@ -63,6 +64,8 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   readonly disk: ModelDisk;
   /** Makes the next write fail with a full disk. */
   isFull = false;
+  /** The free space that the replica is told. */
+  #freeBytes: number | undefined;
   readonly #world: ReplicaWorld;
   #life: Life | undefined;
   /** The disk as it was before this process began. */
@@ -239,6 +242,13 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     this.#tell(life, { type: 'append', batch: batchOf(this.#row(log.writeEnd, log.leaderEpoch)) });
   }
 
+  setFreeBytes(freeBytes: number): void {
+    this.#freeBytes = freeBytes;
+    if (this.#life !== undefined) {
+      this.#tell(this.#life, { type: 'space', freeBytes });
+    }
+  }
+
   confirm(id: number, logEnd?: number): void {
     if (this.#life !== undefined) {
       this.#tell(this.#life, { type: 'confirm', id, logEnd });
@@ -348,8 +358,9 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const { storageId } = this.disk.state;
     life.machine = new ReplicaMachine(
       { node: this.name, storageId, incarnation },
-      logOf(this.disk.state),
+      this.#logOf(this.disk.state),
     );
+    this.#step(life, { type: 'space', freeBytes: this.#freeBytes });
     this.disk.hasLost = false;
     this.disk.registered();
     life.control.registered(incarnation, time.now);
@@ -421,11 +432,22 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
         this.disk.rotate(`${this.name}#${this.#world.fresh()}`);
         this.#crashAndRestart();
         return;
+      case 'diverged':
+        this.#world.quarantined(this, `it has committed entries that ${effect.leader} lacks`);
+        return;
       case 'quarantine':
         trace(() => `${this.name} is quarantined: ${effect.reason}`);
         this.#world.quarantined(this, effect.reason);
         return;
     }
+  }
+
+  /** A log that always seems twice as large as the leader's, so that a snapshot may replace it. */
+  #logOf(stored: StoredLog): PartitionLog {
+    const log = logOf(stored);
+    const get = () => (this.machine?.leading === undefined ? 2 : 1) * 2 ** 20;
+    Object.defineProperty(log.fold, 'retainedBytes', { get });
+    return log;
   }
 
   #row(offset: number, leaderEpoch: number): ReplicaRow {
@@ -479,13 +501,15 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
       return;
     }
     const { state } = leader.disk;
-    const end = Math.min(log.committed, state.end);
+    // A snapshot that is cancelled leaves the replica empty.
+    const isCancelled = this.#freeBytes === 0 && random.chance(0.5);
+    const end = isCancelled ? 0 : Math.min(log.committed, state.end);
     const rows = new Map([...state.rows].filter(([offset]) => offset < end));
     const starts = state.starts.filter(({ startOffset }) => startOffset < end);
-    const installed = { floor: state.floor, end, highWatermark: end, starts };
+    const installed = { floor: Math.min(state.floor, end), end, highWatermark: end, starts };
     trace(() => `${this.name} installs [${state.floor}, ${end}) of ${from}`);
     this.disk.install(installed, rows);
-    this.#tell(life, { type: 'installed', log: logOf(installed) });
+    this.#tell(life, { type: 'installed', log: this.#logOf(installed) });
   }
 
   #committed(life: Life, highWatermark: number): void {

@@ -18,6 +18,7 @@ export type Fault =
   | 'poison'
   | 'old copy'
   | 'disk full'
+  | 'low on space'
   | 'prune'
   | 'drain'
   | 'move'
@@ -72,6 +73,7 @@ const calm: ReplicaProfile['faults'] = {
   drain: 0,
   move: 0,
   'roll back': 0,
+  'low on space': 0,
 };
 
 /** A profile without faults or load. */
@@ -131,6 +133,7 @@ export function drawReplicaProfile(random: Random): ReplicaProfile {
       drain: swarm(),
       move: swarm(),
       'roll back': 0,
+      'low on space': 0,
     },
     network: {
       delayMs: random.pick([1, 20, 200]),
@@ -204,6 +207,17 @@ export const replicaProfiles = {
     faults: { ...calm, isolate: 3, 'cut one way': 2, pause: 0.5 },
     reportMs: 300,
     coordinator: { ...profile.coordinator, sessionTimeoutMs: 6_000 },
+  }),
+  /**
+   * Disks stay below the minimum while other nodes fail, so replicas are paused and replaced
+   * (docs/internals/replication.md, rules 64 to 66).
+   */
+  'low on space': (profile: ReplicaProfile): ReplicaProfile => ({
+    ...profile,
+    nodes: Math.max(3, profile.nodes),
+    copies: Math.max(3, profile.copies),
+    minInSync: Math.max(2, profile.minInSync),
+    faults: { ...profile.faults, 'low on space': 3 },
   }),
   /**
    * A follower's disk silently loses its newest entries. The leader must notice

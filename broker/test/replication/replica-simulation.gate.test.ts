@@ -11,6 +11,7 @@ const seedsOf: Record<ReplicaProfileName, number> = {
   grows: 25,
   moves: 25,
   deaf: 25,
+  'low on space': 25,
   'old disk': 25,
 };
 

@@ -2,7 +2,7 @@ import type { Fold } from '../../log/fold.ts';
 import { emptyLog, PartitionLog, type StoredLog } from '../../log/partition-log.ts';
 import type { RowBatch } from '../../log/row-batch.ts';
 import type { PartitionRecord } from '../partition-record.ts';
-import type { PeerMessage } from '../peer-message.ts';
+import type { Hello, PeerMessage } from '../peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../replica-input.ts';
 import { ReplicaMachine } from '../replica-machine.ts';
 import { type ReplicaSettings, replicaSettings } from '../replica-settings.ts';
@@ -101,10 +101,7 @@ export const of = <T extends ReplicaEffect['type']>(
 export const sent = (effects: readonly ReplicaEffect[]) =>
   of(effects, 'send').map(({ to, message }) => [to, message.type]);
 
-export const helloFrom = (
-  node: string,
-  changes: Partial<Extract<PeerMessage, { type: 'hello' }>> = {},
-): PeerMessage => ({
+export const helloFrom = (node: string, changes: Partial<Hello> = {}): Hello => ({
   type: 'hello',
   attempt: `${node}-1:1`,
   leaderEpoch: 1,
@@ -115,8 +112,8 @@ export const helloFrom = (
   ...changes,
 });
 
-export const ackFrom = (node: string, end: number, leaderEpoch = 1): PeerMessage => ({
-  type: 'acked',
+export const ackFrom = (node: string, end: number, leaderEpoch = 1) => ({
+  type: 'acked' as const,
   leaderEpoch,
   storageId: `${node}-store`,
   incarnation: `${node}-1`,
@@ -148,9 +145,7 @@ export function followingRig(entries: number): ReplicaRig {
   return rig;
 }
 
-export function helloIn(
-  effects: readonly ReplicaEffect[],
-): Extract<PeerMessage, { type: 'hello' }> {
+export function helloIn(effects: readonly ReplicaEffect[]): Hello {
   const hello = of(effects, 'send').find(({ message }) => message.type === 'hello');
-  return hello!.message as Extract<PeerMessage, { type: 'hello' }>;
+  return hello!.message as Hello;
 }

@@ -1,0 +1,307 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Hello } from './peer-message.ts';
+import type { ReplicaEffect } from './replica-input.ts';
+import { replicaSettings } from './replica-settings.ts';
+import {
+  ackFrom,
+  batch,
+  followingRig,
+  helloFrom,
+  helloIn,
+  member,
+  of,
+  ReplicaRig,
+  sent,
+} from './test/replica-rig.ts';
+
+const MiB = 1024 * 1024;
+const starts = [{ leaderEpoch: 1, startOffset: 0 }];
+const { heartbeatMs, lagMaxMs, confirmMs, helloMs } = replicaSettings;
+
+/** The leader `a` of the replicas `a`, `b` and `c`. Each of its entries has 1 MiB. */
+class Leader extends ReplicaRig {
+  constructor(members: readonly string[], retainedMiB = 0) {
+    super('a');
+    Object.assign(this.machine.log.fold, { retainedBytes: retainedMiB * MiB });
+    this.read({ inSync: members.map(member) });
+    for (const node of members.slice(1)) {
+      this.hear(node, helloFrom(node));
+    }
+  }
+
+  /** Appends entries, and lets these followers acknowledge them. */
+  commit(count: number, followers: readonly string[] = ['b']): this {
+    const { log } = this.machine;
+    for (let index = 0; index < count; index++) {
+      log.span.add(log.writeEnd + index, MiB, 1);
+    }
+    this.tell({ type: 'append', batch: batch(log.writeEnd, 1, count) });
+    this.disk();
+    for (const node of followers) {
+      this.hear(node, ackFrom(node, log.writeEnd));
+    }
+    return this;
+  }
+
+  /** Lets a follower acknowledge, with its free space, and returns the effects of the next tick. */
+  acknowledge(node: string, freeMiB: number, end = this.machine.log.writeEnd): ReplicaEffect[] {
+    this.hear(node, { ...ackFrom(node, end), freeBytes: freeMiB * MiB });
+    return this.pass(1);
+  }
+
+  /** Lets `c` say hello with its first entry, and returns the types of the answers to it. */
+  greet(freeMiB: number, storedMiB = 0, changes: Partial<Hello> = {}): string[] {
+    const space = { freeBytes: freeMiB * MiB, storedBytes: storedMiB * MiB };
+    const effects = this.hear('c', helloFrom('c', { end: 1, starts, ...space, ...changes }));
+    this.round = roundIn(effects) ?? this.round;
+    return sent(effects).flatMap(([to, type]) => (to === 'c' ? [type!] : []));
+  }
+
+  /** The newest confirm round that a hello has begun. */
+  round = 0;
+
+  confirm(node = 'b', round = this.round): ReplicaEffect[] {
+    const { storageId } = member(node);
+    return this.hear(node, { type: 'confirmed', leaderEpoch: 1, round, storageId });
+  }
+
+  get paused(): string[] {
+    const { progress } = this.machine.leading!.catchUps;
+    return progress.filter(({ stopped }) => stopped === 'paused').map(({ node }) => node);
+  }
+}
+
+function roundIn(effects: readonly ReplicaEffect[]): number | undefined {
+  const { message } = of(effects, 'send').find((one) => one.message.type === 'confirm') ?? {};
+  return message?.type === 'confirm' ? message.round : undefined;
+}
+
+const proposedIn = (effects: readonly ReplicaEffect[]) =>
+  of(effects, 'propose')[0]?.proposal.record.inSync.map(({ node }) => node);
+
+test('a follower tells its free space and its size, once it knows them', () => {
+  const rig = followingRig(1);
+  Object.assign(rig.machine.log.fold, { retainedBytes: 7 });
+  assert.not.ok('freeBytes' in helloIn(rig.tell({ type: 'connected', node: 'a' })));
+
+  rig.tell({ type: 'space', freeBytes: 5 });
+  const { attempt, freeBytes, storedBytes } = helloIn(rig.tell({ type: 'connected', node: 'a' }));
+  assert.equal({ freeBytes, storedBytes }, { freeBytes: 5, storedBytes: 7 });
+
+  const effects = rig.hear('a', { type: 'matched', attempt, leaderEpoch: 1, end: 1 });
+  assert.equal(of(effects, 'send')[0]!.message, { ...ackFrom('b', 1), freeBytes: 5 });
+});
+
+test('a restarted follower that gets no answer folds what it knows to be committed', () => {
+  const rig = new ReplicaRig('b', { floor: 0, end: 5, highWatermark: 0, leaderEpoch: 1, starts });
+  rig.machine.log.committedBefore = 4;
+  rig.tell({ type: 'space', freeBytes: 0 });
+  rig.read();
+  assert.equal(of(rig.pass(helloMs + 1), 'commit'), [{ type: 'commit', highWatermark: 4 }]);
+});
+
+test('a spare member below the minimum gets entries until it has left the set, and then none', () => {
+  const rig = new Leader(['a', 'b', 'c']).commit(1, ['b', 'c']);
+  assert.is(proposedIn(rig.acknowledge('c', 64)), undefined);
+
+  const effects = rig.acknowledge('c', 63);
+  assert.equal(proposedIn(effects), ['a', 'b']);
+  rig.pass(1);
+  assert.equal(sent(rig.tell({ type: 'append', batch: batch(1) })), [
+    ['b', 'append'],
+    ['c', 'append'],
+  ]);
+
+  const { nonce } = of(effects, 'propose')[0]!.proposal.record;
+  rig.tell({ type: 'proposed', nonce, outcome: 'done' });
+  assert.is(proposedIn(rig.pass(1)), undefined);
+  assert.equal(sent(rig.tell({ type: 'append', batch: batch(2) })), [['b', 'append']]);
+  assert.equal(rig.paused, ['c']);
+});
+
+test('of two members below the minimum, the one with more space stays', () => {
+  for (const [b, c, staying] of [
+    [10, 20, 'c'],
+    [20, 10, 'b'],
+  ] as const) {
+    const rig = new Leader(['a', 'b', 'c']).commit(1, ['b', 'c']);
+    rig.hear('b', { ...ackFrom('b', 1), freeBytes: b * MiB });
+    assert.equal(proposedIn(rig.acknowledge('c', c)), ['a', staying]);
+  }
+});
+
+test('a member below the minimum stays, and is answered, if the other one has failed', () => {
+  const rig = new Leader(['a', 'b', 'c']).commit(1, ['b', 'c']);
+  rig.hear('c', { ...ackFrom('c', 1), freeBytes: 0 });
+  assert.equal(proposedIn(rig.tell({ type: 'disconnected', node: 'b' })), ['a', 'c']);
+  assert.equal(rig.greet(0, 50), ['matched']);
+});
+
+test('a slow replica with room takes the place of a member below the minimum', () => {
+  const rig = new Leader(['a', 'b']).commit(1);
+  rig.tell({ type: 'slowNodes', nodes: new Set(['c']), slowest: new Set() });
+  rig.greet(500);
+  assert.is(proposedIn(rig.acknowledge('c', 500)), undefined);
+  assert.equal(proposedIn(rig.acknowledge('b', 10)), ['a', 'b', 'c']);
+});
+
+test('a follower resumes only if its missing entries fit well above the minimum', () => {
+  const rig = new Leader(['a', 'b'], 100).commit(101);
+  assert.equal(rig.greet(170), []);
+  assert.equal(rig.paused, ['c']);
+  assert.is(
+    rig.machine.leading!.catchUps.neededFrom(() => true),
+    Number.POSITIVE_INFINITY,
+  );
+
+  assert.equal(rig.greet(173), ['matched']);
+  assert.equal(rig.paused, []);
+});
+
+test('a follower that catches up is paused when the rest no longer fits', () => {
+  const rig = new Leader(['a', 'b'], 100).commit(101);
+  rig.greet(500);
+  rig.acknowledge('c', 115, 51);
+  assert.equal(rig.paused, []);
+  rig.acknowledge('c', 113, 51);
+  assert.equal(rig.paused, ['c']);
+});
+
+test('a follower of an older release, which tells no space, is never paused', () => {
+  const rig = new Leader(['a', 'b'], 100).commit(101);
+  assert.equal(sent(rig.hear('c', helloFrom('c', { end: 1, starts }))), [['c', 'matched']]);
+  rig.pass(1);
+  assert.equal(rig.paused, []);
+});
+
+test('a follower that the partition needs may go down to half the minimum, and joins', () => {
+  const rig = new Leader(['a', 'b'], 20).commit(21);
+  assert.equal(rig.greet(53), []);
+
+  rig.tell({ type: 'disconnected', node: 'b' });
+  assert.equal(rig.greet(51), []);
+  assert.equal(rig.greet(53), ['matched']);
+  assert.equal(proposedIn(rig.acknowledge('c', 33)), ['a', 'c']);
+});
+
+test('a needed follower that lacks almost nothing joins on a disk without a free byte', () => {
+  const rig = new Leader(['a', 'b']).commit(1);
+  assert.equal(rig.greet(0), []);
+
+  rig.tell({ type: 'disconnected', node: 'b' });
+  assert.equal(rig.greet(0), ['matched']);
+});
+
+/** A leader whose backlog of 100 MiB was purged. */
+const afterPurge = (members = ['a', 'b'], retainedMiB = 0) =>
+  new Leader(members, retainedMiB).commit(101, members.slice(1));
+
+test('a snapshot replaces a paused replica once the members have confirmed the leader', () => {
+  const rig = afterPurge();
+  assert.equal(rig.greet(60, 40), []);
+  assert.equal(rig.greet(60, 40), []);
+
+  rig.confirm();
+  assert.equal(rig.greet(60, 40), ['tooFarBehind']);
+  assert.equal(rig.paused, []);
+});
+
+test('each replacement needs its own confirm round', () => {
+  const rig = afterPurge();
+  rig.greet(60, 40);
+  rig.confirm();
+  rig.greet(60, 40);
+  assert.equal(rig.greet(60, 40), []);
+  assert.equal(rig.greet(60, 40), []);
+});
+
+test('a confirm round that began before the hello allows no replacement', () => {
+  const rig = afterPurge();
+  const earlier = roundIn(rig.tell({ type: 'confirm', id: 1 }))!;
+  rig.greet(60, 40);
+  const next = roundIn(rig.confirm('b', earlier))!;
+  assert.equal(rig.greet(60, 40), []);
+
+  rig.confirm('b', next);
+  assert.equal(rig.greet(60, 40), ['tooFarBehind']);
+});
+
+test('an old confirm round allows no replacement', () => {
+  const rig = afterPurge();
+  rig.greet(60, 40);
+  rig.confirm();
+  rig.now += lagMaxMs + 1;
+  assert.equal(rig.greet(60, 40), []);
+});
+
+test("the coordinator's proof of leadership allows no replacement", () => {
+  const rig = afterPurge();
+  rig.greet(60, 40);
+  const { check } = of(rig.pass(confirmMs), 'checkVersion')[0]!;
+  rig.tell({ type: 'versionChecked', check, isCurrent: true });
+  assert.equal(rig.greet(60, 40), []);
+});
+
+test('no replica is replaced after a member has failed', () => {
+  const rig = afterPurge();
+  rig.greet(60, 40);
+  rig.confirm();
+  rig.tell({ type: 'disconnected', node: 'b' });
+  assert.equal(rig.greet(60, 40), []);
+});
+
+test('a leader that does not serve yet replaces no replica', () => {
+  const rig = new Leader(['a', 'b']).commit(101, []);
+  rig.greet(60, 40);
+  rig.confirm();
+  assert.equal(rig.greet(60, 40), []);
+});
+
+test('a member is never replaced, even while its removal or its return is pending', () => {
+  const leaving = afterPurge(['a', 'b', 'c']);
+  assert.equal(proposedIn(leaving.acknowledge('c', 60)), ['a', 'b']);
+
+  const joining = afterPurge();
+  joining.greet(500, 0, { end: 101 });
+  assert.equal(proposedIn(joining.acknowledge('c', 500)), ['a', 'b', 'c']);
+
+  for (const rig of [leaving, joining]) {
+    assert.equal(rig.greet(60, 40, { end: 101 }), ['matched']);
+    rig.confirm('b');
+    rig.confirm('c');
+    assert.equal(rig.greet(60, 40, { end: 101 }), ['matched']);
+  }
+});
+
+test('a replica is replaced only if the snapshot fits, or halves it', () => {
+  const outcome = (retainedMiB: number, freeMiB: number, storedMiB: number) => {
+    const rig = afterPurge(['a', 'b'], retainedMiB);
+    rig.greet(freeMiB, storedMiB);
+    rig.confirm();
+    return [...rig.greet(freeMiB, storedMiB), ...rig.paused];
+  };
+
+  assert.equal(outcome(28, 60, 40), ['tooFarBehind']);
+  assert.equal(outcome(29, 60, 40), ['c']);
+  assert.equal(outcome(20, 0, 40), ['tooFarBehind', 'c']);
+  assert.equal(outcome(21, 0, 40), ['c']);
+  assert.equal(outcome(0, 0, 0.1), ['c']);
+});
+
+test('a follower below the floor gets a snapshot at once if that fits, and otherwise none', () => {
+  const rig = afterPurge(['a', 'b'], 100);
+  rig.machine.log.floor = 50;
+  assert.equal(rig.greet(171), []);
+  assert.equal(rig.greet(172), ['tooFarBehind']);
+});
+
+test('a paused replica that has lost acknowledged entries is told so', () => {
+  const rig = afterPurge();
+  rig.greet(500, 0, { end: 50 });
+  rig.acknowledge('c', 10, 50);
+  rig.pass(heartbeatMs);
+  assert.equal(rig.greet(10), ['lostData']);
+});
+
+test.run();

@@ -1,0 +1,166 @@
+// How a follower gets through a full disk (docs/internals/replication.md, rules 64 to 66).
+//
+// The simple answer is to let the follower write until its disk is full, and to drop it from the
+// in-sync set. But the purge that would free its disk comes later in the log, behind a backlog that
+// does not fit. And the last bytes of its disk are those that ZooKeeper and a restart need.
+//
+// So the leader stops sending in time, and later lets the follower skip the backlog:
+//
+//     member ──below the minimum──▶ paused ──the missing entries fit──▶ copies the log ──▶ member
+//                                    │  ▲                                     ▲
+//                  a snapshot halves ▼  │ still short                         │
+//                  the replica, or   replaces its replica ──has room again────┘
+//                  fits
+//
+// A paused follower knows nothing of this. Its hello gets no response, so it repeats the hello, and
+// each one brings its current free space. The leader decides anew each time.
+import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
+import type { ConfirmRounds } from './confirm-rounds.ts';
+import type { FollowerState, Followers, HelloPlan } from './followers.ts';
+import type { InSyncView } from './in-sync-view.ts';
+import { isMember, type Member } from './partition-record.ts';
+import type { Hello } from './peer-message.ts';
+import type { ReplicaContext } from './replica-context.ts';
+import { emergencyBytes, emergencyFloorBytes } from './room-for-entries.ts';
+
+/** The further space that a follower needs to resume, so that it does not pause again at once. */
+const resumeMarginBytes = 8 * 1024 * 1024;
+/** A smaller replica is not replaced only to shrink it. */
+const shrinkableBytesMin = 256 * 1024;
+
+/** The leader's decisions about followers that lack disk space. */
+export class Pauses {
+  readonly #context: ReplicaContext;
+  readonly #view: InSyncView;
+  readonly #followers: Followers;
+  readonly #confirms: ConfirmRounds;
+  readonly #paused = new Set<string>();
+  /** Node → the confirm round that must end before its replica is replaced. */
+  readonly #asked = new Map<string, { readonly round: number; readonly at: number }>();
+
+  constructor(
+    context: ReplicaContext,
+    view: InSyncView,
+    followers: Followers,
+    confirms: ConfirmRounds,
+  ) {
+    this.#context = context;
+    this.#view = view;
+    this.#followers = followers;
+    this.#confirms = confirms;
+  }
+
+  /** The nodes whose replicas are paused. */
+  get nodes(): ReadonlySet<string> {
+    return this.#paused;
+  }
+
+  /** Whether a follower is below the minimum of free space. */
+  isFull({ node }: Member): boolean {
+    const freeBytes = this.#followers.stateOf(node)?.freeBytes;
+    return freeBytes !== undefined && lacksDiskSpace(freeBytes);
+  }
+
+  /** Whether the in-sync set should do without a follower that is below the minimum. */
+  isSpared(follower: Member): boolean {
+    const working = this.#workingMembers;
+    const full = working.filter((member) => this.isFull(member));
+    if (!isMember(full, follower)) {
+      return !this.#lacksMembers;
+    }
+
+    const freeOf = ({ node }: Member) => this.#followers.stateOf(node)!.freeBytes!;
+    const roomiestFirst = full.toSorted((a, b) => freeOf(b) - freeOf(a));
+    const lacking = this.#view.record.minInSync - (working.length - full.length);
+    return !isMember(roomiestFirst.slice(0, Math.max(0, lacking)), follower);
+  }
+
+  /**
+   * Decides how a follower continues after its hello. Its log equals the leader's up to `end`.
+   * `isServing` says whether the leader serves clients.
+   */
+  plan(node: string, hello: Hello, end: number, isServing: boolean): HelloPlan {
+    const { log } = this.#context;
+    const { storageId, freeBytes, storedBytes = 0 } = hello;
+    this.#paused.delete(node);
+    if (freeBytes === undefined || this.#view.holds({ node, storageId })) {
+      return 'resume';
+    }
+
+    const room = this.#roomOf(freeBytes, resumeMarginBytes);
+    const snapshotBytes = log.retainedBytes;
+    const snapshotFits = snapshotBytes - storedBytes <= room;
+    if (end < log.floor ? snapshotFits : log.span.bytesFrom(end) <= room) {
+      return 'resume';
+    }
+
+    const halves = storedBytes >= shrinkableBytesMin && 2 * snapshotBytes <= storedBytes;
+    const mayReplace = (snapshotFits || halves) && isServing && this.#areMembersConfirmed(node);
+    if (!(mayReplace && snapshotFits)) {
+      this.#paused.add(node);
+    }
+    return mayReplace ? 'replace' : 'wait';
+  }
+
+  /** Pauses the followers outside the in-sync set whose missing entries no longer fit. */
+  update(): void {
+    for (const peer of this.#followers.all) {
+      if (!peer.isGone && !this.#view.holds(peer) && !this.#canCatchUp(peer)) {
+        this.#followers.stopSending(peer.node);
+        this.#paused.add(peer.node);
+      }
+    }
+  }
+
+  disconnected(node: string): void {
+    this.#paused.delete(node);
+    this.#asked.delete(node);
+  }
+
+  #canCatchUp({ freeBytes, acked, next }: FollowerState): boolean {
+    if (freeBytes === undefined) {
+      return true;
+    }
+    return this.#context.log.span.bytesFrom(acked ?? next) <= this.#roomOf(freeBytes, 0);
+  }
+
+  /** The bytes that a follower outside the in-sync set may still store. Negative if it is short. */
+  #roomOf(freeBytes: number, marginBytes: number): number {
+    if (this.#lacksMembers) {
+      return Math.max(freeBytes - emergencyFloorBytes, emergencyBytes);
+    }
+    return freeBytes - limits.freeBytesReserve - marginBytes;
+  }
+
+  /**
+   * Whether `minInSync` members have just confirmed this leader. Otherwise it asks them, and the
+   * follower's next hello finds their responses. Each proof allows one replacement.
+   */
+  #areMembersConfirmed(node: string): boolean {
+    const { now, settings } = this.#context;
+    if (this.#lacksMembers) {
+      return false;
+    }
+
+    const asked = this.#asked.get(node);
+    if (asked === undefined || now - asked.at > settings.lagMaxMs) {
+      this.#asked.set(node, { round: this.#confirms.askMembers(), at: now });
+      return false;
+    }
+
+    if (!this.#confirms.haveAllAnswered(asked.round)) {
+      return false;
+    }
+    this.#asked.delete(node);
+    return true;
+  }
+
+  /** Whether the partition cannot commit without a further member. */
+  get #lacksMembers(): boolean {
+    return this.#workingMembers.length < this.#view.record.minInSync;
+  }
+
+  get #workingMembers(): Member[] {
+    return this.#followers.working(this.#view.record.inSync);
+  }
+}

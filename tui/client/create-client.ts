@@ -24,8 +24,9 @@ import { type Retry, Transport } from './transport/transport.ts';
 /** Client options that work in every runtime. */
 export interface ClientOptions {
   /**
-   * Node addresses, as `http://HOST:PORT`. One is enough, because the client learns the others.
-   * With several, it can start while a node is down.
+   * Node addresses, as `http://HOST:PORT`. The client learns the other nodes from one. For a
+   * cluster, give several: one of them must respond when the client starts, and again after a
+   * restore or a `cluster recover`.
    */
   readonly nodes?: string | readonly string[] | undefined;
   /**

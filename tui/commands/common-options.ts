@@ -13,7 +13,7 @@ export const outputOptions = {
 export const connectionOptions = {
   url: text(
     'url',
-    'Comma-separated node addresses, instead of the context (CHASQUI_URL); one is enough to discover the others',
+    'Comma-separated node addresses, instead of the context (CHASQUI_URL); the others are discovered, but one of these must respond at first, and after a restore or a recovery',
   ),
   ca: text(
     'file',

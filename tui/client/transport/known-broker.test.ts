@@ -91,6 +91,7 @@ test('another broker or a trial restore at a learned address gets no credentials
 
     assert.match(message, `${other!.url}: it belongs to another broker`);
     assert.match(message, `${trial!.url}: it is on another timeline`);
+    assert.match(message, 'To follow the new timeline, configure the address of one of its nodes');
     assert.equal([credentialsAt(other!), credentialsAt(trial!)], [0, 0]);
   }));
 

@@ -1,4 +1,4 @@
-import { identityText } from '../../../proto/http/broker-identity.ts';
+import { distrustReasons, identityText } from '../../../proto/http/broker-identity.ts';
 import { limits } from '../../../proto/limits.ts';
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { ChasquiError } from '../chasqui-error.ts';
@@ -258,7 +258,10 @@ export class NodeList {
   troubles(hasPassword = false): string {
     const troubleOf = ({ health, takesNoPassword }: Node) =>
       health.trouble ?? (hasPassword && takesNoPassword ? noPasswordReason : 'not tried');
-    return this.#nodes.map((node) => `${node.route}: ${troubleOf(node)}`).join('; ');
+    const troubles = this.#nodes.map((node) => `${node.route}: ${troubleOf(node)}`).join('; ');
+    return troubles.includes(distrustReasons.otherTimeline)
+      ? `${troubles}. To follow the new timeline, configure the address of one of its nodes`
+      : troubles;
   }
 
   /** Ends idle connections at once and running calls with an error. */

@@ -155,6 +155,12 @@ const movesText = [
   'Messages that "queue move" moved between two backups may be in neither queue.',
 ];
 
+/** Clients do not trust a learned address on a new timeline (tui/client/transport/known-broker.ts). */
+const clientsText = [
+  'The cluster begins a new timeline. A client follows only if one of its configured addresses responds.',
+  'If they are all lost, give it the address of a running node: in its option nodes, or with chasqui login --url URL.',
+];
+
 function planText({
   scope,
   answered,
@@ -183,6 +189,9 @@ function planText({
     lines.push(
       `Nothing is served until you add ${countText(nodesNeeded, 'node')}. Empty ones will do.`,
     );
+  }
+  if (scope === 'cluster') {
+    lines.push(...clientsText);
   }
   return [
     details([

@@ -154,7 +154,7 @@ function nextStep(code: ErrorCode, detail: string | undefined): string | undefin
 function outageAdvice(troubles: string): string | undefined {
   const { otherBroker, otherTimeline, nothingKnown } = distrustReasons;
   if ([otherBroker, otherTimeline, nothingKnown].some((reason) => troubles.includes(reason))) {
-    return 'Check the first address, and any tunnel to it. If the broker has moved, `chasqui login --url URL` connects to its new address.';
+    return 'Check the first address, and any tunnel to it. If the broker has moved or was recovered, `chasqui login --url URL` connects to its new address.';
   }
 
   const [, local, trouble] =

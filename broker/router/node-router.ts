@@ -18,7 +18,7 @@ import type { ClusterView } from './cluster/cluster-view.ts';
 import { clusterView } from './cluster/cluster-view.ts';
 import { Examiner } from './diagnosis/examiner.ts';
 import { listCauses } from './diagnosis/list-causes.ts';
-import { Directory } from './directory.ts';
+import { Directory, type Kind } from './directory.ts';
 import type { EventsView } from './events/gather-events.ts';
 import { type EventSources, gatherEvents } from './events/gather-events.ts';
 import { explainRoute } from './explain/explain-route.ts';
@@ -42,6 +42,7 @@ import type {
 } from './lists/list-types.ts';
 import { listPage } from './lists/listing.ts';
 import { Overview } from './lists/overview.ts';
+import { readDefinition } from './lists/read-definition.ts';
 import { statistics } from './lists/statistics.ts';
 import type { QueueView } from './lists/view-types.ts';
 import { groupView, groupViews } from './lists/views.ts';
@@ -183,6 +184,10 @@ export class NodeRouter implements Router {
       optionsUpdate(this.#directory, actor, before, patch, isSqs),
     );
     return (await groupViews(this.#directory.ports, [record]))[0]!;
+  }
+
+  definition(actor: Actor, kind: Kind, name: string) {
+    return readDefinition(this.#directory, actor, kind, name);
   }
 
   previewChange(actor: Actor, change: OptionChange) {

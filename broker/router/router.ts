@@ -10,6 +10,7 @@ import type { CallLines } from '../runtime/call-line.ts';
 import type { Contact } from '../runtime/membership/reach.ts';
 import type { NodeMemory } from '../runtime/node-memory.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
+import type { Kind } from './directory.ts';
 import type { EventsView } from './events/gather-events.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
 import type { GroupCalls, SubscriptionCalls } from './groups/group-types.ts';
@@ -22,7 +23,7 @@ import type {
   StatsQuery,
   StatsView,
 } from './lists/list-types.ts';
-import type { QueueView } from './lists/view-types.ts';
+import type { DefinitionView, QueueView } from './lists/view-types.ts';
 import type { CopyResult } from './messages/copy-messages.ts';
 import type { Corrected, Correction } from './messages/correct-message.ts';
 import type { FoundJob } from './messages/jobs-by-id.ts';
@@ -114,6 +115,8 @@ export interface Router {
   copy(actor: Actor, queue: string, request: CopyRequest): Promise<CopyResult[]>;
   cancelJob(actor: Actor, queue: string, dedupId: string): Promise<CancelResult>;
   explainRoute(actor: Actor, query: ExplainQuery): Promise<RouteExplanation>;
+  /** Returns the definition of a queue, subscription or topic, also while its partitions are down. */
+  definition(actor: Actor, kind: Kind, name: string): Promise<DefinitionView>;
   /** Counts the messages that new options of a queue, subscription or topic would delete. */
   previewChange(actor: Actor, change: OptionChange): Promise<UpdatePreview>;
   /** Lists the causes of all problems that the caller may see, the worst first. */

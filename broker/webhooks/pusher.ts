@@ -273,7 +273,8 @@ export class Pusher {
    * concurrency.
    */
   async #countHeldElsewhere(actor: Actor): Promise<void> {
-    const consumers = await this.#tools.calls.consumers(actor, this.#record.name);
+    const { calls } = this.#tools;
+    const consumers = await calls.consumers(actor, this.#record.name, { skipLeaderless: true });
     this.#heldElsewhere = sumOf(
       consumers.filter(
         ({ user, consumer }) => user === actor.user && consumer.startsWith(consumerPrefix),

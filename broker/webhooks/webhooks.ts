@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
-import { PartitionPorts } from '../router/partition-ports.ts';
+import { type PartitionPort, PartitionPorts } from '../router/partition-ports.ts';
 import type { Router } from '../router/router.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Clock } from '../runtime/time/clock.ts';
@@ -55,8 +55,8 @@ export class Webhooks {
   /** The catalog offset up to which `#records` is current. */
   #readUpTo: number | undefined;
   /**
-   * The result of `#leaderOf` for each partition at the last assignment of pushers. Undefined
-   * forces a new one.
+   * For each partition at the last assignment of pushers: the result of `#leaderOf`, or else whether
+   * it lacked a leader. Undefined forces a new assignment.
    */
   #leaders: readonly unknown[] | undefined;
 
@@ -117,7 +117,9 @@ export class Webhooks {
     if (this.#pool.waiting > 0) {
       this.#report('webhooks_limited');
     }
-    const leaders = this.#ports.all.map(({ partition }) => this.#leaderOf(partition));
+    const leaders = this.#ports.all.map(
+      (port) => this.#leaderOf(port.partition) ?? port.lacksLeader,
+    );
     if (this.#leaders?.every((leader, index) => leader === leaders[index])) {
       return;
     }
@@ -176,6 +178,13 @@ export class Webhooks {
     return runner?.isServing && !runtime.reach.isCutOff ? runner.machine : undefined;
   }
 
+  /** The partition whose leader runs the pusher: the one that the id picks, or the next with a leader. */
+  #homeOf(record: GroupRecord): PartitionPort | undefined {
+    const ports = this.#ports.ofRecord(record);
+    const first = record.id % ports.length;
+    return [...ports.slice(first), ...ports.slice(0, first)].find((port) => !port.lacksLeader);
+  }
+
   /**
    * Starts, updates or stops the pusher of a queue or subscription, depending on its partition's
    * leader.
@@ -183,8 +192,8 @@ export class Webhooks {
   #assign(record: GroupRecord): void {
     const { runtime, router, log } = this.#node;
     const { id, kind } = record;
-    const ports = this.#ports.ofRecord(record);
-    const leader = this.#leaderOf(ports[id % ports.length]?.partition ?? 0);
+    const home = this.#homeOf(record);
+    const leader = home && this.#leaderOf(home.partition);
     if (leader === undefined || this.#stopping.has(id)) {
       this.#stop(id);
       return;

@@ -33,6 +33,7 @@ function groupPaths(root: string) {
   return {
     all: root,
     one,
+    definition: (name: string) => `${one(name)}/definition`,
     updatePreview: (name: string) => `${one(name)}/update-preview`,
     purge: (name: string) => `${one(name)}/purge`,
     pause: (name: string) => `${one(name)}/pause`,
@@ -81,6 +82,7 @@ export const topicPaths = {
   addresses: '/v1/addresses',
   explain: '/v1/route',
   one: (name: string) => `/v1/topics/${segment(name)}`,
+  definition: (name: string) => `/v1/topics/${segment(name)}/definition`,
   updatePreview: (name: string) => `/v1/topics/${segment(name)}/update-preview`,
   deletion: (name: string) => `/v1/topics/${segment(name)}/deletion`,
   purge: (name: string) => `/v1/topics/${segment(name)}/purge`,

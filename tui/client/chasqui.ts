@@ -109,7 +109,8 @@ export class Chasqui implements AsyncDisposable {
       ...options,
       cluster: (call) => this.cluster(call),
       isUnreachable: () => transport.isUnreachable,
-      spreadOf: async (topic, call) => (await this.topics.info(topic, call)).partitions.length,
+      spreadOf: async (topic, call) =>
+        (await this.topics.definition(topic, call)).partitions.length,
     });
     this.users = new Users(calls);
     this.grants = new Grants(calls);

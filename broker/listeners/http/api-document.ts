@@ -6,6 +6,7 @@ import * as access from '../../../proto/http/access.ts';
 import * as brokerCauses from '../../../proto/http/broker-causes.ts';
 import * as clients from '../../../proto/http/clients.ts';
 import * as cluster from '../../../proto/http/cluster.ts';
+import * as definitions from '../../../proto/http/definitions.ts';
 import * as explain from '../../../proto/http/explain.ts';
 import * as feeds from '../../../proto/http/feeds.ts';
 import * as finished from '../../../proto/http/finished.ts';
@@ -117,6 +118,7 @@ export function describeApi(app: FastifyInstance, version: string): void {
     brokerCauses,
     clients,
     cluster,
+    definitions,
     explain,
     feeds,
     incidents,

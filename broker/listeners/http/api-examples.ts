@@ -268,6 +268,8 @@ export const apiExamples = {
   Topic: topic,
   TopicPage: { topics: [topic] } satisfies topics.TopicPage,
   TopicOptionsPatch: { retentionMs: 2_592_000_000 } satisfies topics.TopicOptionsPatch,
+  DefinedGroup: { name: 'orders', id: 12, owner: 'ann', partitions: [7], options },
+  DefinedTopic: { name: 'shop', id: 13, owner: 'ann', partitions: [3], options: topic.options },
   UpdatePreview: {
     messages: { atLeast: 50, atMost: 50 },
     deadLetters: { atLeast: 0, atMost: 0 },

@@ -40,6 +40,7 @@ import { accessRoutes } from './routes/access.ts';
 import { brokerCauseRoutes } from './routes/broker-causes.ts';
 import { clientRoutes } from './routes/clients.ts';
 import { clusterRoutes } from './routes/cluster.ts';
+import { definitionRoutes } from './routes/definitions.ts';
 import { groupRoutes } from './routes/group.ts';
 import { historyRoutes } from './routes/history.ts';
 import { jobRoutes } from './routes/jobs.ts';
@@ -153,6 +154,7 @@ const routes = [
   queueRoutes,
   jobRoutes,
   topicRoutes,
+  definitionRoutes,
   updatePreviewRoutes,
   subscriptionRoutes,
   groupRoutes,

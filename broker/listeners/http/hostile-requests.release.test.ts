@@ -130,6 +130,7 @@ const easyRouter: EdgeScript['router'] = {
   listQueues: async () => ({ items: [queue], cursor: undefined }),
   updateQueue: async () => queue,
   deleteQueue: async () => {},
+  definition: async () => ({ ...queue, partitions: [queue.partition] }),
   previewChange: async () => ({}),
   overview: {
     incidents: async () => [],

@@ -86,4 +86,19 @@ test('while no leader answers, a plain list fails and an overview still has ever
     );
   }));
 
+test('while no leader answers, a definition is readable, and counts are not', () =>
+  withRuntime(async ({ router, runtime }) => {
+    await router.topics.create(ann, 'shop', { partitions: 2 });
+    const { view } = await router.subscriptions.put(ann, 'all', { filter }, { leaseMs: 7_000 });
+    const refuse = () => Promise.reject(new BrokerError('partition_unavailable'));
+    const sharedCatalog = override(runtime.sharedCatalog, { catchUp: refuse });
+    const cutOff = new NodeRouter(override(runtime, { query: refuse, sharedCatalog }), 'memory');
+
+    const { name, id, owner, partitions, options } = view;
+    const expected = { name, id, owner, partitions, filter, options };
+    assert.equal(await cutOff.definition(ann, 'subscription', 'all'), expected);
+    assert.equal((await cutOff.definition(ann, 'topic', 'shop')).partitions, partitions);
+    assert.is(await refusalOf(cutOff.subscriptions.get(ann, 'all')), 'partition_unavailable');
+  }));
+
 test.run();

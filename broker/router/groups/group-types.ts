@@ -73,7 +73,12 @@ export interface GroupCalls {
   retry(actor: Actor, name: string, request: RetryRequest): Promise<{ retried: number }>;
   readonly matches: Pick<RoutedMatches, keyof RoutedMatches>;
   purge(actor: Actor, name: string, scope: PurgeScope): Promise<{ dropped: number }>;
-  consumers(actor: Actor, name: string): Promise<readonly ConsumerView[]>;
+  /** Lists the consumers. `skipLeaderless` leaves out the partitions that have no leader. */
+  consumers(
+    actor: Actor,
+    name: string,
+    options?: { readonly skipLeaderless: boolean },
+  ): Promise<readonly ConsumerView[]>;
   /** Lists the attempts of each worker, also of those that have left. */
   workers(actor: Actor, name: string): Promise<readonly WorkerView[]>;
   /** Pauses or resumes delivery. */

@@ -41,7 +41,7 @@ import { pause } from '../../runtime/time/clock.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
 import { gatherWorkers, withAttempts, workerViews } from '../diagnosis/list-workers.ts';
-import type { Directory, Target } from '../directory.ts';
+import { type Directory, Target } from '../directory.ts';
 import { checkFields, checkReceive, checkSettle } from '../input-checks.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { ConsumerView, WorkerView } from '../lists/view-types.ts';
@@ -329,13 +329,20 @@ export class RoutedGroups implements GroupCalls {
     });
   }
 
-  consumers(actor: Actor, name: string): Promise<readonly ConsumerView[]> {
+  consumers(
+    actor: Actor,
+    name: string,
+    { skipLeaderless } = { skipLeaderless: false },
+  ): Promise<readonly ConsumerView[]> {
     return this.#use(actor, 'see', name, async (target) => {
       const { catalog } = this.#directory;
       const record = target.record as GroupRecord;
+      const ports = target.ports.filter((port) => !(skipLeaderless && port.lacksLeader));
+      const asked = new Target(record, ports, target.isDefined);
+
       const [parts, workers] = await Promise.all([
-        target.askAll((port) => port.query({ type: 'consumers', group: record.id })),
-        mayCompare(catalog, actor, record) ? gatherWorkers(target) : [],
+        asked.askAll((port) => port.query({ type: 'consumers', group: record.id })),
+        mayCompare(catalog, actor, record) ? gatherWorkers(asked) : [],
       ]);
       return withAttempts(consumerViews(parts), workers);
     });

@@ -15,6 +15,14 @@ export interface ResourceView {
   readonly tokenOutdated?: boolean;
 }
 
+/** The facts that the catalog has about a queue, subscription or topic. */
+export interface DefinitionView extends Pick<ResourceView, 'name' | 'id' | 'owner'> {
+  readonly partitions: readonly number[];
+  /** Only a subscription has a filter. */
+  readonly filter?: string;
+  readonly options: GroupOptions | TopicOptions;
+}
+
 export interface GroupView extends ResourceView {
   readonly options: GroupOptions;
   readonly counts: GroupCounts;

@@ -315,7 +315,8 @@ export function consumerViews(parts: readonly (readonly ConsumerView[])[]): Cons
   });
 }
 
-function fromGroupOptions(kind: GroupRecord['kind'], options: LoggedOptions): GroupOptions {
+/** Converts the stored options of a queue or subscription to those that clients see. */
+export function fromGroupOptions(kind: GroupRecord['kind'], options: LoggedOptions): GroupOptions {
   const { paused: _paused, deadRoute: _route, hasDefaultAttempts: _default, ...settable } = options;
   const { deadOnExpiry, dropOldest, webhook, labels, ...same } = settable;
   const drops = dropOldest || kind === 'subscription';

@@ -76,6 +76,7 @@ const groupRows = (noun: 'Queue' | 'Subscription'): Record<string, Row> => ({
   [`pause${noun}`]: { needs: 'admin' },
   [`resume${noun}`]: { needs: 'admin' },
   [`get${noun}`]: { needs: 'see' },
+  [`get${noun}Definition`]: { needs: 'see' },
   [`update${noun}`]: { needs: 'admin', json: () => ({ leaseMs: 2_000 }) },
   [`preview${noun}Update`]: { needs: 'admin' },
   [`takeBack${noun}Message`]: { needs: 'admin', json: () => ({}), answer: 'not_leased' },
@@ -261,6 +262,7 @@ const table: Readonly<Record<string, Row>> = {
   latestMessages: { needs: 'consume', query: ({ queue }) => `?queue=${queue}` },
   createFeedTicket: { needs: 'watch', json: ({ subscription }) => ({ subscription }) },
   getTopic: { needs: 'see' },
+  getTopicDefinition: { needs: 'see' },
   topicHistory: {
     needs: 'see',
     rule: (caller, isPrivate) => caller.right !== 'see' && has('see')(caller, isPrivate),

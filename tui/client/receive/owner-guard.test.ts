@@ -60,4 +60,12 @@ test('a new queue is neither accepted nor refused while no node says who owns it
   assert.equal([guard.knows('1.7.0'), guard.knows('1.8.0')], [true, false]);
 });
 
+test('a new queue is not accepted on the word of a node that still describes the old one', async () => {
+  const old = { id: 7, owner: 'ana' };
+  const guard = new OwnerGuard(old, async () => old);
+
+  assert.is(await guard.accept('1.8.0'), false);
+  assert.is(guard.knows('1.8.0'), false);
+});
+
 test.run();

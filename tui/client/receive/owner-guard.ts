@@ -40,7 +40,8 @@ export class OwnerGuard {
     const found = await this.#find().catch((error) =>
       error instanceof ChasquiError && !error.retryable ? Promise.reject(error) : undefined,
     );
-    if (found === undefined) {
+    // A node whose catalog lags still describes the old queue or subscription.
+    if (found === undefined || String(found.id) !== groupOfLease(lease)) {
       return false;
     }
     if (found.owner !== this.#owner) {

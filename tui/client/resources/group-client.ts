@@ -111,6 +111,9 @@ interface GroupFacts extends GroupIdentity {
   readonly options: { readonly leaseMs: number; readonly maxAttempts: number };
 }
 
+/** The fields that a consumer needs to start. */
+type ConsumedGroup = Omit<GroupFacts, 'counts'>;
+
 /**
  * The methods that the handles of queues and subscriptions share. Call them on
  * `chasqui.queue(name)` or `chasqui.subscription(name)`. In type and parameter names, "group" means
@@ -434,11 +437,11 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   async #findUntil(
     signal: AbortSignal,
     { retryForMs }: ReceiveOptions,
-  ): Promise<GroupFacts | undefined> {
+  ): Promise<ConsumedGroup | undefined> {
     const retries = new RetryBudget({ ...this.#receiving, signal, retryForMs });
     while (!signal.aborted) {
       try {
-        return await this.#groups.info(this.name, { signal });
+        return await this.#groups.definition(this.name, { signal });
       } catch (error) {
         if (signal.aborted) {
           break;
@@ -454,7 +457,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   #prefetcher(
-    group: GroupFacts,
+    group: ConsumedGroup,
     options: WorkOptions,
     signal: AbortSignal,
     settler = this.#settlers.of(this.name),
@@ -463,7 +466,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const { backoff, timeoutMs, wasServed } = this.#receiving;
     const check = this.#check;
     const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
-    const guard = new OwnerGuard(group, () => this.#groups.info(this.name));
+    const guard = new OwnerGuard(group, () => this.#groups.definition(this.name));
     return new Prefetcher(this.name, messages, settler, {
       ...options,
       signal,

@@ -1,5 +1,6 @@
 import type { Incident } from '../../../proto/diagnosis/incidents.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import type { DefinedGroup } from '../../../proto/http/definitions.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { GroupPaths } from '../../../proto/http/paths.ts';
 import type {
@@ -19,7 +20,7 @@ import { encodeJson } from '../send/encode-json.ts';
 import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
-import { explainMissingIncidents } from './older-node.ts';
+import { explainMissingIncidents, ifRouteIsMissing } from './older-node.ts';
 import { previewUpdate } from './preview-update.ts';
 
 export interface WhyOptions extends CallOptions {
@@ -68,6 +69,18 @@ export class Groups<View> extends RestCalls {
       path: this.paths.one(name),
       repeatable: true,
     });
+  }
+
+  /**
+   * Fetches the owner and the options. Unlike `info`, it works while partitions are down, if the
+   * node has release 0.8.0 or later.
+   * @internal
+   */
+  definition(name: string, options: CallOptions = {}): Promise<DefinedGroup | View> {
+    const path = this.paths.definition(name);
+    return this.calls
+      .ask<DefinedGroup>({ ...options, method: 'GET', path, repeatable: true })
+      .catch(ifRouteIsMissing(() => this.info(name, options)));
   }
 
   /** Says why a queue or subscription is stuck: at least one finding, worst first. */

@@ -23,10 +23,18 @@ export function explainOlderNode(cause: unknown, state?: string): never {
 const isUnknownCondition = ({ path, message }: Issue): boolean =>
   conditionPaths.includes(path) && message === 'is not a known field';
 
+/** Builds a handler for a rejection, which calls `instead` if the node lacks the route. */
+export function ifRouteIsMissing<T>(instead: () => Promise<T>): (cause: unknown) => Promise<T> {
+  return (cause) => (lacksRoute(cause) ? instead() : Promise.reject(cause));
+}
+
+const lacksRoute = (cause: unknown): boolean =>
+  cause instanceof ChasquiError && cause.code === 'route_not_found';
+
 /** Builds a function that throws an error again. A node without the route gives `upgrade_needed`. */
 export function explainMissingRoute(detail: string): (cause: unknown) => never {
   return (cause) => {
-    if (cause instanceof ChasquiError && cause.code === 'route_not_found') {
+    if (lacksRoute(cause)) {
       throw new ChasquiError('upgrade_needed', { detail, cause });
     }
     throw cause;

@@ -1,3 +1,4 @@
+import type { DefinedTopic } from '../../../proto/http/definitions.ts';
 import type { ExplainQuery, RouteExplanation } from '../../../proto/http/explain.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import { topicPaths } from '../../../proto/http/paths.ts';
@@ -25,6 +26,7 @@ import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
+import { ifRouteIsMissing } from './older-node.ts';
 import { previewUpdate } from './preview-update.ts';
 
 export const removeTopicOptions = { withSubscriptions: true, asOf: true } as const;
@@ -89,6 +91,18 @@ export class Topics extends RestCalls {
       path: topicPaths.one(name),
       repeatable: true,
     });
+  }
+
+  /**
+   * Fetches the options and the partitions. Unlike `info`, it works while partitions are down, if
+   * the node has release 0.8.0 or later.
+   * @internal
+   */
+  definition(name: string, options: CallOptions = {}): Promise<DefinedTopic> {
+    const path = topicPaths.definition(name);
+    return this.calls
+      .ask<DefinedTopic>({ ...options, method: 'GET', path, repeatable: true })
+      .catch(ifRouteIsMissing(() => this.info(name, options)));
   }
 
   /** Changes only the given options. @throws ChasquiError `topic_not_found`, `forbidden`. */

@@ -8,7 +8,7 @@ import { type Asked, problem, type Scripted } from '../test/scripted-node.ts';
 import { type ClientRig, withClient } from '../test/with-client.ts';
 
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
-const infoPath = topicPaths.one('orders');
+const definitionPath = topicPaths.definition('orders');
 
 /**
  * A node with the topic `orders` in three partitions; `send` answers what is sent, in place of the
@@ -20,7 +20,8 @@ async function withTopic(
 ): Promise<void> {
   const log = new ScriptedLog();
   log.makeTopic('orders', 3);
-  const script = (asked: Asked) => log.topicInfo(asked) ?? send(log, asked) ?? log.accept(asked);
+  const script = (asked: Asked) =>
+    log.topicDefinition(asked) ?? send(log, asked) ?? log.accept(asked);
   await withClient(script, (rig) => action({ ...rig, log }));
 }
 
@@ -60,7 +61,7 @@ test('a publish carries topic and path, and fetches the partition count once', (
         ],
       ],
     );
-    assert.is(node.askedOf(infoPath).length, 1);
+    assert.is(node.askedOf(definitionPath).length, 1);
   }));
 
 test('each partition has its own sequence, shared by queues and topics', () =>
@@ -109,7 +110,7 @@ test('a topic deleted and made again with another number of partitions gets what
     }
     log.deleteTopic('orders');
     assert.is((await rejection(orders.publish('x', { payload: 1 }))).code, 'topic_not_found');
-    assert.ok(node.askedOf(infoPath).length >= 2);
+    assert.ok(node.askedOf(definitionPath).length >= 2);
   }));
 
 test('a lost response and a recreated topic give outcome_unknown', async () => {
@@ -145,20 +146,23 @@ test('a topic lookup is retried after a temporary error, and a forbidden one fai
   const log = new ScriptedLog();
   log.makeTopic('orders', 3);
   const script = (asked: Asked): Scripted => {
-    if (asked.path === topicPaths.one('secret')) {
+    if (asked.path === topicPaths.definition('secret')) {
       return problem('forbidden');
     }
-    if (asked.path === infoPath && fails-- > 0) {
+    if (asked.path === definitionPath && fails-- > 0) {
       return fails === 1 ? { drop: true } : problem('partition_unavailable');
     }
-    return log.topicInfo(asked) ?? log.accept(asked);
+    return log.topicDefinition(asked) ?? log.accept(asked);
   };
   await withClient(script, async ({ client, node }) => {
     const secret = client.topic('secret').publish('x', { payload: 1 });
     const mine = client.topic('orders').publish('x', { payload: 2 });
     assert.is((await rejection(secret)).code, 'forbidden');
     await mine;
-    assert.equal([node.askedOf(infoPath).length, node.askedOf(messagePaths.all).length], [3, 1]);
+    assert.equal(
+      [node.askedOf(definitionPath).length, node.askedOf(messagePaths.all).length],
+      [3, 1],
+    );
   });
 });
 

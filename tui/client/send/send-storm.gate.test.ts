@@ -32,7 +32,7 @@ function worstDay(log: ScriptedLog, roll: (below: number) => number): (asked: As
     (_, answer) => forgettingSome(answer, roll),
   ];
   return (asked) => {
-    const info = log.topicInfo(asked);
+    const info = log.topicDefinition(asked);
     if (info !== undefined) {
       return roll(4) === 0 ? { drop: true } : info;
     }

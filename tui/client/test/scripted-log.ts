@@ -60,13 +60,12 @@ export class ScriptedLog {
     this.#topics.delete(name);
   }
 
-  /** Answers a request for a topic's info. Returns `undefined` for other requests. */
-  topicInfo({ method, path }: Asked): Scripted | undefined {
-    const prefix = topicPaths.one('');
-    if (method !== 'GET' || !path.startsWith(prefix)) {
+  /** Answers a request for a topic's definition. Returns `undefined` for other requests. */
+  topicDefinition({ method, path }: Asked): Scripted | undefined {
+    const name = path.split('/').at(-2) ?? '';
+    if (method !== 'GET' || path !== topicPaths.definition(name)) {
       return undefined;
     }
-    const name = path.slice(prefix.length);
     const topic = this.#topics.get(name);
     if (topic === undefined) {
       return problem('topic_not_found');

@@ -94,7 +94,7 @@ export class OutputAcker {
     const { context, ack, lease } = options;
     const isKept = ack && context.shell.pipeBytes > 0;
     const leaseMs = isKept
-      ? (lease ?? (await groups.info(name, context.call)).options.leaseMs)
+      ? (lease ?? (await groups.definition(name, context.call)).options.leaseMs)
       : undefined;
     return new OutputAcker(name, groups.messages, options, leaseMs);
   }

@@ -37,6 +37,9 @@ export const groupKinds = [
 ] as const;
 export type GroupKind = (typeof groupKinds)[number];
 
+/** The names for a route that topics have too. */
+export const namedKinds = [...groupKinds, { noun: 'topic', Noun: 'Topic', tag: 'topics' }] as const;
+
 const seconds = (ms: number): string => `${ms / 1000} s`;
 
 const streamDescription = [

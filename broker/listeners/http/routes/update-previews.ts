@@ -4,12 +4,10 @@ import {
   UpdatePreview,
 } from '../../../../proto/http/update-preview.ts';
 import { routesOf } from '../describe-route.ts';
-import { groupKinds } from './group.ts';
-
-const kinds = [...groupKinds, { noun: 'topic', Noun: 'Topic', tag: 'topics' }] as const;
+import { namedKinds } from './group.ts';
 
 /** The routes that tell which messages a change of options would delete. */
-export const updatePreviewRoutes = kinds.map(({ noun, Noun, tag }) =>
+export const updatePreviewRoutes = namedKinds.map(({ noun, Noun, tag }) =>
   routesOf(tag)(`GET /v1/${tag}/:name/update-preview`, `preview${Noun}Update`, {
     summary: `Count the messages that new options of a ${noun} would delete`,
     description:

@@ -1,0 +1,38 @@
+import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { withinTime } from '../../runtime/time/clock.ts';
+import type { Directory, Kind } from '../directory.ts';
+import { seenBy } from '../groups/webhook-options.ts';
+import { ignoreRefusal } from '../topics/retry.ts';
+import type { DefinitionView } from './view-types.ts';
+import { fromGroupOptions } from './views.ts';
+
+/** How long to wait for the catalog's leader. After that, this node's replica must do. */
+const catchUpMs = 1_000;
+
+/**
+ * Returns the definition of a queue, subscription or topic. It asks no data partition, so a client
+ * can start while some are unavailable.
+ */
+export async function readDefinition(
+  directory: Directory,
+  actor: Actor,
+  kind: Kind,
+  name: string,
+): Promise<DefinitionView> {
+  const { runtime, ports } = directory;
+  directory.mustServe();
+  await withinTime(runtime.after, catchUpMs, directory.catchUp().catch(ignoreRefusal));
+
+  const found = await directory.retryIfOutdated(() => directory.find(actor, 'see', kind, name));
+  const record: GroupRecord | TopicRecord = seenBy(runtime, actor, found);
+  return {
+    name: record.name,
+    id: record.id,
+    owner: record.owner,
+    partitions: ports.ofRecord(record).map(({ partition }) => partition),
+    ...(record.kind === 'subscription' && { filter: record.filter }),
+    options:
+      record.kind === 'topic' ? record.options : fromGroupOptions(record.kind, record.options),
+  };
+}

@@ -1,0 +1,23 @@
+import { type Static, Type } from 'typebox';
+import { groupOptions, topicOptions } from '../options.ts';
+import { Counter, component, exact, optionalString, optionOutputs } from './shared.ts';
+
+const defined = {
+  name: Type.String(),
+  id: Counter,
+  owner: Type.String(),
+  partitions: Type.Array(Counter),
+};
+
+export const DefinedGroup = component('DefinedGroup', {
+  ...defined,
+  filter: optionalString({ description: 'Only a subscription has one' }),
+  options: exact(optionOutputs(groupOptions)),
+});
+export type DefinedGroup = Static<typeof DefinedGroup>;
+
+export const DefinedTopic = component('DefinedTopic', {
+  ...defined,
+  options: exact(optionOutputs(topicOptions)),
+});
+export type DefinedTopic = Static<typeof DefinedTopic>;

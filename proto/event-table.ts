@@ -79,7 +79,7 @@ export const eventTable = {
   node_back: { level: 'info', text: 'Node {peer} responds again.' },
   cut_off: {
     level: 'error',
-    text: 'This node is cut off: {reason}. It refuses clients until the link is back.',
+    text: 'This node is cut off: {reason}. It refuses clients meanwhile.',
   },
   cut_off_ended: { level: 'info', text: 'This node is no longer cut off, after {seconds} s.' },
   link_broken: {

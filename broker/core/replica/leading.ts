@@ -316,7 +316,7 @@ export class Leading {
   /** The nodes to which this leader sends nothing, and the reason for each. */
   #stopped(): Map<string, StopReason> {
     return new Map([
-      ...Array.from(this.pauses.nodes, (node) => [node, 'paused'] as const),
+      ...this.pauses.nodes.map((node) => [node, 'paused'] as const),
       ...this.divergences.nodes.map((node) => [node, 'diverged'] as const),
     ]);
   }

@@ -50,6 +50,12 @@ class Leader extends ReplicaRig {
     return this.pass(1);
   }
 
+  /** Lets time pass, in which `b` stays responsive. */
+  wait(ms: number): void {
+    this.now += ms;
+    this.hear('b', ackFrom('b', this.machine.log.writeEnd));
+  }
+
   /** Lets `c` say hello with its first entry, and returns the types of the answers to it. */
   greet(freeMiB: number, storedMiB = 0, changes: Partial<Hello> = {}): string[] {
     const space = { freeBytes: freeMiB * MiB, storedBytes: storedMiB * MiB };
@@ -146,16 +152,20 @@ test('a slow replica with room takes the place of a member below the minimum', (
   assert.equal(proposedIn(rig.acknowledge('b', 10)), ['a', 'b', 'c']);
 });
 
-test('a follower resumes only if its missing entries fit well above the minimum', () => {
+test('a follower copies the log only if that fits above the minimum, and pauses for 10 s at least', () => {
   const rig = new Leader(['a', 'b'], 100).commit(101);
-  assert.equal(rig.greet(170), []);
+  assert.equal(rig.greet(165), ['matched']);
+  assert.equal(rig.greet(163), []);
+  rig.wait(9_999);
+  assert.equal(rig.greet(500), []);
   assert.equal(rig.paused, ['c']);
   assert.is(
     rig.machine.leading!.catchUps.neededFrom(() => true),
     Number.POSITIVE_INFINITY,
   );
 
-  assert.equal(rig.greet(173), ['matched']);
+  rig.wait(1);
+  assert.equal(rig.greet(165), ['matched']);
   assert.equal(rig.paused, []);
 });
 
@@ -199,6 +209,8 @@ const afterPurge = (members = ['a', 'b'], retainedMiB = 0) =>
 
 test('a snapshot replaces a paused replica once the members have confirmed the leader', () => {
   const rig = afterPurge();
+  rig.greet(60);
+  rig.wait(10_000);
   assert.equal(rig.greet(60, 40), []);
   assert.equal(rig.greet(60, 40), []);
 
@@ -231,7 +243,7 @@ test('an old confirm round allows no replacement', () => {
   const rig = afterPurge();
   rig.greet(60, 40);
   rig.confirm();
-  rig.now += lagMaxMs + 1;
+  rig.wait(lagMaxMs + 1);
   assert.equal(rig.greet(60, 40), []);
 });
 
@@ -277,13 +289,15 @@ test('a member is never replaced, even while its removal or its return is pendin
 test('a replica is replaced only if the snapshot fits, or halves it', () => {
   const outcome = (retainedMiB: number, freeMiB: number, storedMiB: number) => {
     const rig = afterPurge(['a', 'b'], retainedMiB);
+    rig.greet(0);
+    rig.wait(10_000);
     rig.greet(freeMiB, storedMiB);
     rig.confirm();
     return [...rig.greet(freeMiB, storedMiB), ...rig.paused];
   };
 
-  assert.equal(outcome(28, 60, 40), ['tooFarBehind']);
-  assert.equal(outcome(29, 60, 40), ['c']);
+  assert.equal(outcome(36, 60, 40), ['tooFarBehind']);
+  assert.equal(outcome(37, 60, 40), ['c']);
   assert.equal(outcome(20, 0, 40), ['tooFarBehind', 'c']);
   assert.equal(outcome(21, 0, 40), ['c']);
   assert.equal(outcome(0, 0, 0.1), ['c']);
@@ -292,8 +306,9 @@ test('a replica is replaced only if the snapshot fits, or halves it', () => {
 test('a follower below the floor gets a snapshot at once if that fits, and otherwise none', () => {
   const rig = afterPurge(['a', 'b'], 100);
   rig.machine.log.floor = 50;
-  assert.equal(rig.greet(171), []);
-  assert.equal(rig.greet(172), ['tooFarBehind']);
+  assert.equal(rig.greet(163), []);
+  rig.wait(10_000);
+  assert.equal(rig.greet(164), ['tooFarBehind']);
 });
 
 test('a paused replica that has lost acknowledged entries is told so', () => {

@@ -23,8 +23,8 @@ import type { Hello } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 import { emergencyBytes, emergencyFloorBytes } from './room-for-entries.ts';
 
-/** The further space that a follower needs to resume, so that it does not pause again at once. */
-const resumeMarginBytes = 8 * 1024 * 1024;
+/** The shortest pause. A follower near its minimum would otherwise join and leave all the time. */
+const pauseMsMin = 10_000;
 /** A smaller replica is not replaced only to shrink it. */
 const shrinkableBytesMin = 256 * 1024;
 
@@ -34,7 +34,8 @@ export class Pauses {
   readonly #view: InSyncView;
   readonly #followers: Followers;
   readonly #confirms: ConfirmRounds;
-  readonly #paused = new Set<string>();
+  /** Node → the time at which its replica was paused. */
+  readonly #pausedAt = new Map<string, number>();
   /** Node → the confirm round that must end before its replica is replaced. */
   readonly #asked = new Map<string, { readonly round: number; readonly at: number }>();
 
@@ -51,8 +52,8 @@ export class Pauses {
   }
 
   /** The nodes whose replicas are paused. */
-  get nodes(): ReadonlySet<string> {
-    return this.#paused;
+  get nodes(): string[] {
+    return [...this.#pausedAt.keys()];
   }
 
   /** Whether a follower is below the minimum of free space. */
@@ -80,14 +81,16 @@ export class Pauses {
    * `isServing` says whether the leader serves clients.
    */
   plan(node: string, hello: Hello, end: number, isServing: boolean): HelloPlan {
-    const { log } = this.#context;
+    const { log, now } = this.#context;
     const { storageId, freeBytes, storedBytes = 0 } = hello;
-    this.#paused.delete(node);
+    const pausedAt = this.#pausedAt.get(node);
+    this.#pausedAt.delete(node);
     if (freeBytes === undefined || this.#view.holds({ node, storageId })) {
       return 'resume';
     }
 
-    const room = this.#roomOf(freeBytes, resumeMarginBytes);
+    const mustStay = pausedAt !== undefined && now - pausedAt < pauseMsMin && !this.#lacksMembers;
+    const room = mustStay ? Number.NEGATIVE_INFINITY : this.#roomOf(freeBytes);
     const snapshotBytes = log.retainedBytes;
     const snapshotFits = snapshotBytes - storedBytes <= room;
     if (end < log.floor ? snapshotFits : log.span.bytesFrom(end) <= room) {
@@ -97,7 +100,7 @@ export class Pauses {
     const halves = storedBytes >= shrinkableBytesMin && 2 * snapshotBytes <= storedBytes;
     const mayReplace = (snapshotFits || halves) && isServing && this.#areMembersConfirmed(node);
     if (!(mayReplace && snapshotFits)) {
-      this.#paused.add(node);
+      this.#pausedAt.set(node, pausedAt ?? now);
     }
     return mayReplace ? 'replace' : 'wait';
   }
@@ -107,13 +110,13 @@ export class Pauses {
     for (const peer of this.#followers.all) {
       if (!peer.isGone && !this.#view.holds(peer) && !this.#canCatchUp(peer)) {
         this.#followers.stopSending(peer.node);
-        this.#paused.add(peer.node);
+        this.#pausedAt.set(peer.node, this.#context.now);
       }
     }
   }
 
   disconnected(node: string): void {
-    this.#paused.delete(node);
+    this.#pausedAt.delete(node);
     this.#asked.delete(node);
   }
 
@@ -121,15 +124,15 @@ export class Pauses {
     if (freeBytes === undefined) {
       return true;
     }
-    return this.#context.log.span.bytesFrom(acked ?? next) <= this.#roomOf(freeBytes, 0);
+    return this.#context.log.span.bytesFrom(acked ?? next) <= this.#roomOf(freeBytes);
   }
 
   /** The bytes that a follower outside the in-sync set may still store. Negative if it is short. */
-  #roomOf(freeBytes: number, marginBytes: number): number {
+  #roomOf(freeBytes: number): number {
     if (this.#lacksMembers) {
       return Math.max(freeBytes - emergencyFloorBytes, emergencyBytes);
     }
-    return freeBytes - limits.freeBytesReserve - marginBytes;
+    return freeBytes - limits.freeBytesReserve;
   }
 
   /**

@@ -162,8 +162,9 @@ export function nodeReport(
     if (isServing) {
       replicaBytes.set(partition, log.retainedBytes);
     }
-    if (leading !== undefined && leading.pauses.nodes.size > 0) {
-      paused.set(partition, [...leading.pauses.nodes]);
+    const { nodes = [] } = leading?.pauses ?? {};
+    if (nodes.length > 0) {
+      paused.set(partition, nodes);
     }
   }
 

@@ -71,6 +71,16 @@ export class Served {
     return said;
   }
 
+  /** Runs `work` while the process is frozen. */
+  frozen(work: () => void): void {
+    this.#child.kill('SIGSTOP');
+    try {
+      work();
+    } finally {
+      this.#child.kill('SIGCONT');
+    }
+  }
+
   /** Waits until the process ends, and returns its exit code. */
   async ended(signal?: NodeJS.Signals): Promise<number | null> {
     const closed = this.runs && once(this.#child, 'close');

@@ -32,6 +32,8 @@ export interface DisasterTargets {
   readonly coordinators: ReadonlyMap<string, ModelCoordinator>;
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
   readonly world: World;
+  /** The nodes that the operator cannot start. */
+  readonly keptDown: Set<SimulatedNode>;
   isServing(): boolean;
   count(fault: string): void;
   note(line: string): void;
@@ -55,8 +57,6 @@ export class Disaster implements Participant {
   isLossy = false;
   /** The number of times that a loss was accepted. */
   losses = 0;
-  /** The nodes that the operator cannot start. */
-  readonly absent = new Set<SimulatedNode>();
   readonly #world: DisasterTargets;
   readonly #random: Random;
   readonly #home: ModelCoordinator;
@@ -136,11 +136,11 @@ export class Disaster implements Participant {
     for (const [node, copy] of copies) {
       node.crash(false);
       node.disk.replace(copy);
-      this.absent.add(node);
+      this.#world.keptDown.add(node);
     }
     // The sessions of the old processes end first.
     await time.wait(profile.coordinator.sessionTimeoutMs + 1_000);
-    this.absent.clear();
+    this.#world.keptDown.clear();
     if (areImages) {
       this.#home.restore(records);
     } else if (random.chance(0.5)) {
@@ -202,15 +202,15 @@ export class Disaster implements Participant {
       return replace(truth);
     }
     for (let left = this.#random.pick([0, 0, 1, 1, 2]); left > 0; left--) {
-      this.absent.add(this.#random.pick(nodes));
+      this.#world.keptDown.add(this.#random.pick(nodes));
     }
-    for (const node of this.absent) {
+    for (const node of this.#world.keptDown) {
       if (this.#random.chance(0.7)) {
         node.crash();
       }
     }
     // The others go on running, without ZooKeeper.
-    for (const node of this.absent) {
+    for (const node of this.#world.keptDown) {
       node.cutSession();
     }
   }
@@ -265,10 +265,10 @@ export class Disaster implements Participant {
     if (isLost || waits('missing', 'older').length > 0) {
       await this.#withPlan(homePath, (...plan) => this.#decide(...plan));
     } else if (this.#world.world.isEnding) {
-      this.absent.clear();
+      this.#world.keptDown.clear();
     }
     if (this.#attempts > 4) {
-      this.absent.clear();
+      this.#world.keptDown.clear();
     }
     if (!this.#world.world.isEnding || this.#home.view.request !== undefined) {
       return;
@@ -348,7 +348,7 @@ export class Disaster implements Participant {
       return this.#happen('recovery interrupted');
     }
     // An operator first waits for nodes that have only crashed.
-    if (unsafe.length > 0 && this.absent.size < 2 && this.#attempts < 3) {
+    if (unsafe.length > 0 && this.#world.keptDown.size < 2 && this.#attempts < 3) {
       return;
     }
     if (unsafe.length > 0) {
@@ -360,7 +360,7 @@ export class Disaster implements Participant {
     this.#happen(
       plan.change.request.partitions ? 'revival' : unsafe.length > 0 ? 'unsafe recovery' : whole,
     );
-    this.absent.clear();
+    this.#world.keptDown.clear();
     for (const node of nodes.values()) {
       node.mendSession();
     }

@@ -74,8 +74,9 @@ const wrongAtStartMs = 5_000;
  * have one.
  */
 export function wrongClockMsOf(seed: number, options: SimulationOptions): number {
-  const { cluster, change, unique, deadTo, disaster, restores } = options;
-  const isPlain = cluster && !change && !unique && !deadTo && !disaster && !restores;
+  const { cluster, change, unique, deadTo, disaster, restores, diskMishap } = options;
+  const isPlain =
+    cluster && ![change, unique, deadTo, disaster, restores, diskMishap].some(Boolean);
   return isPlain && (seed % 20 === 2 || seed % 20 === 5) ? wrongAtStartMs : 0;
 }
 

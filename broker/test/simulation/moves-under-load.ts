@@ -24,8 +24,8 @@ const finishMs = 60_000;
 
 /** Whether a seed adds, drains or replaces a node while its clients send. */
 export function movesUnderLoad(seed: number, options: SimulationOptions): boolean {
-  const { cluster, change, disaster, restores } = options;
-  return cluster === true && seed % 10 === 7 && change === undefined && !disaster && !restores;
+  const { cluster, change, disaster, restores, diskMishap } = options;
+  return cluster === true && seed % 10 === 7 && !change && !disaster && !restores && !diskMishap;
 }
 
 /** Gives a profile a spare node and a short history, and removes the faults that may delay a move. */

@@ -6,6 +6,8 @@ interface Options extends SeedOptions {
   readonly cluster: boolean;
   readonly disasters?: true;
   readonly restores?: true;
+  readonly fullDisks?: true;
+  readonly images?: true;
   readonly retries?: true;
   readonly postpones?: true;
   readonly deadTo?: true;
@@ -24,6 +26,14 @@ const values = seedCommand('simulate', 200)
   .option(
     '--restores',
     'with --cluster: restore all stores under living clients in every seed, not only in each twelfth',
+  )
+  .option(
+    '--full-disks',
+    'with --cluster: let disks stay full in every seed, not only in each tenth',
+  )
+  .option(
+    '--images',
+    'with --cluster: put back an image of a running node in every seed, not only in each twentieth',
   )
   .option('--retries', 'add a client that makes retrying and delayed messages ready early')
   .option('--postpones', 'add a client that postpones and deletes the matches of searches')
@@ -92,6 +102,8 @@ function run(seed: number, options: { traceLines?: number } = {}): Promise<Simul
     unique: values.unique,
     ...(values.disasters && { disaster: true }),
     ...(values.restores && { restores: true }),
+    ...(values.fullDisks && { diskMishap: 'full disks', disaster: false }),
+    ...(values.images && { diskMishap: 'image', disaster: false }),
   }).run();
 }
 
@@ -101,12 +113,16 @@ function modeFlags(): string {
     'cluster',
     'disasters',
     'restores',
+    'fullDisks',
+    'images',
     'retries',
     'postpones',
     'deadTo',
     'unique',
   ] as const;
-  return modes.map((mode) => (values[mode] ? `--${mode.replace('T', '-t')} ` : '')).join('');
+  return modes
+    .map((mode) => (values[mode] ? `--${mode.replace(/[A-Z]/, '-$&').toLowerCase()} ` : ''))
+    .join('');
 }
 
 function add(report: SimulationReport): void {

@@ -4,6 +4,7 @@ import type {
   LogRow,
   StorageAdapter,
   StorageIdentity,
+  StorageStats,
 } from '../../../storage-adapters/storage-adapter.ts';
 import type { Random } from './random.ts';
 
@@ -29,8 +30,16 @@ export interface DiskCopy {
  */
 export class SimulatedDisk {
   store: MemoryStorageAdapter;
-  /** Bytes that still fit; appends beyond it are refused as `full`. */
+  /** The bytes that may still be written, whatever is deleted. More are refused as `full`. */
   freeBytes = Number.POSITIVE_INFINITY;
+  /**
+   * The size of the disk, less what other programs take. Stored entries use it up, and deleting them
+   * gives it back.
+   */
+  #capacity = Number.POSITIVE_INFINITY;
+  #storedBytes = 0;
+  /** The least space that was left since the last `fill`. */
+  leastSpace = Number.POSITIVE_INFINITY;
   /** The extra time that each write takes. */
   slowMs = 0;
   /** Whether the seed makes this disk slow, all the time or in bursts. */
@@ -83,6 +92,32 @@ export class SimulatedDisk {
     return this.hasLost || this.#hasRenewed;
   }
 
+  /** The unused part of the disk's capacity. */
+  get space(): number {
+    return Math.max(0, this.#capacity - this.#storedBytes);
+  }
+
+  /** Lets another program take all but `space` bytes. Infinity makes the disk unlimited again. */
+  async fill(space: number): Promise<void> {
+    // The store of a node that is down is closed.
+    const copy = this.store.copy();
+    await copy.open();
+    this.#storedBytes = (await copy.stats()).bytes;
+    this.#capacity = this.#storedBytes + space;
+    this.leastSpace = space;
+  }
+
+  /** Updates `space` after a write. */
+  measure(): void {
+    if (Number.isFinite(this.#capacity)) {
+      const note = ({ bytes }: StorageStats) => {
+        this.#storedBytes = bytes;
+        this.leastSpace = Math.min(this.leastSpace, this.space);
+      };
+      this.store.stats().then(note, () => {});
+    }
+  }
+
   log(partition: number): readonly CommittedRow[] {
     return this.#logs.get(partition) ?? [];
   }
@@ -109,6 +144,7 @@ export class SimulatedDisk {
     const identity = await store.open();
     if (store === this.store) {
       this.storageId = identity.storageId;
+      this.measure();
     }
     return identity;
   }

@@ -1,3 +1,4 @@
+import { sumOf } from '../../../proto/sum.ts';
 import {
   type AppendBatch,
   type Checkpoint,
@@ -33,6 +34,8 @@ interface Write {
   /** Performs the write. A rejection means that it had no effect. */
   readonly commit: () => Promise<unknown>;
   readonly bytes: number;
+  /** The bytes of the entries that the write adds to the store. */
+  readonly entryBytes: number;
   readonly isAppend: boolean;
   readonly resolve: (value: never) => void;
   readonly reject: (reason: unknown) => void;
@@ -119,7 +122,7 @@ export class SimulatedStorage implements StorageAdapter {
       (sum, { entries }) => sum + entries.reduce((all, entry) => all + entry.length, 0),
       0,
     );
-    return this.#write(bytes, () => this.#disk.append(batches), true);
+    return this.#write(bytes, () => this.#disk.append(batches), bytes, true);
   }
 
   truncate(partition: number, end: number): Promise<void> {
@@ -192,10 +195,15 @@ export class SimulatedStorage implements StorageAdapter {
   }
 
   installRows(partition: number, rows: readonly LogRow[]): Promise<void> {
-    return this.#write(0, () => {
+    const install = () => {
       this.#disk.installed(partition, rows);
       return this.#disk.store.installRows(partition, rows);
-    });
+    };
+    return this.#write(
+      0,
+      install,
+      sumOf(rows, ({ bytes }) => bytes.length),
+    );
   }
 
   finishInstall(
@@ -218,7 +226,7 @@ export class SimulatedStorage implements StorageAdapter {
   stats(): Promise<StorageStats> {
     return this.#read(async () => {
       const stats = await this.#disk.store.stats();
-      const { freeBytes } = this.#disk;
+      const freeBytes = Math.min(this.#disk.freeBytes, this.#disk.space);
       return { ...stats, freeBytes: Number.isFinite(freeBytes) ? freeBytes : undefined };
     });
   }
@@ -239,9 +247,9 @@ export class SimulatedStorage implements StorageAdapter {
     });
   }
 
-  #write<T>(bytes: number, commit: () => Promise<T>, isAppend = false): Promise<T> {
+  #write<T>(bytes: number, commit: () => Promise<T>, entryBytes = 0, isAppend = false): Promise<T> {
     return new Promise((resolve, reject) => {
-      this.#writes.push({ commit, bytes, isAppend, resolve, reject });
+      this.#writes.push({ commit, bytes, entryBytes, isAppend, resolve, reject });
       this.#writeNext();
     });
   }
@@ -255,12 +263,13 @@ export class SimulatedStorage implements StorageAdapter {
       const write = this.#writes.shift()!;
       this.#isWriting = false;
       this.#answer(write, this.#takeEffect(write));
+      this.#disk.measure();
       this.#writeNext();
     });
   }
 
   #takeEffect(write: Write): Promise<unknown> {
-    if (write.bytes > this.#disk.freeBytes) {
+    if (write.bytes > this.#disk.freeBytes || write.entryBytes > this.#disk.space) {
       this.#count('disk full');
       return Promise.reject(new StorageError('full', 'the simulated disk is full'));
     }

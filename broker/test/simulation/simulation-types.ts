@@ -35,6 +35,11 @@ export interface SimulationOptions {
    * seed.
    */
   readonly unique?: boolean | undefined;
+  /**
+   * Whether a cluster's disks stay full, or an image of a running node is put back. Default: the
+   * first in every tenth seed, and the second in every twentieth.
+   */
+  readonly diskMishap?: 'full disks' | 'image';
   readonly change?: (drawn: Profile) => Profile;
   /** Number of trace lines that the report keeps. */
   readonly traceLines?: number;

@@ -2,7 +2,6 @@ import { limits } from '../../../proto/limits.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { pacing } from '../../runtime/queries/paced-reader.ts';
 import { RecordsDistrusted } from '../../runtime/recovery/admission.ts';
-import { ReplicaTrouble } from '../../runtime/store/store-loss.ts';
 import { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
 import { auditCluster, auditPlacement } from './checks/audit-cluster.ts';
@@ -11,6 +10,7 @@ import { ClusterChecker } from './checks/cluster-checker.ts';
 import { CommittedHistory } from './checks/committed-history.ts';
 import { Ledger } from './checks/ledger.ts';
 import { TopicLedger } from './checks/topic-ledger.ts';
+import { diskMishapOf, forDiskMishap } from './choose-disk-mishap.ts';
 import { ClientCalls } from './client-calls.ts';
 import { createClients } from './clients/create-clients.ts';
 import { DeadToSetter } from './clients/dead-to-setter.ts';
@@ -23,6 +23,7 @@ import { Postponer } from './clients/postponer.ts';
 import { Retrier } from './clients/retrier.ts';
 import { drawClusterProfile } from './cluster-profile.ts';
 import { Disaster, otherPath } from './disaster.ts';
+import type { DiskMishap } from './disk-mishap.ts';
 import { FaultInjector } from './fault-injector.ts';
 import {
   forWrongClocks,
@@ -84,13 +85,14 @@ export class Simulation {
   readonly peers: ModelPeerNetwork;
   readonly #checker: ClusterChecker;
   readonly #injector: FaultInjector;
-  /** Set by scenarios that restore more old disks than the protocol tolerates. */
-  mayQuarantine = false;
+  /** The nodes that stay down until somebody starts them. */
+  readonly keptDown = new Set<SimulatedNode>();
   /** Set by scenarios in which a running node misses a recovery. */
   mayDistrust = false;
   /** Whether slow disks are the only fault, so that no replica has a reason to come and go. */
   hasOnlySlowDisks: boolean;
   readonly #movesUnderLoad: boolean;
+  readonly #diskMishap: DiskMishap | undefined;
   #restartsNodes = true;
   #isEnding = false;
   #steps = 0;
@@ -98,7 +100,8 @@ export class Simulation {
   constructor(seed: number, options: SimulationOptions = {}) {
     const {
       cluster = false,
-      change = (drawn) => (this.#movesUnderLoad ? forMovesUnderLoad(drawn) : drawn),
+      change = (drawn) =>
+        this.#movesUnderLoad ? forMovesUnderLoad(drawn) : forDiskMishap(seed, options, drawn),
       traceLines = 400,
       hear = () => {},
     } = options;
@@ -107,7 +110,8 @@ export class Simulation {
     this.#hear = hear;
     this.#trace = new Trace(traceLines);
     this.#random = new Random(seed);
-    const slowness = cluster && options.change === undefined ? slowDisksOf(seed) : undefined;
+    const slowness =
+      cluster && !options.change && !options.diskMishap ? slowDisksOf(seed) : undefined;
     this.hasOnlySlowDisks = slowness === 'alone' && !options.disaster && !options.restores;
     const drawn = change((cluster ? drawClusterProfile : drawProfile)(this.#random.fork()));
     this.#wrongClockMs = wrongClockMsOf(seed, options);
@@ -165,6 +169,7 @@ export class Simulation {
       cluster && (disaster || restores)
         ? new Disaster(this, new Random(seed + 8), restores)
         : undefined;
+    this.#diskMishap = diskMishapOf(seed, options, this);
     this.#addClients();
     if (slowness !== undefined) {
       const disks = [...this.nodes.values()].map(({ disk }) => disk);
@@ -349,6 +354,7 @@ export class Simulation {
       2 * patienceMs,
     );
     if (!this.disaster?.isLossy) {
+      await this.#diskMishap?.finish();
       await this.audit();
     } else if (!this.#isOver) {
       this.disaster.compareDisks();
@@ -436,7 +442,7 @@ export class Simulation {
       await this.time.wait(
         random.between(20, this.#isEnding || this.profile.isStandalone ? 300 : 3_000),
       );
-      if (node.isDown && this.#restartsNodes && !this.disaster?.absent.has(node)) {
+      if (node.isDown && this.#restartsNodes && !this.keptDown.has(node)) {
         await node.start();
       }
     }
@@ -502,12 +508,10 @@ export class Simulation {
 
   #failed({ name, disk, path }: SimulatedNode, error: Error): void {
     this.note(`${name} gives up: ${causeOf(error)}`);
-    const isExpected =
-      this.mayQuarantine && error instanceof ReplicaTrouble && error.kind === 'quarantine';
     const isDistrust =
       error instanceof RecordsDistrusted &&
       (this.mayDistrust || this.disaster?.isUnderWay || path === otherPath);
-    if (!isExpected && !isDistrust && !isExplained(error, disk)) {
+    if (!isDistrust && !isExplained(error, disk)) {
       this.ledger.insist('broken invariant', `${name}: ${error.stack ?? error.message}`);
     }
   }
@@ -541,8 +545,8 @@ export class Simulation {
     if (this.profile.retries) {
       add(new Retrier(this, new Random(this.#seed + 32)));
     }
-    if (this.disaster) {
-      add(this.disaster);
+    for (const mishap of [this.disaster, this.#diskMishap].filter((one) => one !== undefined)) {
+      add(mishap);
     }
     if (this.profile.guests.length === 0) {
       return;

@@ -202,12 +202,6 @@ export class ClusterScenario implements ScenarioWorld {
         run: (name) => this.#wait(() => this.#floorOf(this.#node(name)) > 0),
       },
       {
-        pattern: 'expect quarantine',
-        run: () => {
-          this.#built.mayQuarantine = true;
-        },
-      },
-      {
         pattern: 'wait until NODE has stored COUNT',
         run: (name, count) =>
           this.#wait(() => this.#node(name).disk.log(partition).length >= Number(count)),

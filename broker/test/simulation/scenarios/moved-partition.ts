@@ -1,13 +1,16 @@
 import * as assert from 'uvu/assert';
+import type { ControllerSettings } from '../../../core/controller/controller-view.ts';
 import { carryOut, prepareRecovery } from '../../../runtime/recovery/recover-cluster.ts';
 import { ModelCoordinatorClient } from '../../replication/model-coordinator-client.ts';
 import type { Profile } from '../profile.ts';
 import { homePath, type SimulatedNode } from '../simulated-node.ts';
 import { Simulation } from '../simulation.ts';
-import { calmCluster } from './calm-cluster.ts';
+import { type CalmShape, calmCluster } from './calm-cluster.ts';
 import { ScenarioClient } from './scenario-client.ts';
 
 export const keepMs = 5_000;
+
+export type Changes = Partial<CalmShape> & { readonly controller?: Partial<ControllerSettings> };
 
 /** A simulated cluster whose only data partition, with five messages, moves between its nodes. */
 export class MovedPartition {
@@ -15,12 +18,23 @@ export class MovedPartition {
   readonly trace: string[] = [];
   readonly client: ScenarioClient;
 
-  constructor(nodes: number, settings: Partial<SimulatedNode> = {}) {
-    const shape = { nodes, latecomers: nodes - 3, copies: 3, minInSync: 2, partitions: 1 };
+  constructor(nodes: number, settings: Partial<SimulatedNode> = {}, changes: Changes = {}) {
+    const { controller, ...ofShape } = changes;
+    const shape = {
+      nodes,
+      latecomers: nodes - 3,
+      copies: 3,
+      minInSync: 2,
+      partitions: 1,
+      ...ofShape,
+    };
     const hear = (line: string) => void this.trace.push(line);
     const change = (drawn: Profile): Profile => {
       const calm = calmCluster(shape)(drawn);
-      return { ...calm, controller: { ...calm.controller!, drainReplicasAfterMs: 0 } };
+      return {
+        ...calm,
+        controller: { ...calm.controller!, drainReplicasAfterMs: 0, ...controller },
+      };
     };
     const simulation = new Simulation(1, { cluster: true, change, hear });
     this.simulation = simulation;
@@ -134,11 +148,14 @@ export class MovedPartition {
   }
 
   pass(ms: number): Promise<unknown> {
-    return this.wait(this.simulation.time.wait(ms));
+    const { time } = this.simulation;
+    const end = time.now + ms;
+    time.plan(ms, () => {});
+    return this.until(() => time.now >= end, ms + 1_000);
   }
 
-  async until(isDone: () => boolean): Promise<void> {
-    await this.simulation.pass(String(isDone), isDone);
+  async until(isDone: () => boolean, atMostMs?: number): Promise<void> {
+    await this.simulation.pass(String(isDone), isDone, atMostMs);
     assert.equal(this.simulation.ledger.anomalies, []);
   }
 

@@ -154,6 +154,17 @@ export class ScenarioClient {
     }
   }
 
+  /** Deletes all messages of a queue. Resolves with whether that was confirmed. */
+  async purge(queue: string, node: SimulatedNode): Promise<boolean> {
+    const { actor, ledger } = this.#story.simulation.world;
+    ledger.purgeAsked(queue);
+    const purging = this.#call('purges', node, ({ queues }) => queues.purge(actor, queue, 'all'));
+    const said = await purging.then(() => 'done', saidOfError);
+
+    this.#tell(`purges ${queue} through ${node.name}`, said);
+    return said === 'done';
+  }
+
   /** Acks the oldest `count` deliveries. */
   async ack(count: number, node: SimulatedNode): Promise<void> {
     const held = this.#held.splice(0, count);
@@ -167,7 +178,7 @@ export class ScenarioClient {
     composed.set(queue, first + count);
     const messages = Array.from({ length: count }, (_, index) => {
       const number = first + index + 1;
-      const text = `${queue} ${number}`.padStart(this.payloadBytes);
+      const text = `${queue} ${number}`.padEnd(this.payloadBytes);
       ledger.sendAsked(text, { target: queue, dueAt: 0, dedupId: undefined, at: time.now });
       return {
         number,
@@ -282,7 +293,7 @@ function messageOf(queue: string, text: string, sequence: number | undefined): M
 }
 
 function numberIn(payload: Uint8Array): number {
-  return Number(new TextDecoder().decode(payload).split(' ').at(-1));
+  return Number(new TextDecoder().decode(payload).split(' ', 2)[1]);
 }
 
 function saidOfSend(result: SendResult): string {

@@ -199,12 +199,12 @@ test('a short restart of a second node moves nothing', () => {
   );
 });
 
-test('a partition that cannot commit may use the minimum of a spare node', () => {
+test('a partition that cannot commit may use half the minimum of a spare node', () => {
   const world = worldOf(3, 1);
   world.replicaBytes = 10 * mebibyte;
   world.nodes.delete('n2');
   world.nodes.delete('n3');
-  addNode(world, 'n4', 30);
+  addNode(world, 'n4', 52);
 
   world.pass(minute);
   assert.ok(world.all.every(({ inSync }) => inSync.some(({ node }) => node === 'n4')));

@@ -1,5 +1,6 @@
 import { isLowOnSpace, lacksDiskSpace } from '../../../proto/limits.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
+import { emergencyFloorBytes } from '../replica/room-for-entries.ts';
 import type { ControllerView } from './controller-view.ts';
 import { isPaused, liveMembersOf } from './move-slots.ts';
 import type { Room } from './place-replicas.ts';
@@ -8,8 +9,8 @@ import type { Room } from './place-replicas.ts';
 const leavesEnough = {
   balance: (freeBytes: number) => !isLowOnSpace(freeBytes),
   repair: (freeBytes: number) => !lacksDiskSpace(freeBytes),
-  /** A partition that cannot commit may use a follower's minimum (rule 65). */
-  urgentRepair: (freeBytes: number) => freeBytes > 0,
+  /** A partition that cannot commit may use half of a follower's minimum (rule 65). */
+  urgentRepair: (freeBytes: number) => freeBytes >= emergencyFloorBytes,
 };
 
 type Purpose = keyof typeof leavesEnough;

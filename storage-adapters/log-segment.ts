@@ -53,6 +53,16 @@ export function headsChecksum(partition: number, segment: SegmentHeads): number 
   return rowChecksum([partition, firstOffset, lastOffset, leaderEpoch], heads);
 }
 
+/** The size of a segment with its bodies, as far as its heads tell. Accepts damaged heads. */
+export function segmentBytesOf({ heads }: SegmentHeads): number {
+  const view = new DataView(heads.buffer, heads.byteOffset, heads.byteLength);
+  let bytes = heads.length;
+  for (let at = 0; at + headBytes <= heads.length; at += headBytes) {
+    bytes += view.getUint32(at + headFields.length, true);
+  }
+  return bytes;
+}
+
 /** Splits a batch into segments and writes their bytes into `target` at `position`. */
 export function packBatchSegments(
   batch: AppendBatch,

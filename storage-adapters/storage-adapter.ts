@@ -364,7 +364,8 @@ export type StorageErrorCode =
 /**
  * An error of a store. The message is one sentence for the operator. The code tells the node what
  * to do:
- * - `full`: the write was rolled back, and the node goes on.
+ * - `full`: the write was rolled back, and the node goes on. A deletion of several transactions
+ *   keeps those that are committed, and can be repeated.
  * - `failed`: the node must stop. A cluster no longer trusts the store's contents.
  * - `unavailable`: the node must stop, but nothing was lost. The login was refused, for example.
  * - `doubtful`: the disk failed, usually an fsync. The node stops. With the only copy it restarts

@@ -6,6 +6,7 @@ import type { Knex } from 'knex';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
 import { StorageError, type StorageStats } from '../storage-adapter.ts';
 import type { StorageOptions } from './dialect.ts';
+import type { Endpoint, ServerFiles } from './local-server.ts';
 import { type ServerAddress, tlsOptions } from './server-address.ts';
 import { ServerError, saysNoTls, serverError } from './server-errors.ts';
 
@@ -66,6 +67,18 @@ export abstract class ServerConnection {
         this.command('select 1').catch(() => {}); // A broken connection calls `onLost`.
       }
     });
+  }
+
+  /** The two ports of the connection. Undefined if its other end has a foreign address. */
+  get localPorts(): Endpoint | undefined {
+    const { localAddress, localPort, remoteAddress = '', remotePort } = this.#socket;
+    const isLocal = remoteAddress === localAddress || remoteAddress.startsWith('127.');
+    return isLocal ? { ownPort: localPort!, serverPort: remotePort! } : undefined;
+  }
+
+  /** Lets the server work in silence for any time. */
+  protected allowSilence(): void {
+    this.#socket.setTimeout(0);
   }
 
   /** Gives a new session its settings. */
@@ -146,6 +159,17 @@ export interface ServerSettings {
   readonly weak: readonly string[];
 }
 
+/** The sizes that a server reports. */
+export interface StoreSize {
+  /** The size of the database. */
+  readonly bytes: number;
+  /** The size of the log's table. It may be out of date, but is no larger than the table's files. */
+  readonly logBytes: number;
+  /** The space in those files that the server itself reports as free. */
+  readonly logFreeBytes: number;
+  readonly walBytesMax: number | undefined;
+}
+
 /** A connection as Knex opens it. Both drivers pass `done` the error, if there is one. */
 export interface DriverSession {
   query(sql: string, done: (error: unknown) => void): void;
@@ -168,7 +192,7 @@ export abstract class DatabaseServer {
   abstract readonly beginRead: string;
   /** SQL that gives a new session the settings that the code relies on. */
   protected abstract readonly setUpSession: readonly string[];
-  /** SQL that selects the size of the database as `bytes`. */
+  /** SQL that selects the fields of `StoreSize`. */
   abstract readonly sizeQuery: string;
   /** Whether the database reports an up-to-date size. MySQL updates its sizes only now and then. */
   abstract readonly knowsSize: boolean;
@@ -254,6 +278,20 @@ export abstract class DatabaseServer {
   abstract readLockHolder(connection: ServerConnection): Promise<number | undefined>;
   /** Kills a database session of the same user. */
   abstract endSession(connection: ServerConnection, session: number): Promise<void>;
+
+  /** Returns the node's end of a connection. Undefined if it leads to another machine. */
+  endpointOf(connection: ServerConnection): Endpoint | undefined {
+    return this.socketPath ?? connection.localPorts;
+  }
+
+  /** The Unix socket to which the node connects. Undefined for TCP. */
+  protected abstract readonly socketPath: string | undefined;
+  /** Reads where the server keeps its files. The store's tables must exist. */
+  abstract readFiles(connection: ServerConnection): Promise<ServerFiles>;
+  /** Returns the most space that a row of this size takes in the log's table. */
+  abstract footprintOf(rowBytes: number): number;
+  /** Makes the space of the log's deleted rows reusable, if the server does not do that at once. */
+  reclaim?(signal: AbortSignal): Promise<void>;
 
   /** The databases that a server has from its installation, and that any user may connect to. */
   abstract readonly systemDatabases: readonly string[];

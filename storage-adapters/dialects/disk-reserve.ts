@@ -10,16 +10,16 @@ const reserveBytesMax = 8 * mebibyte;
  * The reserve is given up in steps, because the program that filled the disk may take each freed
  * byte.
  */
-const stepBytes = mebibyte;
+const stepBytes = mebibyte / 4;
 
 /**
- * The reserve of a store: half its size in whole steps, because a small store has little to purge.
+ * The reserve of a store: half its size in whole MiB, because a small store has little to purge.
  */
 function reserveBytesFor(storeBytes: number): number {
   if (storeBytes < reserveBytesMin) {
     return 0;
   }
-  const halfBytes = Math.floor(storeBytes / 2 / stepBytes) * stepBytes;
+  const halfBytes = Math.floor(storeBytes / 2 / mebibyte) * mebibyte;
   return Math.min(reserveBytesMax, Math.max(reserveBytesMin, halfBytes));
 }
 
@@ -42,7 +42,7 @@ export class DiskReserve {
    * can spare that.
    */
   isDue(storeBytes: number, diskFreeBytes: number): boolean {
-    return diskFreeBytes >= 4 * reserveBytesMax && this.size < reserveBytesFor(storeBytes);
+    return diskFreeBytes >= 2 * reserveBytesMax && this.size < reserveBytesFor(storeBytes);
   }
 
   fill(storeBytes: number): void {
@@ -68,9 +68,28 @@ export class DiskReserve {
     }
   }
 
+  /**
+   * Returns a part of the reserve for new entries, unless that would leave less than half of it.
+   * Entries may keep coming, and the rest must last for starts and deletions.
+   */
+  releaseForEntries(bytes = stepBytes): boolean {
+    const sizeOf = (path: string) => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+    const storeBytes = sizeOf(this.#databasePath) + sizeOf(`${this.#databasePath}-wal`);
+    return this.size - bytes >= reserveBytesFor(storeBytes) / 2 && this.release(bytes);
+  }
+
+  /**
+   * Returns a part of the reserve for a start or a deletion. If half of the reserve lets the
+   * write-ahead log be copied, it returns that much, because the log can then be used again.
+   */
+  releaseForCleaning(bytesMissingForCopy: number): boolean {
+    const allowsCopy = bytesMissingForCopy > 0 && bytesMissingForCopy <= this.size / 2;
+    return this.release(allowsCopy ? bytesMissingForCopy : stepBytes);
+  }
+
   /** Makes room for the small files that SQLite and the node create at a start. */
   releaseForStart(): void {
-    if (this.size > 0 && diskFreeBytesSync(this.#databasePath) < stepBytes / 2) {
+    if (this.size > 0 && diskFreeBytesSync(this.#databasePath) < stepBytes) {
       this.release();
     }
   }

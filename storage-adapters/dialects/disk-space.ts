@@ -5,8 +5,9 @@
 // space.
 //
 // So the store owns some space in advance: a file of up to 8 MiB beside the database
-// (`disk-reserve.ts`). It gives this reserve back to the disk one MiB at a time, because the other
-// program may take each freed byte.
+// (`disk-reserve.ts`). It gives this reserve back to the disk in small steps, because the other
+// program may take each freed byte. New entries get only half of it. The other half is for starts,
+// and for the deletions that free the disk.
 //
 // A reserve alone would be wasted, though. Every write goes to the write-ahead log first, also a
 // purge. SQLite later copies the log into the database file, which grows by the new pages, and only
@@ -23,6 +24,10 @@
 // Shrinking writes to the log too. Its usual small steps would use up the reserve, and so would
 // moving pages that the purge is about to free. So on a full disk it waits until enough pages are
 // free, and then takes them out in large steps.
+//
+// That way out needs a deletion of nearly all that is in the log. Deleting one replica of several
+// is not enough, because the pages of the others would have to move. So when the store itself fills
+// the disk, it copies the log early, while that still fits (`early-wal-copy.ts`).
 import { type StatsFs, statfsSync, statSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import type { Database as Connection } from 'better-sqlite3';

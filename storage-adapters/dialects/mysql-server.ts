@@ -1,4 +1,5 @@
 import { isIP, type Socket } from 'node:net';
+import { resolve } from 'node:path';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type { Knex } from 'knex';
 import type { ConnectionOptions } from 'mysql2/promise';
@@ -13,6 +14,7 @@ import {
   type ServerSettings,
   sessionTimeoutSeconds,
 } from './database-server.ts';
+import type { ServerFiles } from './local-server.ts';
 import { MysqlConnection, socketOf } from './mysql-connection.ts';
 import { serverError } from './server-errors.ts';
 
@@ -71,6 +73,25 @@ interface ReportedDurability {
   readonly sync_binlog: number;
 }
 
+interface ReportedFiles {
+  readonly directory: string;
+  readonly database: string;
+  readonly socket: string | null;
+  readonly binaryLog: string | null;
+  /** The client's host, followed by `:PORT` on TCP. */
+  readonly client: string;
+  /** The server's time, in seconds since 1970. */
+  readonly now: number;
+}
+
+/** The error of a start time that is computed from two numbers of whole seconds. */
+const startErrorMs = 2_000;
+const pageBytes = 16 * 1024;
+/** The space for rows in a page of InnoDB. */
+const pageRoomBytes = pageBytes - 200;
+/** The key, the other columns and the header of a row of the log. */
+const rowHeadBytes = 100;
+
 const quoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
 /** MySQL 8 or MariaDB. Both understand all the SQL that the store uses. */
@@ -82,8 +103,11 @@ export class MysqlServer extends DatabaseServer {
     `set session ${sessionSettings.join(', ')} ${ownSettings.mysql} ${ownSettings.mariadb}`,
     'set session transaction isolation level repeatable read',
   ];
-  readonly sizeQuery =
-    'select sum(data_length + index_length) as "bytes" from information_schema.tables where table_schema = database()';
+  readonly sizeQuery = `select sum(data_length + index_length) as "bytes",
+    sum(if(table_name = 'log_segments', data_length, 0)) as "logBytes",
+    sum(if(table_name = 'log_segments', data_free, 0)) as "logFreeBytes"
+    from information_schema.tables where table_schema = database()`;
+  protected readonly socketPath = this.address.socket;
   protected readonly tablesQuery =
     'select table_name as "name" from information_schema.tables where table_schema = database()';
   readonly systemDatabases = ['information_schema'];
@@ -148,6 +172,41 @@ export class MysqlServer extends DatabaseServer {
       [],
     );
     return durabilityOf(rows[0] as unknown as ReportedDurability);
+  }
+
+  async readFiles(connection: ServerConnection): Promise<ServerFiles> {
+    const { rows } = await connection.run(
+      `select @@global.datadir as "directory", database() as "database", @@global.socket as "socket",
+        if(@@global.log_bin, @@global.log_bin_basename, null) as "binaryLog",
+        host as "client", unix_timestamp() as "now"
+        from information_schema.processlist where id = connection_id()`,
+      [],
+    );
+    const uptime = await connection.run("show global status like 'Uptime'", []);
+
+    const reported = rows[0] as unknown as ReportedFiles;
+    const { directory, socket, binaryLog } = reported;
+    const port = /:(\d+)$/.exec(reported.client)?.[1];
+    return {
+      directory,
+      subdirectory: directoryNameOf(reported.database),
+      startedAt: (reported.now - Number(uptime.rows[0]?.Value)) * 1000 - startErrorMs,
+      clientPort: port === undefined ? undefined : Number(port),
+      socket: socket ? resolve(directory, socket) : undefined,
+      binaryLog: binaryLog ? resolve(directory, binaryLog) : undefined,
+    };
+  }
+
+  /**
+   * A page that has been split keeps half of its rows. A large row takes whole pages of its own.
+   * And a table keeps up to an eighth of its pages ready for new rows.
+   */
+  footprintOf(rowBytes: number): number {
+    const bytes = rowBytes + rowHeadBytes;
+    const rowsPerPage = Math.floor(pageRoomBytes / bytes);
+    const pages =
+      rowsPerPage >= 2 ? 1 / Math.ceil(rowsPerPage / 2) : Math.ceil(bytes / pageRoomBytes);
+    return Math.ceil(pages * pageBytes * (8 / 7));
   }
 
   override async readSetUpSql(connection: ServerConnection): Promise<string[]> {
@@ -221,6 +280,15 @@ export class MysqlServer extends DatabaseServer {
       ...(ssl !== undefined && { ssl: { ...ssl, verifyIdentity } as never }),
     };
   }
+}
+
+/**
+ * The name of a database's directory, in which `-` is `@002d`, for example. Empty for a name that
+ * is not ASCII, because such letters have codes from a table.
+ */
+function directoryNameOf(database: string): string {
+  const codeOf = (sign: string) => `@${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return /^[ -~]+$/.test(database) ? database.replace(/\W/g, codeOf) : '';
 }
 
 /**

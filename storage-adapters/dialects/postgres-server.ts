@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { dirname } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import type { Knex } from 'knex';
 import type { Client, ClientConfig, Connection } from 'pg';
@@ -15,11 +16,14 @@ import {
   type ServerSettings,
   sessionTimeoutSeconds,
 } from './database-server.ts';
+import type { ServerFiles } from './local-server.ts';
 import { ServerError, serverError } from './server-errors.ts';
 
 /** Drops query plans. Plans from when the tables were short would scan whole tables later. */
 export const planAgain = 'discard plans';
 const planAgainMs = 10_000;
+/** The longest time for a vacuum of the log's table. */
+const vacuumMs = 3_600_000;
 
 /** Parsers by PostgreSQL type id. All other types are read as text. */
 const parsers: Readonly<Record<number, (text: string) => SqlValue>> = {
@@ -120,6 +124,13 @@ class PostgresConnection extends ServerConnection {
     await this.answer(this.#client.query(sql));
   }
 
+  /** Vacuums the log's table. The session has no deadline for its server's silence afterwards. */
+  async vacuum(): Promise<void> {
+    const query = { text: 'vacuum log_segments', query_timeout: vacuumMs };
+    this.allowSilence();
+    await this.answer(this.#client.query(query));
+  }
+
   protected end(): Promise<void> {
     return this.#client.end();
   }
@@ -198,6 +209,27 @@ interface Reported {
   readonly readOnly: string;
 }
 
+interface ReportedFiles {
+  /** Null for a user who may not read all settings. */
+  readonly directory: string | null;
+  readonly cluster: string;
+  /** The file of the log's table, relative to the data directory. */
+  readonly file: string;
+  readonly startedAt: number;
+  readonly clientPort: number | null;
+}
+
+/** The server creates its lock file, and notes its start time when it has allocated its memory. */
+const allocationMs = 10_000;
+/** The space for rows in a page. A larger row is split, and stored in the TOAST table. */
+const pageBytes = 8_160;
+/** The other columns of a row of the log, its header and its entry in the index. */
+const rowHeadBytes = 120;
+
+/** The usual data directory of a cluster of Debian's package, which has a name such as `15/main`. */
+const debianDirectoryOf = (cluster: string): string | undefined =>
+  /^\d+\/\w[\w.-]*$/.test(cluster) ? `/var/lib/postgresql/${cluster}` : undefined;
+
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 export class PostgresServer extends DatabaseServer {
@@ -208,7 +240,11 @@ export class PostgresServer extends DatabaseServer {
     ...Object.entries(sessionSettings).map(setIfKnown),
     ...(this.acceptsWeakDurability ? [] : [raiseSynchronousCommit]),
   ];
-  readonly sizeQuery = 'select pg_database_size(current_database()) as "bytes"';
+  readonly sizeQuery = `select pg_database_size(current_database()) as "bytes",
+    pg_table_size(to_regclass('log_segments')) as "logBytes", 0 as "logFreeBytes",
+    pg_size_bytes(current_setting('max_wal_size')) as "walBytesMax"`;
+  protected readonly socketPath =
+    this.address.socket && `${this.address.socket}/.s.PGSQL.${this.address.port}`;
   protected readonly tablesQuery =
     'select tablename::text as "name" from pg_tables where schemaname = current_schema()';
   readonly systemDatabases = ['postgres', 'template1'];
@@ -294,6 +330,51 @@ export class PostgresServer extends DatabaseServer {
       ([, value]) => value !== 'on' && value !== 'remote_apply',
     );
     return { durability, weak: weak.map(([name, value]) => `${name} is ${value} and must be on`) };
+  }
+
+  async readFiles(connection: ServerConnection): Promise<ServerFiles> {
+    const { rows } = await connection.run(
+      `select (select setting from pg_settings where name = 'data_directory') as "directory",
+        current_setting('cluster_name') as "cluster", pg_relation_filepath('log_segments') as "file",
+        (extract(epoch from pg_postmaster_start_time()) * 1000)::bigint as "startedAt",
+        inet_client_port() as "clientPort"`,
+      [],
+    );
+
+    const { directory, cluster, file, startedAt, clientPort } = rows[0] as unknown as ReportedFiles;
+    const hasOwnTablespace = !file.startsWith('base/');
+    return {
+      directory: hasOwnTablespace ? undefined : (directory ?? debianDirectoryOf(cluster)),
+      subdirectory: dirname(file),
+      startedAt: startedAt - allocationMs,
+      clientPort: clientPort ?? undefined,
+    };
+  }
+
+  /**
+   * A row takes its share of a page, and rows of mixed sizes leave gaps. The parts of a split row
+   * fill their pages, except for the last part.
+   */
+  footprintOf(rowBytes: number): number {
+    const bytes = rowBytes + rowHeadBytes;
+    if (bytes > pageBytes) {
+      return Math.ceil(1.1 * bytes + pageBytes / 4);
+    }
+    return Math.ceil((1.25 * pageBytes) / Math.floor(pageBytes / bytes));
+  }
+
+  /** Autovacuum would wait for a minute, and until a fifth of the rows are deleted. */
+  override async reclaim(signal: AbortSignal): Promise<void> {
+    const connection = (await this.connect()) as PostgresConnection;
+    const drop = () => connection.destroy();
+    signal.addEventListener('abort', drop);
+    try {
+      signal.throwIfAborted();
+      await connection.vacuum();
+    } finally {
+      signal.removeEventListener('abort', drop);
+      await connection.close();
+    }
   }
 
   /**

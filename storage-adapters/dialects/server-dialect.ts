@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
 import { sql } from '../generated/sql.ts';
-import { LogStore, type WriteOperation } from '../queries/log-store.ts';
+import { LogStore, type WriteOperation, type Written } from '../queries/log-store.ts';
 import {
   type Boot,
   checkBoot,
@@ -17,7 +18,7 @@ import {
   readWriteMark,
 } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
-import { type Query, selectFirst } from '../queries/query.ts';
+import { type Query, selectFirst, withChanges } from '../queries/query.ts';
 import {
   performReadAhead,
   type ReadOperation,
@@ -30,10 +31,12 @@ import {
   type StorageIdentity,
   type StorageStats,
 } from '../storage-adapter.ts';
-import type { DatabaseServer, ServerConnection } from './database-server.ts';
+import type { DatabaseServer, ServerConnection, StoreSize } from './database-server.ts';
 import type { Dialect, StorageOptions } from './dialect.ts';
 import { mayPassWhileOpen, Retries } from './retries.ts';
+import { ReusableSpace } from './reusable-space.ts';
 import { runTransaction, runUncommitted } from './run-transaction.ts';
+import { ServerDisk } from './server-disk.ts';
 import { isRetryable, ServerError, storageError } from './server-errors.ts';
 import { ServerLock } from './server-lock.ts';
 import { ServerReaders } from './server-readers.ts';
@@ -43,6 +46,8 @@ import { addLossTables, checkSchema, hasAllTables, migrate } from './server-sche
 const sizeWaitsMs = 1_000;
 /** The interval at which the writing session is checked, so that an idle node notices trouble. */
 const checkMs = 2_000;
+/** The longest time that a start waits for the count of reusable space. */
+const countWaitsMs = 3_000;
 
 /**
  * A store in a database server. One session writes, in call order. Other sessions read at the same
@@ -65,6 +70,9 @@ export class ServerDialect implements Dialect {
   readonly #lock: ServerLock;
   readonly #options: StorageOptions;
   readonly #readers: ServerReaders;
+  readonly #disk: ServerDisk;
+  /** Undefined unless the store is open for writing. */
+  #reusable: ReusableSpace | undefined;
   /** The database connection that writes, and holds the exclusive lock. */
   #connection: ServerConnection | undefined;
   #store: LogStore | undefined;
@@ -80,9 +88,10 @@ export class ServerDialect implements Dialect {
   #checking: Promise<void> | undefined;
   #durability: StorageStats['durability'] = {};
   /** The store's size at the last measurement. */
-  #bytes: number | undefined;
+  #size: StoreSize | undefined;
   #earlier: Promise<unknown> = Promise.resolve();
   #fullCount = 0;
+  #isClosing = false;
 
   constructor(server: DatabaseServer, options: StorageOptions) {
     this.#server = server;
@@ -90,6 +99,7 @@ export class ServerDialect implements Dialect {
     this.#options = options;
     this.#retries = new Retries(options);
     this.#lock = new ServerLock(server);
+    this.#disk = new ServerDisk(server);
     this.#readers = new ServerReaders({
       begin: server.beginRead,
       retries: this.#retries,
@@ -112,6 +122,7 @@ export class ServerDialect implements Dialect {
   }
 
   async open(): Promise<StorageIdentity> {
+    this.#isClosing = false;
     const { waitsAtStart, readOnly } = this.#options;
     const start = () => (readOnly ? this.#startReading() : this.#startWriting());
     try {
@@ -123,12 +134,14 @@ export class ServerDialect implements Dialect {
   }
 
   async close(): Promise<void> {
+    this.#isClosing = true;
     clearInterval(this.#checkTimer);
     this.#checkTimer = undefined;
 
-    await Promise.all([this.#readers.close(), this.#earlier]);
+    await Promise.all([this.#readers.close(), this.#reusable?.close(), this.#earlier]);
     await this.#connection?.close();
 
+    this.#reusable = undefined;
     this.#connection = undefined;
     this.#boot = undefined;
     this.#foundLoss = undefined;
@@ -146,11 +159,18 @@ export class ServerDialect implements Dialect {
       if (fullSeen < this.#fullCount) {
         throw new StorageError('full', 'an earlier write found the disk full');
       }
+
+      const store = this.#store!;
+      // This refusal leaves the writes behind it alone: acks must go on.
+      if (store.isDeletion(operation) && !(await this.#disk.hasRoomToDelete())) {
+        throw noRoomToDelete();
+      }
+
       try {
-        const store = this.#store!;
-        const written = await this.#write((guard) => store.write(operation, guard));
-        store.keep(written);
-        return written.continueWith;
+        if (store.meetsLeftover(operation)) {
+          await this.#makeWayFor(operation);
+        }
+        return await this.#change((guard) => store.write(operation, guard));
       } catch (error) {
         if (error instanceof StorageError && error.code === 'full') {
           this.#fullCount += 1;
@@ -186,27 +206,25 @@ export class ServerDialect implements Dialect {
       throw this.#failure;
     }
 
-    const measured = this.#measure();
-    const bytes = await this.#orLastSize(measured);
-    return { bytes, freeBytes: undefined, durability: this.#durability };
+    const size = await this.#orLastSize(this.#measure());
+    const space = this.#reusable && (await this.#disk.measure(size, this.#reusable));
+    return { bytes: size.bytes, freeBytes: undefined, ...space, durability: this.#durability };
   }
 
-  #orLastSize(measured: Promise<number>): Promise<number> {
-    const last = this.#bytes;
+  #orLastSize(measured: Promise<StoreSize>): Promise<StoreSize> {
+    const last = this.#size;
     if (last === undefined) {
       return measured;
     }
 
-    const fallback = Promise.withResolvers<number>();
+    const fallback = Promise.withResolvers<StoreSize>();
     const timer = setTimeout(() => this.#check().then(() => fallback.resolve(last)), sizeWaitsMs);
     return Promise.race([measured, fallback.promise]).finally(() => clearTimeout(timer));
   }
 
-  async #measure(): Promise<number> {
-    const statement = { sql: this.#server.sizeQuery, values: [], returnsRows: true };
-    const row = await this.#readers.run(() => selectFirst<{ bytes: unknown }>(statement));
-    this.#bytes = Number(row?.bytes);
-    return this.#bytes;
+  async #measure(): Promise<StoreSize> {
+    this.#size = await this.#readers.run(() => readSize(this.#server));
+    return this.#size;
   }
 
   /** Connects, takes the lock and migrates the store. */
@@ -233,6 +251,7 @@ export class ServerDialect implements Dialect {
   async #startWriting(): Promise<StorageIdentity> {
     const connection = await this.#connectAtStart();
     await addLossTables(this.#server, connection);
+    await this.#disk.locate(connection);
 
     const name = randomUUID();
     function* start() {
@@ -251,13 +270,74 @@ export class ServerDialect implements Dialect {
     this.#knownLoss = loss;
 
     connection.onLost = this.#check;
-    const dropSlice = () => this.#write((guard) => store.dropUnfinished(guard));
-    for (let dropped = await dropSlice(); dropped !== undefined; dropped = await dropSlice()) {
-      store.keep(dropped);
+    await this.#dropLeftovers();
+    await this.#write((guard) => store.dropIncompleteCheckpoints(guard));
+    await this.#watchSpace(store);
+
+    this.#checkTimer = setInterval(this.#checkAndTidy, checkMs).unref();
+    return { ...store.identity, ...(loss && { loss }) };
+  }
+
+  /**
+   * Measures the space for the first time. On a short disk this waits a little for the count of
+   * reusable space, because sends would be refused without it.
+   */
+  async #watchSpace(store: LogStore): Promise<void> {
+    const read = <T>(createQuery: () => Query<T>) =>
+      this.#retries.run(async () =>
+        runTransaction(await this.#connected(), this.#server.beginRead, createQuery()),
+      );
+    this.#reusable = new ReusableSpace({
+      server: this.#server,
+      partitions: () => store.partitions,
+      readInTurn: (createQuery, onResult) => this.#inTurn(() => read(createQuery).then(onResult)),
+    });
+
+    await this.#disk.measure(await read(() => readSize(this.#server)), this.#reusable);
+    await Promise.race([this.#reusable.running, pause(countWaitsMs, undefined, { ref: false })]);
+  }
+
+  /** Deletes the rows of interrupted snapshots and removals, as far as the disk has room for that. */
+  async #dropLeftovers(): Promise<void> {
+    let goesOn = true;
+    while (goesOn) {
+      goesOn = await this.#inTurn(() => this.#dropLeftover());
+    }
+  }
+
+  /** Deletes one batch of those rows. Returns false if there are none, or the disk lacks room. */
+  async #dropLeftover(): Promise<boolean> {
+    const store = this.#store!;
+    if (this.#isClosing || !store.hasLeftovers || !(await this.#disk.hasRoomToDelete())) {
+      return false;
     }
 
-    this.#checkTimer = setInterval(this.#check, checkMs).unref();
-    return { ...store.identity, ...(loss && { loss }) };
+    await this.#change((guard) => store.dropLeftover(guard));
+    return true;
+  }
+
+  /** Empties the partitions of a write that still have such rows. */
+  async #makeWayFor(operation: WriteOperation): Promise<void> {
+    while (this.#store!.meetsLeftover(operation)) {
+      if (!(await this.#dropLeftover())) {
+        throw noRoomToDelete();
+      }
+    }
+  }
+
+  readonly #checkAndTidy = async (): Promise<void> => {
+    await this.#check();
+    if (this.#failure === undefined && this.#store!.hasLeftovers) {
+      await this.#dropLeftovers().catch(() => {}); // The next write or check meets the same error.
+    }
+  };
+
+  /** Commits a change of the logs. Returns the rest of it, if that needs another transaction. */
+  async #change(make: (guard: Query<void>) => Query<Written>): Promise<WriteOperation | undefined> {
+    const { result, changes } = await this.#write((guard) => withChanges(make(guard)));
+    this.#store!.keep(result);
+    this.#reusable?.written(changes);
+    return result.continueWith;
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -366,6 +446,7 @@ export class ServerDialect implements Dialect {
       await this.#lock.retake(connection);
       // Another node may have come and gone since the first check.
       await this.#requireOwnStore(connection);
+      await this.#disk.locate(connection);
     });
     this.#connection.onLost = this.#check;
     // Another server may be the primary now. The readers must see what is written there.
@@ -445,4 +526,18 @@ export class ServerDialect implements Dialect {
     }
     this.#durability = weak.length === 0 ? durability : { ...durability, weak: weak.join(', ') };
   }
+}
+
+const noRoomToDelete = () =>
+  new StorageError('full', "the disk has no room for deletions in the database's binary log");
+
+function* readSize({ sizeQuery }: DatabaseServer): Query<StoreSize> {
+  const statement = { sql: sizeQuery, values: [], returnsRows: true };
+  const row = yield* selectFirst<Record<keyof StoreSize, unknown>>(statement);
+  return {
+    bytes: Number(row?.bytes),
+    logBytes: Number(row?.logBytes),
+    logFreeBytes: Number(row?.logFreeBytes),
+    walBytesMax: row?.walBytesMax as number | undefined,
+  };
 }

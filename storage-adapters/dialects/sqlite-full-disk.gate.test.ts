@@ -198,4 +198,51 @@ for (const floors of [[50], [25, 50], [10, 20, 30, 40, 45, 47, 48, 49, 50]]) {
     }));
 }
 
+/** Appends to four partitions in turns, until not even the smallest entry fits. */
+async function fillWithReplicas({ adapter }: OpenStore): Promise<void> {
+  const ends = await Promise.all(
+    [0, 1, 2, 3].map(async (partition) => (await adapter.readState(partition))?.end ?? 0),
+  );
+
+  for (const count of [30, 1]) {
+    const entries = sampleBatch({ partition: 0, from: 0, count, size: 1_000 });
+    for (let turn = 0, fits = true; fits; turn++) {
+      const partition = turn % ends.length;
+      const append = adapter.append([{ ...entries, partition, baseOffset: ends[partition]! }]);
+      fits = await append.then(
+        () => true,
+        () => false,
+      );
+      ends[partition]! += fits ? count : 0;
+      if (turn % 20 === 0) {
+        await adapter.stats(); // This fills the reserve.
+      }
+    }
+  }
+}
+
+test('after appends have taken the last byte, a store restarts, and one replica less frees space', () =>
+  withSmallDisk('48m', (disk) =>
+    withStore(disk, async (store) => {
+      const untilFree = (bytes: number) =>
+        waitUntil('the space is free', async () => {
+          const { freeBytes = 0 } = await store.adapter.stats();
+          return freeBytes > bytes && freeBytesOf(disk) > bytes;
+        });
+
+      for (let starts = 0; starts < 3; starts++) {
+        await fillWithReplicas(store);
+        assert.ok(freeBytesOf(disk) < 64 * 1024);
+        await store.reopen();
+      }
+
+      await store.adapter.removePartition(1);
+      await untilFree(5_000_000);
+
+      await store.adapter.beginInstall(2);
+      await store.adapter.installRows(2, sampleRows({ partition: 2, from: 0, count: 10 }));
+      await untilFree(12_000_000);
+    }),
+  ));
+
 test.run();

@@ -10,6 +10,7 @@ import { readPartitions } from '../queries/partition-rows.ts';
 import { performRead, type ReadOperation } from '../queries/read-operation.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { DiskReserve } from './disk-reserve.ts';
+import { EarlyWalCopy } from './early-wal-copy.ts';
 import { buffersOf, packAnswer } from './packed-answer.ts';
 import { PruneSteps } from './prune-steps.ts';
 import {
@@ -129,11 +130,6 @@ async function migrate(connection: Database): Promise<void> {
 
 const isFull = (error: unknown) => error instanceof StorageError && error.code === 'full';
 
-/** Whether a write may be a step towards freeing space. */
-function mayUseReserve(operation: WriteOperation, appendedBytes: number): boolean {
-  return operation.kind !== 'installRows' && appendedBytes <= reservedAppendBytesMax;
-}
-
 /** Records this start in the store, and drops the work that a crash interrupted. */
 function beginStore(
   session: SqliteSession,
@@ -141,10 +137,10 @@ function beginStore(
 ): LogStore {
   const node = withReserve(() => session.write(beginBoot(randomUUID(), randomUUID())));
   const store = new LogStore(node, session.read(readPartitions()));
-  const dropSlice = () => withReserve(() => session.write(store.dropUnfinished()));
-  for (let dropped = dropSlice(); dropped !== undefined; dropped = dropSlice()) {
-    store.keep(dropped);
+  while (store.hasLeftovers) {
+    store.keep(withReserve(() => session.write(store.dropLeftover())));
   }
+  withReserve(() => session.write(store.dropIncompleteCheckpoints()));
   return store;
 }
 
@@ -188,11 +184,20 @@ function shrinkUntilLogFits(
 function writerCalls(connection: Database, path: string, appendRoom: SharedArrayBuffer) {
   const session = new SqliteSession(connection);
   const reserve = new DiskReserve(path);
-  const withReserve = <Result>(transact: () => Result, mayUse = true) =>
-    retryOnFullDisk(connection, transact, () => mayUse && reserve.release());
+  const release = () => reserve.releaseForCleaning(session.bytesMissingForCopy());
+  const withReserve = <Result>(transact: () => Result) =>
+    retryOnFullDisk(connection, transact, release);
+  /** Gives up some of the reserve, if the write may help to free space. False if it gets none. */
+  const releaseFor = ({ kind }: WriteOperation, appendedBytes: number): boolean => {
+    if (kind === 'append') {
+      return appendedBytes <= reservedAppendBytesMax && reserve.releaseForEntries();
+    }
+    return kind !== 'installRows' && release();
+  };
   const store = beginStore(session, withReserve);
   let fullCount = 0;
   const room = new WalRoom(path);
+  const earlyCopy = new EarlyWalCopy(connection, reserve);
   const bytes = new Uint8Array(appendRoom);
   const unmeasured = { commits: 0, bytes: 0 };
   const pruneSteps = new PruneSteps();
@@ -200,7 +205,7 @@ function writerCalls(connection: Database, path: string, appendRoom: SharedArray
     const wal = session.walLength();
     room.committed(wal.bytes, unmeasured.commits + 1);
     unmeasured.commits = unmeasured.bytes = 0;
-    return wal;
+    return earlyCopy.copyIfDue(wal.bytes) ? session.walLength() : wal;
   };
   const transact = (operation: WriteOperation) => {
     const commit = () => session.write(store.write(operation));
@@ -231,9 +236,10 @@ function writerCalls(connection: Database, path: string, appendRoom: SharedArray
         session.bytesMissingForCopy() > 0 ? pruneBytesMax : pruneSteps.next(performance.now());
     }
     try {
-      const written = withReserve(
+      const written = retryOnFullDisk(
+        connection,
         () => transact(operation),
-        mayUseReserve(operation, appendedBytes),
+        () => releaseFor(operation, appendedBytes),
       );
       store.keep(written);
       return written.continueWith;

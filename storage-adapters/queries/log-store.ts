@@ -8,6 +8,7 @@ import {
   packRows,
   type StoredHeads,
   type StoredSegment,
+  segmentBytesOf,
   unpackBatches,
 } from '../log-segment.ts';
 import {
@@ -44,7 +45,7 @@ import {
 } from './checkpoint-rows.ts';
 import { guardBootSequence, type NodeIdentity } from './node-row.ts';
 import { readLogEnd, savePartition } from './partition-rows.ts';
-import { type Query, selectFirst } from './query.ts';
+import { type Query, select, selectFirst } from './query.ts';
 import { SegmentsAhead, selectSegment } from './read-operation.ts';
 
 /** The most bytes that one transaction prunes. All other writes wait for it. */
@@ -58,10 +59,40 @@ export class LogStore {
   pruneBytes = pruneBytesMax;
   readonly #node: NodeIdentity;
   readonly #records: Map<number, PartitionRecord>;
+  /** The partitions whose snapshot or removal an earlier process has left unfinished. */
+  readonly #leftovers: Set<number>;
 
   constructor(node: NodeIdentity, records: readonly PartitionRecord[]) {
     this.#node = node;
     this.#records = new Map(records.map((record) => [record.partition, record]));
+    const unfinished = records.filter((record) => record.unfinished !== undefined);
+    this.#leftovers = new Set(unfinished.map(({ partition }) => partition));
+  }
+
+  get partitions(): Iterable<number> {
+    return this.#records.keys();
+  }
+
+  get hasLeftovers(): boolean {
+    return this.#leftovers.size > 0;
+  }
+
+  /** Whether a write deletes rows in bulk. */
+  isDeletion(operation: WriteOperation): boolean {
+    // Truncating an unfinished partition removes it.
+    if (operation.kind === 'truncate') {
+      return this.#records.get(operation.partition)?.unfinished !== undefined;
+    }
+    return deletingKinds.has(operation.kind);
+  }
+
+  /** Whether a write must wait until `dropLeftover` has emptied its partition. */
+  meetsLeftover(operation: WriteOperation): boolean {
+    if (!this.hasLeftovers) {
+      return false;
+    }
+    const targets = operation.kind === 'append' ? unpackBatches(operation.packed) : [operation];
+    return targets.some((target) => 'partition' in target && this.#leftovers.has(target.partition));
   }
 
   get identity(): StorageIdentity {
@@ -104,6 +135,9 @@ export class LogStore {
   keep({ records }: Written): void {
     for (const record of records) {
       this.#records.set(record.partition, record);
+      if (record.unfinished === undefined) {
+        this.#leftovers.delete(record.partition);
+      }
     }
   }
 
@@ -122,27 +156,33 @@ export class LogStore {
     return true;
   }
 
-  /**
-   * Deletes one batch of rows left by an interrupted snapshot, removal or checkpoint. Returns
-   * undefined when done.
-   */
-  *dropUnfinished(guard = guardBootSequence(this.#node.bootSequence)): Query<Written | undefined> {
+  /** Deletes one batch of the rows that an interrupted snapshot or removal has left. */
+  *dropLeftover(guard = guardBootSequence(this.#node.bootSequence)): Query<Written> {
     yield* guard;
-    for (const record of this.#records.values()) {
-      if (record.unfinished === undefined) {
-        continue;
-      }
-      const { record: next } = yield* removeSlice(record);
-      yield* savePartition(record, next);
-      return { records: [next] };
-    }
 
+    const [partition] = this.#leftovers;
+    const record = this.#records.get(partition!)!;
+    const { record: next } = yield* removeSlice(record);
+    yield* savePartition(record, next);
+    return { records: [next] };
+  }
+
+  /** Deletes the rows that interrupted checkpoints have left. */
+  *dropIncompleteCheckpoints(guard = guardBootSequence(this.#node.bootSequence)): Query<void> {
+    yield* guard;
     for (const record of this.#records.values()) {
       yield* deleteIncomplete(record, undefined);
     }
-    return undefined;
   }
 }
+
+const deletingKinds = new Set<WriteOperation['kind']>([
+  'prune',
+  'beginInstall',
+  'continueInstall',
+  'removePartition',
+  'continueRemoval',
+]);
 
 /** A request to change the store. It is plain data, because it may go to another thread. */
 export type WriteOperation =
@@ -199,7 +239,7 @@ function* append(records: PartitionRecords, packed: PackedBatches): Query<Writte
   const rows = batches.flatMap(({ partition, segments }) =>
     segments.map((segment) => segmentRow(partition, segment)),
   );
-  yield sql.insertSegments(rows);
+  yield* insertSegments(rows);
 
   for (const record of next.values()) {
     yield* savePartition(records.get(record.partition), record);
@@ -314,8 +354,13 @@ function* prune(
   return { record: next };
 }
 
-function* insertRows(partition: number, rows: readonly LogRow[]): Query<void> {
-  yield sql.insertSegments(packRows(rows).map((segment) => segmentRow(partition, segment)));
+function insertRows(partition: number, rows: readonly LogRow[]): Query<void> {
+  return insertSegments(packRows(rows).map((segment) => segmentRow(partition, segment)));
+}
+
+function* insertSegments(segments: readonly StoredSegment[]): Query<void> {
+  const { insert, rows } = sql.insertSegments(segments);
+  yield { insert, rows, inserted: segments };
 }
 
 function* deleteFrom(partition: number, end: number): Query<void> {
@@ -323,7 +368,8 @@ function* deleteFrom(partition: number, end: number): Query<void> {
   if (straddling === undefined) {
     return;
   }
-  yield sql.deleteSegmentsFrom({ partition, offset: end });
+  // Later segments are not listed. They are few, and the reusable space only looks smaller for it.
+  yield { ...sql.deleteSegmentsFrom({ partition, offset: end }), deleted: [straddling] };
   yield* insertKept(straddling, (offset) => offset < end);
 }
 
@@ -339,8 +385,8 @@ function* deleteRows(
 ): Query<number> {
   const doomed = new Set(offsets);
   const ahead = new SegmentsAhead<StoredHeads>(partition, { offsets }, sql.readHeads);
-  /** The last offsets of the adjacent segments that are empty now, and not deleted yet. */
-  const emptied: number[] = [];
+  /** The adjacent segments that are empty now, and not deleted yet. */
+  const emptied: StoredHeads[] = [];
   let at = 0;
   let bytes = 0;
 
@@ -354,19 +400,19 @@ function* deleteRows(
     const { firstOffset, lastOffset } = heads;
     const open = new OpenHeads(heads);
     const found = countIn(open, doomed);
-    bytes += Math.max(segmentBytesMin, bytesIn(open));
+    bytes += costOfDeleting(heads);
     while (at < offsets.length && offsets[at]! <= lastOffset) {
       at += 1;
     }
 
     if (found === open.count) {
-      const isAdjacent = emptied.at(-1) === firstOffset - 1;
+      const isAdjacent = emptied.at(-1)?.lastOffset === firstOffset - 1;
       if (!isAdjacent) {
         yield* deleteSegments(partition, emptied.splice(0));
       }
-      emptied.push(lastOffset);
+      emptied.push(heads);
     } else if (found > 0) {
-      yield* rewriteSegment(partition, lastOffset, (offset) => !doomed.has(offset));
+      yield* rewriteSegment(heads, (offset) => !doomed.has(offset));
     }
   }
 
@@ -374,13 +420,7 @@ function* deleteRows(
   return at;
 }
 
-function bytesIn(open: OpenHeads): number {
-  let bytes = 0;
-  for (let i = 0; i < open.count; i++) {
-    bytes += open.lengthAt(i);
-  }
-  return bytes;
-}
+const costOfDeleting = (heads: StoredHeads) => Math.max(segmentBytesMin, segmentBytesOf(heads));
 
 function countIn(open: OpenHeads, offsets: ReadonlySet<number>): number {
   let count = 0;
@@ -392,25 +432,20 @@ function countIn(open: OpenHeads, offsets: ReadonlySet<number>): number {
   return count;
 }
 
-/** Deletes adjacent log segments, given by their ascending last offsets. */
-function* deleteSegments(partition: number, lastOffsets: readonly number[]): Query<void> {
-  if (lastOffsets.length === 0) {
+/** Deletes adjacent log segments, given in ascending order. */
+function* deleteSegments(partition: number, deleted: readonly StoredHeads[]): Query<void> {
+  if (deleted.length === 0) {
     return;
   }
-  yield sql.deleteSegmentsBetween({
-    partition,
-    firstEnd: lastOffsets[0]!,
-    lastEnd: lastOffsets.at(-1)!,
-  });
+
+  const firstEnd = deleted[0]!.lastOffset;
+  const lastEnd = deleted.at(-1)!.lastOffset;
+  yield { ...sql.deleteSegmentsBetween({ partition, firstEnd, lastEnd }), deleted };
 }
 
-function* rewriteSegment(
-  partition: number,
-  last: number,
-  isKept: (offset: number) => boolean,
-): Query<void> {
-  const segment = yield* selectSegment(partition, last);
-  yield* deleteSegments(partition, [last]);
+function* rewriteSegment(heads: StoredHeads, isKept: (offset: number) => boolean): Query<void> {
+  const segment = yield* selectSegment(heads.partition, heads.lastOffset);
+  yield* deleteSegments(heads.partition, [heads]);
   if (segment !== undefined) {
     yield* insertKept(segment, isKept);
   }
@@ -451,6 +486,10 @@ const rowsPerSlice = 100;
  * Deletes the next batch of rows while a partition is emptied. Returns true if more may be left.
  */
 function* deleteSliceOfAll(partition: number): Query<boolean> {
+  if (yield* deleteFirstSegments(partition)) {
+    return true;
+  }
+
   for (const table of sql.emptyTables) {
     const last = yield* selectFirst<{ value: number }>(
       table.readValueAfter({ partition, rows: rowsPerSlice }),
@@ -463,4 +502,19 @@ function* deleteSliceOfAll(partition: number): Query<boolean> {
     return true;
   }
   return false;
+}
+
+/** Deletes as many of a log's first segments as one transaction may. True if more may be left. */
+function* deleteFirstSegments(partition: number): Query<boolean> {
+  const found = yield* select<StoredHeads>(
+    sql.readHeads.some({ partition, offset: 0, limit: rowsPerSlice }),
+  );
+
+  let count = 0;
+  for (let bytes = 0; count < found.length && bytes < pruneBytesMax; count++) {
+    bytes += costOfDeleting(found[count]!);
+  }
+
+  yield* deleteSegments(partition, found.slice(0, count));
+  return count < found.length || count === rowsPerSlice;
 }

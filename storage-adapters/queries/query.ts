@@ -1,9 +1,16 @@
+import type { StoredHeads } from '../log-segment.ts';
 import type { StorageError } from '../storage-adapter.ts';
 
 export type SqlValue = number | string | Uint8Array | null;
 export type SqlRow = Readonly<Record<string, SqlValue>>;
 
-export interface Statement {
+/** The rows of the log's table that a statement inserts or deletes. */
+export interface SegmentChange {
+  readonly inserted?: readonly StoredHeads[];
+  readonly deleted?: readonly StoredHeads[];
+}
+
+export interface Statement extends SegmentChange {
   readonly sql: string;
   /** One value for each `?`, in order. */
   readonly values: readonly SqlValue[];
@@ -16,7 +23,7 @@ export interface Statement {
  * Rows to insert into one table. SQLite inserts them one by one. Servers get many at once, to save
  * round trips.
  */
-export interface Insertion {
+export interface Insertion extends SegmentChange {
   /** The SQL that inserts one row. It ends with that row's values in brackets. */
   readonly insert: string;
   readonly rows: readonly (readonly SqlValue[])[];
@@ -44,6 +51,21 @@ export function* select<Row extends object>(statement: Statement): Query<Row[]> 
 
 export function* selectFirst<Row extends object>(statement: Statement): Query<Row | undefined> {
   return ((yield statement) as unknown as Row[])[0];
+}
+
+/** Runs a query, and also returns its changes to the log's table. */
+export function* withChanges<Result>(
+  query: Query<Result>,
+): Query<{ result: Result; changes: SegmentChange[] }> {
+  const changes: SegmentChange[] = [];
+  let step = query.next([]);
+  while (!step.done) {
+    if ('inserted' in step.value || 'deleted' in step.value) {
+      changes.push(step.value);
+    }
+    step = query.next(yield step.value);
+  }
+  return { result: step.value, changes };
 }
 
 /**

@@ -297,7 +297,6 @@ export const statements = {
   ...checkpointStatements,
   ...blockStatements,
   emptyTables: [
-    emptying('log_segments', 'last_offset'),
     emptying('checkpoint_parts', 'group_id'),
     emptying('index_blocks', 'group_id'),
     emptying('checkpoints', 'checkpoint_offset'),

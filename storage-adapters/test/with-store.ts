@@ -11,15 +11,15 @@ export async function emptyDatabase(server: () => Promise<TestServer>, options?:
   return { rig, database, url: rig.url(database) };
 }
 
-export async function withStore(
+export async function withStore<T>(
   url: string,
-  body: (adapter: StorageAdapter) => Promise<void>,
+  body: (adapter: StorageAdapter) => Promise<T>,
   options: StorageOptions = {},
-): Promise<void> {
+): Promise<T> {
   const adapter = openStorage(url, options);
   await adapter.open();
   try {
-    await body(adapter);
+    return await body(adapter);
   } finally {
     await adapter.close();
   }

@@ -1,8 +1,6 @@
-import { isLowOnSpace, lacksDiskSpace } from '../../../proto/limits.ts';
+import { lacksDiskSpace } from '../../../proto/limits.ts';
 import type { StorageAdapter, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { Journal } from './journal.ts';
-
-export { isLowOnSpace };
 
 /** The interval between checks of free disk space. Another program may fill the disk or free it. */
 const checkMs = 1_000;
@@ -82,8 +80,8 @@ export class SpaceWatch {
   }
 
   /**
-   * Measures the free space, or returns undefined if that is not due. Infinity if the store cannot
-   * tell.
+   * Measures the space that is free once the pending writes are stored, or returns undefined if
+   * that is not due. Infinity if the store cannot tell.
    */
   async measure(now: number): Promise<number | undefined> {
     const writtenBytes = this.#journal.handedInBytes + this.#notedBytes;
@@ -104,7 +102,7 @@ export class SpaceWatch {
     try {
       this.stats = await this.#storage.stats();
       this.isFull = lacksDiskSpace(this.isFull ? this.#space / 2 : this.#space);
-      return this.#space;
+      return Math.max(0, this.#space - this.#journal.inFlightBytes);
     } finally {
       this.#isMeasuring = false;
     }

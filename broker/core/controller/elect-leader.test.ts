@@ -117,6 +117,16 @@ test('a move does not end while a new member is suspected', () => {
   assert.is(endMove(versioned, nodes, 'n'), undefined);
 });
 
+test('a move ends without a paused replica only if it removes no member', () => {
+  const moving = beginMove({ version: 7, record: record() }, ['b', 'c', 'd'], 'm').record;
+  const nodes = live('a', 'b', 'c', 'd');
+  const end = (inSync: readonly string[]) =>
+    endMove({ version: 8, record: { ...moving, inSync: inSync.map(member) } }, nodes, 'n', ['d']);
+
+  assert.is(end(['a', 'b', 'c']), undefined);
+  assert.equal(end(['b', 'c'])!.record.replicas, ['b', 'c', 'd']);
+});
+
 test('a redirected move keeps in-sync replicas and drops those that are still copying', () => {
   const moving = beginMove({ version: 7, record: record() }, ['a', 'd', 'e'], 'm').record;
   const inSync = ['a', 'b', 'd'].map(member);

@@ -13,13 +13,13 @@ export const catchUpMutants: readonly Mutant[] = [
   },
   {
     name: 'catch-up: the leader keeps entries although its disk is low',
-    find: 'if (due === undefined || this.isLowOnSpace) {',
-    replace: 'if (due === undefined) {',
+    find: 'this.isLowOnSpace || this.#keeper.hasLowMember(',
+    replace: 'this.#keeper.hasLowMember(',
     killer: scenarios,
   },
   {
     name: "catch-up: the leader keeps entries although a member's disk is low",
-    find: 'isLowOnSpace(vitals.get(node)?.freeBytes)',
+    find: 'isLowOnSpace(vitals?.get(node)?.freeBytes)',
     replace: 'false',
     killer: scenarios,
   },

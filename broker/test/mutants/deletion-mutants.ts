@@ -2,6 +2,7 @@ import type { Mutant } from './mutant.ts';
 
 const ofRecords = { test: 'recovery/may-delete.test' };
 const ofNodes = { test: 'scenarios/retired-replicas.gate' };
+const ofImages = { test: 'scenarios/running-images.gate' };
 
 /** Bugs that delete a replica too early. Each removes one condition of rules 57 to 59. */
 export const deletionMutants: readonly Mutant[] = [
@@ -118,5 +119,18 @@ export const deletionMutants: readonly Mutant[] = [
     find: 'copy.partition === partition && copy.end > 0',
     replace: 'copy.partition === partition',
     killer: ofNodes,
+  },
+  {
+    name: 'deletion: a replica goes although its leader lacks its committed entries',
+    find: '!leading.divergences.compare(node, retired)',
+    replace: '!leading.divergences.compare(node, retired) && false',
+    killer: ofImages,
+  },
+  {
+    name: 'deletion: a replica goes without showing its commit position',
+    find: 'committed: store.committed(state) };',
+    file: 'retired-replicas',
+    replace: 'committed: 0 };',
+    killer: ofImages,
   },
 ];

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 export const featureMutants: readonly Mutant[] = [
   {
     name: 'cut off: a node without peers stays ready',
-    find: "return this.#stage === 'watching' && this.#watch.isCutOff(this.#tools.clock.steady());",
+    find: "return this.#stage === 'watching' && this.#lacksContact(this.#tools.clock.steady());",
     replace: 'return false;',
     killer: { test: 'scenarios/cut-links.gate' },
   },

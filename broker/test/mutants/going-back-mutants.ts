@@ -83,4 +83,28 @@ export const goingBackMutants: readonly Mutant[] = [
     replace: "? 'leftOut' : 'leftOut'",
     killer: { seams: 'revival' },
   },
+  {
+    name: 'going back: a leader gives up its store for a replica that is no member',
+    find: 'lacksCommitted && isInSyncMember &&',
+    replace: 'lacksCommitted &&',
+    killer: { test: 'replica/divergences.test' },
+  },
+  {
+    name: 'going back: a leader gives up its store although it has committed since',
+    find: '&& log.knownCommitted <= end',
+    replace: '',
+    killer: { test: 'replica/divergences.test' },
+  },
+  {
+    name: 'going back: a new member commits over entries that a member still has',
+    find: '&& !this.divergences.mayBeTakenOver',
+    replace: '',
+    killer: { test: 'replica/divergences.test' },
+  },
+  {
+    name: 'going back: a follower truncates committed entries',
+    find: 'if (this.#refusesCut(end)) { return; }',
+    replace: '',
+    killer: { test: 'replica/following.test' },
+  },
 ];

@@ -8,6 +8,7 @@ import type { Mutant } from './mutant.ts';
 import { noticeMutants } from './notice-mutants.ts';
 import { placementMutants } from './placement-mutants.ts';
 import { postponingMutants } from './postponing-mutants.ts';
+import { replacementMutants } from './replacement-mutants.ts';
 
 /**
  * The bugs that `npm run mutants` injects. They show that the checks behind the broker's guarantees
@@ -251,7 +252,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'replica: a follower truncates at the commit position',
-    find: 'log.epochs.matchEnd(log.writeEnd, new EpochStarts(hello.starts), hello.end)',
+    find: 'log.epochs.matchEnd(log.writeEnd, new EpochStarts(starts), hello.end)',
     replace: 'Math.min(hello.end, log.committed)',
     killer: { simulator: 'replicas' },
   },
@@ -269,8 +270,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'replica: a leader skips the confirm round',
-    find: 'if (this.#missing().length === 0) { this.#end();',
-    replace: 'if (this.#missing().length >= 0) { this.#end();',
+    find: 'if (this.#missing().length === 0) {',
+    replace: 'if (this.#missing().length >= 0) {',
     killer: { simulator: 'replicas' },
   },
   {
@@ -286,6 +287,7 @@ export const mutants: readonly Mutant[] = [
   ...postponingMutants,
   ...clockMutants,
   ...deletionMutants,
+  ...replacementMutants,
   ...catchUpMutants,
   ...noticeMutants,
 ];

@@ -32,4 +32,23 @@ export const placementMutants: readonly Mutant[] = [
     replace: 'const proposal = true ? end :',
     killer: { test: 'scenarios/moved-leader.gate' },
   },
+  {
+    name: 'placement: a paused replica is replaced below feature level 11',
+    find: 'featureLevel >= pausedReplicasFeatureLevel',
+    replace: 'true',
+    killer: { test: 'controller/node-space.test' },
+  },
+  {
+    name: 'placement: open moves take no room',
+    find: 'this.#reserve(partition, node); }',
+    file: 'node-space',
+    replace: '}',
+    killer: { test: 'controller/node-space.test' },
+  },
+  {
+    name: 'placement: a move removes a member and keeps a paused replica',
+    find: 'staying.length === inSync.length ? paused.length : 0',
+    replace: 'paused.length',
+    killer: { test: 'controller/elect-leader.test' },
+  },
 ];

@@ -95,6 +95,14 @@ groups:
           summary: 'The clock of {{ $labels.node }} differs from that of {{ $labels.peer }}, and no time has a majority.'
           causes: clocks_differ
           runbook: docs/troubleshooting.md#the-clock-is-wrong
+      - alert: ChasquiReplicaDiverged
+        expr: max by (node) (max_over_time(chasqui_broker_trouble{cause="replica_diverged"}[1m]))
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.node }} has confirmed messages that a leader lacks, because another store has gone back. Delete nothing on it.'
+          causes: replica_diverged
+          runbook: docs/troubleshooting.md#a-store-has-gone-back
       - alert: ChasquiRefusesSends
         expr: sum by (lack) (chasqui_partitions_refusing_sends) > 0
         for: 30s

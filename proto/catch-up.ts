@@ -10,13 +10,13 @@ export interface CatchUpProgress {
   readonly totalBytes?: number | undefined;
   /** The time since the remaining bytes last fell to a new low. */
   readonly stalledMs: number;
+  /** The reason why the leader sends the replica nothing, if there is one. */
+  readonly stopped?: StopReason | undefined;
 }
 
 /** The progress of the replica on one node. */
 export interface ReplicaCatchUp extends CatchUpProgress {
   readonly node: string;
-  /** The reason why the leader sends the replica nothing, if there is one. */
-  readonly stopped?: StopReason | undefined;
 }
 
 /**
@@ -25,11 +25,24 @@ export interface ReplicaCatchUp extends CatchUpProgress {
  */
 export type StopReason = 'paused' | 'diverged';
 
+/** The controller replaces a replica that has been down or paused for this time. */
+export const replacedAfterMs = 900_000;
+
 /** A replica is reported as stalled when it has not gained on its leader for this time. */
 export const stalledAfterMs = 60_000;
 
+/** Whether a replica does not gain on its leader, although the leader sends it entries. */
 export const isStalled = (progress: CatchUpProgress | undefined): boolean =>
-  progress !== undefined && progress.stalledMs >= stalledAfterMs;
+  progress !== undefined && progress.stopped === undefined && progress.stalledMs >= stalledAfterMs;
+
+/** The partitions in which a node's replica is stopped for this reason. */
+export function stoppedOn<
+  Led extends { readonly catchUps?: readonly ReplicaCatchUp[] | undefined },
+>(name: string, reason: StopReason, partitions: readonly Led[]): Led[] {
+  return partitions.filter(({ catchUps }) =>
+    catchUps?.some(({ node, stopped }) => node === name && stopped === reason),
+  );
+}
 
 /** The sum of the remaining bytes of several replicas. Undefined if any part is unknown. */
 export function remainingBytesOf(

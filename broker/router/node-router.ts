@@ -300,7 +300,7 @@ export class NodeRouter implements Router {
   async cluster(actor: Actor): Promise<ClusterView> {
     const { name, cluster, membership, description, health, now } = this.#runtime;
     const described = await membership.describe(description);
-    const stats = this.#runtime.storageStats;
+    const { disk: _, ...stats } = this.#runtime.storageStats;
     const full = stats.freeBytes !== undefined && lacksDiskSpace(stats.freeBytes);
     const storage = { kind: this.#storageKind, ...stats, full };
     const owner = actor.scope === undefined ? actor.user : undefined;

@@ -207,6 +207,17 @@ export const queueRow = <
   row: QueueRow<Found, Visible, Cause>,
 ) => row as unknown as QueueRow<Facts, Visibility<Facts>, Cause>;
 
+/** The disk of a node's store. `Cluster` in proto/http/cluster.ts explains the fields. */
+interface Disk {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+  readonly reusableBytes: number;
+  readonly usedBytes: number;
+  readonly isBelowFloor?: boolean | undefined;
+  readonly hasBinaryLog?: boolean | undefined;
+  readonly binaryLogBytes?: number | undefined;
+}
+
 /** The state of a cluster, as one node sees it. */
 export interface ClusterHealth {
   /** The node that looks. */
@@ -237,6 +248,7 @@ export interface ClusterHealth {
     readonly overloaded?: boolean;
     readonly expiries?: readonly Expiry[];
     readonly freeBytes?: number | undefined;
+    readonly disk?: Disk | undefined;
     readonly usedUpBudgets?: readonly string[];
     readonly problems?: readonly NodeProblem[];
     readonly intermittent?: boolean;

@@ -2,17 +2,11 @@
 // a cluster: nodes, commands and the screen show what it finds. cause-row.ts explains a row.
 
 import { isStalled, plannedReplicas } from '../catch-up.ts';
-import { lacksDiskSpace } from '../limits.ts';
 import { hashText } from '../log/partition-hash.ts';
 import { listText } from '../text/list-words.ts';
-import {
-  type Advice,
-  type ClusterHealth,
-  type Facts,
-  type NodeRow,
-  nodeRow,
-  shownFacts,
-} from './cause-row.ts';
+import { type ClusterHealth, type Facts, type NodeRow, nodeRow, shownFacts } from './cause-row.ts';
+import { diskFullRow, diskLowRow } from './disk-causes.ts';
+import { divergedReplicaRow, hasDivergedCatalog } from './diverged-replicas.ts';
 import { expiryRows } from './expiries.ts';
 import { byCommonNode, sickNodesOf, unsteadyNodes } from './node-problems.ts';
 import {
@@ -30,16 +24,6 @@ import { zoneRows } from './zone-risks.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];
 type Partition = ClusterHealth['partitions'][number];
-
-/** A disk is low below this free space. */
-const lowDiskBytes = 1e9;
-
-export const makeRoomOnDisk: Advice = {
-  ...checkNodes(
-    'Enlarge the disk, or consume or purge a backlog. The events name the largest one.',
-  ),
-  alsoLook: ['cluster', 'events'],
-};
 
 /**
  * The nodes that run, and are not cut off. A node that drops out again and again counts, because it
@@ -156,7 +140,8 @@ export const nodeRows: readonly NodeRow[] = [
     cause: 'node_cut_off',
     severity: 'failure',
     meaning: 'A running node cannot reach the others.',
-    find: (cluster) => absentNodes(cluster, ({ cutOff }) => cutOff),
+    find: (cluster) =>
+      absentNodes(cluster, ({ name, cutOff }) => cutOff && !hasDivergedCatalog(name, cluster)),
     facts: { node: 'public' },
     identity: absenceOf,
     title: ({ node }) => `${node} is cut off`,
@@ -176,20 +161,8 @@ export const nodeRows: readonly NodeRow[] = [
     advise: () => checkNodes('Start the node, or drain it if it will not return.'),
     breaks: 'node',
   }),
-  nodeRow({
-    cause: 'disk_full',
-    severity: 'failure',
-    meaning: "A node's disk has no room for new messages.",
-    find: ({ nodes }) =>
-      nodes
-        .filter(({ freeBytes }) => freeBytes !== undefined && lacksDiskSpace(freeBytes))
-        .map(({ name }) => ({ node: name })),
-    facts: { node: 'public' },
-    title: ({ node }) => `The disk of ${node} is full`,
-    state: 'disk full',
-    advise: () => makeRoomOnDisk,
-    breaks: 'disk',
-  }),
+  divergedReplicaRow,
+  diskFullRow,
   nodeRow({
     cause: 'link_broken',
     severity: 'failure',
@@ -273,20 +246,7 @@ export const nodeRows: readonly NodeRow[] = [
     state: 'low memory',
     advise: ({ budget }) => checkNodes(wayOutOf(budget)),
   }),
-  nodeRow({
-    cause: 'disk_low',
-    severity: 'warning',
-    meaning: `A node's disk has less than ${lowDiskBytes / 1e9} GB free.`,
-    find: ({ nodes }) =>
-      nodes
-        .map(({ name, freeBytes = Infinity }) => ({ node: name, freeBytes }))
-        .filter(({ freeBytes }) => freeBytes < lowDiskBytes && !lacksDiskSpace(freeBytes)),
-    facts: { node: 'public', freeBytes: 'public' },
-    title: ({ node }) => `${node} is low on disk space`,
-    state: 'low on disk',
-    details: ({ freeBytes }) => [`Only ${Math.round(freeBytes / 2 ** 20)} MiB are free.`],
-    advise: () => checkNodes('Enlarge the disk, or consume or purge a backlog.'),
-  }),
+  diskLowRow,
   stalledReplicaRow,
   copiesMissingRow,
   ...expiryRows,

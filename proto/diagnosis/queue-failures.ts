@@ -18,8 +18,8 @@ import {
 } from './failed-attempts.ts';
 import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
 import { allowedLosses } from './lost-messages.ts';
-import { makeRoomOnDisk } from './node-causes.ts';
 import { noLeaderRow, tooFewCopiesRow } from './replica-causes.ts';
+import { checkNodes } from './sick-nodes.ts';
 import { deliverable, waitingFacts, waitingText } from './waiting-messages.ts';
 import {
   ageWords,
@@ -107,7 +107,8 @@ export const failureRows = [
       limit === 'disk' ? { kind: 'disk_full', title: 'A disk is full' } : undefined,
     advise({ facts: { limit, used = 0, max = 0 }, own }) {
       if (limit === 'disk') {
-        return makeRoomOnDisk;
+        const text = 'Make room on the disk. The status of the cluster says what fills it.';
+        return { ...checkNodes(text), alsoLook: ['cluster', 'events'] };
       }
       const isBytes = limit === 'maxBytes';
       const doubled = Math.min(

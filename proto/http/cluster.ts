@@ -2,7 +2,16 @@ import { type Static, Type } from 'typebox';
 import { copiesMax } from '../copies.ts';
 import { limits } from '../limits.ts';
 import { nodeNamePattern } from '../text/pattern-rules.ts';
-import { Counter, component, exact, Instant, optionalInteger, optionalString } from './shared.ts';
+import {
+  Counter,
+  component,
+  exact,
+  Instant,
+  oneOf,
+  optionalBoolean,
+  optionalInteger,
+  optionalString,
+} from './shared.ts';
 
 const optionalCount = (description: string) => optionalInteger({ minimum: 0, description });
 
@@ -46,6 +55,28 @@ const CatchUp = exact({
     minimum: 0,
     description: 'The time since the remaining bytes last fell to a new low',
   }),
+  stopped: Type.Optional(
+    oneOf(
+      ['paused', 'diverged'],
+      'The reason why it copies nothing. paused: its disk lacks the space. diverged: it has confirmed entries that its leader lacks',
+    ),
+  ),
+});
+
+const Disk = exact({
+  totalBytes: Counter,
+  freeBytes: { ...Counter, description: 'The free space that the file system reports' },
+  reusableBytes: { ...Counter, description: "The free space inside the store's files" },
+  usedBytes: { ...Counter, description: "The size of the store's contents" },
+  isBelowFloor: optionalBoolean({
+    description: 'A database server lacks the free space for its own logs',
+  }),
+  hasBinaryLog: optionalBoolean({ description: 'MySQL or MariaDB writes a binary log to it' }),
+  binaryLogBytes: optionalCount('The size of that log; absent if unknown'),
+});
+
+const spaceUnknown = optionalString({
+  description: 'The reason why `freeBytes` is absent, if the store gives one',
 });
 
 export const Cluster = component('Cluster', {
@@ -129,6 +160,8 @@ export const Cluster = component('Cluster', {
         minimum: 0,
         description: 'Free space in its store; absent if unknown',
       }),
+      spaceUnknown,
+      disk: Type.Optional({ ...Disk, description: 'The disk of its store; absent if unknown' }),
       usedUpBudgets: Type.Optional(
         Type.Array(Type.String(), {
           description: 'Its memory budgets that refuse calls; absent if there are none',
@@ -185,6 +218,12 @@ export const Cluster = component('Cluster', {
           description: 'The nodes that will have its replicas after the running move',
         }),
       ),
+      divergedAfterMove: Type.Optional(
+        Type.Array(Type.String(), {
+          description:
+            'The nodes that keep a moved replica, because it has confirmed entries that the leader lacks',
+        }),
+      ),
       minInSync: Counter,
       tooFewCopies: Type.Optional(
         Type.Boolean({
@@ -199,6 +238,7 @@ export const Cluster = component('Cluster', {
     kind: Type.String(),
     bytes: Counter,
     freeBytes: Type.Optional(Counter),
+    spaceUnknown,
     full: Type.Boolean({
       description: 'Sends are refused with storage_full. The remaining space is kept for acks',
     }),

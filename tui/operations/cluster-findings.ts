@@ -2,6 +2,8 @@
 // words are those of `chasqui why`.
 
 import type { ClusterHealth } from '../../proto/diagnosis/cause-row.ts';
+import { diskFullRow } from '../../proto/diagnosis/disk-causes.ts';
+import { divergedReplicaRow } from '../../proto/diagnosis/diverged-replicas.ts';
 import {
   describeCause,
   type FoundCause,
@@ -60,10 +62,13 @@ export function findingOf(found: FoundCause): Finding {
   };
 }
 
+/** The causes that replace the state of a running node. */
+const rowsOfState = [divergedReplicaRow, diskFullRow, ...sicknessRows];
+
 /** The worst sickness of one node, if it has any. */
 export function sicknessOf(cluster: Cluster, name: string) {
   const found = causesIn(cluster).find(
-    ({ row, nodes }) => sicknessRows.includes(row) && nodes.includes(name),
+    ({ row, nodes }) => rowsOfState.includes(row) && nodes.includes(name),
   );
   return found && { ...findingOf(found), state: found.row.state! };
 }
@@ -71,11 +76,14 @@ export function sicknessOf(cluster: Cluster, name: string) {
 function healthOf({ partitions, bridged = [], ...cluster }: Cluster): ClusterHealth {
   return {
     ...cluster,
-    partitions: partitions.map(({ replicas, ...partition }) => ({
+    partitions: partitions.map(({ replicas, divergedAfterMove = [], ...partition }) => ({
       ...partition,
       replicas: replicas.map(({ node }) => node),
       inSync: replicas.filter(({ inSync }) => inSync).map(({ node }) => node),
-      catchUps: replicas.flatMap(({ node, catchUp }) => (catchUp ? { ...catchUp, node } : [])),
+      catchUps: [
+        ...replicas.flatMap(({ node, catchUp }) => (catchUp ? { ...catchUp, node } : [])),
+        ...divergedAfterMove.map((node) => ({ node, stalledMs: 0, stopped: 'diverged' as const })),
+      ],
     })),
     bridged,
   };

@@ -46,7 +46,7 @@ export function laggingReplicas({ nodes, partitions }: Cluster): Map<string, Rep
   const lagging = partitions
     .filter(({ target }) => target === undefined)
     .flatMap(({ replicas }) => replicas)
-    .filter(({ node, inSync }) => !inSync && running.has(node));
+    .filter(({ node, inSync, catchUp }) => !inSync && running.has(node) && !catchUp?.stopped);
   return Map.groupBy(lagging, ({ node }) => node);
 }
 
@@ -55,6 +55,9 @@ export function laggingReplicas({ nodes, partitions }: Cluster): Map<string, Rep
  * entries. Empty if the replica is in sync, or nothing is known.
  */
 export function progressText(replica: Replica): string {
+  if (replica.catchUp?.stopped === 'diverged') {
+    return 'diverged';
+  }
   return replica.inSync ? '' : withStall(amountText(replica), [replica]);
 }
 
@@ -85,8 +88,13 @@ export function moveProgressText({ nodes }: Cluster, moves: readonly Move[]): st
   return absent.length > 0 ? `waiting for ${listText(absent)} to return` : remainingText(awaited);
 }
 
-/** Adds the longest stall of the replicas to a text, if any is stalled. */
+/** Adds to a text that a replica is stopped, or else the longest stall, if any is stalled. */
 function withStall(text: string, replicas: readonly Replica[]): string {
+  const [reason] = replicas.flatMap(({ catchUp }) => catchUp?.stopped ?? []);
+  if (reason !== undefined) {
+    return [text, reason].filter(Boolean).join(', ');
+  }
+
   const stalled = replicas.flatMap(({ catchUp }) => catchUp ?? []).filter(isStalled);
   if (stalled.length === 0) {
     return text;

@@ -67,6 +67,17 @@ test('sends are refused where the disks that must have each message are full', (
   assert.equal(refusing({ n1: undefined, n2: undefined, n3: undefined }, all), [3], 'nobody knows');
 });
 
+test('a leader without the coordinator refuses sends if any member is full, because it cannot remove it', () => {
+  const described = describedCluster({ n1: gibibyte, n2: 0, n3: gibibyte }, ['n1', 'n2', 'n3']);
+  const nodes = described.nodes.map((node) => ({
+    ...node,
+    description: { ...node.description!, lacksCoordinator: node.name === 'n1' },
+  }));
+
+  const { partitions } = clusterView({ ...described, nodes }, 3, 0);
+  assert.ok(partitions[1]!.refusesSends);
+});
+
 test('without the coordinator, one node that is down makes every partition with a copy on it refuse sends', () => {
   const two = { n1: gibibyte, n2: gibibyte };
   const all = ['n1', 'n2', 'n3'];

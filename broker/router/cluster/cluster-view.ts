@@ -3,12 +3,13 @@ import type { Expiry, NodeProblem } from '../../../proto/diagnosis/node-problems
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import type { StorageStats } from '../../../storage-adapters/storage-adapter.ts';
+import type { DiskFacts, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import { missingNodes } from '../../core/controller/counted-nodes.ts';
 import { roomForEntries } from '../../core/replica/room-for-entries.ts';
 import type {
   ClusterDescription,
   LedPartition,
+  NodeDescription,
 } from '../../runtime/membership/node-description.ts';
 
 export interface ClusterView {
@@ -64,6 +65,8 @@ export interface ClusterView {
     readonly movedReplicas?: number;
     /** Free space in the node's store, if known. */
     readonly freeBytes: number | undefined;
+    readonly spaceUnknown?: string;
+    readonly disk?: Omit<DiskFacts, 'walBytesMax'>;
     /** The node's memory budgets that refuse calls, if there are any. */
     readonly usedUpBudgets?: readonly string[];
     readonly overloaded?: boolean;
@@ -78,7 +81,7 @@ export interface ClusterView {
   readonly bridged?: readonly string[];
   readonly partitions: readonly PartitionView[];
   /** The store of the node that answered. */
-  readonly storage: StorageStats & {
+  readonly storage: Omit<StorageStats, 'disk'> & {
     readonly kind: string;
     /**
      * The store is nearly full. Sends are refused, because the remaining space is reserved for acks
@@ -211,8 +214,10 @@ function withRefusal(
   const isWaiting = lacksReplicas ?? (!isCoordinatorReachable && answering.length < inSync.length);
   const tooFewCopies = live.has(leader) && (isWaiting || answering.length < minInSync);
   const freeOf = (node: string) => live.get(node)?.freeBytes ?? Number.POSITIVE_INFINITY;
+  // A leader without the coordinator cannot remove a full member either (rule 26).
+  const needed = live.get(leader)?.lacksCoordinator ? answering.length : minInSync;
   const isFull = lacksDiskSpace(
-    roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync }, freeOf),
+    roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync: needed }, freeOf),
   );
   // The catalog takes no messages.
   const refusesSends =
@@ -250,7 +255,7 @@ function nodesOf(
   return all.map(({ name, isDraining, zone, description }) => {
     const { address = '', advertised } =
       description ?? described.peerNotes.addresses.get(name) ?? {};
-    const { version = '', startedAt, freeBytes, movedReplicas } = description ?? {};
+    const { version = '', startedAt, movedReplicas } = description ?? {};
     const expiries = description?.expiries?.filter(maySee);
     return {
       name,
@@ -268,11 +273,35 @@ function nodesOf(
       leads: leads.get(name)?.length ?? 0,
       replicas: partitions.filter(({ replicas }) => replicas.includes(name)).length,
       ...(movedReplicas !== undefined && { movedReplicas }),
-      freeBytes,
+      ...spaceOf(description),
       ...(description?.usedUpBudgets?.length && { usedUpBudgets: description.usedUpBudgets }),
       ...(description?.isOverloaded && { overloaded: true }),
       ...(description?.lacksCoordinator && { lacksCoordinator: true }),
       ...(expiries?.length && { expiries }),
     };
   });
+}
+
+/** The fields of a node's view about its free space. */
+function spaceOf(description: NodeDescription | undefined) {
+  const { freeBytes, spaceUnknown, disk } = description ?? {};
+  return {
+    freeBytes,
+    ...(spaceUnknown !== undefined && { spaceUnknown }),
+    ...(disk && { disk: shownDisk(disk) }),
+  };
+}
+
+/** Picks the facts of a disk that the REST document names. A newer node may report more. */
+function shownDisk(disk: DiskFacts) {
+  const { totalBytes, freeBytes, reusableBytes, usedBytes } = disk;
+  const { isBelowFloor, hasBinaryLog, binaryLogBytes } = disk;
+  return {
+    totalBytes,
+    freeBytes,
+    reusableBytes,
+    usedBytes,
+    ...(isBelowFloor && { isBelowFloor }),
+    ...(hasBinaryLog && { hasBinaryLog, binaryLogBytes }),
+  };
 }

@@ -50,7 +50,7 @@ test('the status lists unhealthy and moving partitions, and counts the rest', ()
     'cluster      c',
     'coordinator  zookeeper',
     'controller   n1',
-    'node n1      http://127.0.0.1:7470, version 1, since 2026-01-01T00:00:00.000Z, leads 1 of 3 partitions',
+    'node n1      http://127.0.0.1:7470, version 1, since 2026-01-01T00:00:00.000Z, leads 1 of 3 partitions, free space unknown',
     'node n2      http://127.0.0.1:7470, version 1, since 2026-01-01T00:00:00.000Z, leads 1 of 3 partitions, 3.0 GiB free, drains',
     'node n3      down: it does not respond, leads 0 of 2 partitions',
     'partitions   2 and the catalog; 2 are missing a replica or a leader, 1 refuse sends for lack of replicas or disk space, 1 without a leader, 1 on the move',
@@ -59,7 +59,7 @@ test('the status lists unhealthy and moving partitions, and counts the rest', ()
     'drain of n2  2 partitions left; too few nodes can take the replicas while n3 is down',
     'partition 1  n2 leads in 1; n2, n3 (7 behind), moves from n3 to n1',
     'partition 2  no leader; n3',
-    'storage      sqlite, 1.0 KiB used',
+    'storage      sqlite, 1.0 KiB used, free space unknown',
     'synchronous  FULL',
   ]);
 });

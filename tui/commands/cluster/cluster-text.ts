@@ -54,7 +54,7 @@ export function clusterText(
     ...partitions
       .filter((one) => listed(one, cluster))
       .map((one) => [`partition ${one.partition}`, partitionText(one, cluster)] as const),
-    ['storage', storageText(storage)],
+    ['storage', storageText(cluster)],
     ...Object.entries(storage.durability).map(([name, value]) => [name, value] as const),
   ]);
 }
@@ -86,23 +86,13 @@ function featureLevelText({ featureLevel, nodes }: Cluster): string | undefined 
 }
 
 function nodeText(node: ReportedNode, cluster: Cluster): string {
-  const {
-    address,
-    version,
-    startedAt,
-    live,
-    stopped,
-    cutOff,
-    draining,
-    leads,
-    replicas,
-    freeBytes,
-  } = node;
+  const { address, version, startedAt, live, stopped, cutOff, draining, leads, replicas } = node;
   const load = `leads ${leads} of ${countText(replicas, 'partition')}`;
   const drains = draining ? ', drains' : '';
   const sickness = sicknessOf(cluster, node.name)?.state;
   const trouble =
     (node.intermittent && `${sickness ?? 'running'}: it is not responding at the moment`) ||
+    (cutOff && sickness === 'diverged' && 'it serves no clients') ||
     (cutOff && 'cut off: it runs, but apart from the cluster') ||
     (node.waiting && 'waiting: it runs, but has not joined the cluster') ||
     (stopped && 'stopped: it was shut down on purpose') ||
@@ -111,7 +101,7 @@ function nodeText(node: ReportedNode, cluster: Cluster): string {
   if (trouble) {
     return `${prefix}${trouble}, ${load}${drains}`;
   }
-  const room = freeBytes === undefined ? '' : `, ${bytesText(freeBytes)} free`;
+  const room = roomText(node, cluster);
   const urls = node.advertised === undefined ? address : `${address} and ${node.advertised}`;
   return `${prefix}${urls || 'starting'}, version ${version}, since ${startedAt}, ${load}${room}${drains}`;
 }
@@ -196,7 +186,17 @@ function partitionText(partition: Partition, { copies: wanted = 0 }: Cluster): s
   return `${led}; ${copies.join(', ') || 'no replicas known'}${route}${lacking}`;
 }
 
-function storageText({ kind, bytes, freeBytes, full }: Cluster['storage']): string {
-  const free = freeBytes === undefined ? '' : `, ${bytesText(freeBytes)} free`;
-  return `${kind}, ${bytesText(bytes)} used${free}${full ? ': too little, sends are refused' : ''}`;
+function storageText(cluster: Cluster): string {
+  const { kind, bytes, spaceUnknown, full } = cluster.storage;
+  const reason = spaceUnknown === undefined ? '' : ` (${spaceUnknown})`;
+  const room = `${roomText(cluster.storage, cluster)}${reason}`;
+  return `${kind}, ${bytesText(bytes)} used${room}${full ? ': too little, sends are refused' : ''}`;
+}
+
+/** Formats free space as the next item of a list. A store in memory has none. */
+function roomText({ freeBytes }: Pick<ReportedNode, 'freeBytes'>, { storage }: Cluster): string {
+  if (freeBytes !== undefined) {
+    return `, ${bytesText(freeBytes)} free`;
+  }
+  return storage.kind === 'memory' ? '' : ', free space unknown';
 }

@@ -1,6 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { isStalled } from '../../../proto/catch-up.ts';
-import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { sicknessOf } from '../../operations/cluster-findings.ts';
 import {
   type ClusterReport,
@@ -118,10 +117,15 @@ function isBehind(cluster: ClusterReport, { name, draining }: ReportedNode): boo
 
 function reasonOf(
   cluster: ClusterReport,
-  { name, waiting, cutOff, stopped, live, freeBytes }: ReportedNode,
+  { name, waiting, cutOff, stopped, live }: ReportedNode,
 ): string {
   if (waiting !== undefined) {
     return `it runs, but has not joined. ${waiting}`;
+  }
+
+  const sickness = sicknessOf(cluster, name);
+  if (sickness?.cause === 'replica_diverged') {
+    return 'it has confirmed messages that a leader lacks. Run chasqui why.';
   }
   if (cutOff) {
     return 'it is cut off.';
@@ -132,10 +136,9 @@ function reasonOf(
   if (!live) {
     return 'it is down.';
   }
-  if (freeBytes !== undefined && lacksDiskSpace(freeBytes)) {
+  if (sickness?.cause === 'disk_full') {
     return 'its disk is full.';
   }
-  const sickness = sicknessOf(cluster, name);
   if (sickness !== undefined) {
     return `it is unhealthy (${sickness.state}). Run chasqui why.`;
   }

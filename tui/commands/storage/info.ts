@@ -47,7 +47,7 @@ function infoText({
       `${copies} replicas of ${countText(partitions + 1, 'partition')}, ${entries} entries`,
     ],
     ['size', bytesText(bytes)],
-    ['free', freeBytes === undefined ? undefined : bytesText(freeBytes)],
+    ['free', freeBytes === undefined ? 'unknown' : bytesText(freeBytes)],
     [
       'durability',
       Object.entries(durability)

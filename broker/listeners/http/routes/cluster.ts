@@ -185,7 +185,10 @@ function toPartitionJson(partition: PartitionView) {
     lag: lag[index],
     catchUp: progress.get(node),
   }));
-  return { ...view, replicas: copies };
+  const divergedAfterMove = catchUps
+    .filter(({ node, stopped }) => stopped === 'diverged' && !replicas.includes(node))
+    .map(({ node }) => node);
+  return { ...view, replicas: copies, ...(divergedAfterMove.length > 0 && { divergedAfterMove }) };
 }
 
 function isUnderReplicated({ leader, replicas, inSync }: PartitionView, copies: number): boolean {

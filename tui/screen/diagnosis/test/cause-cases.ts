@@ -300,6 +300,19 @@ export const nodeCases: Readonly<Record<string, NodeCase>> = {
     },
     says: 'Losing zone a would stop ZooKeeper',
   },
+  replica_diverged: {
+    n3: { cutOff: true },
+    cluster: {
+      partitions: [
+        {
+          ...calmPartition,
+          inSync: ['n2'],
+          catchUps: [{ node: 'n3', stalledMs: 90_000, stopped: 'diverged' }],
+        },
+      ],
+    },
+    says: 'n3 has confirmed messages that are missing on n2',
+  },
   replica_stalled: {
     cluster: {
       partitions: [

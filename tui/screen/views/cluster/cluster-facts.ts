@@ -45,8 +45,16 @@ export function nodeState(cluster: Cluster, node: ClusterNode) {
 export const uptime = ({ live, startedAt }: ClusterNode, now: number): string =>
   live && startedAt ? shortDurationText(now - Date.parse(startedAt)) : '';
 
+/** A node's free space. Empty if the node is down, or its store is in memory. */
+export function freeText(cluster: Cluster | undefined, { live, freeBytes }: ClusterNode): string {
+  if (freeBytes !== undefined) {
+    return bytesText(freeBytes);
+  }
+  return live && cluster?.storage.kind !== 'memory' ? 'unknown' : '';
+}
+
 export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Facts {
-  const { name, address, version, startedAt, freeBytes } = node;
+  const { name, address, version, startedAt } = node;
   const listed = (...states: CopyState[]): string | false => {
     const found = cluster.partitions.filter((partition) =>
       states.includes(copyState(partition, node)),
@@ -63,7 +71,7 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
     'Cannot reach': node.unreachable?.join(', '),
     Version: version,
     Started: uptime(node, now) && `${uptime(node, now)} ago, at ${startedAt}`,
-    'Free space': freeBytes !== undefined && bytesText(freeBytes),
+    'Free space': [freeText(cluster, node), node.spaceUnknown].filter(Boolean).join('. '),
     Role: cluster.controller === name && 'controller: it elects leaders and places replicas',
     Leads: listed('leader') || 'no partition',
     Follows: listed('in sync'),

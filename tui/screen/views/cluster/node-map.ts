@@ -2,7 +2,6 @@ import { refusesWrites } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { ClusterReport } from '../../../operations/cluster-report.ts';
 import { copyState } from '../../../operations/placement.ts';
-import { bytesText } from '../../../text/numbers.ts';
 import { errorText } from '../../broker-connection.ts';
 import { type Column, countColumn, nameColumn, tableLines } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
@@ -20,7 +19,7 @@ import {
   wrapFacts,
 } from '../../terminal/line.ts';
 import { fitText, truncateName } from '../../terminal/text-width.ts';
-import { nodeState, uptime } from './cluster-facts.ts';
+import { freeText, nodeState, uptime } from './cluster-facts.ts';
 import { type ClusterNode, isStandalone, type Partition, troubleOf } from './health.ts';
 import { moveLines } from './move-lines.ts';
 import type { PartitionPane } from './partition-pane.ts';
@@ -325,7 +324,7 @@ function factColumns({ connection }: Screen): Column<ClusterNode>[] {
     countColumn('free', ({ freeBytes = 0 }) => freeBytes, {
       minWidth: 7,
       drop: 1,
-      text: ({ freeBytes }) => (freeBytes === undefined ? '' : bytesText(freeBytes)),
+      text: (node) => freeText(connection.cluster().value, node),
     }),
     urlColumn('address', 5),
     ...(nodes.some(({ advertised }) => advertised) ? [urlColumn('advertised', 4)] : []),

@@ -1,0 +1,187 @@
+// The causes for a disk that fills up. cause-row.ts explains a row.
+
+import { replacedAfterMs, stoppedOn } from '../catch-up.ts';
+import { isLowOnSpace, lacksDiskSpace, limits } from '../limits.ts';
+import { pausedReplicasFeatureLevel } from '../log/feature-level.ts';
+import { catalogPartition } from '../log/partition-hash.ts';
+import { type Advice, type ClusterHealth, nodeRow } from './cause-row.ts';
+import { checkNodes } from './sick-nodes.ts';
+import { countWords } from './words.ts';
+
+type ClusterNode = ClusterHealth['nodes'][number];
+type Partition = ClusterHealth['partitions'][number];
+
+/** A disk is low below this free space. */
+const lowDiskBytes = 1e9;
+
+/** The facts about the things that fill a disk besides the store's messages. */
+type Fillers = {
+  /** `on`, or `blocks_deletes` if the disk has no room for the entries that a deletion logs. */
+  binaryLog?: string | undefined;
+  binaryLogBytes?: number | undefined;
+  /** Set only if other files are the reason, so that a purge is no cure. */
+  otherBytes?: number | undefined;
+};
+
+const fillerFacts = {
+  binaryLog: 'public',
+  binaryLogBytes: 'public',
+  otherBytes: 'public',
+} as const;
+
+function fillersOf({ disk }: ClusterNode): Fillers {
+  if (disk === undefined) {
+    return {};
+  }
+
+  const { totalBytes, freeBytes, reusableBytes, usedBytes, isBelowFloor, binaryLogBytes } = disk;
+  const binaryLog = isBelowFloor ? 'blocks_deletes' : 'on';
+  if (disk.hasBinaryLog && binaryLogBytes === undefined) {
+    return { binaryLog };
+  }
+
+  const logBytes = binaryLogBytes ?? 0;
+  const otherBytes = totalBytes - freeBytes - reusableBytes - usedBytes - logBytes;
+  const isStoreSmall = usedBytes < Math.min(otherBytes, limits.freeBytesReserve);
+  return {
+    ...(disk.hasBinaryLog && { binaryLog, binaryLogBytes }),
+    ...(otherBytes > logBytes && (isBelowFloor || isStoreSmall) && { otherBytes }),
+  };
+}
+
+const sizeWords = (bytes: number): string => `${countWords(Math.round(bytes / 2 ** 20))} MiB`;
+
+function fillerWords({ binaryLog, binaryLogBytes, otherBytes }: Fillers): string[] {
+  const logSize = binaryLogBytes === undefined ? 'is on it' : `takes ${sizeWords(binaryLogBytes)}`;
+  const sentences = [
+    otherBytes !== undefined &&
+      `Files other than the store take ${sizeWords(otherBytes)}, so purging messages frees little.`,
+    binaryLog !== undefined && `The database's binary log ${logSize}.`,
+    binaryLog === 'blocks_deletes' && 'Deletions grow that log, so the node has stopped them.',
+  ];
+  return sentences.filter((sentence) => sentence !== false);
+}
+
+/** The way to make room. `hint` follows the advice to purge a backlog. */
+function roomWords({ binaryLog, otherBytes }: Fillers, hint = ''): string {
+  const makeRoom =
+    otherBytes === undefined
+      ? `Enlarge the disk, or consume or purge a backlog.${hint}`
+      : 'Enlarge the disk, or delete other files from it.';
+  if (binaryLog === undefined) {
+    return makeRoom;
+  }
+
+  const sql = 'FLUSH BINARY LOGS; PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 SECOND;';
+  return `${makeRoom} Unless a replica or backup of the database needs the binary log, run as its root: ${sql}`;
+}
+
+/** Whether every data partition of a node could move to another node that has room for it. */
+function canBeDrained({ name, draining }: ClusterNode, cluster: ClusterHealth): boolean {
+  const others = cluster.nodes.filter(
+    (other) => other.live && !other.cutOff && !other.draining && !isLowOnSpace(other.freeBytes),
+  );
+  const hasTarget = ({ replicas, catchUps }: Partition) => {
+    // The missing bytes are the only known part of the replica's size.
+    const bytes = catchUps?.find(({ node }) => node === name)?.remainingBytes ?? 0;
+    return others.some(
+      ({ name: other, freeBytes = Infinity }) =>
+        !replicas.includes(other) && !lacksDiskSpace(freeBytes - 2 * bytes),
+    );
+  };
+
+  const held = cluster.partitions.filter(
+    ({ partition, replicas }) => partition !== catalogPartition && replicas.includes(name),
+  );
+  return !draining && held.length > 0 && held.every(hasTarget);
+}
+
+const isFull = ({ freeBytes = Infinity }: ClusterNode): boolean => lacksDiskSpace(freeBytes);
+
+const countPaused = ({ name }: ClusterNode, { partitions }: ClusterHealth): number =>
+  stoppedOn(name, 'paused', partitions).length;
+
+type FullDisk = Fillers & {
+  node: string;
+  /** Set only above the minimum, where the backlog of the paused replicas is the reason. */
+  freeBytes?: number | undefined;
+  /** The number of paused replicas. */
+  paused?: number;
+  replacedAfterMs?: number;
+  /** The node's name, if a drain would help. */
+  spare?: string;
+};
+
+function fullDiskFacts(node: ClusterNode, cluster: ClusterHealth): FullDisk {
+  const paused = countPaused(node, cluster);
+  const isReplacing = (cluster.featureLevel ?? 0) >= pausedReplicasFeatureLevel && !node.draining;
+  return {
+    node: node.name,
+    ...(isFull(node) ? fillersOf(node) : { freeBytes: node.freeBytes }),
+    ...(paused > 0 && { paused }),
+    ...(paused > 0 && isReplacing && { replacedAfterMs }),
+    ...(canBeDrained(node, cluster) && { spare: node.name }),
+  };
+}
+
+function pausedWords(paused: number | undefined, afterMs: number | undefined): string[] {
+  if (paused === undefined) {
+    return [];
+  }
+
+  const count = paused === 1 ? '1 replica is' : `${countWords(paused)} replicas are`;
+  const words = `${count} paused, and will catch up when the backlog is gone or fits.`;
+  if (afterMs === undefined) {
+    return [words];
+  }
+  const minutes = afterMs / 60_000;
+  return [`${words} After ${minutes} minutes, a paused replica moves to a node with room, if any.`];
+}
+
+export const diskFullRow = nodeRow({
+  cause: 'disk_full',
+  severity: 'failure',
+  meaning:
+    "A node's [disk](../troubleshooting.md#the-disk-is-full) has no room for new messages, or for the backlog that its replicas must copy.",
+  find: (cluster) =>
+    cluster.nodes
+      .filter((node) => isFull(node) || countPaused(node, cluster) > 0)
+      .map((node) => fullDiskFacts(node, cluster)),
+  facts: {
+    node: 'public',
+    freeBytes: 'public',
+    paused: 'public',
+    replacedAfterMs: 'public',
+    spare: 'public',
+    ...fillerFacts,
+  },
+  title: ({ node, freeBytes }) =>
+    `The disk of ${node} is ${freeBytes === undefined ? 'full' : 'too full for the backlog'}`,
+  state: 'disk full',
+  details: (facts) => [...fillerWords(facts), ...pausedWords(facts.paused, facts.replacedAfterMs)],
+  advise(facts): Advice {
+    const makeRoom = roomWords(facts, ' The events name the largest one.');
+    const drain = facts.spare
+      ? ` Other nodes have room, so an admin can also run: chasqui cluster drain ${facts.spare}`
+      : '';
+    return { ...checkNodes(makeRoom + drain), alsoLook: ['cluster', 'events'] };
+  },
+  breaks: 'disk',
+});
+
+export const diskLowRow = nodeRow({
+  cause: 'disk_low',
+  severity: 'warning',
+  meaning: `A node's disk has less than ${lowDiskBytes / 1e9} GB free.`,
+  find: (cluster) =>
+    cluster.nodes.flatMap((node) => {
+      const { name, freeBytes = Infinity } = node;
+      const isLow = freeBytes < lowDiskBytes && !isFull(node) && countPaused(node, cluster) === 0;
+      return isLow ? [{ node: name, freeBytes, ...fillersOf(node) }] : [];
+    }),
+  facts: { node: 'public', freeBytes: 'public', ...fillerFacts },
+  title: ({ node }) => `${node} is low on disk space`,
+  state: 'low on disk',
+  details: (facts) => [`Only ${sizeWords(facts.freeBytes)} are free.`, ...fillerWords(facts)],
+  advise: (facts) => checkNodes(roomWords(facts)),
+});

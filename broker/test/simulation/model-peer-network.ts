@@ -59,6 +59,8 @@ export class ModelPeerNetwork {
   readonly #faults: CallFaults;
   readonly #count: (fault: string) => void;
   readonly #sockets = new Map<string, Socket>();
+  /** The function that ends a running snapshot at its sender → the receiving node. */
+  readonly #snapshots = new Map<() => void, string>();
   /** The nodes that refuse calls, while their replication streams go on. */
   readonly closedPorts = new Set<string>();
   readonly speeds = new LinkSpeeds();
@@ -138,6 +140,11 @@ export class ModelPeerNetwork {
         if (from === node) {
           controller.abort();
         }
+      }
+    }
+    for (const [end, receiver] of this.#snapshots) {
+      if (receiver === node) {
+        end();
       }
     }
   }
@@ -276,6 +283,13 @@ export class ModelPeerNetwork {
       chunks ??= end.snapshot(partition, caller.node)[Symbol.asyncIterator]();
       return chunks.next();
     };
+    // Ending the iterator lets the sender release the snapshot.
+    const giveUp = () => {
+      this.#snapshots.delete(giveUp);
+      chunks?.return?.().catch(() => undefined);
+    };
+    this.#snapshots.set(giveUp, caller.node);
+
     try {
       for (;;) {
         if (!this.isHealed && this.#random.chance(this.#faults.brokenSnapshot)) {
@@ -300,8 +314,6 @@ export class ModelPeerNetwork {
         yield result.value;
       }
     } finally {
-      // Ending the iterator lets the sender release the snapshot.
-      const giveUp = () => chunks?.return?.().catch(() => undefined);
       this.streams.carry(caller.node, from, giveUp, giveUp);
     }
   }

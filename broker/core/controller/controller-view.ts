@@ -1,3 +1,4 @@
+import { replacedAfterMs } from '../../../proto/catch-up.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import type { LiveNode, LogReport } from './elect-leader.ts';
@@ -5,7 +6,7 @@ import type { Zones } from './zones.ts';
 
 export const controllerSettings = {
   /** A replica that is down or paused for this long is recreated on another node. */
-  reReplicateAfterMs: 900_000,
+  reReplicateAfterMs: replacedAfterMs,
   /**
    * The shorter wait before a down node's replicas are recreated, when fewer than `minInSync`
    * replicas are live. It is not zero, because the whole cluster may be starting.

@@ -84,6 +84,8 @@ const isNew: SequenceVerdict = { kind: 'new' };
 const isPlainWithId = ({ message, replace }: PublishMessage): boolean =>
   Boolean(message.dedupId) && !replace && !message.replaces;
 
+const idInStream = ({ message }: PublishMessage): string => `${message.stream}/${message.dedupId}`;
+
 /** How long publishes are refused after the store refused a write. */
 const storageRetryMs = 1_000;
 /**
@@ -366,7 +368,7 @@ export class Publishing extends PartitionPart {
 
     const judge = producer && this.#sequenceJudge(producer);
     const start = log.logEnd;
-    const refusedIds = new Set<IMessage['dedupId']>();
+    const refusedIds = new Set<string>();
     this.#mark ||= this.leader.drawMark();
 
     return messages.map((item): PublishOutcome => {
@@ -377,13 +379,14 @@ export class Publishing extends PartitionPart {
 
       // The dedup id is checked before a stale sequence is refused: the first try may have been
       // answered as a duplicate. But a send must not overtake a refused replacement of its id.
-      const mayBeDuplicate = isPlainWithId(item) && !refusedIds.has(item.message.dedupId);
+      const wouldOvertake = 'refused' in verdict && refusedIds.has(idInStream(item));
+      const mayBeDuplicate = isPlainWithId(item) && !wouldOvertake;
       const duplicate = mayBeDuplicate && this.#asDuplicate(item, unconfirmed);
       if (duplicate) {
         return duplicate;
       }
       if ('refused' in verdict) {
-        refusedIds.add(item.message.dedupId);
+        refusedIds.add(idInStream(item));
         return verdict;
       }
 

@@ -138,4 +138,19 @@ test('the next leader knows every number from decidedBelow on, however scattered
   assert.is(send(leader, [0])(), 'sequence_stale', 'decided numbers are forgotten');
 });
 
+test('a dedup id holds although an earlier message with that id in the request is stale', () => {
+  const leader = new OneQueueLeader();
+  const message = { stream: 1, payload: new Uint8Array(1), dedupId: 'a' };
+  const producer = { id: 'p', oneShot: false, fingerprint: 0, decidedBelow: 0 };
+  leader.request({ type: 'publish', messages: [{ message, sequence: 0 }], producer });
+  send(leader, [2], 2);
+
+  const messages = [
+    { message, sequence: 1, replace: 'any' as const },
+    { message, sequence: 3 },
+  ];
+  leader.request({ type: 'publish', messages, producer });
+  assert.equal(stored(leader), [0, 2]);
+});
+
 test.run();

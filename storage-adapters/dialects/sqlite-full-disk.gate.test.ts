@@ -144,6 +144,15 @@ test('a log that a backup has made long returns its space without a further writ
     }
   }));
 
+test('a store that is low on space returns the space of its write-ahead log without a further write', () =>
+  withSmallDisk('100m', (disk) =>
+    withStore(disk, async ({ adapter }) => {
+      await adapter.append([sampleBatch({ partition: 1, from: 0, count: 10, size: 1_000_000 })]);
+      const isEmpty = () => logBytesOf(join(disk, 'store.db')) === 0;
+      await waitUntil('the log is empty', () => adapter.stats().then(isEmpty));
+    }),
+  ));
+
 const freeBytesOf = (disk: string) => statfsSync(disk).bavail * statfsSync(disk).bsize;
 
 /**

@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { isLowOnSpace } from '../../proto/limits.ts';
 import type { WriteOperation } from '../queries/log-store.ts';
 import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
@@ -34,6 +35,8 @@ const readsOnWriterMax = 200;
  * returned to the disk at once.
  */
 const walRoomBytes = { least: 8 * 1024 * 1024, wanted: 24 * 1024 * 1024 };
+/** The longest file of the write-ahead log that a store keeps while it is low on space. */
+const shortWalBytes = 4 * 1024 * 1024;
 /**
  * The pause between two steps of shrinking. It leaves at least half of the time to appends, and
  * nearly all in a flood.
@@ -235,7 +238,8 @@ export class SqliteDialect implements Dialect {
       }
       // A long log gets shorter only under further writes, and a node that is short of space
       // refuses those.
-      if (isLogTooLong(wal.size, diskFree)) {
+      const holdsNeededSpace = isLowOnSpace(freeBytes) && wal.size > shortWalBytes;
+      if (holdsNeededSpace || isLogTooLong(wal.size, diskFree)) {
         this.#releasing ??= this.#releasePages(0, true);
       }
       const bytes = file.size + wal.size;

@@ -8,7 +8,7 @@ const mebibyte = 1024 * 1024;
 
 /** A store with this much free space, which counts how often it is measured. */
 function withSpace(freeBytes: number | undefined) {
-  const journal = { handedInBytes: 0, inFlightBytes: 0 };
+  const journal = { handedInBytes: 0 };
   const supports = { freeBytes: freeBytes !== undefined };
   const asked = { times: 0 };
   const stats = () => {
@@ -58,12 +58,6 @@ test('the rows of a snapshot bring the next measurement forward, as appends do',
   assert.is(await watch.measure(1_100), undefined);
 });
 
-test('writes that still wait for the disk do not count as free space', async () => {
-  const { journal, watch } = withSpace(100 * mebibyte);
-  journal.inFlightBytes = 60 * mebibyte;
-  assert.is(await watch.measure(1_000), 40 * mebibyte);
-});
-
 test('a store that cannot tell its free space is never full, and is still polled every second', async () => {
   const { journal, watch } = withSpace(undefined);
   assert.is(await watch.measure(1_000), Number.POSITIVE_INFINITY);
@@ -77,7 +71,7 @@ test('a disk counts as full until clearly more space is free', async () => {
   const stats = () => Promise.resolve({ bytes: 0, ...room, durability: {} });
   const watch = new SpaceWatch(
     { stats } as unknown as StorageAdapter,
-    { handedInBytes: 0, inFlightBytes: 0 } as Journal,
+    { handedInBytes: 0 } as Journal,
   );
   const isFullWith = async (mebibytes: number, now: number) => {
     room.freeBytes = mebibytes * mebibyte;

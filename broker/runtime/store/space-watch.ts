@@ -80,8 +80,8 @@ export class SpaceWatch {
   }
 
   /**
-   * Measures the space that is free once the pending writes are stored, or returns undefined if
-   * that is not due. Infinity if the store cannot tell.
+   * Measures the free space, or returns undefined if that is not due. Infinity if the store cannot
+   * tell.
    */
   async measure(now: number): Promise<number | undefined> {
     const writtenBytes = this.#journal.handedInBytes + this.#notedBytes;
@@ -102,7 +102,7 @@ export class SpaceWatch {
     try {
       this.stats = await this.#storage.stats();
       this.isFull = lacksDiskSpace(this.isFull ? this.#space / 2 : this.#space);
-      return Math.max(0, this.#space - this.#journal.inFlightBytes);
+      return this.#space;
     } finally {
       this.#isMeasuring = false;
     }

@@ -14,13 +14,13 @@ interface Disk {
 }
 
 /** The space that a store may fill. All sizes are in MiB. */
-function roomOn({ free, reusable = 0, used = 0, walMax = 0, hasBinaryLog = false }: Disk): number {
+function roomOn({ free, reusable = 0, used = 0, walMax, hasBinaryLog = false }: Disk): number {
   const bytes = freeBytesOn({
     totalBytes: 100_000 * mebibyte,
     freeBytes: free * mebibyte,
     reusableBytes: reusable * mebibyte,
     usedBytes: used * mebibyte,
-    walBytesMax: walMax * mebibyte,
+    ...(walMax !== undefined && { walBytesMax: walMax * mebibyte }),
     hasBinaryLog,
   });
   return bytes / mebibyte;
@@ -28,13 +28,13 @@ function roomOn({ free, reusable = 0, used = 0, walMax = 0, hasBinaryLog = false
 
 const refusesSends = (disk: Disk) => lacksDiskSpace(roomOn(disk) * mebibyte);
 
-test('a store that has only grown refuses sends below 160 MiB of free disk space', () => {
-  assert.equal([refusesSends({ free: 160 }), refusesSends({ free: 159 })], [false, true]);
+test('a store that has only grown refuses sends below 192 MiB of free disk space', () => {
+  assert.equal([refusesSends({ free: 192 }), refusesSends({ free: 191 })], [false, true]);
 });
 
 test('after a purge, the space in the files counts, also if the undo log has grown meanwhile', () => {
-  assert.is(roomOn({ free: 150, reusable: 5_000 }), 5_054);
-  assert.is(roomOn({ free: 150 - 64, reusable: 5_000 }), 4_990);
+  assert.is(roomOn({ free: 170, reusable: 5_000 }), 5_042);
+  assert.is(roomOn({ free: 170 - 64, reusable: 5_000 }), 4_978);
 });
 
 test('below the floor, sends are refused however much space the files have', () => {
@@ -53,8 +53,12 @@ test('with a binary log, the space in the files counts only as far as the log ca
 });
 
 test('PostgreSQL keeps room in its write-ahead log for deleting what the store holds', () => {
-  assert.is(roomOn({ free: 2_000, used: 100, walMax: 1_024 }), 1_804);
-  assert.is(roomOn({ free: 2_000, used: 50_000, walMax: 1_024 }), 880);
+  assert.is(roomOn({ free: 2_000, used: 100, walMax: 1_024 }), 1_772);
+  assert.is(roomOn({ free: 2_000, used: 50_000, walMax: 1_024 }), 848);
+});
+
+test('InnoDB keeps room in its undo log for deleting a large store', () => {
+  assert.is(roomOn({ free: 2_000, used: 64_000 }), 872);
 });
 
 test.run();

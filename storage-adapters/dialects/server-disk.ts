@@ -6,12 +6,12 @@
 // use that space. The server's logs and ZooKeeper need free bytes on the disk, and so does a purge.
 //
 //     free bytes on the disk
-//     160 MiB ── the reserve, plus the node's minimum: a store that has only grown refuses sends
-//      96 MiB ── the reserve, which never counts as free
+//     192 MiB ── the reserve, plus the node's minimum: a store that has only grown refuses sends
+//     128 MiB ── the reserve, which never counts as free
 //      64 MiB ── the floor: reusable space no longer counts, so sends are refused in any case
 //
-// The gap between the first and the last line lets the logs grow once without blocking sends for
-// good: InnoDB extends the file of its undo log by 64 MiB at a time.
+// The gap between the first and the last line lets the logs grow without blocking sends for good.
+// InnoDB extends the file of its undo log by 64 MiB at a time, and a flood overshoots the first line.
 //
 // A binary log gets a copy of each written row, and may get one of each deleted row. So with such a
 // log, reusable space counts only as far as the log can follow, and deleting stops at the floor.
@@ -28,7 +28,11 @@ import { isRetryable } from './server-errors.ts';
 
 const mebibyte = 1024 * 1024;
 const floorBytes = 64 * mebibyte;
-const reserveBytes = 96 * mebibyte;
+const reserveBytes = 128 * mebibyte;
+/** The share of a store's size that InnoDB's undo log may take while all of it is deleted. */
+const undoShare = 1 / 64;
+/** The most bytes of the reserve that a replica may use to catch up. */
+const catchUpBytesMax = 24 * mebibyte;
 /** Reusable space and the binary log are examined below this much free space, for that takes work. */
 const shortBytes = 2048 * mebibyte;
 /** The shortest time between two listings of the binary log's files. */
@@ -37,14 +41,17 @@ const listingMs = 1_000;
 /** Returns the bytes that a store may still fill on a database server's disk. */
 export function freeBytesOn(disk: DiskFacts): number {
   // A replica that lags needs some room for the acks and purges that free its disk.
-  const leastBytes = Math.floor(Math.min(disk.freeBytes, reserveBytes) / 4);
+  const leastBytes = Math.min(Math.floor(disk.freeBytes / 4), catchUpBytesMax);
   if (disk.freeBytes < floorBytes) {
     return leastBytes;
   }
 
-  // To delete a row, PostgreSQL writes its whole page to the write-ahead log.
-  const walBytes = Math.min(disk.walBytesMax ?? 0, disk.usedBytes);
-  const roomBytes = disk.freeBytes + disk.reusableBytes - reserveBytes - walBytes;
+  // A purge needs room in the logs. PostgreSQL writes the whole page of each deleted row.
+  const purgeBytes = Math.min(
+    disk.walBytesMax ?? Math.ceil(disk.usedBytes * undoShare),
+    disk.usedBytes,
+  );
+  const roomBytes = disk.freeBytes + disk.reusableBytes - reserveBytes - purgeBytes;
   const loggableBytes = disk.hasBinaryLog
     ? disk.freeBytes - floorBytes + limits.freeBytesReserve
     : Number.POSITIVE_INFINITY;

@@ -172,7 +172,7 @@ export class Leading {
   }
 
   disconnected(node: string): void {
-    this.pauses.disconnected(node);
+    this.pauses.forget(node);
     this.divergences.disconnected(node);
     if (this.followers.stopSending(node)) {
       this.#changeInSync();

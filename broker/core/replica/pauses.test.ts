@@ -178,6 +178,16 @@ test('a follower that catches up is paused when the rest no longer fits', () => 
   assert.equal(rig.paused, ['c']);
 });
 
+test('a paused replica that has moved away is no longer reported', () => {
+  const rig = new Leader(['a', 'b'], 100).commit(101);
+  rig.greet(10);
+  assert.equal(rig.paused, ['c']);
+
+  rig.read({ replicas: ['a', 'b', 'd'] });
+  rig.pass(1);
+  assert.equal(rig.paused, []);
+});
+
 test('a follower of an older release, which tells no space, is never paused', () => {
   const rig = new Leader(['a', 'b'], 100).commit(101);
   assert.equal(sent(rig.hear('c', helloFrom('c', { end: 1, starts }))), [['c', 'matched']]);

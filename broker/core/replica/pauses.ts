@@ -18,7 +18,7 @@ import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
 import type { ConfirmRounds } from './confirm-rounds.ts';
 import type { FollowerState, Followers, HelloPlan } from './followers.ts';
 import type { InSyncView } from './in-sync-view.ts';
-import { isMember, type Member } from './partition-record.ts';
+import { isMember, type Member, namesNode } from './partition-record.ts';
 import type { Hello } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 import { emergencyBytes, emergencyFloorBytes } from './room-for-entries.ts';
@@ -113,9 +113,16 @@ export class Pauses {
         this.#pausedAt.set(peer.node, this.#context.now);
       }
     }
+
+    // A replica that has moved away says no further hello.
+    for (const node of this.#pausedAt.keys()) {
+      if (!namesNode(this.#view.record, node)) {
+        this.forget(node);
+      }
+    }
   }
 
-  disconnected(node: string): void {
+  forget(node: string): void {
     this.#pausedAt.delete(node);
     this.#asked.delete(node);
   }

@@ -48,17 +48,13 @@ export async function* sendSnapshot(
   try {
     // The first report comes before the checkpoint, so that no trim passes the checkpoint.
     report({});
-    pin = await maintenance.pin(runner);
+    pin = await maintenance.pin(runner, follower !== undefined);
     report({ end: pin.offset });
 
     const chunks = followerReads.each(exportSnapshot(storage, partition, log, onRead));
     for await (const chunk of withFewEmptyChunks(chunks, clock)) {
       // Without the pin, rows may be missing. The manifest would not show that.
       if (!pin.isHeld()) {
-        throw new BrokerError('timed_out');
-      }
-      // The leader has given up, so the follower could not continue after this snapshot.
-      if (follower !== undefined && log.trimmed > pin.offset) {
         throw new BrokerError('timed_out');
       }
       if (chunk.type === 'manifest') {

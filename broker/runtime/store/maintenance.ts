@@ -113,7 +113,12 @@ export interface HistoryKeeper {
 /** Keeps a partition's newest checkpoint and its stored entries unchanged, for a snapshot. */
 export interface CheckpointPin {
   readonly offset: number;
-  /** False after the release, and once the replica is being replaced or deleted. */
+  /** Whether the snapshot is useless without the entries after it, as it is for a follower. */
+  readonly needsLog: boolean;
+  /**
+   * False after the release, once the replica is being replaced or deleted, and once a trim has
+   * passed a pin that needs the log.
+   */
   isHeld(): boolean;
   release(): void;
 }
@@ -290,7 +295,7 @@ export class Maintenance {
   }
 
   /** Checkpoints one partition, and pins that checkpoint. Overlapping pins share a checkpoint. */
-  pin(partition: MaintainedPartition): Promise<CheckpointPin> {
+  pin(partition: MaintainedPartition, needsLog: boolean): Promise<CheckpointPin> {
     return this.#exclusive(async () => {
       const progress = this.#progress.get(partition);
       if (progress === undefined || this.#finishBy !== undefined) {
@@ -298,12 +303,14 @@ export class Maintenance {
       }
 
       const { pins } = progress;
+      releasePassedPins(partition, progress);
       if (pins.size === 0 && partition.log.highWatermark > progress.checkpointOffset) {
         await this.#checkpoint(partition, progress);
       }
 
       const pin: CheckpointPin = {
         offset: progress.checkpointOffset,
+        needsLog,
         isHeld: () => pins.has(pin) && this.#progress.get(partition) === progress,
         release: () => pins.delete(pin),
       };
@@ -341,6 +348,7 @@ export class Maintenance {
       if (!everything) {
         this.#maybeTrim(partition, progress);
       }
+      releasePassedPins(partition, progress);
       if (progress.pins.size > 0) {
         continue;
       }
@@ -588,6 +596,18 @@ export class Maintenance {
     }
     const now = this.#clock.steady();
     progress.sweepAt = now + Math.min(Math.max(sweepMs, (now - since) * sweepShare), sweepMsMax);
+  }
+}
+
+/**
+ * Cancels the snapshots after which no follower could continue. A receiver that hangs would
+ * otherwise stop the pruning of a full disk, and every later snapshot would share its checkpoint.
+ */
+function releasePassedPins({ log }: MaintainedPartition, { pins }: Progress): void {
+  for (const pin of pins) {
+    if (pin.needsLog && log.trimmed > pin.offset) {
+      pin.release();
+    }
   }
 }
 

@@ -187,4 +187,24 @@ test('a snapshot stops the pruning of its own partition only, and fails when it 
     { maintenance },
   ));
 
+test("a follower's snapshot that is not read stops no pruning once a trim has passed it", () =>
+  withRuntime(
+    async (rig) => {
+      const partition = partitionOfQueue('a', rig.runtime.cluster.partitions);
+      const { log } = rig.runtime.runner(partition)!;
+      const chunks = rig.runtime.snapshot(partition, 'n2');
+      await chunks.next();
+
+      await makeHistory(rig);
+      for (let second = 0; second < 20; second++) {
+        rig.clock.tick(1_000);
+        await new Promise(setImmediate);
+      }
+
+      assert.ok(log.floor > 0);
+      assert.is(await chunks.next().catch((error) => error.code), 'timed_out');
+    },
+    { maintenance },
+  ));
+
 test.run();

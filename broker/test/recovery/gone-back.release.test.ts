@@ -1,0 +1,184 @@
+// Real nodes that return from the image of a running machine, without `storage renew`.
+import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
+import { connect } from '../../../tui/client/client.ts';
+import { freePorts } from '../rig/free-ports.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { adminToken } from '../rig/test-users.ts';
+import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
+import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { type Operator, Served, withOperator } from './with-operator.ts';
+
+const test = testUnless(missingPackage(...zookeeperPackages));
+
+const keepBriefly = ['--keep-moved-replicas', '1s'];
+
+/** Copies the data of a running node, and returns a function that puts the copy back. */
+function takeImage(operator: Operator, name: string): () => void {
+  const data = operator.data(name);
+  const image = `${data}.image`;
+  operator.node(name).frozen(() => cpSync(data, image, { recursive: true }));
+
+  return () => {
+    rmSync(data, { recursive: true });
+    renameSync(image, data);
+  };
+}
+
+/** Stops a node last, so that it is a member of every in-sync set when it returns. */
+async function stopAll(operator: Operator, last: string): Promise<void> {
+  const others = operator.names.filter((name) => name !== last);
+  await operator.stop(others);
+  await operator.stop([last]);
+}
+
+async function clusterAt(operator: Operator, name: string) {
+  await using client = await connect({ nodes: operator.node(name).address, token: operator.token });
+  return await client.cluster();
+}
+
+/** The failures that `why` reports at a node. */
+async function failuresAt(operator: Operator, name: string) {
+  await using client = await connect({ nodes: operator.node(name).address, token: operator.token });
+  const { causes } = await client.why();
+  return causes.filter(({ severity }) => severity === 'failure');
+}
+
+/** Gives up a diverged node's replicas as the manual says, and returns the file that keeps them. */
+async function saveAndRenew(operator: Operator, name: string, ...more: string[]): Promise<string> {
+  const folder = join(operator.folder, 'saved');
+  const data = ['--data', operator.data(name)];
+  mkdirSync(folder);
+  await operator.stop([name]);
+
+  const saved = await operator.chasqui('storage', 'backup', ...data, join(folder, 'chasqui.db'));
+  assert.is(saved.exitCode, 0, saved.errors);
+  const renewed = await operator.chasqui('storage', 'renew', ...data);
+  assert.is(renewed.exitCode, 0, renewed.errors);
+
+  await operator.start([name], ...more);
+  return folder;
+}
+
+/** Starts a single node on a saved store, and returns the payloads of a queue. */
+async function savedPayloads(operator: Operator, folder: string, queue: string) {
+  const address = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  const node = new Served(['--data', folder], address, operator.folder);
+  try {
+    await node.ready();
+    await using client = await connect({ nodes: address, token: operator.token });
+    const { messages } = await client.queue(queue).browse();
+    return messages.map(({ payload }) => payload).sort();
+  } finally {
+    await node.ended('SIGKILL');
+  }
+}
+
+test('a member takes over from a restored node that was elected first, and no sound node exits', () =>
+  withOperator(async (operator) => {
+    await operator.found(3);
+    await operator.send(2);
+    const restore = takeImage(operator, 'n1');
+    await operator.send(5);
+    await stopAll(operator, 'n1');
+
+    restore();
+    const restored = await operator.launch('n1');
+    // Its election comes 5 s after its start. It then serves cut off, or waits for its catalog.
+    const isElected = () => /"serving"|(waiting for the catalog.*){3}/s.test(restored.output);
+    await waitUntil('n1 is elected', isElected, slowly);
+    await Promise.all([operator.launch('n2'), operator.launch('n3')]);
+
+    await restored.ended();
+    assert.match(restored.output, 'this store has gone back: it lacks committed entries that n');
+    await operator.start(['n1']);
+    await operator.ready();
+    await operator.inSync();
+    await operator.send(1);
+    await operator.expectAll();
+  }));
+
+test('a leader that has committed since keeps its log, and the sound node keeps the other', () =>
+  withOperator(async (operator) => {
+    await operator.found(2, '--copies', '2', '--min-in-sync', '1');
+    await operator.send(2);
+    const restore = takeImage(operator, 'n1');
+    const inImage = [...operator.confirmed.get('q0')!];
+    await operator.send(5);
+    {
+      await using client = await operator.client();
+      await client.queues.create({ name: 'late' });
+    }
+    const beforeRestore = [...operator.confirmed.get('q0')!];
+    await stopAll(operator, 'n1');
+
+    restore();
+    await operator.start(['n1']);
+    operator.confirmed.set('q0', inImage);
+    await operator.send(1, ['q0']);
+
+    const sound = await operator.launch('n2');
+    await sound.waits(/catalog has confirmed changes that the catalog's leader lacks/);
+    const isReported = async () => (await failuresAt(operator, 'n1')).length > 0;
+    await waitUntil('n2 is reported', isReported);
+    const titles = (await failuresAt(operator, 'n1')).map(({ title }) => title);
+    assert.equal(titles, ['n2 has confirmed messages that are missing on n1']);
+    assert.match(sound.output, 'replica_diverged');
+    await operator.node('n1').ready();
+    await operator.send(1, ['q0']);
+
+    const saved = await saveAndRenew(operator, 'n2');
+    await operator.inSync();
+    await operator.expectAll(['q0']);
+    assert.equal(await failuresAt(operator, 'n1'), []);
+    assert.equal(await savedPayloads(operator, saved, 'q0'), beforeRestore.sort());
+  }));
+
+test('a node keeps a moved replica whose new node has gone back, until it is renewed', () =>
+  withOperator(async (operator) => {
+    await operator.found(2, '--copies', '1', '--local-admin');
+    const restore = takeImage(operator, 'n2');
+    await operator.send(2);
+
+    const { address } = operator.node('n1');
+    const token = await adminToken(address, operator.data('n1'));
+    await using admin = await connect({ nodes: address, token, timeoutMs: patienceMs });
+    const { partitions } = await admin.cluster();
+    const moved = partitions.filter(({ partition, leader }) => partition > 0 && leader === 'n1');
+    const queue = [...operator.confirmed.keys()].find((name) =>
+      moved.some(({ partition }) => partition === partitionOfQueue(name, 4)),
+    )!;
+    const keptBy = async (name: string) => {
+      const { nodes } = await clusterAt(operator, 'n2');
+      return nodes.find((node) => node.name === name)?.movedReplicas;
+    };
+    await admin.drainNode('n1');
+    await waitUntil('the replicas have moved', async () => (await keptBy('n1')) === 2, slowly);
+    await stopAll(operator, 'n2');
+
+    restore();
+    await operator.start(['n2']);
+    await operator.launch('n1', ...keepBriefly);
+    const isReported = async () => {
+      const { partitions } = await clusterAt(operator, 'n2');
+      return partitions.some(
+        ({ partition, divergedAfterMove }) =>
+          partition === partitionOfQueue(queue, 4) && divergedAfterMove?.includes('n1'),
+      );
+    };
+    await waitUntil('the moved replica is reported', isReported, slowly);
+    const [failure] = await failuresAt(operator, 'n2');
+    assert.is(failure!.title, 'n1 has confirmed messages that are missing on n2');
+
+    const saved = await saveAndRenew(operator, 'n1', ...keepBriefly);
+    await waitUntil('the replicas are deleted', async () => (await keptBy('n1')) === 0, slowly);
+    assert.equal(await failuresAt(operator, 'n2'), []);
+    assert.equal(
+      await savedPayloads(operator, saved, queue),
+      operator.confirmed.get(queue)!.sort(),
+    );
+  }));
+
+test.run();

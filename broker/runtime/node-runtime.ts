@@ -275,7 +275,8 @@ export class NodeRuntime {
       isCoordinatorReachable: this.membership.isReachable,
       isStoreAway: this.isStoreAway,
       isOverloaded: this.lines.sends.isOverloaded,
-      isDiskFull: this.#spaceWatch.isFull,
+      // The event names the largest backlog, which a starting node does not know yet.
+      isDiskFull: this.#state !== 'starting' && this.#spaceWatch.isFull,
       findLargestPart: () => largestPart(this.#hosted.data.map(({ log }) => log.fold)),
       freeBytes: this.freeBytes,
       clockAheadMs: this.membership.clocks.wrong.get(this.name),
@@ -579,7 +580,8 @@ export class NodeRuntime {
   }
 
   #tellSpace(): void {
-    const { freeBytes } = this;
+    // Under a flood, megabytes wait for the disk at any time.
+    const freeBytes = this.freeBytes && Math.max(0, this.freeBytes - this.inFlightBytes);
     const ownBytes = freeBytes ?? Number.POSITIVE_INFINITY;
     this.#maintenance.isLowOnSpace = isLowOnSpace(freeBytes);
 

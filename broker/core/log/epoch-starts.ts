@@ -5,6 +5,14 @@ export interface LeaderEpochStart {
   readonly startOffset: number;
 }
 
+/** Whether each epoch is higher than the one before it, and begins later. */
+export function areAscending(starts: readonly LeaderEpochStart[]): boolean {
+  return starts.slice(1).every(({ leaderEpoch, startOffset }, index) => {
+    const before = starts[index]!;
+    return leaderEpoch > before.leaderEpoch && startOffset > before.startOffset;
+  });
+}
+
 /**
  * The offsets at which the leader epochs of a log begin. Two logs with the same epoch at an offset
  * are equal up to there, so their common prefix is found without reading entries (Kafka's KIP-101

@@ -1,5 +1,6 @@
 import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { areAscending } from '../../core/log/epoch-starts.ts';
 import type { CommittedLog } from '../../core/replica/divergences.ts';
 import { namesNode } from '../../core/replica/partition-record.ts';
 import type { Definitions } from '../catalog/definitions.ts';
@@ -120,6 +121,10 @@ async function releaseReplica(
   node: string,
   retired: CommittedLog,
 ): Promise<number> {
+  if (!areAscending(retired.starts)) {
+    throw new BrokerError('invalid_request');
+  }
+
   const isConfirmed = await new Promise<boolean>((resolve) => runner.confirm(resolve));
   const { leading } = runner;
   if (!isConfirmed || leading === undefined) {

@@ -73,7 +73,7 @@ function roomWords({ binaryLog, otherBytes }: Fillers, hint = ''): string {
   }
 
   const sql = 'FLUSH BINARY LOGS; PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 SECOND;';
-  return `${makeRoom} Unless a replica or backup of the database needs the binary log, run as its root: ${sql}`;
+  return `${makeRoom} Unless a replica or backup of the database needs the binary log, run "${sql}" as its root user.`;
 }
 
 /** Whether every data partition of a node could move to another node that has room for it. */

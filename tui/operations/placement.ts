@@ -1,4 +1,5 @@
 // The nodes that hold the partitions of a queue, subscription or topic.
+import type { StopReason } from '../../proto/catch-up.ts';
 import type { Cluster } from '../client/client.ts';
 import type { ReportedNode } from './cluster-report.ts';
 
@@ -17,11 +18,18 @@ export type CopyState =
   | 'leader'
   | 'in sync'
   | 'catching up'
+  | StopReason
   | 'down'
   | 'stopped'
   | 'arriving'
   | 'leaving'
   | 'none';
+
+/** The states in which a node's replica neither counts nor catches up. */
+export const missingStates = ['down', 'stopped', 'paused', 'diverged'] as const;
+
+export const isMissing = (state: CopyState): state is (typeof missingStates)[number] =>
+  missingStates.some((missing) => missing === state);
 
 export function copyState({ leader, replicas, target }: Partition, node: ReportedNode): CopyState {
   const { name, live, intermittent, stopped } = node;
@@ -35,6 +43,9 @@ export function copyState({ leader, replicas, target }: Partition, node: Reporte
   }
   if (leader === name) {
     return 'leader';
+  }
+  if (replica.catchUp?.stopped !== undefined) {
+    return replica.catchUp.stopped;
   }
   if (isWanted === false) {
     return 'leaving';

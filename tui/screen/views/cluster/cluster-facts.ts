@@ -3,7 +3,12 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { sicknessOf } from '../../../operations/cluster-findings.ts';
 import { moveOf, progressText, routeText } from '../../../operations/move-progress.ts';
-import { type CopyState, copyState } from '../../../operations/placement.ts';
+import {
+  type CopyState,
+  copyState,
+  isMissing,
+  missingStates,
+} from '../../../operations/placement.ts';
 import { bytesText, counted, shortDurationText, thousandsText } from '../../../text/numbers.ts';
 import type { Facts } from '../../terminal/facts.ts';
 import { type ClusterNode, isLive, isStandalone, type Partition, troubleOf } from './health.ts';
@@ -76,7 +81,7 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
     Leads: listed('leader') || 'no partition',
     Follows: listed('in sync'),
     'Catching up': listed('catching up'),
-    'Missing replicas': listed('down', 'stopped'),
+    'Missing replicas': listed(...missingStates),
     'Moving here': listed('arriving'),
     'Moving away': listed('leaving'),
     'Moved away': !isStandalone(cluster) && movedAwayText(node),
@@ -112,9 +117,8 @@ function lagText({ replicas }: Partition, name: string): string {
 function copyTexts({ nodes }: Cluster, partition: Partition): string[] {
   return nodes.flatMap((node) => {
     const state = copyState(partition, node);
-    return state === 'leader' || state === 'none'
-      ? []
-      : `${node.name} ${state}${lagText(partition, node.name)}`;
+    const lag = isMissing(state) ? '' : lagText(partition, node.name);
+    return state === 'leader' || state === 'none' ? [] : `${node.name} ${state}${lag}`;
   });
 }
 

@@ -225,6 +225,10 @@ test('one sentence says whether data is safe', () => {
       after((it) => Object.assign(it.partitions[1]!.replicas[1]!, { inSync: false })),
       `! ${safe} at least 2 nodes, but replicas are missing.`,
     ],
+    [
+      after((it) => Object.assign(it.partitions[1]!, { divergedAfterMove: ['n3'] })),
+      '✖ Your data is at risk: some confirmed messages are only on n3.',
+    ],
     [after((it) => fillDisk(it, 0)), `✔ ${safe} 3 nodes.`],
     [after((it) => fillDisk(it, 2)), `✖ ${safe} 3 nodes, but sends are refused.`],
     [

@@ -1,7 +1,7 @@
 import { refusesWrites } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { ClusterReport } from '../../../operations/cluster-report.ts';
-import { copyState } from '../../../operations/placement.ts';
+import { copyState, isMissing } from '../../../operations/placement.ts';
 import { errorText } from '../../broker-connection.ts';
 import { type Column, countColumn, nameColumn, tableLines } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
@@ -179,7 +179,7 @@ export class NodeMap extends List<ClusterNode> {
     if (state === 'leader' && this.#partitions.changeText(partition) !== '') {
       return signs['new leader'];
     }
-    if (state === 'down' || state === 'stopped') {
+    if (isMissing(state)) {
       return signs.missing;
     }
     return signs[state];

@@ -1,3 +1,4 @@
+import { divergedReplicaRow } from '../../../../proto/diagnosis/diverged-replicas.ts';
 import { chosenRisk, refusesWrites } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { listText } from '../../../../proto/text/list-words.ts';
@@ -18,6 +19,14 @@ export const causesOfSafety = [...absences, 'no_leader', 'not_enough_copies', 'c
 
 /** Says how many copies the data has, and adds the causes that take copies away. */
 export function safetyOf(cluster: Cluster): Safety {
+  const keepers = causesIn(cluster).flatMap(({ row, nodes }) =>
+    row === divergedReplicaRow ? nodes : [],
+  );
+  if (keepers.length > 0) {
+    const text = `✖ Your data is at risk: some confirmed messages are only on ${listText(keepers)}.`;
+    return { text, token: 'danger' };
+  }
+
   const [worstLack] = partitionsByTrouble(cluster)[0] ?? [];
   const copies = cluster.partitions.map((partition) => completeCopies(cluster, partition));
   const fewest = Math.min(...copies);

@@ -1,13 +1,13 @@
 #!/bin/sh
-# Boots a server for with-servers.ts, in a new mount namespace: boot-server.sh IMAGE DIRECTORY NETWORK PUBLIC-KEY
-# Its changes to the image stay in memory. It loses power when the input of this script closes.
+# Boots a server for with-servers.ts, in a new mount namespace: boot-server.sh IMAGE DIRECTORY NETWORK PUBLIC-KEY SIZE
+# Its changes to the image stay in memory, up to SIZE. It loses power when the input of this script closes.
 set -eu
-image=$1 directory=$2 network=$3 key=$4
+image=$1 directory=$2 network=$3 key=$4 size=$5
 name=$(basename "$network")
 
 mkdir -p "$directory" /run/systemd/nspawn
 mount -t tmpfs tmpfs /run/systemd/nspawn
-mount -t tmpfs tmpfs "$directory"
+mount -t tmpfs -o "size=$size" tmpfs "$directory"
 cd "$directory"
 mkdir -m 755 changes work root
 mount -t overlay overlay -o "lowerdir=$image,upperdir=changes,workdir=work" root

@@ -33,10 +33,14 @@ const packages = ['bookworm', 'nftables', 'openssh-client', 'systemd-container',
 export const missingServers = (): string | undefined =>
   missingPackage(...packages, ...zookeeperPackages) ?? missingNetworkNamespaces();
 
-/** Provides up to five servers, which the laptop reaches as admin@203.0.113.1 and so on. */
+/**
+ * Provides up to five servers, which the laptop reaches as admin@203.0.113.1 and so on. `freeSpace`
+ * is that of each disk at the start, written as for mount(8).
+ */
 export function withServers(
   disks: readonly Disk[],
   body: (laptop: Laptop) => Promise<void>,
+  freeSpace = '50%',
 ): Promise<void> {
   return withTemporaryFolder(async (folder) => {
     const files = createLaptopFiles(join(folder, 'home'));
@@ -50,6 +54,7 @@ export function withServers(
         join(folder, `server${number}`),
         network.fileOf(`server${number}`),
         files.publicKey,
+        freeSpace,
       ),
     );
     const destroy = (number: number) => {
@@ -73,9 +78,22 @@ export function withServers(
 }
 
 /** Boots a server, and returns the function that cuts its power. */
-function boot(disk: Disk, folder: string, network: string, publicKey: string): () => Promise<void> {
+function boot(
+  disk: Disk,
+  folder: string,
+  network: string,
+  publicKey: string,
+  freeSpace: string,
+): () => Promise<void> {
   const image = join(serverImages, disk);
-  const script = ['broker/test/deploy/boot-server.sh', image, folder, network, publicKey];
+  const script = [
+    'broker/test/deploy/boot-server.sh',
+    image,
+    folder,
+    network,
+    publicKey,
+    freeSpace,
+  ];
   const child = spawn('unshare', ['--mount', ...script], { stdio: ['pipe', 'ignore', 'inherit'] });
   const exit = once(child, 'exit');
   return async () => {

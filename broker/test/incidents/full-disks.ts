@@ -30,11 +30,13 @@ const fullDisk: DiskIncident = {
   async stage(_scene, { data }) {
     fillDisk(data, limits.freeBytesReserve - 16 * mebibyte);
     return {
-      causes: [/^The disk of node1 is full: 1 queue .*\n +queue newsletter: Full disk/],
+      causes: [
+        /^The disk of node1 is full: 1 queue .*\n +Files other than the store .*\n +queue newsletter: Full disk/,
+      ],
       hitsBystander: true,
       async repair(why) {
         (await why.follow('cluster status')).says(/full/i);
-        why.says(/Enlarge the disk/);
+        why.says(/Enlarge the disk, or delete other files/);
         resizeDisk(data, roomyDisk);
         await untilRoom();
       },

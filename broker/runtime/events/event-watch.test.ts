@@ -141,6 +141,27 @@ test('a node that is killed and comes back is followed until its copies are in s
   ]);
 });
 
+test('a lagging node has not caught up because its replicas move away', () => {
+  const story = new Story();
+  const setAll = (versioned: (leader: string) => VersionedRecord) => {
+    const records = new Map([1, 2].map((id) => [id, versioned(`n${id}`)]));
+    story.state = { ...story.state, records };
+    return story.pass(3_000);
+  };
+  const lagging = (leader: string) => ledBy(leader, ['n1', 'n2']);
+  const moving = (leader: string) => {
+    const { version, record } = lagging(leader);
+    return { version, record: { ...record, target: ['n1', 'n2'] } };
+  };
+
+  assert.equal(setAll(lagging), ['Node n3 is catching up. Partitions where its replica lags: 2.']);
+  assert.equal(setAll(moving), []);
+  assert.equal(
+    setAll((leader) => ledBy(leader, ['n1', 'n2'], ['n1', 'n2'])),
+    [],
+  );
+});
+
 test('a node that stops on purpose is not called down', () => {
   const story = new Story();
   const { nodes } = story.state;

@@ -319,18 +319,21 @@ class PlacementWatch {
     now: number,
   ): void {
     const { node: peer } = member;
-    // The new replicas of a move do not count as lagging.
-    const partitions = records.filter(
-      ({ replicas, target, inSync }) =>
-        target === undefined && replicas.includes(peer) && !isMember(inSync, member),
-    ).length;
     const behind = this.#behind.get(peer) ?? {
       condition: new Condition(settledMs),
       isCatchingUp: false,
     };
     this.#behind.set(peer, behind);
+
+    // The new replicas of a move do not count as lagging. But a move does not end an older lag.
+    const held = records.filter(({ replicas }) => replicas.includes(peer));
+    const partitions = held.filter(
+      ({ target, inSync }) =>
+        (target === undefined || behind.condition.isReported) && !isMember(inSync, member),
+    ).length;
+
     const change = behind.condition.look(partitions > 0, now);
-    if (change === 'ended') {
+    if (change === 'ended' && held.length > 0) {
       this.#events.note('node_in_sync', { peer });
     }
     const isCatchingUp = behind.condition.isReported && isUp;

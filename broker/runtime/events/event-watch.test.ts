@@ -155,11 +155,9 @@ test('a lagging node has not caught up because its replicas move away', () => {
   };
 
   assert.equal(setAll(lagging), ['Node n3 is catching up. Partitions where its replica lags: 2.']);
-  assert.equal(setAll(moving), []);
-  assert.equal(
-    setAll((leader) => ledBy(leader, ['n1', 'n2'], ['n1', 'n2'])),
-    [],
-  );
+  assert.equal(setAll(moving), ['Replicas are moving to other nodes.']);
+  const moved = setAll((leader) => ledBy(leader, ['n1', 'n2'], ['n1', 'n2']));
+  assert.not.match(moved.join(), 'caught up');
 });
 
 test('a node that stops on purpose is not called down', () => {

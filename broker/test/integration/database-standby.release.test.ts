@@ -224,6 +224,11 @@ async function deployTenTimes(serve: Serve, store: string): Promise<void> {
       }
     };
     const producers = Promise.all([produce(), produce()]);
+    // After a failure the client is closed, and its sends would fail in an endless loop.
+    using stack = new DisposableStack();
+    stack.defer(() => {
+      isOver = true;
+    });
 
     for (let deploy = 0; deploy < 10; deploy++) {
       const goal = done.length + 50;

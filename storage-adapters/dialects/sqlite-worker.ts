@@ -145,6 +145,12 @@ function beginStore(
 }
 
 /**
+ * The further room for the copy after shrinking. The shrinking may have taken the disk's last byte,
+ * and a copy can then fail although the database's file does not grow.
+ */
+const copyMarginBytes = 256 * 1024;
+
+/**
  * Shrinks a database whose write-ahead log is too long to be copied, and returns the number of
  * released pages. `disk-space.ts` explains why this waits for enough free pages, and takes large
  * steps.
@@ -176,7 +182,7 @@ function shrinkUntilLogFits(
     step = retryOnFullDisk(connection, shrink, () => reserve.release());
     released += step;
   } while (step > 0);
-  reserve.release(session.bytesMissingForCopy());
+  reserve.release(session.bytesMissingForCopy() + copyMarginBytes);
   giveUpLog(connection);
   return released;
 }

@@ -110,7 +110,7 @@ export class Chasqui implements AsyncDisposable {
       cluster: (call) => this.cluster(call),
       isUnreachable: () => transport.isUnreachable,
       spreadOf: async (topic, call) =>
-        (await this.topics.definition(topic, call)).partitions.length,
+        (await Topics.definition(this.topics, topic, call)).partitions.length,
     });
     this.users = new Users(calls);
     this.grants = new Grants(calls);

@@ -31,7 +31,7 @@ export { ackWithResult, nackBackoff, Reject } from './receive/worker.ts';
 export { askPatiently } from './resources/ask-patiently.ts';
 export { matchPages } from './resources/group-matches.ts';
 export type { GroupMessages } from './resources/group-messages.ts';
-export type { Groups } from './resources/groups.ts';
+export { Groups } from './resources/groups.ts';
 export { endText } from './resources/results.ts';
 export { backoffMs } from './transport/backoff.ts';
 export { isLoopback, isWildcard, parseNodeAddress } from './transport/node-address.ts';

@@ -54,7 +54,7 @@ import {
   type SearchOptions,
   type TakeBackOptions,
 } from './group-messages.ts';
-import type { Groups, WhyOptions } from './groups.ts';
+import { Groups, type WhyOptions } from './groups.ts';
 import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
 
 /** State that all consumers of one client share. */
@@ -441,7 +441,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const retries = new RetryBudget({ ...this.#receiving, signal, retryForMs });
     while (!signal.aborted) {
       try {
-        return await this.#groups.definition(this.name, { signal });
+        return await Groups.definition(this.#groups, this.name, { signal });
       } catch (error) {
         if (signal.aborted) {
           break;
@@ -466,7 +466,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const { backoff, timeoutMs, wasServed } = this.#receiving;
     const check = this.#check;
     const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
-    const guard = new OwnerGuard(group, () => this.#groups.definition(this.name));
+    const guard = new OwnerGuard(group, () => Groups.definition(this.#groups, this.name));
     return new Prefetcher(this.name, messages, settler, {
       ...options,
       signal,

@@ -73,14 +73,19 @@ export class Groups<View> extends RestCalls {
 
   /**
    * Fetches the owner and the options. Unlike `info`, it works while partitions are down, if the
-   * node has release 0.8.0 or later.
+   * node has release 0.8.0 or later. It is static, because an older program may keep its own value
+   * under any name on `client.queues`.
    * @internal
    */
-  definition(name: string, options: CallOptions = {}): Promise<DefinedGroup | View> {
-    const path = this.paths.definition(name);
-    return this.calls
+  static definition<View>(
+    groups: Groups<View>,
+    name: string,
+    options: CallOptions = {},
+  ): Promise<DefinedGroup | View> {
+    const path = groups.paths.definition(name);
+    return groups.calls
       .ask<DefinedGroup>({ ...options, method: 'GET', path, repeatable: true })
-      .catch(ifRouteIsMissing(() => this.info(name, options)));
+      .catch(ifRouteIsMissing(() => groups.info(name, options)));
   }
 
   /** Says why a queue or subscription is stuck: at least one finding, worst first. */

@@ -98,11 +98,15 @@ export class Topics extends RestCalls {
    * the node has release 0.8.0 or later.
    * @internal
    */
-  definition(name: string, options: CallOptions = {}): Promise<DefinedTopic> {
+  static definition(
+    topics: Topics,
+    name: string,
+    options: CallOptions = {},
+  ): Promise<DefinedTopic> {
     const path = topicPaths.definition(name);
-    return this.calls
+    return topics.calls
       .ask<DefinedTopic>({ ...options, method: 'GET', path, repeatable: true })
-      .catch(ifRouteIsMissing(() => this.info(name, options)));
+      .catch(ifRouteIsMissing(() => topics.info(name, options)));
   }
 
   /** Changes only the given options. @throws ChasquiError `topic_not_found`, `forbidden`. */

@@ -5,7 +5,7 @@
 // server. A loopback address proves nothing: a tunnel, a proxy or a container may be behind it. And
 // a node that measured the wrong disk would refuse sends for no reason.
 //
-// So the node compares what the server says with what Linux shows, and needs no privilege for that:
+// The node compares the server's statements with those of Linux. That needs no privilege:
 //
 // 1. The server sees the node's own port as its client's, so no program relays the connection.
 // 2. The other end of the connection is a socket on this machine. Its owner is the server's user.

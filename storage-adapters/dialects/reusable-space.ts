@@ -4,7 +4,7 @@
 // 1 MiB, so one message of another queue hides each of them. PostgreSQL reports nothing, and reuses
 // the space of a deleted row only after a vacuum.
 //
-// So the store subtracts the space that its rows can take at most from the table's size. The result
+// The store subtracts the space that its rows can take at most from the table's size. The result
 // is too low rather than too high. A result that was too high would let the files grow down to the
 // floor of `server-disk.ts`, and they never shrink again.
 //

@@ -4,7 +4,7 @@
 // in-sync set. But the purge that would free its disk comes later in the log, behind a backlog that
 // does not fit. And the last bytes of its disk are those that ZooKeeper and a restart need.
 //
-// So the leader stops sending in time, and later lets the follower skip the backlog:
+// The leader therefore stops sending in time, and later lets the follower skip the backlog:
 //
 //     member ──below the minimum──▶ paused ──the missing entries fit──▶ copies the log ──▶ member
 //                                    │  ▲                                     ▲

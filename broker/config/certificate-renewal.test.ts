@@ -1,4 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
@@ -53,41 +55,47 @@ test('a certificate is reloaded when a file changes, and an invalid one is repor
     await waitUntil('it is taken', () => taken.length > 0);
     // The watcher may see the truncation and the write as two changes.
     assert.equal([...new Set(taken)], ['good']);
-    assert.is(logged.at(-1), 'certificate_renewed');
+    assert.not(logged.includes('certificate_renewed'), 'the certificate is still the same');
   }));
 
-test('renewAll reloads every certificate, changed or not', () =>
-  withRenewal(3_600_000, ({ renewal, logged, taken }) => {
+test('renewAll reloads every certificate, and reports a renewal only for one that has changed', () =>
+  withRenewal(3_600_000, ({ renewal, cert, key, logged, taken }) => {
     renewal.renewAll();
     assert.is(taken.length, 1);
+    assert.match(logged.splice(0).join(), /^no certificate has changed; .*restart the node$/);
+
+    renewal.add({ key, certificates: { 'peer-cert': cert }, reload: () => taken.push('peer') });
+    makeDevCertificates({ folder: dirname(cert), nodes: ['n1'], hosts: ['new'], now: Date.now() });
+    renewal.renewAll();
+    assert.is(taken.length, 3);
     assert.equal(logged, ['certificate_renewed']);
+
     renewal.close();
     renewal.renewAll();
-    assert.is(taken.length, 1);
+    assert.is(taken.length, 3);
     assert.is(logged.at(-1), 'there is no certificate to read again');
   }));
 
-test('a changed CA file is reported with its own name', () =>
+test('a changed CA file is reported with its own name, and with the end of its new CA', () =>
   withTemporaryFolder(async (folder) => {
     const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
     const { cert, key } = nodes.get('n1')!;
+    const other = makeDevCertificates({ folder: join(folder, 'other'), nodes: [], now: 0 });
+    const added = new X509Certificate(readFileSync(other.ca));
     const reported: unknown[] = [];
-    const renewal = new CertificateRenewal(
-      {} as never,
-      (_, facts) => reported.push(Reflect.get(facts, 'file')),
-      20,
-    );
-    const pem = readFileSync(ca);
-    renewal.add({
-      key,
-      certificates: { 'tls-cert': cert, 'mqtt-client-ca': ca },
-      reload: () => {},
-    });
-    await waitUntil('it is reported', () => {
-      writeFileSync(ca, pem);
-      return reported.length > 0;
-    }).finally(() => renewal.close());
-    assert.is(reported[0], ca);
+    const renewal = new CertificateRenewal({} as never, (...event) => reported.push(event));
+    renewal.add({ key, certificates: { 'tls-cert': cert, 'tls-ca': ca }, reload: () => {} });
+
+    appendFileSync(ca, added.toString());
+    renewal.renewAll();
+    writeFileSync(ca, 'rubbish');
+    renewal.renewAll();
+    renewal.close();
+
+    assert.equal(reported, [
+      ['certificate_renewed', { file: ca, validTo: added.validTo }],
+      ['certificate_refused', { file: ca, reason: 'the file has no certificate' }],
+    ]);
   }));
 
 test.run();

@@ -3,7 +3,6 @@ import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import type { Logger } from 'pino';
 import type { NoteEvent } from '../../proto/event-table.ts';
 import { isPemText, readPemSetting, withoutPemText } from '../../proto/text/pem-text.ts';
-import { textOf } from '../../proto/text/text-file.ts';
 import type { ExpiringCertificate } from '../runtime/time/expiry-watch.ts';
 
 export interface Renewable {
@@ -19,17 +18,22 @@ export interface Renewable {
   readonly reload: () => void;
 }
 
+type Outcome = 'renewed' | 'refused' | 'unchanged';
+
 /** Reloads certificates while the node runs. Open connections keep their old certificate. */
 export class CertificateRenewal {
+  /** Called with the new certificates of a file, as PEM, after the node has loaded them. */
+  onRenewal: (file: string, pem: string) => void = () => {};
+
   readonly #log: Pick<Logger, 'info'>;
   readonly #note: NoteEvent;
   readonly #pollMs: number;
-  readonly #watched: {
-    readonly file: string;
-    readonly renew: () => void;
-    readonly isOwn: boolean;
-  }[] = [];
-  readonly #inUse = new Map<string, readonly ExpiringCertificate[]>();
+  readonly #renewables: Renewable[] = [];
+  readonly #watched: { readonly file: string; readonly renew: () => void }[] = [];
+  /** The loaded certificates by their setting, which several listeners may share. */
+  readonly #loaded = new Map<string, readonly X509Certificate[]>();
+  /** The settings by the names of their options. */
+  readonly #settings = new Map<string, string>();
 
   constructor(log: Pick<Logger, 'info'>, note: NoteEvent, pollMs = 5_000) {
     this.#log = log;
@@ -38,54 +42,50 @@ export class CertificateRenewal {
   }
 
   /**
-   * Reloads a certificate whenever one of its files changes, and reports that file. A half-written
-   * pair of files is refused.
+   * Reloads a certificate whenever one of its files changes. A half-written pair of files is
+   * refused.
    */
-  add({ key, certificates, reload }: Renewable): void {
-    const files = [...Object.values(certificates), key]
-      .filter((file) => file !== undefined)
-      .filter((file) => !isPemText(file));
-    const cert = files[0]!;
-    const readEnds = () => {
-      for (const [use, file] of Object.entries(certificates)) {
-        if (file) {
-          this.#inUse.set(use, certificatesIn(file, use));
-        }
+  add(renewable: Renewable): void {
+    this.#renewables.push(renewable);
+    for (const [use, setting] of Object.entries(renewable.certificates)) {
+      if (setting) {
+        this.#settings.set(use, setting);
+        this.#loaded.set(setting, certificatesIn(setting));
       }
-    };
-    readEnds();
-    const renewerOf = (file: string) => () => {
-      try {
-        reload();
-        readEnds();
-        const { validTo } = new X509Certificate(textOf(readFileSync(file)));
-        this.#note('certificate_renewed', { file, validTo });
-      } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
-        this.#note('certificate_refused', { file, reason });
-      }
-    };
-    for (const file of new Set(files)) {
-      const renew = renewerOf(file === key ? cert : file);
-      this.#watched.push({ file, renew, isOwn: file === cert });
+    }
+
+    const files = filesOf(renewable);
+    for (const file of new Set([...files, renewable.key])) {
+      const renew = () => this.#renew(renewable, files.includes(file) ? file : files[0]!);
+      this.#watched.push({ file, renew });
       watchFile(file, { interval: this.#pollMs, persistent: false }, renew);
     }
   }
 
   /** The certificates as they were loaded. A file that was refused changes nothing here. */
   get inUse(): ExpiringCertificate[] {
-    return [...this.#inUse.values()].flat();
+    return [...this.#settings].flatMap(([use, setting]) =>
+      this.#loaded.get(setting)!.map(({ subject = '', validToDate }) => ({
+        use,
+        file: withoutPemText(setting),
+        subject: subject.replaceAll('\n', ', '),
+        endsAt: validToDate.getTime(),
+      })),
+    );
   }
 
-  /** Reloads all certificates now, changed or not. */
+  /** Reloads all certificates now, and says so if none has changed. */
   renewAll(): void {
-    if (this.#watched.length === 0) {
+    if (this.#renewables.length === 0) {
       this.#log.info('there is no certificate to read again');
+      return;
     }
-    for (const { renew, isOwn } of this.#watched) {
-      if (isOwn) {
-        renew();
-      }
+
+    const outcomes = this.#renewables.map((one) => this.#renew(one, filesOf(one)[0]!));
+    if (outcomes.every((outcome) => outcome === 'unchanged')) {
+      this.#log.info(
+        'no certificate has changed; if systemd passes them as credentials, restart the node',
+      );
     }
   }
 
@@ -94,24 +94,60 @@ export class CertificateRenewal {
       unwatchFile(file, renew);
     }
     this.#watched.length = 0;
+    this.#renewables.length = 0;
+  }
+
+  /** Reloads the files, and reports each changed one. A refusal names the file `suspect`. */
+  #renew(renewable: Renewable, suspect: string): Outcome {
+    try {
+      renewable.reload();
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      this.#note('certificate_refused', { file: suspect, reason });
+      return 'refused';
+    }
+
+    const outcomes = filesOf(renewable).map((file) => this.#noteChange(file));
+    return outcomes.find((outcome) => outcome !== 'unchanged') ?? 'unchanged';
+  }
+
+  /** Reports a file whose certificates differ from the loaded ones. */
+  #noteChange(file: string): Outcome {
+    const before = this.#loaded.get(file)!.map(fingerprintOf);
+    const now = certificatesIn(file);
+    if (now.map(fingerprintOf).join() === before.join()) {
+      return 'unchanged';
+    }
+    if (now.length === 0) {
+      this.#note('certificate_refused', { file, reason: 'the file has no certificate' });
+      return 'refused';
+    }
+
+    this.#loaded.set(file, now);
+    const added = now.find((certificate) => !before.includes(fingerprintOf(certificate)));
+    this.#note('certificate_renewed', { file, validTo: (added ?? now[0]!).validTo });
+    this.onRenewal(file, now.join(''));
+    return 'renewed';
   }
 }
+
+const fingerprintOf = (certificate: X509Certificate): string => certificate.fingerprint256;
+
+/** The files with certificates, beginning with the node's own. */
+const filesOf = ({ certificates }: Renewable): string[] =>
+  Object.values(certificates).flatMap((setting) => (setting && !isPemText(setting) ? setting : []));
 
 /**
  * Reads all certificates of a PEM file: a chain, or several CAs. TLS itself decides whether the
  * file is usable.
  */
-function certificatesIn(setting: string, use: string): ExpiringCertificate[] {
-  const file = withoutPemText(setting);
+function certificatesIn(setting: string): X509Certificate[] {
   try {
     const blocks =
       readPemSetting(setting, readFileSync).match(
         /-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]+-----END[^\n]+/g,
       ) ?? [];
-    return blocks.map((pem) => {
-      const { subject = '', validToDate } = new X509Certificate(pem);
-      return { use, file, subject: subject.replaceAll('\n', ', '), endsAt: validToDate.getTime() };
-    });
+    return blocks.map((pem) => new X509Certificate(pem));
   } catch {
     return [];
   }

@@ -28,7 +28,10 @@ export const expiryRows: readonly NodeRow[] = [
     title: ({ node, usedBy, validTo }) =>
       `A certificate in ${usedBy} of ${node} ${validWords(validTo)}`,
     short: () => 'certificate expires',
-    advise: () => checkNodes('Replace the certificate and its key. The node needs no restart.'),
+    advise: () =>
+      checkNodes(
+        'Replace the certificate and its key, and restart the node unless it reports certificate_renewed. If provision.sh set the node up, run that script instead.',
+      ),
   }),
   nodeRow({
     cause: 'token_expires',

@@ -89,9 +89,9 @@ test('at SIGHUP a service shows a renewed certificate at once, and connections s
   withService(async ({ comeIn, renew, reload }, other) => {
     const before = await comeIn();
     assert.is(before.name, 'n1');
-    assert.match(await reload(), /The new certificate .* is in use\. It is valid until \w/);
+    assert.match(await reload(), /no certificate has changed/);
     renew(other.cert, other.key);
-    assert.match(await reload(), /certificate_renewed/);
+    assert.match(await reload(), /The new certificate .* is in use\. It is valid until \w/);
     const after = await comeIn();
     assert.is(after.name, 'n2');
     before.socket.write('GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');

@@ -503,10 +503,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   await node.waitingPages.close();
   const open = await openListeners(await node.loadListeners(), context, mqttContext, certificates);
   addresses.push(...open.map(({ address }) => address));
-  const { id: cluster } = runtime.cluster;
-  const note = { address: addresses[0]!, addresses, ca: node.files.ca, cluster, pid: process.pid };
-  // Local commands find the node by this file. The cluster id stays when the address changes.
-  await writeNodeFile(data, 'node.json', JSON.stringify({ ...note, startedAt: clock.now() }));
+  await keepNodeNote(node);
   const stopHousekeeping = removeExpiredSessions(auth, clock, log);
   const webhooks = new Webhooks({
     runtime,
@@ -555,6 +552,31 @@ async function serve(node: NodeParts): Promise<RunningNode> {
       closing ??= close();
       return closing;
     },
+  };
+}
+
+/**
+ * Writes node.json, by which local commands find and trust the node, and again for each new CA. The
+ * cluster id stays when the address changes.
+ */
+async function keepNodeNote(node: NodeParts): Promise<void> {
+  const { settings, addresses, runtime, clock, log } = node;
+  const { id: cluster } = runtime.cluster;
+  const note = {
+    address: addresses[0]!,
+    addresses,
+    cluster,
+    pid: process.pid,
+    startedAt: clock.now(),
+  };
+  const write = (ca: string | undefined) =>
+    writeNodeFile(settings.data, 'node.json', JSON.stringify({ ...note, ca }));
+
+  await write(node.files.ca);
+  node.certificates.onRenewal = (file, pem) => {
+    if (file === settings.tls?.ca) {
+      write(pem).catch((error) => log.warn({ err: error }, 'node.json keeps the old CA'));
+    }
   };
 }
 

@@ -1,10 +1,9 @@
-import { existsSync } from 'node:fs';
 import type { User } from '../../client/client.ts';
 import { ChasquiError, ContextStore, repeatIfLost } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
-import { CommandError, usageError } from '../command-error.ts';
+import { usageError } from '../command-error.ts';
 import { contextOf, saveSession } from '../connection/context-of.ts';
 import { openAnonymousClient } from '../connection/open-client.ts';
 import { flag, one, optional, text } from '../option.ts';
@@ -12,11 +11,7 @@ import { details, text as textView } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 import { canAsk } from '../shell/shell.ts';
 import { localContextFor, saveLocalContext } from '../up/local-context.ts';
-import { findLocalNode } from '../up/local-node.ts';
-import { pollUntil } from '../up/poll-until.ts';
-
-/** How long `login --data` waits for a node to start. */
-const startMs = 10_000;
+import { requireLocalNode } from '../up/local-node.ts';
 
 export const register = defineCommand({
   name: 'register',
@@ -179,15 +174,7 @@ async function logInAsOwner(
   if (username !== undefined) {
     throw usageError('Name a user, or log in as admin with --data: not both.');
   }
-  const { signal } = context;
-  // systemd reports a service as started seconds before the node writes its address.
-  const node = await pollUntil(() => findLocalNode(data, signal), {
-    deadlineMs: existsSync(data) ? startMs : 0,
-    signal,
-  });
-  if (node === undefined) {
-    throw new CommandError('unreachable', `No node serves on the data directory ${data}.`);
-  }
+  const node = await requireLocalNode(data, context.signal);
   const name = context.common.context ?? (await localContextFor(node));
   await saveLocalContext([node.address], data, context, name);
   const store = new ContextStore();

@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { TLSSocket } from 'node:tls';
 import { isAlive } from '../../client/internal.ts';
 import { CommandError } from '../command-error.ts';
 import { pollUntil } from './poll-until.ts';
@@ -16,22 +18,67 @@ export interface LocalNode {
   readonly pid: number;
 }
 
+/** The result of a readiness check. */
+type Probe =
+  | { readonly state: 'ready' | 'not ready' | 'not responding' | 'not listening' }
+  | { readonly state: 'certificate refused'; readonly reason: string };
+
 const startingMs = 10_000;
 const probeMs = 2_000;
 
-/** Finds the node that runs on this data folder. Waits for a node that is still starting. */
+/** Finds the ready node that runs on this data folder. Waits for a node that is still starting. */
 export async function findLocalNode(
   data: string,
   signal: AbortSignal,
 ): Promise<LocalNode | undefined> {
-  const isDecided = async (): Promise<{ node: LocalNode | undefined } | undefined> => {
+  const found = await probeLocalNode(data, signal);
+  return found?.probe.state === 'ready' ? found.node : undefined;
+}
+
+/**
+ * Like `findLocalNode`, but also waits for a process that has not written its address yet. systemd
+ * reports a service as started seconds before that.
+ * @throws CommandError `unreachable`, with the reason
+ */
+export async function requireLocalNode(data: string, signal: AbortSignal): Promise<LocalNode> {
+  const deadlineMs = existsSync(data) ? startingMs : 0;
+  const found = await pollUntil(() => probeLocalNode(data, signal), { deadlineMs, signal });
+  if (found === undefined || found.probe.state === 'not listening') {
+    throw new CommandError('unreachable', `No node serves on the data directory ${data}.`);
+  }
+
+  const { node, probe } = found;
+  if (probe.state === 'ready') {
+    return node;
+  }
+  const trouble =
+    probe.state === 'certificate refused'
+      ? `its certificate is refused: ${probe.reason}. Replace the certificate, and restart the node`
+      : `it is ${probe.state}. Its log may say why`;
+  throw new CommandError(
+    'unreachable',
+    `The node of ${data} runs at ${node.address}, but ${trouble}.`,
+  );
+}
+
+/** Probes the node of a data folder while it may be starting. Undefined if no process runs. */
+async function probeLocalNode(
+  data: string,
+  signal: AbortSignal,
+): Promise<{ readonly node: LocalNode; readonly probe: Probe } | undefined> {
+  let found: { node: LocalNode; probe: Probe } | undefined;
+  const isDecided = async () => {
     const node = await readNote(data);
     if (node === undefined || !isAlive(node.pid)) {
-      return { node: undefined };
+      found = undefined;
+      return true;
     }
-    return (await isReady(node.address, node.ca)) ? { node } : undefined;
+    found = { node, probe: await probeNode(node.address, node.ca) };
+    return ['ready', 'certificate refused'].includes(found.probe.state) || undefined;
   };
-  return (await pollUntil(isDecided, { deadlineMs: startingMs, signal }))?.node;
+
+  await pollUntil(isDecided, { deadlineMs: startingMs, signal });
+  return found;
 }
 
 /** Whether a node of a local cluster is ready. Its data directory has its CA certificate. */
@@ -41,6 +88,10 @@ export async function isNodeReady(node: { address: string; data: string }): Prom
 
 /** Whether a node is ready at this address. `ca` is its CA certificate, as PEM. */
 export async function isReady(address: string, ca?: string): Promise<boolean> {
+  return (await probeNode(address, ca)).state === 'ready';
+}
+
+async function probeNode(address: string, ca: string | undefined): Promise<Probe> {
   const { get } = address.startsWith('https:')
     ? await import('node:https')
     : await import('node:http');
@@ -53,9 +104,15 @@ export async function isReady(address: string, ca?: string): Promise<boolean> {
     };
     const request = get(`${address}/readyz`, options, (answer) => {
       answer.destroy();
-      resolve(answer.statusCode === 200);
+      resolve({ state: answer.statusCode === 200 ? 'ready' : 'not ready' });
     });
-    request.on('error', () => resolve(false));
+    request.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+      if ((request.socket as TLSSocket | null)?.authorizationError) {
+        resolve({ state: 'certificate refused', reason: message.split('; ')[0]!.trim() });
+      } else {
+        resolve({ state: code === 'ECONNREFUSED' ? 'not listening' : 'not responding' });
+      }
+    });
   });
 }
 

@@ -27,7 +27,7 @@ interface SystemPackage {
 export const mysqlFolder = '/opt/chasqui-test/mysql';
 export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';
 export const prometheusFolder = '/opt/chasqui-test/prometheus';
-export const serverImages = '/opt/chasqui-test/servers';
+export const serverImages = '/opt/chasqui-test/server-disks';
 const celeryFolder = '/opt/chasqui-test/celery';
 const celeryLibraries = ['boto3', 'pycurl', 'certifi'];
 export const celeryPython = join(celeryFolder, 'bin/python');

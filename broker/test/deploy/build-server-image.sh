@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds the disks `fresh` and `prepared` for with-servers.ts: build-server-image.sh DIRECTORY SUITE
 # Like Debian's cloud image, `fresh` has ssh and the user admin with sudo. Its only package source is a local directory.
-# `prepared` also has the packages that provision.sh would install.
+# `prepared` also has the large packages that provision.sh would install. Neither has libatomic1 installed.
 set -eu
 work=$1.unfinished
 image=$work/fresh
@@ -16,7 +16,7 @@ unshare --mount debootstrap --variant=minbase \
 mkdir -p "$image/srv/packages/partial"
 apt-get update -qq
 apt-get install --yes --download-only --no-install-recommends \
-  -o Dir::State::status="$image/var/lib/dpkg/status" -o Dir::Cache::archives="$image/srv/packages" $packages
+  -o Dir::State::status="$image/var/lib/dpkg/status" -o Dir::Cache::archives="$image/srv/packages" $packages libatomic1
 
 chroot "$image" sh -eu <<'END'
 cd /srv/packages

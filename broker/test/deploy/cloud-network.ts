@@ -1,19 +1,24 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 
-/** The servers' numbers. Server 1 has the addresses 10.0.0.1 and 203.0.113.1, as in the guide. */
-const numbers = [1, 2, 3, 4, 5];
-const publicToPrivate = numbers.map((number) => `203.0.113.${number} : 10.0.0.${number}`);
+/** The servers' numbers. Server 1 has the private address 10.0.0.1. */
+const numbers = [1, 2, 3, 4, 5, 6];
+
+/** A server's public address until a test changes it, as in the guide. */
+export const firstAddressOf = (number: number): string => `203.0.113.${number}`;
 
 /** The router's rules. They forward all ports, as the most careless security group would. */
 const routerRules = `
 table ip cloud {
+  map addresses {
+    type ipv4_addr : ipv4_addr
+  }
   chain private {
     type filter hook prerouting priority raw
     iifname laptop ip daddr 10.0.0.0/8 drop
   }
   chain public {
     type nat hook prerouting priority dstnat
-    dnat to ip daddr map { ${publicToPrivate.join(', ')} }
+    dnat to ip daddr map @addresses
   }
   chain home {
     type nat hook postrouting priority srcnat
@@ -27,6 +32,7 @@ table ip cloud {
  */
 export class CloudNetwork implements Disposable {
   readonly #namespaces: string[] = [];
+  readonly #publicAddresses = new Map<number, string>();
 
   open(): void {
     this.#add('router');
@@ -39,8 +45,23 @@ export class CloudNetwork implements Disposable {
 
     for (const number of numbers) {
       this.#connect(`server${number}`, '10.0.0', number);
-      this.#ip('router', `link set server${number} master servers`);
+      this.plugIn(number);
+      this.setPublicAddress(number, firstAddressOf(number));
     }
+  }
+
+  /** Replaces a server's public address. A server that had this address before is left with none. */
+  setPublicAddress(number: number, address: string): void {
+    for (const [other, taken] of this.#publicAddresses) {
+      if (taken === address) {
+        this.#publicAddresses.delete(other);
+      }
+    }
+    this.#publicAddresses.set(number, address);
+
+    const pairs = [...this.#publicAddresses].map(([server, from]) => `${from} : 10.0.0.${server}`);
+    const rules = `flush map ip cloud addresses; add element ip cloud addresses { ${pairs.join()} }`;
+    this.#run('router', ['nft', rules]);
   }
 
   /** The prefix that runs a command in the namespace of `laptop`, or of `server1` and so on. */
@@ -53,8 +74,12 @@ export class CloudNetwork implements Disposable {
   }
 
   /** Disconnects a server, so that its kernel no longer refuses connections. */
-  unplug(place: string): void {
-    this.#ip('router', `link set ${place} nomaster`);
+  unplug(number: number): void {
+    this.#ip('router', `link set server${number} nomaster`);
+  }
+
+  plugIn(number: number): void {
+    this.#ip('router', `link set server${number} master servers`);
   }
 
   [Symbol.dispose](): void {

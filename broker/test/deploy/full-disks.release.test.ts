@@ -102,7 +102,7 @@ test("a backlog fills the disks of the guide's cluster twice, and each time the 
       const kept = await outputOf(shell, 'chasqui queue receive kept --count 50 --ack --raw | cat');
       assert.equal(kept.split(/\s+/), keptPayloads);
     },
-    '1500m',
+    { freeSpace: '1500m' },
   ));
 
 test.run();

@@ -12,19 +12,26 @@ export interface LaptopFiles {
   readonly env: Readonly<Record<string, string>>;
 }
 
+/** Chasqui's archive as Debian builds it, or without GCC's libraries, as macOS and Fedora do. */
+export type ArchiveKind = 'complete' | 'without libraries';
+
+export const archiveName = `chasqui-linux-${process.arch}.tar.gz`;
+
+/** The script finds the clone's settings and archives from its own path, so it cannot be a link. */
+const copiedPaths = ['chasqui', 'package.json', 'deploy', 'dist/deploy'];
+const linkedPaths = ['dist/broker', 'dist/proto', 'dist/tui', 'node_modules'];
+
 /** Creates a laptop's home, with an ssh key and a clone that has the archives for the servers. */
-export function createLaptopFiles(home: string): LaptopFiles {
+export function createLaptopFiles(home: string, archive: ArchiveKind): LaptopFiles {
   const clone = join(home, 'chasqui');
-  const releases = join(clone, 'dist/release');
-  for (const name of ['chasqui', 'deploy']) {
-    cpSync(name, join(clone, name), { recursive: true });
+  for (const path of copiedPaths) {
+    cpSync(path, join(clone, path), { recursive: true });
   }
-  mkdirSync(releases, { recursive: true });
-  for (const name of ['dist/tui', 'node_modules']) {
-    symlinkSync(resolve(name), join(clone, name));
+  for (const path of linkedPaths) {
+    symlinkSync(resolve(path), join(clone, path));
   }
 
-  buildArchive(releases);
+  buildArchive(home, join(clone, 'dist/release'), archive);
   packZooKeeper(home, clone);
 
   const bin = join(home, 'bin');
@@ -34,24 +41,31 @@ export function createLaptopFiles(home: string): LaptopFiles {
   return { clone, publicKey: setUpSsh(home, bin), env };
 }
 
-let builtArchive: Buffer | undefined;
+const builtArchives = new Map<ArchiveKind, Buffer>();
 
-/** Writes Chasqui's archive into `releases`. Only the first call of a process builds it. */
-function buildArchive(releases: string): void {
-  const name = `chasqui-linux-${process.arch}.tar.gz`;
-  if (builtArchive !== undefined) {
-    writeFileSync(join(releases, name), builtArchive);
+/** Writes Chasqui's archive into `releases`. A process builds each kind only once. */
+function buildArchive(home: string, releases: string, kind: ArchiveKind): void {
+  mkdirSync(releases, { recursive: true });
+  const built = builtArchives.get(kind);
+  if (built !== undefined) {
+    writeFileSync(join(releases, archiveName), built);
     return;
   }
 
+  const standIns = join(home, 'build-bin');
+  if (kind === 'without libraries') {
+    installScript(standIns, 'dpkg-query', '#!/bin/sh\nexit 127\n');
+  }
+  const env = { ...process.env, PATH: `${standIns}:${process.env.PATH}` };
+
   // The script `prerelease` would compile again while other tests run.
-  const release = ['run', 'release', '--ignore-scripts', '--', '--out', releases, name];
-  execFileSync('npm', release, { stdio: 'pipe', encoding: 'utf8' });
-  builtArchive = readFileSync(join(releases, name));
+  const release = ['run', 'release', '--ignore-scripts', '--', '--out', releases, archiveName];
+  execFileSync('npm', release, { env, stdio: 'pipe', encoding: 'utf8' });
+  builtArchives.set(kind, readFileSync(join(releases, archiveName)));
 }
 
 /** Packs the tests' ZooKeeper like a release from Apache, and gives the clone its checksum. */
-function packZooKeeper(home: string, clone: string): void {
+export function packZooKeeper(home: string, clone: string): void {
   const checksumFile = join(clone, 'deploy/provision/zookeeper.sha512');
   const name = readFileSync(checksumFile, 'utf8').trim().split('  ')[1]!;
   const archive = join(clone, 'dist/release', name);

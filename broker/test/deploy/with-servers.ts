@@ -12,20 +12,29 @@ import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
-import { CloudNetwork } from './cloud-network.ts';
-import { createLaptopFiles, type LaptopFiles } from './laptop-files.ts';
+import { CloudNetwork, firstAddressOf } from './cloud-network.ts';
+import { type ArchiveKind, createLaptopFiles, type LaptopFiles } from './laptop-files.ts';
 
 export interface Laptop extends LaptopFiles {
   /** The operator's shell, in the clone. */
   readonly shell: Shell;
   /** The prefix that runs a command in the laptop's network. */
   readonly prefix: readonly string[];
+  readonly network: CloudNetwork;
+  /** Boots more servers, and returns their numbers. */
+  addServers(disks: readonly Disk[]): Promise<number[]>;
   /** Cuts the power of a server for good. */
   destroy(number: number): Promise<void>;
 }
 
-/** A server's disk. A prepared one has Debian's packages already, which saves time. */
+/** A server's disk. A prepared one has Debian's large packages already, which saves time. */
 type Disk = 'fresh' | 'prepared';
+
+interface ServerOptions {
+  /** The free space of each disk at the start, written as for mount(8). */
+  readonly freeSpace?: string;
+  readonly archive?: ArchiveKind;
+}
 
 const packages = ['bookworm', 'nftables', 'openssh-client', 'systemd-container', 'bsdutils'];
 
@@ -33,46 +42,51 @@ const packages = ['bookworm', 'nftables', 'openssh-client', 'systemd-container',
 export const missingServers = (): string | undefined =>
   missingPackage(...packages, ...zookeeperPackages) ?? missingNetworkNamespaces();
 
-/**
- * Provides up to five servers, which the laptop reaches as admin@203.0.113.1 and so on. `freeSpace`
- * is that of each disk at the start, written as for mount(8).
- */
+/** Provides up to six servers, which the laptop reaches as admin@203.0.113.1 and so on. */
 export function withServers(
   disks: readonly Disk[],
   body: (laptop: Laptop) => Promise<void>,
-  freeSpace = '50%',
+  { freeSpace = '50%', archive = 'complete' }: ServerOptions = {},
 ): Promise<void> {
   return withTemporaryFolder(async (folder) => {
-    const files = createLaptopFiles(join(folder, 'home'));
+    const files = createLaptopFiles(join(folder, 'home'), archive);
     using network = new CloudNetwork();
     network.open();
 
-    const numbers = disks.map((_, index) => index + 1);
-    const powerSwitches = numbers.map((number) =>
-      boot(
-        disks[number - 1]!,
-        join(folder, `server${number}`),
-        network.fileOf(`server${number}`),
-        files.publicKey,
-        freeSpace,
-      ),
-    );
+    const powerSwitches = new Map<number, () => Promise<void>>();
+    const powerOn = (number: number, disk: Disk) => {
+      const place = `server${number}`;
+      const home = join(folder, place);
+      powerSwitches.set(
+        number,
+        boot(disk, home, network.fileOf(place), files.publicKey, freeSpace),
+      );
+    };
     const destroy = (number: number) => {
-      network.unplug(`server${number}`);
-      return powerSwitches[number - 1]!();
+      network.unplug(number);
+      return powerSwitches.get(number)!();
     };
 
     const prefix = network.commandIn('laptop');
     const options = { folder: files.clone, env: files.env, prefix, terminal: true };
     try {
       await withShell(options, async (shell) => {
-        for (const number of numbers) {
-          await untilBooted(shell, number);
-        }
-        await body({ ...files, shell, prefix, destroy });
+        const addServers = async (added: readonly Disk[]) => {
+          const numbers = added.map((_, index) => powerSwitches.size + index + 1);
+          for (const [index, number] of numbers.entries()) {
+            powerOn(number, added[index]!);
+          }
+          for (const number of numbers) {
+            await untilBooted(shell, number);
+          }
+          return numbers;
+        };
+
+        await addServers(disks);
+        await body({ ...files, shell, prefix, network, addServers, destroy });
       });
     } finally {
-      await Promise.all(numbers.map(destroy));
+      await Promise.all([...powerSwitches.keys()].map(destroy));
     }
   });
 }
@@ -104,6 +118,6 @@ function boot(
 
 async function untilBooted(shell: Shell, number: number): Promise<void> {
   const accepts = async () =>
-    (await shell.run(`ssh admin@203.0.113.${number} true`)).exitCode === 0;
+    (await shell.run(`ssh admin@${firstAddressOf(number)} true`)).exitCode === 0;
   await waitUntil(`server ${number} accepts ssh`, accepts, { ...slowly, everyMs: 500 });
 }

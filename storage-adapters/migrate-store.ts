@@ -5,6 +5,7 @@ import {
   migrations,
   tablesOfStore,
 } from '../migrations/migrations.ts';
+import { isRestoreMark, refuseUnfinishedRestore } from './backups/unfinished-restore.ts';
 import { StorageError } from './storage-adapter.ts';
 
 /** The table in which Knex lists the migrations that it has applied. */
@@ -20,6 +21,7 @@ export function requireOwnDatabase(
   applied: readonly string[],
   place: string,
 ): void {
+  refuseUnfinishedRestore(applied, place);
   if (tables.length === 0 || applied.includes(migrations[0]!.name)) {
     return;
   }
@@ -32,6 +34,23 @@ export function requireOwnDatabase(
     'invalid',
     `${place} is a database of another program; give the node one of its own`,
   );
+}
+
+/**
+ * Throws unless a restore may replace the store's tables in a database. Any of them may be missing.
+ * A newer version's tables are refused, because they could not be saved first.
+ */
+export function requireReplaceable(
+  tables: readonly string[],
+  applied: readonly string[],
+  place: string,
+): void {
+  const names = applied.filter((name) => !isRestoreMark(name));
+  const hasOnlyOwnTables = tables.every((name) => ownTables.includes(name));
+  if (names.length > 0 || !hasOnlyOwnTables) {
+    requireOwnDatabase(tables, names, place);
+  }
+  isUpToDate(names); // Throws for a newer schema.
 }
 
 /**

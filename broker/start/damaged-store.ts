@@ -40,7 +40,7 @@ export async function setDamagedStoreAside(
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
   const { openOperatorSession } = await import('../offline/operator-session.ts');
-  const { setStoreAside } = await import('../offline/backups.ts');
+  const { setStoreAside } = await import('../offline/store-files.ts');
   using session = openOperatorSession(cluster!.coordinator, cluster!.secret, signal);
   const known = await noteOf(store, data);
   for (let said = false; ; said = true) {

@@ -87,8 +87,35 @@ export abstract class ServerConnection {
   abstract run(sql: string, values: readonly SqlValue[]): Promise<Outcome>;
   /** Runs SQL that has no values and is not prepared, such as `begin`. */
   abstract command(sql: string): Promise<void>;
+  /** Runs a select that has no deadline, and passes each row on without keeping it. */
+  protected abstract stream(sql: string, onRow: (row: SqlRow) => void): Promise<void>;
   /** Asks the driver to end the session. */
   protected abstract end(): Promise<void>;
+
+  /**
+   * Runs a select of any size, and calls `onRow` as each row arrives. No other call may overlap it.
+   * If `onRow` throws, this drops the connection and rejects with that error.
+   */
+  async scan(sql: string, onRow: (row: SqlRow) => void): Promise<void> {
+    let failure: unknown;
+    const take = (row: SqlRow) => {
+      try {
+        if (failure === undefined) {
+          onRow(row);
+        }
+      } catch (error) {
+        failure = error;
+        this.destroy();
+      }
+    };
+
+    await this.answer(this.stream(sql, take)).catch((error) => {
+      failure ??= error;
+    });
+    if (failure !== undefined) {
+      throw failure;
+    }
+  }
 
   /** Commits durably. After a rejection the outcome is unknown, and no transaction is open. */
   async commit(): Promise<void> {
@@ -286,7 +313,7 @@ export abstract class DatabaseServer {
 
   /** The Unix socket to which the node connects. Undefined for TCP. */
   protected abstract readonly socketPath: string | undefined;
-  /** Reads where the server keeps its files. The store's tables must exist. */
+  /** Reads where the server keeps its files. */
   abstract readFiles(connection: ServerConnection): Promise<ServerFiles>;
   /** Returns the most space that a row of this size takes in the log's table. */
   abstract footprintOf(rowBytes: number): number;

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { Connection as Driver } from 'mysql2';
 import type { Connection, ResultSetHeader } from 'mysql2/promise';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
 import { noAnswer, type Outcome, queryTimeoutMs, ServerConnection } from './database-server.ts';
@@ -15,6 +16,9 @@ interface Script {
 
 /** The most statements in one script. They share one deadline, and must fit into one packet. */
 const scriptLengthMax = 256;
+
+/** The connection of the driver's callback API behind one of its promise API. */
+const driverOf = (connection: unknown): Driver => (connection as { connection: Driver }).connection;
 
 /** The socket of a connection of the driver's callback API. */
 export const socketOf = (driver: unknown): Socket => (driver as { stream: Socket }).stream;
@@ -43,7 +47,7 @@ export class MysqlConnection extends ServerConnection {
   #statementsMax = 1;
 
   constructor(connection: Connection, place: string, asInteger: AsInteger) {
-    super(connection, socketOf((connection as { connection?: unknown }).connection), place);
+    super(connection, socketOf(driverOf(connection)), place);
     this.session = connection.threadId;
     this.#connection = connection;
     this.#asInteger = asInteger;
@@ -89,6 +93,19 @@ export class MysqlConnection extends ServerConnection {
 
   async command(sql: string): Promise<void> {
     await this.#runInScript(sql);
+  }
+
+  protected async stream(sql: string, onRow: (row: SqlRow) => void): Promise<void> {
+    const driver = driverOf(this.#connection);
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const query = driver.query(sql);
+    query.on('result', (row) => onRow(row as SqlRow));
+    query.on('error', reject);
+    query.on('end', resolve);
+
+    // A query without a callback hears nothing of a broken connection.
+    driver.on('error', reject);
+    await promise.finally(() => driver.off('error', reject));
   }
 
   protected end(): Promise<void> {

@@ -24,6 +24,8 @@ export const planAgain = 'discard plans';
 const planAgainMs = 10_000;
 /** The longest time for a vacuum of the log's table. */
 const vacuumMs = 3_600_000;
+/** The longest time that a timer allows. The driver cannot turn off the deadline of one query. */
+const timerMsMax = 2 ** 31 - 1;
 
 /** Parsers by PostgreSQL type id. All other types are read as text. */
 const parsers: Readonly<Record<number, (text: string) => SqlValue>> = {
@@ -124,6 +126,20 @@ class PostgresConnection extends ServerConnection {
     await this.answer(this.#client.query(sql));
   }
 
+  protected async stream(sql: string, onRow: (row: SqlRow) => void): Promise<void> {
+    const { Query } = (await import('pg')).default;
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const config = { text: sql, query_timeout: timerMsMax };
+    const query = new Query<SqlRow>(config, (error) => (error ? reject(error) : resolve()));
+    query.on('row', (row, result) => {
+      result!.rows.length = 0; // The driver collects the rows of each query that has a deadline.
+      onRow(row);
+    });
+
+    this.#client.query(Object.assign(query, config));
+    await promise;
+  }
+
   /** Vacuums the log's table. The session has no deadline for its server's silence afterwards. */
   async vacuum(): Promise<void> {
     const query = { text: 'vacuum log_segments', query_timeout: vacuumMs };
@@ -213,7 +229,7 @@ interface ReportedFiles {
   /** Null for a user who may not read all settings. */
   readonly directory: string | null;
   readonly cluster: string;
-  /** The file of the log's table, relative to the data directory. */
+  /** The file of the log's table, or of another one if there is no log, relative to the data directory. */
   readonly file: string;
   readonly startedAt: number;
   readonly clientPort: number | null;
@@ -335,7 +351,8 @@ export class PostgresServer extends DatabaseServer {
   async readFiles(connection: ServerConnection): Promise<ServerFiles> {
     const { rows } = await connection.run(
       `select (select setting from pg_settings where name = 'data_directory') as "directory",
-        current_setting('cluster_name') as "cluster", pg_relation_filepath('log_segments') as "file",
+        current_setting('cluster_name') as "cluster",
+        pg_relation_filepath(coalesce(to_regclass('log_segments'), 'pg_class')) as "file",
         (extract(epoch from pg_postmaster_start_time()) * 1000)::bigint as "startedAt",
         inet_client_port() as "clientPort"`,
       [],

@@ -109,6 +109,7 @@ function countThatFits(rows: Insertion['rows'], at: number): number {
   return countMax;
 }
 
-function bytesOf(row: readonly SqlValue[]): number {
+/** The size of the binary values in a row. */
+export function bytesOf(row: readonly SqlValue[]): number {
   return sumOf(row, (value) => (value instanceof Uint8Array ? value.length : 0));
 }

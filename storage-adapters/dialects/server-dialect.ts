@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
+import { ignoreUnfinishedRestore } from '../backups/unfinished-restore.ts';
 import { sql } from '../generated/sql.ts';
 import { LogStore, type WriteOperation, type Written } from '../queries/log-store.ts';
 import {
@@ -18,7 +19,7 @@ import {
   readWriteMark,
 } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
-import { type Query, selectFirst, withChanges } from '../queries/query.ts';
+import { type Query, withChanges } from '../queries/query.ts';
 import {
   performReadAhead,
   type ReadOperation,
@@ -36,7 +37,7 @@ import type { Dialect, StorageOptions } from './dialect.ts';
 import { mayPassWhileOpen, Retries } from './retries.ts';
 import { ReusableSpace } from './reusable-space.ts';
 import { runTransaction, runUncommitted } from './run-transaction.ts';
-import { ServerDisk } from './server-disk.ts';
+import { readSize, ServerDisk } from './server-disk.ts';
 import { isRetryable, ServerError, storageError } from './server-errors.ts';
 import { ServerLock } from './server-lock.ts';
 import { ServerReaders } from './server-readers.ts';
@@ -116,7 +117,8 @@ export class ServerDialect implements Dialect {
   waitForLock(onWaiting: (reason: string) => void, signal: AbortSignal): Promise<void> {
     const check = async (connection: ServerConnection) => {
       await this.#checkSettings(connection);
-      await checkSchema(this.#server, connection, this.#options);
+      // A restore holds the lock while it runs. `open` refuses one that was interrupted.
+      await checkSchema(this.#server, connection, this.#options).catch(ignoreUnfinishedRestore);
     };
     return this.#lock.waitUntilFree(check, onWaiting, signal);
   }
@@ -530,14 +532,3 @@ export class ServerDialect implements Dialect {
 
 const noRoomToDelete = () =>
   new StorageError('full', "the disk has no room for deletions in the database's binary log");
-
-function* readSize({ sizeQuery }: DatabaseServer): Query<StoreSize> {
-  const statement = { sql: sizeQuery, values: [], returnsRows: true };
-  const row = yield* selectFirst<Record<keyof StoreSize, unknown>>(statement);
-  return {
-    bytes: Number(row?.bytes),
-    logBytes: Number(row?.logBytes),
-    logFreeBytes: Number(row?.logFreeBytes),
-    walBytesMax: row?.walBytesMax as number | undefined,
-  };
-}

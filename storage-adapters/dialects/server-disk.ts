@@ -19,6 +19,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/sum.ts';
+import { type Query, selectFirst } from '../queries/query.ts';
 import type { DiskFacts, StorageStats } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection, StoreSize } from './database-server.ts';
 import { diskFreeBytes, measureDisk } from './disk-space.ts';
@@ -27,7 +28,7 @@ import type { ReusableSpace } from './reusable-space.ts';
 import { isRetryable } from './server-errors.ts';
 
 const mebibyte = 1024 * 1024;
-const floorBytes = 64 * mebibyte;
+export const floorBytes = 64 * mebibyte;
 const reserveBytes = 128 * mebibyte;
 /** The share of a store's size that InnoDB's undo log may take while all of it is deleted. */
 const undoShare = 1 / 64;
@@ -38,6 +39,13 @@ const shortBytes = 2048 * mebibyte;
 /** The shortest time between two listings of the binary log's files. */
 const listingMs = 1_000;
 
+/** Returns the free space of a database server's disk that a store may never fill. */
+export function reserveBytesFor(usedBytes: number, walBytesMax: number | undefined): number {
+  // A purge needs room in the logs. PostgreSQL writes the whole page of each deleted row.
+  const purgeBytes = walBytesMax ?? Math.ceil(usedBytes * undoShare);
+  return reserveBytes + Math.min(purgeBytes, usedBytes);
+}
+
 /** Returns the bytes that a store may still fill on a database server's disk. */
 export function freeBytesOn(disk: DiskFacts): number {
   // A replica that lags needs some room for the acks and purges that free its disk.
@@ -46,12 +54,8 @@ export function freeBytesOn(disk: DiskFacts): number {
     return leastBytes;
   }
 
-  // A purge needs room in the logs. PostgreSQL writes the whole page of each deleted row.
-  const purgeBytes = Math.min(
-    disk.walBytesMax ?? Math.ceil(disk.usedBytes * undoShare),
-    disk.usedBytes,
-  );
-  const roomBytes = disk.freeBytes + disk.reusableBytes - reserveBytes - purgeBytes;
+  const keptBytes = reserveBytesFor(disk.usedBytes, disk.walBytesMax);
+  const roomBytes = disk.freeBytes + disk.reusableBytes - keptBytes;
   const loggableBytes = disk.hasBinaryLog
     ? disk.freeBytes - floorBytes + limits.freeBytesReserve
     : Number.POSITIVE_INFINITY;
@@ -66,6 +70,11 @@ export class ServerDisk {
 
   constructor(server: DatabaseServer) {
     this.#server = server;
+  }
+
+  /** The result of the last `locate`. */
+  get location(): Location {
+    return this.#location;
   }
 
   /** Finds the disk anew. Each new writing session needs this: it may lead to another machine. */
@@ -157,4 +166,16 @@ async function sizeOfLog(path: string): Promise<number> {
   const ownNames = names.filter((name) => name.startsWith(`${basename(path)}.`));
   const files = await Promise.all(ownNames.map((name) => stat(join(dirname(path), name))));
   return sumOf(files, ({ size }) => size);
+}
+
+/** Reads the sizes that a server reports. */
+export function* readSize({ sizeQuery }: DatabaseServer): Query<StoreSize> {
+  const statement = { sql: sizeQuery, values: [], returnsRows: true };
+  const row = yield* selectFirst<Record<keyof StoreSize, unknown>>(statement);
+  return {
+    bytes: Number(row?.bytes),
+    logBytes: Number(row?.logBytes),
+    logFreeBytes: Number(row?.logFreeBytes),
+    walBytesMax: row?.walBytesMax as number | undefined,
+  };
 }

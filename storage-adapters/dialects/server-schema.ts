@@ -1,3 +1,4 @@
+import type { Knex } from 'knex';
 import { tablesOfStore } from '../../migrations/migrations.ts';
 import { sql } from '../generated/sql.ts';
 import {
@@ -25,9 +26,7 @@ export async function checkSchema(
   { mustExist, readOnly }: StorageOptions,
 ): Promise<boolean> {
   const { place } = server;
-  // The record of a loss may be all that is left of a store.
-  const tables = (await server.readTables(connection)).filter((name) => !(name in lossTables));
-  const applied = tables.includes(migrationsTable) ? await readMigrations(connection) : [];
+  const { tables, applied } = await readSchema(server, connection);
 
   requireOwnDatabase(tables, applied, place);
   if (tables.length === 0 && mustExist) {
@@ -39,13 +38,27 @@ export async function checkSchema(
   return isUpToDate(applied);
 }
 
+/** Reads the names of a database's tables, and of its applied migrations. */
+export async function readSchema(server: DatabaseServer, connection: ServerConnection) {
+  // The record of a loss may be all that is left of a store.
+  const tables = (await server.readTables(connection)).filter((name) => !(name in lossTables));
+  const applied = tables.includes(migrationsTable) ? await readMigrations(connection) : [];
+  return { tables, applied };
+}
+
 async function readMigrations(connection: ServerConnection): Promise<string[]> {
   const { rows } = await connection.run(sql.readMigrations().sql, []);
   return rows.map(({ name }) => String(name));
 }
 
-/** Runs the migrations that the database lacks. The caller holds the store's lock. */
-export async function migrate(server: DatabaseServer): Promise<void> {
+/**
+ * Runs the migrations that the database lacks, or makes another `change` of its tables. The caller
+ * holds the store's lock.
+ */
+export async function migrate(
+  server: DatabaseServer,
+  change: (database: Knex) => Promise<void> = migrateStore,
+): Promise<void> {
   const { default: knex } = await import('knex'); // Loaded late: only a migration needs it.
   // Knex would print its errors, which the caller reports too.
   const database = knex({ ...server.migrations, log: { warn() {}, error() {} } });
@@ -58,7 +71,7 @@ export async function migrate(server: DatabaseServer): Promise<void> {
   });
 
   try {
-    await migrateStore(database);
+    await change(database);
   } catch (error) {
     throw error instanceof StorageError ? error : serverError(cause ?? error, server.place);
   } finally {

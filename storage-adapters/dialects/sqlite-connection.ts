@@ -10,7 +10,7 @@ import {
 import { pathToFileURL } from 'node:url';
 import Database, { type Database as Connection } from 'better-sqlite3';
 import { sql } from '../generated/sql.ts';
-import { migrationsTable, requireOwnDatabase } from '../migrate-store.ts';
+import { migrateStore, migrationsTable, requireOwnDatabase } from '../migrate-store.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { bytesMissingForCopy } from './disk-space.ts';
 
@@ -299,6 +299,22 @@ export function appliedMigrations(connection: Connection, path: string): string[
   const applied = tables.includes(migrationsTable) ? readNames(sql.readMigrations().sql) : [];
   requireOwnDatabase(tables, applied, path);
   return applied;
+}
+
+/**
+ * Runs the migrations on an open connection, so that its durability settings apply. Leaves
+ * it open.
+ */
+export async function migrateSqlite(connection: Connection): Promise<void> {
+  const { default: knex } = await import('knex'); // Loaded late: only a migration needs it.
+  const database = knex({
+    client: 'better-sqlite3',
+    connection: { filename: connection.name },
+    useNullAsDefault: true,
+  });
+  database.client.acquireRawConnection = async () => connection;
+  database.client.destroyRawConnection = async () => {};
+  await migrateStore(database).finally(() => database.destroy());
 }
 
 /**

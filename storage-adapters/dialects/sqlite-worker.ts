@@ -3,7 +3,8 @@
 import { randomUUID } from 'node:crypto';
 import { parentPort, workerData } from 'node:worker_threads';
 import Sqlite, { type Database } from 'better-sqlite3';
-import { isUpToDate, migrateStore } from '../migrate-store.ts';
+import { refuseUnfinishedSwap } from '../backups/unfinished-restore.ts';
+import { isUpToDate } from '../migrate-store.ts';
 import { LogStore, pruneBytesMax, type WriteOperation } from '../queries/log-store.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
@@ -18,6 +19,7 @@ import {
   closeWriter,
   configureWriter,
   giveUpLog,
+  migrateSqlite,
   openingError,
   openReader,
   pageSize,
@@ -97,12 +99,13 @@ async function openForWriting(path: string, appendRoom: SharedArrayBuffer) {
     lock.close();
   };
   try {
+    refuseUnfinishedSwap(path);
     new DiskReserve(path).releaseForStart();
     connection = new Sqlite(path);
     const applied = appliedMigrations(connection, path);
     const durability = configureWriter(connection);
     if (!isUpToDate(applied)) {
-      await migrate(connection);
+      await migrateSqlite(connection);
     }
     const calls = writerCalls(connection, path, appendRoom);
     return { ...calls, durability: () => durability, close };
@@ -110,22 +113,6 @@ async function openForWriting(path: string, appendRoom: SharedArrayBuffer) {
     close();
     throw openingError(error, path);
   }
-}
-
-/**
- * Runs the migrations on the writer's own connection, so that its durability settings apply. Leaves
- * it open.
- */
-async function migrate(connection: Database): Promise<void> {
-  const { default: knex } = await import('knex'); // Loaded late: only a migration needs it.
-  const database = knex({
-    client: 'better-sqlite3',
-    connection: { filename: connection.name },
-    useNullAsDefault: true,
-  });
-  database.client.acquireRawConnection = async () => connection;
-  database.client.destroyRawConnection = async () => {};
-  await migrateStore(database).finally(() => database.destroy());
 }
 
 const isFull = (error: unknown) => error instanceof StorageError && error.code === 'full';

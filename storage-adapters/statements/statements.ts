@@ -26,6 +26,8 @@ const bootSequence = parameter('bootSequence');
 /** The store's identity, and the processes that have opened it. */
 const nodeStatements = {
   readMigrations: db('knex_migrations').select('name'),
+  insertMigrations: db('knex_migrations').insert({ name: parameter('name'), batch: 1 }),
+  deleteMigrations: db('knex_migrations').delete(),
   readNode: node().select({ storageId: 'storage_id', bootSequence: 'boot_sequence' }),
   readBootSequence: node().select({ bootSequence: 'boot_sequence' }),
   readWriteMark: node().select({ bootSequence: 'boot_sequence', lastWrite: 'last_write' }),

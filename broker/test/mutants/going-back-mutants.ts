@@ -9,7 +9,7 @@ export const goingBackMutants: readonly Mutant[] = [
   {
     name: 'going back: a restored node continues its old history',
     find: 'await markAsGoneBack(storage, identity);',
-    file: 'offline/backups',
+    file: 'offline/restore-store',
     replace: '',
     killer: { seams: 'restore' },
   },

@@ -151,8 +151,8 @@ test('without a store there is nothing to back up, and nothing is made', () =>
     assert.match(err, /There is no store at .*chasqui\.db/);
     assert.not(existsSync(to));
     assert.match(
-      (await runCommandLine(['storage', 'backup', to, '--store', 'postgres://db/x'])).err,
-      /pg_dump/,
+      (await runCommandLine(['storage', 'backup', to, '--store', 'redis://db/x'])).err,
+      /For the store of a plugin, stop the node, and run chasqui storage copy/,
     );
   }));
 

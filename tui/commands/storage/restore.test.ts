@@ -72,8 +72,8 @@ test('an invalid backup or target is named, and the old store stays', () =>
       [['restore', empty, '--data', folder], /There is no store at .*empty: the file is empty\. /],
       [['restore', foreign, '--data', folder], /foreign is damaged: file is not a database/],
       [
-        ['restore', foreign, '--store', 'postgres://db/x'],
-        /in a database server: copy the backup there with chasqui storage copy/,
+        ['restore', foreign, '--store', 'redis://db/x'],
+        /For the store of a plugin, copy the backup into an empty one with chasqui storage copy/,
       ],
       [
         ['backup', join(folder, 'none', 'backup.db'), '--data', folder],

@@ -1,4 +1,4 @@
-import type { RestoredStore } from '../../../broker/offline/backups.ts';
+import type { RestoredStore, RestoreStep } from '../../../broker/offline/restore-store.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
@@ -7,14 +7,22 @@ import { details, text } from '../print/view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';
 import { backupFile } from './backup-file.ts';
+import { withoutPassword } from './without-password.ts';
 
 type Restored = RestoredStore & { readonly store: string; readonly file: string };
+
+const stepTexts: Readonly<Record<RestoreStep, string>> = {
+  verifying: 'verifying the backup',
+  saving: 'saving the old contents',
+  restoring: 'restoring',
+};
 
 export const restore = defineCommand({
   name: 'storage restore',
   summary: 'Replace the store of a stopped node with a backup',
   details: [
-    'The old store is kept under another name. Delete it when you no longer need it.',
+    'The command first verifies the backup, and keeps the old contents as an SQLite file. Delete that file when you no longer need it.',
+    'A database keeps its name. No node starts on an interrupted restore: run the command again.',
     'In a running cluster, the node then fetches what the backup lacks. To restore a whole cluster, run chasqui cluster recover next.',
   ].join('\n'),
   arguments: { file: one('A file from chasqui storage backup') },
@@ -28,16 +36,22 @@ export const restore = defineCommand({
   async run({ args, options, context }): Promise<Restored> {
     const { data, store } = await locateStore(options, context.shell.env);
     const file = backupFile(args.file);
-    const { restoreStore } = await import('../../../broker/offline/backups.ts');
+    const { restoreStore } = await import('../../../broker/offline/restore-store.ts');
     using progress = new ProgressLine(context);
-    const onProgress = (done: number, of: number) => progress.show(done, of, file);
+    const onProgress = (done: number, of: number, step: RestoreStep) =>
+      progress.show(done, of, stepTexts[step]);
+    const onWarning = (sentence: string) => {
+      progress.clear();
+      context.note(sentence);
+    };
     const work = restoreStore(file, store, {
       data,
       now: new Date(),
       signal: context.signal,
       onProgress,
+      onWarning,
     });
-    return { store, file, ...(await unlessRefused(work)) };
+    return { store: withoutPassword(store), file, ...(await unlessRefused(work)) };
   },
 });
 

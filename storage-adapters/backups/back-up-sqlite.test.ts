@@ -6,10 +6,10 @@ import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch, unlimited } from '../conformance/sample-rows.ts';
+import { diskFreeBytesSync } from '../dialects/disk-space.ts';
+import { canShrink, lastStartSignal, walFileBytesMax } from '../dialects/sqlite-connection.ts';
 import { openStorage } from '../open-storage.ts';
 import { backUpSqlite } from './back-up-sqlite.ts';
-import { diskFreeBytesSync } from './disk-space.ts';
-import { canShrink, lastStartSignal, walFileBytesMax } from './sqlite-connection.ts';
 
 const quietly = { signal: new AbortController().signal, onProgress: () => {} };
 

@@ -5,7 +5,7 @@
  */
 import { constants, setPriority } from 'node:os';
 import Database from 'better-sqlite3';
-import { canShrink, openUnchanged } from './sqlite-connection.ts';
+import { canShrink, openUnchanged } from '../dialects/sqlite-connection.ts';
 
 const [path = '', file = '', state] = process.argv.slice(2);
 setPriority(constants.priority.PRIORITY_LOW); // The node's sends come first.

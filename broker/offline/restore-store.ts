@@ -1,0 +1,210 @@
+import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { isDatabaseUrl } from '../../proto/text/database-url.ts';
+import { copyStoppedSqlite } from '../../storage-adapters/backups/back-up-sqlite.ts';
+import {
+  type LockedDatabase,
+  withLockedDatabase,
+} from '../../storage-adapters/backups/restore-server.ts';
+import { savedNameIn, swapMarkOf } from '../../storage-adapters/backups/unfinished-restore.ts';
+import type { BackupOptions } from '../../storage-adapters/backups/write-backup.ts';
+import { storageError } from '../../storage-adapters/dialects/server-errors.ts';
+import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
+import { serverOf } from '../../storage-adapters/open-storage.ts';
+import {
+  type StorageAdapter,
+  StorageError,
+  type StorageIdentity,
+} from '../../storage-adapters/storage-adapter.ts';
+import { prepareDataFolder } from '../runtime/store/data-folder.ts';
+import { forgetStore } from '../runtime/store/store-file.ts';
+import { markAsBackup, markAsGoneBack } from '../runtime/store/store-notes.ts';
+import { withExistingStore } from './stopped-store.ts';
+import { giveToOwner, renameDatabase, requireSqliteFile, unusedName } from './store-files.ts';
+import { type VerifiedPartition, verifyStore } from './verify-store.ts';
+
+export interface RestoredStore {
+  readonly bytes: number;
+  /** The SQLite file with the old contents of the store. Undefined if there were none. */
+  readonly before: string | undefined;
+}
+
+export type RestoreStep = 'verifying' | 'saving' | 'restoring';
+
+interface RestoreOptions {
+  /** The node's data folder. */
+  readonly data: string;
+  /** The current time, for the name of the file with the old contents. */
+  readonly now: Date;
+  readonly signal: AbortSignal;
+  readonly onProgress: (done: number, of: number, step: RestoreStep) => void;
+  readonly onWarning?: (sentence: string) => void;
+}
+
+/**
+ * Replaces the store of a stopped node with a backup, and holds the store's lock meanwhile. Nothing
+ * changes until the backup is verified and the old contents are safe. Rejects with `StorageError`.
+ */
+export async function restoreStore(
+  backup: string,
+  store: string,
+  options: RestoreOptions,
+): Promise<RestoredStore> {
+  if (isDatabaseUrl(store)) {
+    return withLockedDatabase(serverOf(store), (database) =>
+      restoreDatabase(backup, database, options),
+    );
+  }
+
+  const advice =
+    'copy the backup into an empty one with chasqui storage copy, and run chasqui storage renew';
+  return restoreFile(backup, requireSqliteFile(store, advice), options);
+}
+
+const inStep = (step: RestoreStep, { signal, onProgress }: RestoreOptions): BackupOptions => ({
+  signal,
+  onProgress: (done, of) => onProgress(done, of, step),
+});
+
+/** Rejects with `corrupt` at the first damaged partition. */
+function verifyBackup(backup: string, { signal, onProgress }: RestoreOptions): Promise<void> {
+  let done = 0;
+  const onPartition = ({ damage }: VerifiedPartition, of: number) => {
+    if (damage !== undefined) {
+      throw new StorageError('corrupt', `${backup} is damaged, so nothing was restored: ${damage}`);
+    }
+    done += 1;
+    onProgress(done, of, 'verifying');
+  };
+  return verifyStore(`sqlite:${backup}`, onPartition, signal);
+}
+
+/** A restored store is a backup, and has gone back in time. */
+async function markAsRestored(storage: StorageAdapter, identity: StorageIdentity): Promise<void> {
+  await markAsBackup(storage, identity);
+  await markAsGoneBack(storage, identity);
+}
+
+async function forgetOldStore(data: string): Promise<void> {
+  await forgetStore(data);
+  if (existsSync(data)) {
+    syncFolder(data);
+  }
+}
+
+async function restoreFile(
+  backup: string,
+  path: string,
+  options: RestoreOptions,
+): Promise<RestoredStore> {
+  const folder = dirname(path);
+  await prepareDataFolder(folder);
+  const lock = takeLock(path);
+  try {
+    giveToOwner(folder, [`${path}.lock`]);
+    await verifyBackup(backup, options);
+
+    const draft = `${path}.restored`;
+    rmSync(draft, { force: true }); // A killed restore may have left one.
+    const edit = {
+      from: 0,
+      run: (file: string) => withExistingStore(`sqlite:${file}`, markAsRestored),
+    };
+    await copyStoppedSqlite(backup, draft, { ...inStep('restoring', options), edit });
+    giveToOwner(folder, [draft]);
+
+    // The old write-ahead log goes with its database. SQLite would otherwise apply it to the backup.
+    const before = beginSwap(path, options.now);
+    const hadFiles = renameDatabase(path, before) || existsSync(before);
+    await forgetOldStore(options.data);
+    renameSync(draft, path);
+    syncFolder(folder);
+    rmSync(swapMarkOf(path));
+
+    return { bytes: statSync(path).size, before: hadFiles ? before : undefined };
+  } finally {
+    lock.close();
+  }
+}
+
+/** Marks the swap of an SQLite file as begun, and returns the new path of the old file. */
+function beginSwap(path: string, now: Date): string {
+  const mark = swapMarkOf(path);
+  // An interrupted swap has renamed the database, but perhaps not its log.
+  if (existsSync(mark) && !existsSync(path)) {
+    return join(
+      dirname(path),
+      readFileSync(mark, 'utf8') || basename(unusedName(path, 'before', now)),
+    );
+  }
+
+  const before = unusedName(path, 'before', now);
+  writeFileSync(mark, basename(before), { mode: 0o600, flush: true });
+  syncFolder(dirname(path));
+  return before;
+}
+
+async function restoreDatabase(
+  backup: string,
+  database: LockedDatabase,
+  options: RestoreOptions,
+): Promise<RestoredStore> {
+  await verifyBackup(backup, options);
+  const before = await prepareDatabase(backup, database, options);
+
+  await database.begin(before && basename(before));
+  try {
+    await database.load(backup, inStep('restoring', options));
+    const storage = database.createAdapter();
+    await markAsRestored(storage, await storage.open());
+    await forgetOldStore(options.data);
+    await database.finish();
+  } catch (error) {
+    options.onWarning?.(unfinishedText(before));
+    throw options.signal.aborted ? error : storageError(error);
+  }
+  return { bytes: statSync(backup).size, before };
+}
+
+function unfinishedText(before: string | undefined): string {
+  const saved = before === undefined ? '' : ` The old contents are in ${before}.`;
+  return `The restore is unfinished, and no node starts until you run it again.${saved}`;
+}
+
+/** Checks for room, and saves a database's old contents. Returns their file, if there are any. */
+async function prepareDatabase(
+  backup: string,
+  database: LockedDatabase,
+  options: RestoreOptions,
+): Promise<string | undefined> {
+  const { data, now } = options;
+  await database.requireRoom(backup);
+
+  // After an interruption, the first attempt has saved all that is worth saving.
+  if (database.earlierMark !== undefined) {
+    const name = savedNameIn(database.earlierMark);
+    if (name === undefined || existsSync(join(data, name))) {
+      return name && join(data, name);
+    }
+    options.onWarning?.(
+      `An interrupted restore saved the old contents as ${name}, which is not in ${data}.`,
+    );
+  }
+  if (!database.hasContents) {
+    return undefined;
+  }
+
+  await prepareDataFolder(data);
+  const before = unusedName(join(data, 'chasqui.db'), 'before', now);
+  for (const sentence of await database.save(before, inStep('saving', options))) {
+    options.onWarning?.(sentence);
+  }
+  giveToOwner(data, [before]);
+
+  // The saved file may have taken the room.
+  await database.requireRoom(backup).catch((error) => {
+    rmSync(before);
+    throw error;
+  });
+  return before;
+}

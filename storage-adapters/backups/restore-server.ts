@@ -1,0 +1,235 @@
+import { addAbortListener } from 'node:events';
+import { statSync } from 'node:fs';
+import type { Database as Backup } from 'better-sqlite3';
+import type { Knex } from 'knex';
+import { migrations, tablesOfStore } from '../../migrations/migrations.ts';
+import { sumOf } from '../../proto/sum.ts';
+import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
+import { diskFreeBytesSync } from '../dialects/disk-space.ts';
+import { bytesOf, runTransaction } from '../dialects/run-transaction.ts';
+import { floorBytes } from '../dialects/server-disk.ts';
+import { ServerError } from '../dialects/server-errors.ts';
+import { ServerLock } from '../dialects/server-lock.ts';
+import { migrate, readSchema } from '../dialects/server-schema.ts';
+import { openUnchanged, shareLock, sqliteError } from '../dialects/sqlite-connection.ts';
+import { sql } from '../generated/sql.ts';
+import { migrateStore, migrationsTable, requireReplaceable } from '../migrate-store.ts';
+import { lossTables } from '../queries/loss-rows.ts';
+import type { Insertion, Query, SqlValue, Step } from '../queries/query.ts';
+import { type StorageAdapter, StorageError } from '../storage-adapter.ts';
+import { measureServer, type ServerSpace, withSession } from './back-up-server.ts';
+import { mebibyte, mebibytesText } from './backup-room.ts';
+import { DraftTables, insertionOf } from './draft-tables.ts';
+import { storeInSession } from './session-store.ts';
+import { isRestoreMark, restoreMark } from './unfinished-restore.ts';
+import { type BackupOptions, type BackupSource, writeBackup } from './write-backup.ts';
+
+/** The limits of one transaction. It takes at least one row. */
+const transactionMax = { rows: 4096, bytes: 4 * mebibyte };
+/** The space that a server needs for rows in key order, compared with a backup's size. */
+const growth = 1.5;
+
+/** Runs `body` while it holds the lock of a database. Rejects with `in_use` if a node runs. */
+export function withLockedDatabase<T>(
+  server: DatabaseServer,
+  body: (database: LockedDatabase) => Promise<T>,
+): Promise<T> {
+  return withSession(server, async (connection) => {
+    await server.requireOwnSession?.(connection);
+    await new ServerLock(server).take(connection);
+
+    const { tables, applied } = await readSchema(server, connection);
+    requireReplaceable(tables, applied, server.place);
+    return body(new LockedDatabase(server, connection, tables, applied.find(isRestoreMark)));
+  });
+}
+
+/**
+ * A database whose store a restore replaces. Rows change only through the session that holds the
+ * lock, so a restore that loses the lock ends. `unfinished-restore.ts` explains the mark.
+ */
+export class LockedDatabase {
+  /** The mark that an interrupted restore has left. */
+  readonly earlierMark: string | undefined;
+  readonly #server: DatabaseServer;
+  readonly #connection: ServerConnection;
+  /** The tables that the database had before the restore. */
+  readonly #tables: readonly string[];
+
+  constructor(
+    server: DatabaseServer,
+    connection: ServerConnection,
+    tables: readonly string[],
+    earlierMark: string | undefined,
+  ) {
+    this.#server = server;
+    this.#connection = connection;
+    this.#tables = tables;
+    this.earlierMark = earlierMark;
+  }
+
+  get hasContents(): boolean {
+    return this.#ownTables.length > 0;
+  }
+
+  get #ownTables(): string[] {
+    return tablesOfStore.filter((name) => this.#tables.includes(name));
+  }
+
+  /**
+   * Saves the old contents in the new SQLite file `to`. Resolves with the server's error for each
+   * table that it could read only in part.
+   */
+  async save(to: string, options: BackupOptions): Promise<string[]> {
+    const { size } = await this.#measure();
+    const errors: string[] = [];
+
+    const copy: BackupSource['copy'] = async (draft, signal) => {
+      using tables = await DraftTables.create(draft);
+      using _abort = addAbortListener(signal, () => this.#connection.destroy());
+
+      for (const table of this.#ownTables) {
+        await tables.copy(this.#connection, table).catch((error) => {
+          if (!(error instanceof ServerError && error.kind === 'damaged')) {
+            throw error;
+          }
+          errors.push(`The table ${table} is saved only in part: ${error.message}`);
+        });
+      }
+
+      if (this.earlierMark !== undefined) {
+        tables.mark(this.earlierMark);
+      }
+      tables.commit();
+    };
+    await writeBackup(
+      { bytes: size.bytes, isSizeKnown: false, disk: undefined, copy },
+      to,
+      options,
+    );
+    return errors;
+  }
+
+  /** Rejects with `full` if the database's disk is known, and has no room for the backup. */
+  async requireRoom(backup: string): Promise<void> {
+    const { size, disk } = await this.#measure();
+    if (disk === undefined) {
+      return;
+    }
+
+    const { size: backupBytes } = statSync(backup);
+    const logBytes = disk.hasBinaryLog ? backupBytes : Math.min(backupBytes, size.walBytesMax ?? 0);
+    // The old tables are dropped first, which returns their space.
+    const neededBytes = growth * backupBytes + logBytes + floorBytes - size.logBytes;
+    const freeBytes = diskFreeBytesSync(disk.path);
+    if (freeBytes < neededBytes) {
+      throw new StorageError(
+        'full',
+        `The restore needs ${mebibytesText(neededBytes)} on the disk of ${disk.path}. Free ${mebibytesText(neededBytes - freeBytes)} more there. The store is unchanged.`,
+      );
+    }
+  }
+
+  /** Marks the store as unfinished. `saved` is the name of the file with its old contents. */
+  async begin(saved: string | undefined): Promise<void> {
+    if (!this.#tables.includes(migrationsTable)) {
+      await migrate(this.#server, (database) => migrateStore(database, []));
+    }
+    await this.#listMigrations(restoreMark(saved));
+  }
+
+  /** Replaces the tables of the store with those of a backup file. */
+  async load(path: string, { signal, onProgress }: BackupOptions): Promise<void> {
+    const { disk } = await this.#measure();
+    await this.#emptyTables();
+
+    using _lock = shareLock(path);
+    using opened = new DisposableStack();
+    const backup = opened.adopt(openUnchanged(path), (open) => open.close());
+    const { size } = statSync(path);
+    let loadedBytes = 0;
+
+    for (const table of tablesOfStore) {
+      for (const insertion of readTable(backup, table, path)) {
+        signal.throwIfAborted();
+        if (disk !== undefined && diskFreeBytesSync(disk.path) < floorBytes) {
+          throw new StorageError('full', `The disk of ${disk.path} is nearly full.`);
+        }
+
+        await this.#write(insertion);
+        loadedBytes += sumOf(insertion.rows, bytesOf);
+        onProgress(loadedBytes, size);
+      }
+    }
+  }
+
+  /** The loaded store, not yet opened. */
+  createAdapter(): StorageAdapter {
+    return storeInSession(this.#server, this.#connection);
+  }
+
+  /** Removes the mark, so that a node can start. */
+  async finish(): Promise<void> {
+    await this.#listMigrations();
+  }
+
+  /** Creates the tables anew, because they may be damaged or missing. */
+  async #emptyTables(): Promise<void> {
+    for (const table of [...tablesOfStore, ...Object.keys(lossTables)]) {
+      await this.#write({ sql: `drop table if exists "${table}"`, values: [], returnsRows: false });
+    }
+
+    const createTables = async (database: Knex) => {
+      for (const { up } of migrations) {
+        await up(database);
+      }
+    };
+    await migrate(this.#server, createTables);
+  }
+
+  /** Lists all migrations as applied, and then the mark if there is one. */
+  #listMigrations(...mark: string[]): Promise<void> {
+    const names = [...migrations.map(({ name }) => name), ...mark];
+    const rows = names.map((name) => ({ name }));
+    return this.#write(sql.deleteMigrations(), sql.insertMigrations(rows));
+  }
+
+  #write(...steps: readonly Step[]): Promise<void> {
+    function* run(): Query<void> {
+      for (const step of steps) {
+        yield step;
+      }
+    }
+    return runTransaction(this.#connection, this.#server.beginWrite, run());
+  }
+
+  #measure(): Promise<ServerSpace> {
+    return measureServer(this.#server, this.#connection);
+  }
+}
+
+/** Reads a table of a backup, as one insertion for each transaction. */
+function* readTable(backup: Backup, table: string, path: string): Generator<Insertion> {
+  try {
+    // InnoDB leaves its pages half empty unless the rows come in the order of their key.
+    const order = table === 'log_segments' ? 'order by partition_id, last_offset' : '';
+    const select = backup.prepare<[], SqlValue[]>(`select * from "${table}" ${order}`).raw();
+    const columns = select.columns().map(({ name }) => name);
+    const insert = insertionOf(table, columns);
+
+    let rows: SqlValue[][] = [];
+    let bytes = 0;
+    for (const row of select.iterate()) {
+      rows.push(row);
+      bytes += bytesOf(row);
+      if (rows.length === transactionMax.rows || bytes >= transactionMax.bytes) {
+        yield { insert, rows };
+        rows = [];
+        bytes = 0;
+      }
+    }
+    yield { insert, rows };
+  } catch (error) {
+    throw sqliteError(error, path);
+  }
+}

@@ -1,0 +1,57 @@
+// How a restore that was interrupted keeps nodes from starting.
+//
+// A restore into a database server takes many transactions. Until the last one, the list of applied
+// migrations has an entry that is no migration: the mark. Every release refuses a store with an
+// unknown migration and quotes its name, so the mark is a sentence that names the way out.
+//
+// A restore of an SQLite file only renames files. The file `PATH.restoring` covers the moment in
+// which the store has no file.
+//
+// Both marks name the saved contents, so that the next attempt reports the same file.
+import { existsSync } from 'node:fs';
+import { StorageError } from '../storage-adapter.ts';
+
+const markText = 'a restore is unfinished: run chasqui storage restore again';
+const savedText = '; the old contents are in ';
+
+class UnfinishedRestore extends StorageError {
+  constructor(place: string) {
+    super(
+      'invalid',
+      `The restore of ${place} is unfinished. Unless it is still running, run chasqui storage restore again.`,
+    );
+  }
+}
+
+/** The mark of a restore. `saved` is the name of the file with the old contents, if there are any. */
+export const restoreMark = (saved: string | undefined): string =>
+  saved === undefined ? markText : `${markText}${savedText}${saved}`;
+
+export const isRestoreMark = (migration: string): boolean => migration.startsWith(markText);
+
+/** The name of the file that a mark names. */
+export const savedNameIn = (mark: string): string | undefined => mark.split(savedText)[1];
+
+/** Throws `invalid` if the applied migrations of the store at `place` include a mark. */
+export function refuseUnfinishedRestore(applied: readonly string[], place: string): void {
+  if (applied.some(isRestoreMark)) {
+    throw new UnfinishedRestore(place);
+  }
+}
+
+/** Swallows the error of `refuseUnfinishedRestore`, and rethrows any other. */
+export function ignoreUnfinishedRestore(error: unknown): void {
+  if (!(error instanceof UnfinishedRestore)) {
+    throw error;
+  }
+}
+
+/** The file that exists while a restore swaps the SQLite file at `path`. */
+export const swapMarkOf = (path: string): string => `${path}.restoring`;
+
+/** Throws `invalid` if a restore has renamed the old SQLite file, but not yet the new one. */
+export function refuseUnfinishedSwap(path: string): void {
+  if (existsSync(swapMarkOf(path)) && !existsSync(path)) {
+    throw new UnfinishedRestore(path);
+  }
+}

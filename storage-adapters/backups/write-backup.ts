@@ -1,0 +1,178 @@
+import { closeSync, existsSync, openSync, rmSync, statSync } from 'node:fs';
+import { open, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import Database from 'better-sqlite3';
+import { sqliteError, syncFolder } from '../dialects/sqlite-connection.ts';
+import { StorageError } from '../storage-adapter.ts';
+import { BackupRoom, type StoreDisk } from './backup-room.ts';
+
+const checkEveryMs = 25;
+const syncEveryMs = 5;
+
+export interface BackupOptions {
+  readonly signal: AbortSignal;
+  /** Reports the bytes written so far, and the expected total. */
+  readonly onProgress: (done: number, of: number) => void;
+  /**
+   * A change to the copy before it gets its name. It is made only if the copy has a partition of
+   * `from` or above.
+   */
+  readonly edit?: { readonly from: number; run(draft: string): Promise<void> };
+}
+
+/** A store that is ready to be copied. */
+export interface BackupSource {
+  /** The expected size of the copy. */
+  readonly bytes: number;
+  /** Whether that size is reliable. A database server's size includes its deleted rows. */
+  readonly isSizeKnown: boolean;
+  /** Undefined if the store's disk is unknown, or no node can be running on the store. */
+  readonly disk: StoreDisk | undefined;
+  /** Throws if the copy must end. It is called many times per second. */
+  check?(): void;
+  /** Fills the empty file `draft`. Stops soon after the signal has aborted. */
+  copy(draft: string, signal: AbortSignal): Promise<void>;
+}
+
+/** Throws `invalid` unless a backup can get the name `to`. */
+export function requireNewFile(to: string): void {
+  if (existsSync(to)) {
+    throw new StorageError('invalid', `There is a file at ${to} already; name another one.`);
+  }
+
+  const folder = dirname(to);
+  if (!existsSync(folder)) {
+    throw new StorageError(
+      'invalid',
+      `There is no directory ${folder} to write to: make it first.`,
+    );
+  }
+}
+
+/**
+ * Copies a store into the new SQLite file `to`, which appears only when it is complete and synced.
+ * Rejects with `full` before a disk runs low. A failure leaves no file.
+ */
+export async function writeBackup(
+  source: BackupSource,
+  to: string,
+  options: BackupOptions,
+): Promise<void> {
+  const room = await BackupRoom.measure(to, source.disk);
+  const draft = `${to}.unfinished`;
+  try {
+    options.signal.throwIfAborted();
+    beginDraft(draft);
+    room.check(source.isSizeKnown ? source.bytes : 0);
+
+    await syncWhile(draft, copyWatched(source, draft, room, options));
+    if (options.edit !== undefined) {
+      await editDraft(draft, options.edit);
+    }
+
+    const file = await open(draft, 'r+');
+    await file.sync().finally(() => file.close());
+    options.signal.throwIfAborted();
+    await rename(draft, to);
+    syncFolder(dirname(to));
+  } finally {
+    for (const rest of ['', '-journal', '-wal', '-shm', '.lock']) {
+      await rm(`${draft}${rest}`, { force: true });
+    }
+  }
+}
+
+/**
+ * Creates the temporary backup file, owner-only because it will hold password hashes and
+ * keys. @throws StorageError
+ */
+function beginDraft(path: string): void {
+  try {
+    rmSync(path, { force: true }); // A killed backup may have left one.
+    closeSync(openSync(path, 'wx', 0o600));
+  } catch (error) {
+    throw new StorageError(
+      'invalid',
+      `${path} cannot be written: ${(error as Error).message}`,
+      error,
+    );
+  }
+}
+
+/** Runs the copy, reports its progress, and ends it when a check fails. */
+async function copyWatched(
+  source: BackupSource,
+  draft: string,
+  room: BackupRoom,
+  options: BackupOptions,
+): Promise<void> {
+  const failed = new AbortController();
+  const signal = AbortSignal.any([options.signal, failed.signal]);
+  const check = () => {
+    try {
+      source.check?.();
+      room.check();
+      options.onProgress(Math.min(source.bytes, statSync(draft).size), source.bytes);
+    } catch (error) {
+      failed.abort(error);
+    }
+  };
+
+  const timer = setInterval(check, checkEveryMs);
+  try {
+    await source.copy(draft, signal);
+  } catch (error) {
+    throw signal.aborted ? signal.reason : error;
+  } finally {
+    clearInterval(timer);
+  }
+
+  signal.throwIfAborted();
+  options.onProgress(source.bytes, source.bytes);
+}
+
+/**
+ * Syncs a file again and again while `writing` fills it. One sync of gigabytes at the end would
+ * hold up the syncs of a node on the same disk.
+ */
+async function syncWhile(path: string, writing: Promise<void>): Promise<void> {
+  let isWriting = true;
+  const keepSyncing = async () => {
+    await using file = await open(path, 'r+');
+    while (isWriting) {
+      await Promise.all([file.datasync(), pause(syncEveryMs)]);
+    }
+  };
+  const [written, synced] = await Promise.allSettled([
+    writing.finally(() => (isWriting = false)),
+    keepSyncing(),
+  ]);
+  if (written.status === 'rejected') {
+    throw written.reason;
+  }
+  if (synced.status === 'rejected') {
+    throw sqliteError(synced.reason, path);
+  }
+}
+
+async function editDraft(
+  draft: string,
+  { from, run }: NonNullable<BackupOptions['edit']>,
+): Promise<void> {
+  const query = (sql: string) => {
+    const database = new Database(draft, { fileMustExist: true });
+    try {
+      return database.prepare(sql).get();
+    } finally {
+      database.close();
+    }
+  };
+  const isStore = query("select 1 from sqlite_master where name = 'partitions'") !== undefined;
+  if (!isStore || query(`select 1 from partitions where partition_id >= ${from}`) === undefined) {
+    return;
+  }
+  await run(draft);
+  // A database with a write-ahead log cannot be read on a read-only disk.
+  query('pragma journal_mode = delete');
+}

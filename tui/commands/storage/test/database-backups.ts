@@ -1,0 +1,119 @@
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { restoreStore } from '../../../../broker/offline/restore-store.ts';
+import { readStoppedStore } from '../../../../broker/offline/stopped-store.ts';
+import { StoreNote } from '../../../../broker/runtime/store/store-notes.ts';
+import {
+  contents,
+  maintenance,
+  makeHistory,
+} from '../../../../broker/runtime/test/pruned-history.ts';
+import { withRuntime } from '../../../../broker/runtime/test/with-runtime.ts';
+import type { DatabaseRig } from '../../../../broker/test/rig/database-nodes.ts';
+import { withTemporaryFolder } from '../../../../broker/test/rig/temporary-folder.ts';
+import { openStorage } from '../../../../storage-adapters/open-storage.ts';
+import { runCommandLine } from '../../test/with-commands.ts';
+
+const ann = { user: 'ann', admin: false };
+
+export const open = (store: string) => openStorage(store, { acceptWeakDurability: true });
+
+/** Everything that a client can see in the store. */
+const contentsOf = (store: string) => withRuntime(contents, { storage: open(store), maintenance });
+
+/** Runs a `storage` command, and checks that its output lacks the password of the test's servers. */
+export async function storage(...args: string[]) {
+  const ran = await runCommandLine(['storage', ...args]);
+  assert.not.match(ran.out + ran.err, /of%20a%20test|of a test/);
+  return ran;
+}
+
+export async function succeed(...args: string[]) {
+  const { exitCode, err, rows } = await storage(...args);
+  assert.is(exitCode, 0, err);
+  return rows[0];
+}
+
+/** A database with a history, and a backup of it that lacks the queue `later`. */
+export interface BackedUp {
+  readonly server: DatabaseRig;
+  readonly database: string;
+  readonly store: string;
+  readonly folder: string;
+  readonly data: string;
+  readonly file: string;
+  /** The options that name the store and the data folder. */
+  readonly place: readonly string[];
+}
+
+export function withBackup(
+  server: DatabaseRig,
+  body: (backedUp: BackedUp) => Promise<void>,
+): Promise<void> {
+  return withTemporaryFolder(async (folder) => {
+    const database = await server.createDatabase();
+    const store = server.url(database);
+    const data = join(folder, 'data');
+    const file = join(folder, 'backup.db');
+    const place = ['--store', store, '--data', data];
+
+    await withRuntime(
+      async (rig) => {
+        await makeHistory(rig);
+        await succeed('backup', file, ...place);
+        await rig.router.createQueue(ann, 'later', {});
+      },
+      { storage: open(store), maintenance },
+    );
+    await body({ server, database, store, folder, data, file, place });
+  });
+}
+
+export function hasLaterQueue(store: string): Promise<boolean> {
+  return withRuntime(
+    ({ router }) =>
+      router.getQueue(ann, 'later').then(
+        () => true,
+        () => false,
+      ),
+    { storage: open(store), maintenance },
+  );
+}
+
+/** Aborts a restore when it has loaded its first rows. */
+export async function interruptRestore({ file, store, data }: BackedUp): Promise<void> {
+  const stopping = new AbortController();
+  const restoring = restoreStore(file, store, {
+    data,
+    now: new Date(),
+    signal: stopping.signal,
+    onProgress: (_done, _of, step) => step === 'restoring' && stopping.abort(),
+  });
+  assert.match(await restoring.then(String, String), 'AbortError');
+}
+
+/** Checks the main rules of a backup and a restore on a database server. */
+export async function checkRoundTrip(backedUp: BackedUp): Promise<void> {
+  const { store, data, file, place } = backedUp;
+  assert.is(statSync(file).mode & 0o777, 0o600);
+  const expected = await contentsOf(store);
+
+  await interruptRestore(backedUp);
+  const [saved] = readdirSync(data);
+  const refusal = await open(store).open().then(String, String);
+  assert.match(refusal, /restore of .* is unfinished.* run chasqui storage restore again/);
+
+  const { before } = await succeed('restore', file, ...place);
+  assert.is(before, join(data, saved!));
+  assert.equal(readdirSync(data), [saved]);
+  assert.is(statSync(before).mode & 0o777, 0o600);
+  assert.ok(await hasLaterQueue(`sqlite:${before}`));
+
+  const hasGoneBack = await readStoppedStore(store, (restored, identity) =>
+    StoreNote.ofGoingBack(restored).read(identity),
+  );
+  assert.ok(hasGoneBack);
+  assert.equal(await contentsOf(store), expected);
+  assert.not(await hasLaterQueue(store));
+}

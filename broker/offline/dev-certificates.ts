@@ -12,6 +12,7 @@ import { limits } from '../../proto/limits.ts';
 import { nodeUri } from '../../proto/text/node-uri.ts';
 import { textOf } from '../../proto/text/text-file.ts';
 import { BrokerError } from '../core/broker-error.ts';
+import { certificatesIn } from './certificate-chains.ts';
 import { signCertificate } from './sign-certificate.ts';
 
 /** Files of one certificate and its key. */
@@ -94,6 +95,12 @@ export function makeDevCertificates(options: DevCertificateOptions): DevCertific
     devices: own?.files ?? new Map(),
     made: made.concat(own?.made ?? []),
   };
+}
+
+/** Whether `makeDevCertificates` would keep the nodes' CA in this folder, and sign with it. */
+export function canSignCertificates(folder: string, now: number): boolean {
+  const files = { cert: join(folder, 'ca.pem'), key: join(folder, 'ca.key.pem') };
+  return existingKey(files, (certificate) => isGood(certificate, now)) !== undefined;
 }
 
 /** Creates the CA of one kind, and a certificate for each subject. */
@@ -204,14 +211,11 @@ function existingKey(
   isWanted: (found: X509Certificate) => boolean,
 ): KeyObject | undefined {
   try {
-    const read = (file: string) => textOf(readFileSync(file));
-    const found = {
-      certificate: new X509Certificate(read(cert)),
-      key: createPrivateKey(read(key)),
-    };
-    return found.certificate.checkPrivateKey(found.key) && isWanted(found.certificate)
-      ? found.key
-      : undefined;
+    const found = createPrivateKey(textOf(readFileSync(key)));
+    // While a CA is being replaced, its file has two certificates.
+    const certificates = certificatesIn(readFileSync(cert));
+    const fits = certificates.some((one) => one.checkPrivateKey(found) && isWanted(one));
+    return fits ? found : undefined;
   } catch {
     return undefined;
   }

@@ -27,12 +27,13 @@ const copiedFiles = [
   'docs/**/*.md',
   'deploy/*.{md,service,env,sh,cfg,json,yaml}',
   'deploy/kubernetes/*',
-  'deploy/provision/**/*.*',
+  'deploy/provision/zookeeper.sha512',
+  'deploy/provision/server/*',
   'examples/README.md',
   'examples/!(test)/!(*.test).*',
   'migrations/migrations.ts',
 ];
-const sourceFiles = '{broker,migrations,proto,storage-adapters,tui}/**/*.{ts,tsx}';
+const sourceFiles = '{broker,deploy/provision,migrations,proto,storage-adapters,tui}/**/*.{ts,tsx}';
 const notShipped =
   /\.test\.|\.d\.ts$|\/(?:test|bench|conformance|statements)\/|^tui\/(?:pictures|reference)\//;
 

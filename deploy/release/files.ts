@@ -39,8 +39,11 @@ export function readCompiled(path: string): string {
 
 /** Writes a .tar.gz that contains `folder`. */
 export function packFolder(folder: string, file: string): Promise<void> {
+  // Without the last two options, macOS adds each file's extended attributes.
   const ownedByRoot =
-    process.platform === 'darwin' ? ['--uid=0', '--gid=0'] : ['--owner=0', '--group=0'];
+    process.platform === 'darwin'
+      ? ['--uid=0', '--gid=0', '--no-xattrs', '--no-mac-metadata']
+      : ['--owner=0', '--group=0'];
   return run(
     'tar',
     '-czf',

@@ -27,6 +27,7 @@ export const sourceFolders = [
   'proto',
   'migrations',
   'examples',
+  'deploy/provision',
 ] as const;
 
 /** Whether the runner itself runs from the source. The tests then do so too. */

@@ -407,6 +407,12 @@ export const rooms: readonly Room[] = [
     node: true,
   },
   {
+    at: ['deploy/provision/'],
+    ours: ['broker/offline/', 'proto/', 'tui/text/', 'tui/commands/serve/parse-settings.ts'],
+    packages: [],
+    node: true,
+  },
+  {
     at: ['examples/nestjs/'],
     ours: [],
     packages: ['@nestjs/common', '@nestjs/core', 'chasqui-client'],

@@ -1,137 +1,118 @@
-# The steps that install programs and write their settings. They restart nothing.
-
-prepare_system() {
-  install_packages
-  install -d -m 700 $etc
-  close_ports
-}
-
-has_package() {
-  [ "$(dpkg-query --show --showformat '${db:Status-Status}' "$1" 2> /dev/null)" = installed ]
-}
+# The steps that install packages and files. They restart nothing.
 
 install_packages() {
-  wanted='curl nftables'
-  ! uses_mariadb || wanted="$wanted mariadb-server"
-  [ -z "$myid" ] || wanted="$wanted default-jre-headless"
-
-  missing=
-  for package in $wanted; do
-    has_package "$package" || missing="$missing $package"
-  done
-  [ -n "$missing" ] || return 0
-
-  say "installing$missing"
   # A new cloud server may still be setting up its package sources.
   timeout 300 cloud-init status --wait > /dev/null 2>&1 || true
-  (
-    umask 022
-    export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=yes
-    quietly apt-get update
-    quietly apt-get install --yes --no-install-recommends --no-remove -o DPkg::Lock::Timeout=600 $missing
-  )
+
+  quietly run_apt update
+  quietly run_apt install --yes --no-install-recommends --no-remove "$@"
 }
 
-# Lets only the listed servers reach ZooKeeper and the peer port. Listening on the private address is not enough,
-# because the provider forwards the public address to it.
-close_ports() {
-  peer_port=$(port_of PEER_LISTEN)
-  cat > $etc/firewall.nft << END
-table inet chasqui
-delete table inet chasqui
-table inet chasqui {
-  chain input {
-    type filter hook input priority filter
-    iif lo accept
-    ip saddr { $peers } accept
-    tcp dport { 2181, 2888, 3888, ${peer_port:-7471} } drop
-  }
-}
-END
+# Runs apt-get, and tries again for ten minutes while another program holds one of its locks.
+run_apt() (
+  umask 022
+  export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=yes LC_ALL=C
 
-  install -m 644 chasqui-firewall.service /etc/systemd/system/
-  install -D -m 644 nftables-drop-in.conf /etc/systemd/system/nftables.service.d/chasqui.conf
+  deadline=$(($(date +%s) + 600))
+  until output=$(apt-get "$@" 2>&1); do
+    case $output in *'Could not get lock'*) [ "$(date +%s)" -lt $deadline ] ;; *) false ;; esac || fail "$output"
+    sleep 2
+  done
+)
+
+# Installs a file, and notes that its service needs a restart: put_file PATH MODE BASE64 SERVICE
+put_file() {
+  printf %s "$3" | base64 -d | replace_file "$1" "$2" "$4"
+}
+
+# Replaces a file with the input, in one step: replace_file PATH MODE SERVICE
+replace_file() {
+  mkdir -p -m 700 $etc
+  (umask 022 && mkdir -p "$(dirname "$1")")
+  [ -z "$3" ] || touch "/run/$3.changed"
+
+  cat > "$1.new"
+  chmod "$2" "$1.new"
+  sync "$1.new"
+  mv "$1.new" "$1"
+  sync "$(dirname "$1")"
+}
+
+# Installs the node's settings. With `recorded`, it notes that they are the script's own: put_settings BASE64 [recorded]
+put_settings() {
+  printf %s "$1" | base64 -d | with_password | replace_file $etc/chasqui.env 600 chasqui
+
+  rm -f $etc/chasqui.env.sha256
+  [ -z "$2" ] || sha256sum $etc/chasqui.env > $etc/chasqui.env.sha256
+}
+
+# Copies the node's settings, and prints the path of the copy.
+save_settings() {
+  copy=$etc/chasqui.env.saved-$(date -u +%Y%m%dT%H%M%SZ)
+  replace_file "$copy" 600 '' < $etc/chasqui.env
+  echo "$copy"
+}
+
+# Fails if the release in a directory refuses these settings: check_settings DIRECTORY BASE64
+check_settings() {
+  draft=$(mktemp -p /run)
+  trap 'rm -f "$draft"' EXIT
+  # The first lines stand for those in chasqui.service.
+  {
+    echo "CHASQUI_NODE_CLUSTER_SECRET_FILE=$etc/cluster.secret"
+    for use in PEER TLS; do
+      echo "CHASQUI_NODE_${use}_CA=$etc/ca.pem"
+      echo "CHASQUI_NODE_${use}_CERT=$etc/node.pem"
+      echo "CHASQUI_NODE_${use}_KEY=$etc/node.key.pem"
+    done
+    printf %s "$2" | base64 -d | with_password
+  } > "$draft"
+
+  reason=$("$1/chasqui" serve --local-admin --data /var/lib/chasqui --config "$draft" --print-config 2>&1 > /dev/null) ||
+    fail "the release in $1 refuses the settings, so they are not used. $(printf '%s\n' "$reason" | sed "s#$draft#chasqui.env#")"
+}
+
+enable_firewall() {
   quietly systemctl enable chasqui-firewall
   quietly systemctl reload-or-restart chasqui-firewall
 }
 
-# Unpacks the archive in the input as /opt/$1.
-unpack() {
-  say "installing /opt/$1"
-  unfinished=/opt/$1.unfinished
-  rm -rf "$unfinished"
-  mkdir "$unfinished"
-
-  tar -xzof - --strip-components 1 -C "$unfinished"
-  chmod -R go+rX,go-w "$unfinished"
-  sync --file-system "$unfinished"
-  mv "$unfinished" "/opt/$1"
-}
-
-configure() {
-  password=
-  ! uses_mariadb || configure_mariadb
-  [ -z "$myid" ] || configure_zookeeper
-  configure_node
-  sync --file-system $etc
-}
-
-# Installs a file if it has changed, and notes that its service needs a restart: update SERVICE MODE SOURCE TARGET
-update() {
-  ! cmp -s "$3" "$4" || return 0
-
-  touch "/run/$1.changed"
-  install -D -m "$2" "$3" "$4.new"
-  mv "$4.new" "$4"
-}
-
-# Creates the node's database, and sets $password. The package's defaults listen on loopback, and fsync each commit.
+# Creates the node's database $1 and its user. The package's defaults listen on loopback, and fsync each commit.
 configure_mariadb() {
-  [ -s $etc/mariadb.password ] || od -An -N16 -tx1 /dev/urandom | tr -d ' ' > $etc/mariadb.password
-  password=$(cat $etc/mariadb.password)
+  [ -s $etc/mariadb.password ] || od -An -N16 -tx1 /dev/urandom | tr -d ' ' | replace_file $etc/mariadb.password 600 ''
   packet_bytes=67108864
 
-  printf '[mysqld]\nmax_allowed_packet=%s\n' $packet_bytes > mariadb.cnf
-  install -m 644 mariadb.cnf /etc/mysql/conf.d/chasqui.cnf
+  config=/etc/mysql/conf.d/chasqui.cnf
+  lines=$(printf '[mysqld]\nmax_allowed_packet=%s' $packet_bytes)
+  echo "$lines" | cmp -s - $config || echo "$lines" | replace_file $config 644 ''
   quietly systemctl enable --now mariadb
 
   quietly mariadb << END
 SET GLOBAL max_allowed_packet = GREATEST(@@GLOBAL.max_allowed_packet, $packet_bytes);
-CREATE DATABASE IF NOT EXISTS chasqui_node;
-GRANT ALL ON chasqui_node.* TO chasqui_node@localhost IDENTIFIED BY '$password';
+CREATE DATABASE IF NOT EXISTS \`$1\`;
+GRANT ALL ON \`$1\`.* TO chasqui_node@localhost IDENTIFIED BY '$(cat $etc/mariadb.password)';
 END
 }
 
-configure_zookeeper() {
-  if [ ! -f /var/lib/zookeeper/myid ]; then
-    mkdir -p /var/lib/zookeeper
-    echo "$myid" > /var/lib/zookeeper/myid
-  fi
-
-  update zookeeper 644 zoo.cfg /opt/zookeeper/conf/zoo.cfg
-  update zookeeper 644 zookeeper.service /etc/systemd/system/zookeeper.service
+# $1 is the id of this server's ZooKeeper.
+enable_zookeeper() {
+  [ -f /var/lib/zookeeper/myid ] || echo "$1" | replace_file /var/lib/zookeeper/myid 600 ''
   quietly systemctl enable zookeeper
 }
 
-configure_node() {
-  if is_cluster && [ "$data" = single ]; then
-    touch $etc/first-node
-  fi
+enable_node() {
+  # Release 0.7.0 could create this directory with a mode that kept the node out.
+  find /usr/local/share/chasqui -maxdepth 0 ! -perm -555 -exec chmod 755 {} + 2> /dev/null || true
 
-  sed '/^CHASQUI_NODE_STORE=/d' chasqui.env > complete.env
-  printf '%s\n' "CHASQUI_NODE_STORE=$(store_url "$password")" >> complete.env
-  if [ -f store-ca.pem ]; then
-    # The node's user cannot read /etc/chasqui.
-    store_ca=/usr/local/share/chasqui/store-ca.pem
-    update chasqui 644 store-ca.pem $store_ca
-    echo "CHASQUI_NODE_STORE_CA=$store_ca" >> complete.env
-  fi
-
-  update chasqui 600 complete.env $etc/chasqui.env
-  for credential in cluster.secret ca.pem node.pem node.key.pem; do
-    update chasqui 600 $credential $etc/$credential
-  done
-
-  ln -sf /opt/chasqui/chasqui /usr/local/bin/
+  [ "$(readlink /usr/local/bin/chasqui)" = /opt/chasqui/chasqui ] || ln -sf /opt/chasqui/chasqui /usr/local/bin/
   quietly systemctl enable /opt/chasqui/deploy/chasqui.service
+}
+
+# Notes that this server's data is that of a single node, although its settings may already name ZooKeeper.
+mark_first_node() {
+  touch $etc/first-node
+}
+
+unmark_first_node() {
+  rm -f $etc/first-node
 }

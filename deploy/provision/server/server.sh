@@ -1,59 +1,39 @@
-# The server's part of `provision.sh --servers`. Runs the step that its arguments name, as root, in the server's kit.
+# The start of each script that remote.ts runs on a server, as root. The other files in this directory follow it.
 set -eu
 umask 077
-cd "$(dirname "$0")"
-
-# The node's $name, its private address $host, those of all $peers, ZooKeeper's $myid if it runs here, and the fact $data.
-. ./variables
-. ./check.sh
-. ./install.sh
-. ./start.sh
+cd /
 
 etc=/etc/chasqui
 
-say() {
-  echo "$name: $1"
-}
-
 fail() {
-  say "$1" >&2
+  printf '%s\n' "$1" >&2
   exit 1
 }
 
 # Runs a command, and shows its output only if it fails.
 quietly() {
-  "$@" > output 2>&1 || {
-    tail -n 20 output >&2
+  output=$("$@" 2>&1) || {
+    printf '%s\n' "$output" | tail -n 20 >&2
     fail "this failed: $*"
   }
 }
 
-# Prints the value of CHASQUI_NODE_$1 in the file $2, by default in the new settings.
-setting() {
-  file=${2-chasqui.env}
-  [ ! -f "$file" ] || sed -n "s/^CHASQUI_NODE_$1=//p" "$file" | tail -n 1
+# Prints whether a command succeeds.
+answer() {
+  if "$@" > /dev/null 2>&1; then echo yes; else echo no; fi
 }
 
-# Prints the port of the address in the setting $1.
-port_of() {
-  setting "$1" | sed 's/.*://'
+# Copies the input, with the password of this server's MariaDB in place of its mark.
+with_password() {
+  awk -v file=$etc/mariadb.password '
+    BEGIN { getline password < file }
+    { gsub(/[{]mariadb[.]password[}]/, password); print }'
 }
 
-is_cluster() {
-  [ "$peers" != "$host" ]
+# Prints the file $1, with a mark in place of the password of this server's MariaDB.
+without_password() {
+  awk -v file=$etc/mariadb.password '
+    BEGIN { getline password < file }
+    password != "" { while (at = index($0, password)) $0 = substr($0, 1, at - 1) "{mariadb.password}" substr($0, at + length(password)) }
+    { print }' "$1"
 }
-
-uses_mariadb() {
-  [ -z "$(setting STORE)" ]
-}
-
-# Prints the URL of the node's store. $1 is the password of the MariaDB on this server.
-store_url() {
-  if uses_mariadb; then
-    echo "mysql://chasqui_node:$1@localhost/chasqui_node"
-  else
-    setting STORE
-  fi
-}
-
-"$@"

@@ -1,0 +1,222 @@
+// The plain run, which makes the servers match the laptop's files.
+//
+// It first inspects all servers and checks everything. Then it installs the files that differ, and
+// each file marks its service as changed. Last, it starts services: those that serve nobody start
+// together, and those that serve restart one at a time. The marks are on the servers, so the next
+// run finishes an interrupted one.
+import { chasquiArchive, ownVersion, zooKeeperArchive } from './archives.ts';
+import { checkServers } from './check-servers.ts';
+import {
+  type Cluster,
+  openCluster,
+  requireAllServers,
+  unreachableText,
+  zooKeepersOf,
+} from './cluster.ts';
+import { type Credentials, prepareCredentials } from './credentials.ts';
+import { Failure } from './errors.ts';
+import type { Server } from './inspect.ts';
+import {
+  haveSettingsChanged,
+  installNodeFiles,
+  installServer,
+  type ServerPlan,
+} from './install.ts';
+import {
+  awaitListening,
+  awaitReady,
+  awaitReplicas,
+  isTrue,
+  restart,
+  restartChangedNodes,
+} from './nodes.ts';
+import {
+  changedFiles,
+  firewallFiles,
+  heldLevelOf,
+  nodeFiles,
+  settingsOf,
+  settingsPath,
+  zooKeeperFiles,
+} from './server-files.ts';
+import { readTemplate, settingIn } from './settings.ts';
+import { namesOf, say } from './terminal.ts';
+import { hasExpired, needsNoNewTrust, servesClients } from './trust.ts';
+
+export interface Plan {
+  readonly cluster: Cluster;
+  readonly credentials: Credentials;
+  readonly servers: readonly ServerPlan[];
+}
+
+export async function apply(listFile: string): Promise<void> {
+  const cluster = await openCluster(listFile);
+  if (cluster.servers.every(({ data }) => data === 'none')) {
+    requireAllServers(cluster);
+  }
+
+  const plan = planChanges(cluster);
+  if (cluster.unreachable.length > 0) {
+    await applyPartly(plan);
+    return;
+  }
+
+  await installServers(plan);
+  await startZooKeeper(cluster);
+  await startNodes(cluster.servers);
+
+  for (const { server, settings } of plan.servers) {
+    await awaitReplicas(server, [server]);
+    say(server, `ready at ${settingIn(settings, 'ADVERTISE')}`);
+  }
+  mentionUpgrade(cluster);
+}
+
+/** Checks the laptop's files against the servers, and changes no server. @throws Refusal */
+export function planChanges(cluster: Cluster): Plan {
+  const template = readTemplate();
+  checkServers(cluster);
+
+  for (const server of cluster.servers.filter(({ release }) => release === undefined)) {
+    chasquiArchive(server);
+  }
+  if (zooKeepersOf(cluster).some(({ hasZooKeeper }) => !hasZooKeeper)) {
+    zooKeeperArchive();
+  }
+
+  const credentials = prepareCredentials(cluster.servers);
+  const servers = cluster.servers.map((server) => {
+    const settings = settingsOf(cluster, server, template);
+    return {
+      server,
+      settings,
+      nodeFiles: changedFiles(server, nodeFiles(server, credentials)),
+      firewallFiles: changedFiles(server, firewallFiles(cluster, settings)),
+      zooKeeperFiles: changedFiles(server, zooKeeperFiles(cluster, server)),
+    };
+  });
+  return { cluster, credentials, servers };
+}
+
+/** Installs programs and files on all servers. It starts no node. */
+export async function installServers({ cluster, servers }: Plan): Promise<void> {
+  for (const plan of servers) {
+    await installServer(cluster, plan);
+  }
+}
+
+export async function startZooKeeper(cluster: Cluster): Promise<void> {
+  const servers = zooKeepersOf(cluster);
+
+  for (const server of servers) {
+    if (!(await isTrue(server, 'zookeeper_serves', server.host))) {
+      await restart(server, 'zookeeper');
+    }
+  }
+
+  const advice = 'The servers must reach each other on the ports 2181, 2888 and 3888.';
+  for (const server of servers) {
+    if (await isTrue(server, 'has_changed', 'zookeeper')) {
+      await restart(server, 'zookeeper');
+    }
+    await server.remote.step('await', 'zookeeper', `zookeeper_serves ${server.host}`, advice);
+  }
+}
+
+async function startNodes(servers: readonly Server[]): Promise<void> {
+  // If the empty nodes started first, they would create a cluster without the single node's data.
+  const first = servers.find(({ data }) => data === 'single' && servers.length > 1);
+  if (first !== undefined) {
+    await restart(first);
+    await awaitReady(first);
+    await first.remote.step('unmark_first_node');
+  }
+
+  // A node cannot verify a peer whose certificate has expired, so these cannot wait for each other.
+  for (const server of await idleNodesAmong(servers.filter((server) => server !== first))) {
+    await restart(server);
+    await awaitListening(server);
+  }
+  for (const server of servers) {
+    await awaitReady(server);
+  }
+
+  await restartChangedNodes(servers);
+}
+
+/** The servers whose nodes served no clients when the command began, and still serve none. */
+async function idleNodesAmong(servers: readonly Server[]): Promise<Server[]> {
+  const idle: Server[] = [];
+  for (const server of servers.filter((server) => !servesClients(server))) {
+    if (hasExpired(server) || !(await isTrue(server, 'node_is_ready'))) {
+      idle.push(server);
+    }
+  }
+  return idle;
+}
+
+/**
+ * The plain run while a server is unreachable. The cluster may not survive a second missing node,
+ * so this only repairs nodes that serve no clients. Then it fails with the remaining work.
+ */
+async function applyPartly({ cluster, credentials, servers }: Plan): Promise<never> {
+  const idle = await idleNodesAmong(cluster.servers);
+  const remaining: string[] = [];
+
+  for (const plan of servers) {
+    const { server } = plan;
+    const canRepair = server.data === 'member' && needsNoNewTrust(server, credentials);
+
+    if (idle.includes(server) && canRepair) {
+      await installNodeFiles(plan);
+      await restart(server);
+      await awaitListening(server);
+    } else {
+      remaining.push(...workOf(plan));
+    }
+  }
+
+  const down = namesOf(cluster.unreachable);
+  const lines = [
+    ...cluster.unreachable.map(unreachableText),
+    'No node that serves clients was restarted. Left to do:',
+    ...cluster.unreachable.map(({ name }) => `  ${name}: everything, because it was not checked`),
+    ...remaining.map((work) => `  ${work}`),
+    "  all servers: any change of the firewall and of ZooKeeper's list",
+    `Start ${down}, or put a fresh server into its line of the list. Then run this command again.`,
+  ];
+  throw new Failure(lines.join('\n'));
+}
+
+/** Describes the changes that a server's node still needs. */
+function workOf({ server, settings, nodeFiles }: ServerPlan): string[] {
+  if (server.data === 'none') {
+    return [`${server.name}: install and start everything`];
+  }
+
+  const paths = nodeFiles.map(({ path }) => path);
+  if (haveSettingsChanged(server, settings)) {
+    paths.push(settingsPath);
+  }
+
+  if (paths.length > 0) {
+    return [`${server.name}: update ${paths.join(', ')}, and restart chasqui`];
+  }
+  return server.changedServices.map((service) => `${server.name}: restart ${service}`);
+}
+
+function mentionUpgrade(cluster: Cluster): void {
+  const heldLevel = heldLevelOf(cluster);
+  const others = cluster.servers.filter(
+    ({ release }) => release && release.version !== ownVersion(),
+  );
+
+  if (others.length > 0) {
+    console.log(
+      `This is release ${ownVersion()}, and another one runs on ${namesOf(others)}. Only the command upgrade replaces it.`,
+    );
+  }
+  if (heldLevel !== undefined) {
+    console.log(`The feature level stays held at ${heldLevel}, until the command finalize.`);
+  }
+}

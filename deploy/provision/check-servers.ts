@@ -1,0 +1,106 @@
+// Refuses a list that would damage what runs on the servers.
+import { type Cluster, isSingle, zooKeeperIdOf } from './cluster.ts';
+import { Refusal } from './errors.ts';
+import type { Server } from './inspect.ts';
+import { firewallPath, settingsPath, storeUrlOf } from './server-files.ts';
+import { refuseShared, sqliteUrl, withoutLogin } from './server-list.ts';
+import { settingIn } from './settings.ts';
+
+const privateNetworks = /^(?:10|192\.168|172\.(?:1[6-9]|2\d|3[01]))\./;
+
+/** @throws Refusal */
+export function checkServers(cluster: Cluster): void {
+  const { servers } = cluster;
+  for (const server of servers) {
+    const reason = addressProblem(cluster, server) ?? programProblem(cluster, server);
+    refuse(server, reason);
+  }
+  refuseShared(
+    servers,
+    ({ host }) => host,
+    (at) => `two servers have the private address ${at}.`,
+  );
+
+  checkOneBroker(cluster);
+  for (const server of servers) {
+    refuse(server, dataProblem(server));
+  }
+}
+
+function refuse({ place, name }: Server, reason: string | undefined): void {
+  if (reason !== undefined) {
+    throw new Refusal(`${place}: ${name}: ${reason}`);
+  }
+}
+
+function addressProblem(cluster: Cluster, { host, privateAddress }: Server): string | undefined {
+  if (host === '') {
+    return `it has no ${privateAddress ?? 'default route'} on its interfaces. Give its address with private=ADDRESS.`;
+  }
+  if (privateNetworks.test(host) || privateAddress !== undefined || isSingle(cluster)) {
+    return undefined;
+  }
+  return `${host} is a public address, and ZooKeeper does not encrypt. Add private=ADDRESS, in a network that you trust.`;
+}
+
+function programProblem(cluster: Cluster, server: Server): string | undefined {
+  if (server.packages.includes('chasqui')) {
+    return 'the Debian package chasqui uses the same service and directories. Take a server without it.';
+  }
+  if (server.isReleaseTooOld) {
+    return '/opt/chasqui is older than release 0.7.0. Upgrade it by hand first, as docs/upgrading.md#steps shows.';
+  }
+  if (isSingle(cluster)) {
+    return undefined;
+  }
+
+  // The firewall's rules are the first file that the script writes.
+  const isOurs = server.checksums.has(firewallPath);
+  if (!isOurs && (server.data === 'member' || server.hasZooKeeper || server.hasZooKeeperData)) {
+    return 'it has a ZooKeeper that was set up by hand. Use provision.sh NAME ADDRESS for this cluster.';
+  }
+
+  const id = server.zooKeeperId;
+  if (id !== undefined && Number(id) !== zooKeeperIdOf(cluster, server)) {
+    return `it is ZooKeeper's server ${id}, so it must stay server ${id} of the list.`;
+  }
+  return undefined;
+}
+
+function checkOneBroker(cluster: Cluster): void {
+  const singles = cluster.servers.filter(({ data }) => data === 'single');
+  const member = cluster.servers.find(({ data }) => data === 'member');
+
+  const [first, second] = member === undefined ? singles : [...singles, member];
+  if (first !== undefined && second !== undefined) {
+    throw new Refusal(
+      `${first.name} and ${second.name} are separate brokers, and their data cannot be merged. List only one of them.`,
+    );
+  }
+  if (member !== undefined && isSingle(cluster)) {
+    throw new Refusal(`${member.name} belongs to a cluster. List all its servers.`);
+  }
+}
+
+function dataProblem(server: Server): string | undefined {
+  const { data, settings, name } = server;
+  if (data === 'none' || settings === undefined) {
+    return undefined;
+  }
+
+  const oldName = settingIn(settings, 'NAME') ?? name;
+  if (oldName !== name) {
+    return `this server has the data of the node ${oldName}. Keep that name in the list.`;
+  }
+
+  const oldStore = withoutLogin(settingIn(settings, 'STORE') ?? sqliteUrl);
+  const newStore = withoutLogin(storeUrlOf(server));
+  if (oldStore === newStore) {
+    return undefined;
+  }
+  return [
+    `its store is ${oldStore}, but the list names ${newStore}.`,
+    'To keep the data where it is, name that store in the list: as mariadb, sqlite or a file with its URL.',
+    `Only if you have moved the data, change CHASQUI_NODE_STORE in the server's ${settingsPath}.`,
+  ].join(' ');
+}

@@ -1,0 +1,56 @@
+import { Refusal } from './errors.ts';
+import { inspect, type Server, sshAdvice, type UnreachableServer } from './inspect.ts';
+import { readServerList } from './server-list.ts';
+
+/** The servers of a list. One server is a single node, without ZooKeeper. */
+export interface Cluster {
+  /** The names of all listed servers, in the list's order. */
+  readonly names: readonly string[];
+  /** The servers that the laptop reaches. */
+  readonly servers: readonly Server[];
+  readonly unreachable: readonly UnreachableServer[];
+}
+
+const zooKeeperServers = 3;
+
+/** Reads the list, and inspects each server. It changes nothing. @throws Refusal */
+export async function openCluster(listFile: string): Promise<Cluster> {
+  const list = readServerList(listFile);
+
+  const servers: Server[] = [];
+  const unreachable: UnreachableServer[] = [];
+  // One at a time, because ssh may ask the operator about a new host key.
+  for (const listed of list) {
+    const found = await inspect(listed);
+    if ('remote' in found) {
+      servers.push(found);
+    } else {
+      unreachable.push(found);
+    }
+  }
+
+  return { names: list.map(({ name }) => name), servers, unreachable };
+}
+
+export const unreachableText = (server: UnreachableServer): string =>
+  `cannot use ${server.login} (${server.name}): ${server.reason}`;
+
+/** @throws Refusal if a server is unreachable */
+export function requireAllServers({ unreachable }: Cluster): void {
+  if (unreachable.length > 0) {
+    const lines = unreachable.map(unreachableText);
+    throw new Refusal([...lines, sshAdvice(unreachable[0]!)].join('\n'));
+  }
+}
+
+export const isSingle = ({ names }: Cluster): boolean => names.length === 1;
+
+/** The id of the ZooKeeper on a server. Undefined if none runs there. */
+export function zooKeeperIdOf(cluster: Cluster, { name }: Server): number | undefined {
+  const position = cluster.names.indexOf(name) + 1;
+  return isSingle(cluster) || position > zooKeeperServers ? undefined : position;
+}
+
+/** The reachable servers that run ZooKeeper. */
+export const zooKeepersOf = (cluster: Cluster): Server[] =>
+  cluster.servers.filter((server) => zooKeeperIdOf(cluster, server) !== undefined);

@@ -1,0 +1,97 @@
+// The cluster secret and the certificates, in the directory where the operator runs the script.
+import { randomBytes } from 'node:crypto';
+import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { canSignCertificates, makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
+import { Refusal } from './errors.ts';
+import type { Server } from './inspect.ts';
+import { readBytes, sha256 } from './laptop-files.ts';
+import { secretPath } from './server-files.ts';
+import { checkCa, checkCertificates, replacingCa } from './trust.ts';
+
+export interface NodeCertificate {
+  readonly certificate: Buffer;
+  readonly key: Buffer;
+}
+
+export interface Credentials {
+  readonly secret: Buffer;
+  readonly ca: Buffer;
+  readonly nodes: ReadonlyMap<string, NodeCertificate>;
+}
+
+const secretFile = 'cluster.secret';
+const caFile = 'certs/ca.pem';
+const caKeyFile = 'certs/ca.key.pem';
+const rightDirectory = 'Use the directory with the certs/ and cluster.secret of this broker.';
+
+/**
+ * Reads the credentials, and checks them against those of the servers. First it creates the missing
+ * ones, and renews certificates that expire soon or lack an address. @throws Refusal
+ */
+export function prepareCredentials(servers: readonly Server[]): Credentials {
+  const inUse = servers.filter(({ data, settings }) => data !== 'none' && settings !== undefined);
+  const secret = prepareSecret(inUse);
+
+  if (inUse.some(({ installed }) => installed.ca !== undefined)) {
+    checkCa(inUse, readBytes(caFile, rightDirectory));
+  }
+  signCertificates(servers);
+
+  const advice = `Create it with your CA, or restore ${caKeyFile}.`;
+  const nodes = servers.map(({ name }): [string, NodeCertificate] => [
+    name,
+    {
+      certificate: readBytes(`certs/node-${name}.pem`, advice),
+      key: readBytes(`certs/node-${name}.key.pem`, advice),
+    },
+  ]);
+
+  const credentials = { secret, ca: readBytes(caFile), nodes: new Map(nodes) };
+  checkCertificates(servers, credentials);
+  return credentials;
+}
+
+function prepareSecret(inUse: readonly Server[]): Buffer {
+  // A single node that was set up without the list may have an empty secret.
+  const withSecret = inUse.filter(
+    ({ checksums }) => (checksums.get(secretPath) ?? sha256('')) !== sha256(''),
+  );
+
+  if (!statSync(secretFile, { throwIfNoEntry: false })?.size) {
+    if (withSecret.length > 0) {
+      throw new Refusal(`${secretFile} is missing. ${rightDirectory}`);
+    }
+    // An empty file would keep its mode.
+    rmSync(secretFile, { force: true });
+    writeFileSync(secretFile, `${randomBytes(32).toString('base64')}\n`, { mode: 0o600 });
+  }
+
+  const secret = readBytes(secretFile);
+  const other = withSecret.find(({ checksums }) => checksums.get(secretPath) !== sha256(secret));
+  if (other !== undefined) {
+    throw new Refusal(`${other.name}: ${secretPath} differs from yours. ${rightDirectory}`);
+  }
+  return secret;
+}
+
+function signCertificates(servers: readonly Server[]): void {
+  const now = Date.now();
+
+  if (existsSync(caFile)) {
+    // A CA without its key is the operator's own.
+    if (!existsSync(caKeyFile)) {
+      return;
+    }
+    // Signing would replace the CA, which the servers and all clients rely on.
+    if (!canSignCertificates('certs', now)) {
+      console.error(
+        `No certificate is renewed: ${caKeyFile} belongs to no CA in ${caFile}, or that CA expires within a month. ${replacingCa}`,
+      );
+      return;
+    }
+  }
+
+  for (const { name, address, host } of servers) {
+    makeDevCertificates({ folder: 'certs', nodes: [name], hosts: [address, host], now });
+  }
+}

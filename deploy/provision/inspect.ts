@@ -1,0 +1,134 @@
+import { Refusal } from './errors.ts';
+import { Remote, RemoteFailure } from './remote.ts';
+import type { ListedServer } from './server-list.ts';
+import { settingIn } from './settings.ts';
+
+/** A release of Chasqui in a directory of a server. */
+export interface Release {
+  readonly version: string;
+  /** The checksum of its archive. Undefined if it was unpacked by hand, or by release 0.7.0. */
+  readonly checksum: string | undefined;
+}
+
+/** A node's certificate, and the CA file with which it verifies other nodes. */
+export interface TlsFiles {
+  readonly certificate: Buffer | undefined;
+  readonly ca: Buffer | undefined;
+}
+
+/** A listed server, with the facts that it had when the command began. */
+export interface Server extends ListedServer {
+  readonly remote: Remote;
+  readonly processor: string;
+  /** The private address. */
+  readonly host: string;
+  /** The server's own time, in ms since 1970. */
+  readonly now: number;
+  /** The installed Debian packages, among those that matter here. */
+  readonly packages: readonly string[];
+  /** Whether the node has no data, the data of a single node, or that of a cluster's member. */
+  readonly data: 'none' | 'single' | 'member';
+
+  readonly release: Release | undefined;
+  /** The release that an upgrade has replaced, until the upgrade is final. */
+  readonly oldRelease: Release | undefined;
+  /** A release that is unpacked, but not installed. */
+  readonly stagedRelease: Release | undefined;
+  /** Whether the installed release is older than `provision.sh --servers`. */
+  readonly isReleaseTooOld: boolean;
+
+  /** The text of chasqui.env, with `passwordMark` for MariaDB's password. */
+  readonly settings: string | undefined;
+  /** Whether the script has a record of writing these settings. */
+  readonly areSettingsRecorded: boolean;
+  /** The settings from before an upgrade, until the upgrade is final. */
+  readonly oldSettings: string | undefined;
+
+  /** The SHA-256 checksums of the files that the script installs, by path. */
+  readonly checksums: ReadonlyMap<string, string>;
+  readonly installed: TlsFiles;
+  /** The copies that the running node has. They are undefined while it does not run. */
+  readonly loaded: TlsFiles;
+  readonly isReady: boolean;
+  /** The services whose files have changed since they started. */
+  readonly changedServices: readonly string[];
+
+  readonly hasZooKeeper: boolean;
+  readonly hasZooKeeperData: boolean;
+  readonly zooKeeperId: string | undefined;
+}
+
+/** A listed server that ssh cannot log in to. */
+export interface UnreachableServer extends ListedServer {
+  /** The error of ssh. */
+  readonly reason: string;
+}
+
+/** Stands for the password of a server's own MariaDB. Only the server knows the password. */
+export const passwordMark = '{mariadb.password}';
+
+export const sshAdvice = ({ login }: ListedServer): string =>
+  `It must be Debian or Ubuntu, and this must work: ssh ${login} sudo -n true`;
+
+/** Reads the facts of a server, and changes nothing there. @throws Refusal */
+export async function inspect(listed: ListedServer): Promise<Server | UnreachableServer> {
+  const remote = new Remote(listed);
+  try {
+    const report = await remote.step('inspect', listed.privateAddress ?? '');
+    return { ...listed, remote, ...readFacts(report) };
+  } catch (error) {
+    if (!(error instanceof RemoteFailure)) {
+      throw error;
+    }
+    if (error.isUnreachable) {
+      return { ...listed, reason: error.reason };
+    }
+    throw new Refusal(`${error.reason}\ncannot use ${listed.login}. ${sshAdvice(listed)}`);
+  }
+}
+
+/** Reads the output of server/inspect.sh: a name and a value in Base64 on each line. */
+function readFacts(report: string): Omit<Server, keyof ListedServer | 'remote'> {
+  const lines = [...report.matchAll(/^([\w-]+)=(.+)$/gm)];
+  const facts = new Map(lines.map(([, name, value]) => [name!, Buffer.from(value!, 'base64')]));
+
+  const file = (name: string) => facts.get(name)?.toString();
+  const word = (name: string) => file(name)?.trim();
+  const words = (name: string) => file(name)?.match(/\S+/g) ?? [];
+  const release = (name: string): Release | undefined => {
+    const version = /"version": *"([^"]+)"/.exec(file(`${name}-manifest`) ?? '')?.[1];
+    return version === undefined ? undefined : { version, checksum: word(`${name}-checksum`) };
+  };
+
+  const checksums = [...(file('checksums') ?? '').matchAll(/^(\w+) +(.+)$/gm)];
+  const settings = file('settings');
+  const isMember = settingIn(settings, 'COORDINATOR')?.startsWith('zookeeper:');
+  const dataKind = isMember && !facts.has('first-node') ? 'member' : 'single';
+
+  return {
+    processor: word('processor')?.replace('amd64', 'x64') ?? '',
+    host: / inet ([\d.]+)/.exec(file('addresses') ?? '')?.[1] ?? '',
+    now: Number(word('seconds')) * 1000,
+    packages: words('packages'),
+    data: facts.has('data') ? dataKind : 'none',
+
+    release: release('installed'),
+    oldRelease: release('old'),
+    stagedRelease: release('staged'),
+    isReleaseTooOld: facts.has('program') && !facts.has('program-scripts'),
+
+    settings,
+    areSettingsRecorded: facts.has('settings-recorded'),
+    oldSettings: file('old-settings'),
+
+    checksums: new Map(checksums.map(([, checksum, path]) => [path!, checksum!])),
+    installed: { certificate: facts.get('certificate'), ca: facts.get('ca') },
+    loaded: { certificate: facts.get('loaded-certificate'), ca: facts.get('loaded-ca') },
+    isReady: facts.has('ready'),
+    changedServices: ['chasqui', 'zookeeper'].filter((name) => facts.has(`${name}-changed`)),
+
+    hasZooKeeper: facts.has('zookeeper'),
+    hasZooKeeperData: facts.has('zookeeper-data'),
+    zooKeeperId: word('myid'),
+  };
+}

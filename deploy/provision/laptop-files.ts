@@ -1,0 +1,34 @@
+// The files on the laptop: those in the directory deploy/, and the operator's own.
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { textOf } from '../../proto/text/text-file.ts';
+import { Refusal } from './errors.ts';
+
+/** The path of a file in the directory of provision.sh, which sets the variable. */
+export const deployPath = (name: string): string =>
+  join(process.env.CHASQUI_DEPLOY_DIRECTORY ?? 'deploy', name);
+
+/** Reads a file. @throws Refusal */
+export function readBytes(path: string, advice = ''): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const reason =
+      code === 'ENOENT' ? `there is no file ${path}` : `cannot read ${path}: ${message}`;
+    throw new Refusal(`${reason}. ${advice}`.trim());
+  }
+}
+
+/** Reads a text file, however an editor has saved it. @throws Refusal */
+export function readText(path: string, advice?: string): string {
+  const text = textOf(readBytes(path, advice));
+  if (text.includes('\0')) {
+    throw new Refusal(`save ${path} as UTF-8.`);
+  }
+  return text;
+}
+
+export const sha256 = (content: Uint8Array | string): string =>
+  createHash('sha256').update(content).digest('hex');

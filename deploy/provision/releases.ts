@@ -1,0 +1,64 @@
+// The directories in /opt. A release appears under its name only when it is complete.
+import { type Archive, ownArchive, ownVersion } from './archives.ts';
+import type { Release, Server } from './inspect.ts';
+import { say } from './terminal.ts';
+
+export const installedDirectory = '/opt/chasqui';
+export const stagedDirectory = '/opt/chasqui.staged';
+export const oldDirectory = '/opt/chasqui.old';
+
+/** The first release whose `storage backup` and `storage restore` work on every store. */
+const firstWithAllBackups = '0.8.0';
+
+export const isOlder = (version: string, than: string): boolean =>
+  version.localeCompare(than, 'en', { numeric: true }) < 0;
+
+export const isSameRelease = (one: Release | undefined, other: Release | undefined): boolean =>
+  one?.version === other?.version && one?.checksum === other?.checksum;
+
+/** The command that unpacks the archive in its input beside `directory`. */
+export function unpackCommand(directory: string): string {
+  const draft = `${directory}.unfinished`;
+  // An archive from macOS may have extended attributes, and tar would warn of each.
+  const tar = `tar -xzof - --warning=no-unknown-keyword --strip-components 1 -C ${draft}`;
+  return `rm -rf ${draft} && mkdir ${draft} && ${tar} || { rm -rf ${draft}; exit 1; }`;
+}
+
+/** Unpacks an archive of the laptop as `directory`. */
+export async function unpack(server: Server, archive: Archive, directory: string): Promise<void> {
+  await server.remote.upload(archive.path, unpackCommand(directory));
+  await server.remote.step('finish_unpacking', directory, archive.checksum);
+}
+
+/** Unpacks an archive beside the installed release, which keeps running. */
+export async function stage(server: Server, archive: Archive): Promise<void> {
+  if (server.stagedRelease?.checksum !== archive.checksum) {
+    say(server, `unpacking release ${ownVersion()} as ${stagedDirectory}`);
+    await unpack(server, archive, stagedDirectory);
+  }
+  await server.remote.step('install_libraries', stagedDirectory);
+}
+
+/**
+ * The path of a `chasqui` on the server that can back up and restore every store. If the installed
+ * release cannot, the laptop's release is unpacked beside it. For a fresh server, call it after
+ * `installServers`.
+ */
+export async function storageTool(server: Server): Promise<string> {
+  const canBackUp = (release: Release | undefined) =>
+    release !== undefined && !isOlder(release.version, firstWithAllBackups);
+
+  if (server.release === undefined) {
+    // The server has just got the laptop's archive, which must not be left from an old release.
+    ownArchive(server);
+    return `${installedDirectory}/chasqui`;
+  }
+  if (canBackUp(server.release)) {
+    return `${installedDirectory}/chasqui`;
+  }
+
+  if (!canBackUp(server.stagedRelease)) {
+    await stage(server, ownArchive(server));
+  }
+  return `${stagedDirectory}/chasqui`;
+}

@@ -1,0 +1,97 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { createReadStream } from 'node:fs';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { Failure, Refusal } from './errors.ts';
+import { deployPath, readText } from './laptop-files.ts';
+
+const stepFiles = ['server.sh', 'inspect.sh', 'install.sh', 'releases.sh', 'services.sh'];
+/** The line that precedes a script's output. A login script may print other text before it. */
+const outputMark = 'chasqui-output\n';
+const sshOptions = ['-o', 'ConnectTimeout=20', '-o', 'ServerAliveInterval=15'];
+const sshFailed = 255;
+
+/** Quotes a word for the shell. */
+export const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+
+/** A command that has failed on a server. */
+export class RemoteFailure extends Failure {
+  /** The command's exit code. Null if a signal ended ssh. */
+  readonly status: number | null;
+  /** What the command wrote to stderr. */
+  readonly reason: string;
+
+  constructor(server: string, status: number | null, reason: string) {
+    super(`${server}: ${reason}\nstopped at ${server}. Fix the cause, and run this command again.`);
+    this.status = status;
+    this.reason = reason;
+  }
+
+  get isUnreachable(): boolean {
+    return this.status === sshFailed;
+  }
+}
+
+/**
+ * A server on which root runs commands through ssh. A script travels as the input of ssh, so no
+ * secret in it is ever an argument of a process, or stays in a file.
+ */
+export class Remote {
+  readonly #name: string;
+  readonly #login: string;
+
+  constructor({ name, login }: { readonly name: string; readonly login: string }) {
+    this.#name = name;
+    this.#login = login;
+  }
+
+  /** Calls a function of the scripts in server/, and resolves to its output. */
+  step(name: string, ...args: readonly string[]): Promise<string> {
+    return this.run([name, ...args.map(quote)].join(' '));
+  }
+
+  /** Runs a script that may call those functions. Rejects with `RemoteFailure`. */
+  async run(script: string): Promise<string> {
+    const steps = stepFiles.map((file) => readText(deployPath(`provision/server/${file}`)));
+    // The braces make the shell read the whole script first, and keep its commands from reading it.
+    const input = `${steps.join('\n')}\n{\nprintf %s '${outputMark}'\n${script}\n} < /dev/null\n`;
+
+    const output = await this.feed('sh -s', Readable.from([input]));
+    return output.slice(output.indexOf(outputMark) + outputMark.length);
+  }
+
+  /** Runs a command with a file of the laptop as its input. Rejects with `RemoteFailure`. */
+  async upload(file: string, command: string): Promise<void> {
+    await this.feed(command, createReadStream(file));
+  }
+
+  /** Runs a command with this input, and resolves to its output. Rejects with `RemoteFailure`. */
+  async feed(command: string, input: Readable): Promise<string> {
+    const child = this.spawn(command);
+    // If the command ends before its input does, its exit code tells why.
+    pipeline(input, child.stdin).catch(() => {});
+
+    const [output] = await Promise.all([text(child.stdout), this.untilDone(child)]);
+    return output;
+  }
+
+  /** Starts a command. Its text is visible to the server's users, so it must contain no secret. */
+  spawn(command: string): ChildProcessWithoutNullStreams {
+    const sudo = this.#login.startsWith('root@') ? '' : 'sudo -n ';
+    return spawn('ssh', [...sshOptions, this.#login, `${sudo}sh -c ${quote(command)}`]);
+  }
+
+  /** Waits for a command of `spawn`, and reads its stderr. Rejects with `RemoteFailure`. */
+  async untilDone(child: ChildProcessWithoutNullStreams): Promise<void> {
+    const exit = new Promise<number | null>((resolve, reject) => {
+      child.once('close', resolve);
+      child.once('error', ({ message }) => reject(new Refusal(`cannot run ssh: ${message}`)));
+    });
+
+    const [status, errors] = await Promise.all([exit, text(child.stderr)]);
+    if (status !== 0) {
+      throw new RemoteFailure(this.#name, status, errors.trim() || `exit code ${status}`);
+    }
+  }
+}

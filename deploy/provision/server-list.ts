@@ -1,0 +1,174 @@
+// Reads and checks the list of servers, usually servers.txt.
+import { existsSync } from 'node:fs';
+import { Refusal } from './errors.ts';
+import { readBytes, readText } from './laptop-files.ts';
+
+/** One line of the list. */
+export interface ListedServer {
+  readonly name: string;
+  /** The destination for ssh, as `USER@ADDRESS` or `ADDRESS`. */
+  readonly login: string;
+  /** The address at which the laptop and clients reach the server. */
+  readonly address: string;
+  /** The store's URL. Undefined for the server's own MariaDB, whose password never leaves it. */
+  readonly storeUrl: string | undefined;
+  /** The CA of the database's certificate. */
+  readonly storeCa: Buffer | undefined;
+  readonly zone: string | undefined;
+  readonly privateAddress: string | undefined;
+  /** The file and line, for messages. */
+  readonly place: string;
+}
+
+export const sqliteUrl = 'sqlite:/var/lib/chasqui/chasqui.db';
+
+const plainWord = /^[\w.-]+$/;
+const plainLetters = 'may contain only letters, digits and . _ -';
+
+/** Reads the list. @throws Refusal */
+export function readServerList(file: string): ListedServer[] {
+  const text = readText(file, 'provision.sh --help shows the format of the list.');
+  const servers = text.split('\n').flatMap((line, index) => {
+    const words = line.replace(/#.*/, '').match(/\S+/g);
+    return words === null ? [] : [readLine(words, `${file}, line ${index + 1}`)];
+  });
+
+  refuseShared(
+    servers,
+    ({ name }) => name,
+    (name) => `two servers have the name ${name}.`,
+  );
+  refuseShared(
+    servers,
+    ({ address }) => address,
+    (at) => `two servers have the address ${at}.`,
+  );
+  refuseShared(
+    servers,
+    ({ storeUrl }) => remoteDatabaseOf(storeUrl),
+    () => "each node needs its own database. Write {node} into the database's name in the URL.",
+  );
+
+  if (servers.length !== 1 && servers.length < 3) {
+    throw new Refusal(
+      `${file} has ${servers.length} servers. List one, or at least three for a cluster.`,
+    );
+  }
+  return servers;
+}
+
+/** Refuses the first server that has the same value as an earlier one. */
+export function refuseShared<Server extends { readonly place: string }>(
+  servers: readonly Server[],
+  valueIn: (server: Server) => string | undefined,
+  reason: (value: string) => string,
+): void {
+  const values = servers.map(valueIn);
+  for (const [index, value] of values.entries()) {
+    if (value !== undefined && values.indexOf(value) < index) {
+      throw new Refusal(`${servers[index]!.place}: ${reason(value)}`);
+    }
+  }
+}
+
+/** Checks the words that become part of settings and of ssh's arguments. @throws Refusal */
+export function checkNode(name: string, address: string, zone: string | undefined): void {
+  if (!plainWord.test(name)) {
+    throw new Refusal(`NAME ${plainLetters}`);
+  }
+  if (!plainWord.test(address) || address.startsWith('-')) {
+    throw new Refusal('ADDRESS must be a host name or an IPv4 address');
+  }
+  if (zone !== undefined && !plainWord.test(zone)) {
+    throw new Refusal(`ZONE ${plainLetters}`);
+  }
+}
+
+function readLine(words: readonly string[], place: string): ListedServer {
+  try {
+    return { ...readWords(words), place };
+  } catch (error) {
+    throw error instanceof Refusal ? new Refusal(`${place}: ${error.message}`) : error;
+  }
+}
+
+function readWords([name, login, store, ...rest]: readonly string[]): Omit<ListedServer, 'place'> {
+  if (name === undefined || login === undefined || store === undefined) {
+    throw new Refusal('write a name, a login and a store, such as: n1 admin@203.0.113.1 mariadb');
+  }
+
+  const options = readOptions(rest);
+  const address = login.slice(login.indexOf('@') + 1);
+  const user = login.split('@')[0]!;
+  checkNode(name, address, options.zone);
+  if (!plainWord.test(user) || user.startsWith('-')) {
+    throw new Refusal(`USER ${plainLetters}`);
+  }
+  if (/[^\d.]/.test(options.private ?? '')) {
+    throw new Refusal('private= takes an IPv4 address.');
+  }
+
+  return {
+    name,
+    login,
+    address,
+    storeUrl: readStoreUrl(store, name),
+    storeCa: options['store-ca'] === undefined ? undefined : readBytes(options['store-ca']),
+    zone: options.zone,
+    privateAddress: options.private,
+  };
+}
+
+function readOptions(words: readonly string[]): Record<string, string | undefined> {
+  const options = words.map((word) => {
+    const [, name, value] = /^(zone|private|store-ca)=(.+)$/.exec(word) ?? [];
+    if (name === undefined) {
+      throw new Refusal('only zone=ZONE, private=ADDRESS and store-ca=FILE may follow the store.');
+    }
+    return [name, value];
+  });
+  return Object.fromEntries(options);
+}
+
+function readStoreUrl(store: string, name: string): string | undefined {
+  if (store === 'mariadb') {
+    return undefined;
+  }
+  if (store === 'sqlite') {
+    return sqliteUrl;
+  }
+  if (store.includes('://')) {
+    throw new Refusal(
+      "put the store's URL into a file that only you can read, and name that file here.",
+    );
+  }
+  if (!existsSync(store)) {
+    throw new Refusal(
+      `the store must be mariadb, sqlite or a file with a URL. There is no file ${store}.`,
+    );
+  }
+
+  const url = readText(store).trim().replaceAll('{node}', name);
+  if (/[\s"'\\]/.test(url)) {
+    throw new Refusal(
+      `${store} must contain one URL. Write a space as %20, " as %22, ' as %27 and \\ as %5C.`,
+    );
+  }
+  if (!/^[a-z].*:\//.test(url)) {
+    throw new Refusal(
+      `${store} must contain a URL such as mysql://USER:PASSWORD@HOST/chasqui_{node}.`,
+    );
+  }
+  return url;
+}
+
+/** A store's URL without user, password and options. */
+export const withoutLogin = (url: string): string =>
+  url.replace(/\/\/.*@/, '//').replace(/\?.*/, '');
+
+/** The database of a URL, unless it is on the node's own server. */
+function remoteDatabaseOf(url: string | undefined): string | undefined {
+  const database = withoutLogin(url ?? sqliteUrl);
+  const isLocal = /^sqlite:|\/\/(?:\/|localhost[:/]|127\.0\.0\.1[:/])/.test(database);
+  return isLocal ? undefined : database.replace(/^.*?\/\//, '');
+}

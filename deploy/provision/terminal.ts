@@ -1,0 +1,30 @@
+import { createInterface } from 'node:readline/promises';
+import { safeLines } from '../../tui/text/safe-text.ts';
+import { Refusal } from './errors.ts';
+
+/** Prints a line about one server. */
+export function say({ name }: { readonly name: string }, text: string): void {
+  console.log(safeLines(`${name}: ${text}`));
+}
+
+/** Joins the names of servers for a sentence. */
+export const namesOf = (servers: readonly { readonly name: string }[]): string =>
+  servers.map(({ name }) => name).join(', ');
+
+/** Asks a question, unless `isYes`. @throws Refusal if the answer is not yes */
+export async function confirm(question: string, isYes: boolean): Promise<void> {
+  if (isYes) {
+    return;
+  }
+  if (!process.stdin.isTTY) {
+    throw new Refusal(`${question}\nWithout a terminal, this needs --yes.`);
+  }
+
+  const prompt = createInterface({ input: process.stdin, output: process.stderr });
+  const answer = await prompt.question(`${safeLines(question)} [y/N] `).catch(() => '');
+  prompt.close();
+
+  if (!/^y(es)?$/i.test(answer.trim())) {
+    throw new Refusal('Nothing was changed.');
+  }
+}

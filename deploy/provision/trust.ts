@@ -1,0 +1,89 @@
+// The rules that keep the nodes able to verify each other while certificates change. Nodes restart
+// one at a time, so each new file must fit the old files of the other nodes too.
+import { createPrivateKey } from 'node:crypto';
+import { certificatesIn, isValidAt, rootOf } from '../../broker/offline/certificate-chains.ts';
+import { textOf } from '../../proto/text/text-file.ts';
+import type { Credentials, NodeCertificate } from './credentials.ts';
+import { Refusal } from './errors.ts';
+import type { Server } from './inspect.ts';
+
+export const replacingCa = 'To replace the CA, follow deploy/README.md#replace-the-ca.';
+
+/** Whether the running node's certificate, or its CA, has expired. No client can connect then. */
+export function hasExpired({ loaded: { certificate, ca }, now }: Server): boolean {
+  return rootOf(certificate, ca) !== undefined && rootOf(certificate, ca, now) === undefined;
+}
+
+/** Whether clients could use the node when the command began. */
+export const servesClients = (server: Server): boolean => server.isReady && !hasExpired(server);
+
+const isSame = (file: Buffer, other: Buffer | undefined): boolean => other?.equals(file) === true;
+
+/** Refuses a changed CA file unless it verifies all installed certificates, ignoring dates. */
+export function checkCa(servers: readonly Server[], ca: Buffer): void {
+  if (servers.every(({ installed }) => installed.ca === undefined || isSame(ca, installed.ca))) {
+    return;
+  }
+
+  for (const { name, installed, loaded } of servers) {
+    const certificates = [installed.certificate, loaded.certificate];
+    if (certificates.some((one) => one !== undefined && rootOf(one, ca) === undefined)) {
+      throw new Refusal(
+        `certs/ca.pem does not verify the certificate that ${name} has. Use the directory with the certs/ of this broker. ${replacingCa}`,
+      );
+    }
+  }
+}
+
+/** Refuses a certificate that is unusable, or that a running node would not trust. */
+export function checkCertificates(servers: readonly Server[], credentials: Credentials): void {
+  // The other nodes restart before they serve again, and then have the laptop's CA file.
+  const running = servers.filter((one) => one.loaded.ca !== undefined && !hasExpired(one));
+
+  for (const server of servers) {
+    const own = credentials.nodes.get(server.name)!;
+    const file = `certs/node-${server.name}.pem`;
+
+    const problem = problemOf(own, credentials.ca, server);
+    if (problem !== undefined) {
+      throw new Refusal(`${file} ${problem}`);
+    }
+
+    const doubter = running.find(({ loaded }) => rootOf(own.certificate, loaded.ca) === undefined);
+    if (doubter !== undefined && !isSame(own.certificate, server.loaded.certificate)) {
+      throw new Refusal(
+        `${doubter.name} does not trust ${file} yet. First apply the new certs/ca.pem with the old certificates. ${replacingCa}`,
+      );
+    }
+  }
+}
+
+function problemOf(own: NodeCertificate, ca: Buffer, { name, now }: Server): string | undefined {
+  const [leaf] = certificatesIn(own.certificate);
+  if (leaf === undefined) {
+    return 'has no whole certificate. Save it as PEM.';
+  }
+  if (!isValidAt(leaf, Math.max(now, Date.now()))) {
+    return `is valid only from ${leaf.validFrom} to ${leaf.validTo}. Replace it and its key.`;
+  }
+  if (rootOf(own.certificate, ca) === undefined) {
+    return 'is not signed by a CA in certs/ca.pem. Add the CA there, and any intermediates to the certificate.';
+  }
+  if (rootOf(own.certificate, ca, Math.max(now, Date.now())) === undefined) {
+    return `has a CA that has expired. ${replacingCa}`;
+  }
+
+  try {
+    const fits = leaf.checkPrivateKey(createPrivateKey(textOf(own.key)));
+    return fits ? undefined : `does not belong to certs/node-${name}.key.pem. Replace both.`;
+  } catch {
+    return `has an unreadable key. Save certs/node-${name}.key.pem as PEM, without a passphrase.`;
+  }
+}
+
+/** Whether the new files ask no server for more trust than it had to have before. */
+export function needsNoNewTrust({ name, installed }: Server, { ca, nodes }: Credentials): boolean {
+  const oldRoot = rootOf(installed.certificate, ca);
+  const newRoot = rootOf(nodes.get(name)!.certificate, ca);
+  return isSame(ca, installed.ca) && isSame(newRoot!.raw, oldRoot?.raw);
+}

@@ -1,0 +1,309 @@
+// Upgrades the servers, goes back, or makes an upgrade final.
+//
+// An old release cannot read what a higher feature level stores. So an upgrade first writes the
+// current level into the settings of every server, which holds it there. Each server keeps its old
+// release, with the unit, and its old settings. A rollback puts them back, and `finalize` deletes
+// them before it ends the hold. Each command continues where an interrupted run has stopped.
+import { setTimeout as pause } from 'node:timers/promises';
+import { ownArchive, ownVersion } from './archives.ts';
+import { checkServers } from './check-servers.ts';
+import { type Cluster, openCluster, requireAllServers } from './cluster.ts';
+import { Failure, Refusal } from './errors.ts';
+import type { Server } from './inspect.ts';
+import { checkSettings, haveSettingsChanged, putSettings, replaceSettings } from './install.ts';
+import { deployPath } from './laptop-files.ts';
+import { awaitListening, awaitReady, awaitReplicas, restartChangedNodes } from './nodes.ts';
+import {
+  installedDirectory,
+  isOlder,
+  isSameRelease,
+  oldDirectory,
+  stage,
+  stagedDirectory,
+  unpackCommand,
+} from './releases.ts';
+import { heldLevelOf } from './server-files.ts';
+import {
+  differencesBetween,
+  heldLevelIn,
+  holdKey,
+  readTemplate,
+  settingIn,
+  withHeldLevel,
+  withSetting,
+} from './settings.ts';
+import { confirm, namesOf, say } from './terminal.ts';
+import { servesClients } from './trust.ts';
+
+/** The settings that say where a node and its data are. They may have changed since the upgrade. */
+const placeKeys = [
+  'NAME',
+  'ZONE',
+  'LISTEN',
+  'ADVERTISE',
+  'PEER_LISTEN',
+  'PEER_ADVERTISE',
+  'COORDINATOR',
+  'STORE',
+  'STORE_CA',
+];
+
+/** How long the feature level may take to rise. */
+const risingMs = 60_000;
+
+export async function upgrade(listFile: string): Promise<void> {
+  const cluster = await openInstalledCluster(listFile);
+  const { servers } = cluster;
+
+  const newer = servers.find(({ release }) => isOlder(ownVersion(), release!.version));
+  if (newer !== undefined) {
+    throw new Refusal(
+      `${newer.name} runs release ${newer.release!.version}, which is newer than ${ownVersion()}. To go back, use the command rollback.`,
+    );
+  }
+
+  const archives = new Map(servers.map((server) => [server, ownArchive(server)]));
+  const outdated = servers.filter((one) => one.release!.checksum !== archives.get(one)!.checksum);
+  // A node that has failed in this upgrade may get a corrected release.
+  requireServing(servers.filter((one) => one.oldRelease === undefined || !outdated.includes(one)));
+  if (outdated.length === 0) {
+    console.log(`All servers have this build of release ${ownVersion()}.`);
+    return;
+  }
+
+  for (const server of outdated) {
+    await stage(server, archives.get(server)!);
+    await checkSettings(server, server.settings!, stagedDirectory);
+  }
+
+  const level = await holdLevel(cluster);
+  await replaceReleases(servers, outdated, async (server) => {
+    say(server, `upgrading from ${server.release!.version} to ${ownVersion()}`);
+    await server.remote.step('install_staged_release');
+  }).catch(withAdvice('The command rollback goes back to the old release.'));
+
+  console.log(`All servers run release ${ownVersion()}, and hold the feature level at ${level}.`);
+  console.log('When you trust it, run the command finalize. Until then, rollback goes back.');
+}
+
+export async function rollBack(listFile: string): Promise<void> {
+  const cluster = await openInstalledCluster(listFile);
+  const { servers } = cluster;
+
+  const isUpgraded = servers.some(({ oldSettings }) => oldSettings !== undefined);
+  if (!isUpgraded || heldLevelOf(cluster) === undefined) {
+    throw new Refusal(
+      'There is no upgrade to undo, or it is final. After a final one, see docs/upgrading.md#going-back.',
+    );
+  }
+
+  const oldSettings = new Map<Server, string>();
+  for (const server of servers) {
+    const source =
+      server.oldSettings === undefined ? await lendOldRelease(servers, server) : server;
+    if (source === undefined) {
+      continue;
+    }
+    const settings = withPlaceOf(server.settings!, source.oldSettings!);
+    await checkSettings(server, settings, source.oldRelease ? oldDirectory : installedDirectory);
+    oldSettings.set(server, settings);
+  }
+
+  await replaceReleases(servers, [...oldSettings.keys()], async (server) => {
+    say(server, 'going back to the old release');
+    await server.remote.step('install_old_release');
+    // The hold ends only now, when the node can no longer start with the new release.
+    await restoreSettings(server, oldSettings.get(server)!);
+    await server.remote.step('forget_old_release');
+  });
+  console.log('All servers have the release and the settings from before the upgrade.');
+}
+
+export async function finalize(listFile: string, isYes: boolean): Promise<void> {
+  const cluster = await openInstalledCluster(listFile);
+  const { servers } = cluster;
+  requireServing(servers);
+  requireOneRelease(servers);
+  if (heldLevelIn(readTemplate()) !== undefined) {
+    throw new Refusal(`first remove CHASQUI_NODE_${holdKey} from ${deployPath('chasqui.env')}.`);
+  }
+
+  const holding = servers.filter(({ settings }) => heldLevelIn(settings) !== undefined);
+  if (holding.length > 0) {
+    const question = `Make release ${servers[0]!.release!.version} final? Afterwards, only a backup from before leads back to the old release.`;
+    await confirm(question, isYes);
+  }
+
+  for (const server of servers) {
+    await server.remote.step('forget_old_release');
+  }
+  for (const server of holding) {
+    await editSettings(server, withSetting(server.settings!, holdKey, undefined));
+  }
+  await restartChangedNodes(servers);
+  await awaitReplicas(servers[0]!, servers);
+
+  console.log(
+    `The upgrade is final. The feature level is ${await awaitHighestLevel(servers[0]!)}.`,
+  );
+}
+
+/** Opens a cluster whose servers are all reachable and set up. @throws Refusal */
+async function openInstalledCluster(listFile: string): Promise<Cluster> {
+  const cluster = await openCluster(listFile);
+  requireAllServers(cluster);
+  checkServers(cluster);
+
+  const fresh = cluster.servers.filter(({ release, settings }) => !release || !settings);
+  if (fresh.length > 0) {
+    throw new Refusal(
+      `Chasqui is not set up on ${namesOf(fresh)}. First run this script without a command.`,
+    );
+  }
+  return cluster;
+}
+
+function requireServing(servers: readonly Server[]): void {
+  const unhealthy = servers.filter((server) => !servesClients(server));
+  if (unhealthy.length > 0) {
+    throw new Refusal(
+      `No node serves on ${namesOf(unhealthy)}. First run this script without a command, or undo a failed upgrade with rollback.`,
+    );
+  }
+}
+
+function requireOneRelease(servers: readonly Server[]): void {
+  const versions = servers.map(({ release }) => release!.version);
+  if (new Set(versions).size > 1) {
+    const releases = servers.map(({ name }, at) => `${name} runs ${versions[at]}`);
+    throw new Refusal(
+      `${releases.join(', ')}. First finish with upgrade, or go back with rollback.`,
+    );
+  }
+}
+
+const withAdvice = (advice: string) => (error: unknown) => {
+  throw error instanceof Failure ? new Failure(`${error.message}\n${advice}`) : error;
+};
+
+/** Saves each server's settings for a rollback, and holds the level. Resolves to that level. */
+async function holdLevel(cluster: Cluster): Promise<number> {
+  const { servers } = cluster;
+  const isResumed = servers.some(({ oldRelease }) => oldRelease !== undefined);
+  const heldLevel = isResumed ? heldLevelOf(cluster) : undefined;
+  const level = heldLevel ?? (await readLevels(servers.find(servesClients) ?? servers[0]!)).current;
+
+  for (const server of servers) {
+    await server.remote.step('keep_old_settings');
+
+    const settings = withHeldLevel(server.settings!, level);
+    if (haveSettingsChanged(server, settings)) {
+      say(server, `holding the feature level at ${level}`);
+      await editSettings(server, settings);
+    }
+  }
+  return level;
+}
+
+/** Changes the hold in a server's settings. Edits by hand stay, and still count as such. */
+const editSettings = (server: Server, settings: string): Promise<void> =>
+  putSettings(server, settings, { isRecorded: server.areSettingsRecorded });
+
+/**
+ * Stops each node of `outdated`, calls `replace`, and starts the node again. A node that serves
+ * clients stops only while all nodes are healthy and all replicas are in sync.
+ */
+async function replaceReleases(
+  servers: readonly Server[],
+  outdated: readonly Server[],
+  replace: (server: Server) => Promise<void>,
+): Promise<void> {
+  const replaceOn = async (server: Server) => {
+    await server.remote.step('stop', 'chasqui');
+    await replace(server);
+    await server.remote.step('restart', 'chasqui');
+    await awaitListening(server);
+  };
+
+  for (const server of outdated.filter((server) => !servesClients(server))) {
+    await replaceOn(server);
+  }
+  for (const server of outdated.filter(servesClients)) {
+    await awaitReplicas(server, servers);
+    await replaceOn(server);
+    await awaitReady(server);
+  }
+
+  await awaitReplicas(servers[0]!, servers);
+}
+
+/** Gives old settings the node's current addresses and store. */
+export const withPlaceOf = (current: string, old: string): string =>
+  placeKeys.reduce((text, key) => withSetting(text, key, settingIn(current, key)), old);
+
+async function restoreSettings(server: Server, settings: string): Promise<void> {
+  const withoutHold = (text: string) => withSetting(text, holdKey, undefined);
+  const others = differencesBetween(withoutHold(server.settings!), withoutHold(settings));
+
+  if (others.length === 0) {
+    await editSettings(server, settings);
+  } else {
+    await replaceSettings(server, settings, { isRecorded: false });
+  }
+}
+
+/**
+ * Copies the old release to a server that was set up after the upgrade. Resolves to the server that
+ * lent it, or to undefined if the server has the old release installed.
+ */
+async function lendOldRelease(
+  servers: readonly Server[],
+  server: Server,
+): Promise<Server | undefined> {
+  const upgraded = servers.filter(({ oldRelease, oldSettings }) => oldRelease && oldSettings);
+  const isNew = upgraded.some(({ release }) => isSameRelease(release, server.release));
+  if (!isNew) {
+    return undefined;
+  }
+
+  const lender = upgraded.find(({ processor }) => processor === server.processor);
+  if (lender === undefined) {
+    throw new Refusal(
+      `${server.name} was set up after the upgrade, and no server has the old release for its processor. Remove it from the cluster first.`,
+    );
+  }
+
+  say(server, `copying the old release from ${lender.name}`);
+  const packing = lender.remote.spawn(`tar -czf - -C ${oldDirectory} .`);
+  await Promise.all([
+    lender.remote.untilDone(packing),
+    server.remote.feed(unpackCommand(oldDirectory), packing.stdout),
+  ]);
+  await server.remote.step('finish_unpacking', oldDirectory, lender.oldRelease!.checksum ?? '');
+  return lender;
+}
+
+/** The cluster's feature level, and the highest one that all its running nodes offer. */
+async function readLevels({ remote }: Server): Promise<{ current: number; offered: number }> {
+  const status: { featureLevel: number; nodes: { featureLevel?: number }[] } = JSON.parse(
+    await remote.step('cluster_status'),
+  );
+  const offers = status.nodes.flatMap(({ featureLevel }) => featureLevel ?? []);
+  return { current: status.featureLevel, offered: Math.min(...offers) };
+}
+
+async function awaitHighestLevel(server: Server): Promise<number> {
+  const deadline = Date.now() + risingMs;
+  for (;;) {
+    const { current, offered } = await readLevels(server);
+    if (current >= offered) {
+      return current;
+    }
+    if (Date.now() > deadline) {
+      throw new Failure(
+        `The hold has ended, but the feature level stays at ${current}. chasqui cluster status names the nodes that it waits for.`,
+      );
+    }
+    await pause(1_000);
+  }
+}

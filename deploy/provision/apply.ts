@@ -8,12 +8,12 @@ import { chasquiArchive, ownVersion, zooKeeperArchive } from './archives.ts';
 import { checkServers } from './check-servers.ts';
 import {
   type Cluster,
-  openCluster,
   requireAllServers,
+  requireNoRestore,
   unreachableText,
   zooKeepersOf,
 } from './cluster.ts';
-import { type Credentials, prepareCredentials } from './credentials.ts';
+import { prepareCredentials } from './credentials.ts';
 import { Failure } from './errors.ts';
 import type { Server } from './inspect.ts';
 import {
@@ -41,7 +41,7 @@ import {
 } from './server-files.ts';
 import { readTemplate, settingIn } from './settings.ts';
 import { namesOf, say } from './terminal.ts';
-import { hasExpired, needsNoNewTrust, servesClients } from './trust.ts';
+import { type Credentials, hasExpired, needsNoNewTrust, servesClients } from './trust.ts';
 
 export interface Plan {
   readonly cluster: Cluster;
@@ -49,8 +49,8 @@ export interface Plan {
   readonly servers: readonly ServerPlan[];
 }
 
-export async function apply(listFile: string): Promise<void> {
-  const cluster = await openCluster(listFile);
+export async function apply(cluster: Cluster): Promise<void> {
+  requireNoRestore(cluster);
   if (cluster.servers.every(({ data }) => data === 'none')) {
     requireAllServers(cluster);
   }

@@ -14,14 +14,14 @@ export interface Cluster {
 const zooKeeperServers = 3;
 
 /** Reads the list, and inspects each server. It changes nothing. @throws Refusal */
-export async function openCluster(listFile: string): Promise<Cluster> {
+export async function openCluster(listFile: string, signal?: AbortSignal): Promise<Cluster> {
   const list = readServerList(listFile);
 
   const servers: Server[] = [];
   const unreachable: UnreachableServer[] = [];
   // One at a time, because ssh may ask the operator about a new host key.
   for (const listed of list) {
-    const found = await inspect(listed);
+    const found = await inspect(listed, signal);
     if ('remote' in found) {
       servers.push(found);
     } else {
@@ -40,6 +40,16 @@ export function requireAllServers({ unreachable }: Cluster): void {
   if (unreachable.length > 0) {
     const lines = unreachable.map(unreachableText);
     throw new Refusal([...lines, sshAdvice(unreachable[0]!)].join('\n'));
+  }
+}
+
+/** @throws Refusal if a restore was interrupted */
+export function requireNoRestore({ servers }: Cluster): void {
+  const server = servers.find(({ isRestoreUnfinished }) => isRestoreUnfinished);
+  if (server !== undefined) {
+    throw new Refusal(
+      `A restore was interrupted on ${server.name}. Run the command restore again.`,
+    );
   }
 }
 

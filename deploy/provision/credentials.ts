@@ -6,18 +6,13 @@ import { Refusal } from './errors.ts';
 import type { Server } from './inspect.ts';
 import { readBytes, sha256 } from './laptop-files.ts';
 import { secretPath } from './server-files.ts';
-import { checkCa, checkCertificates, replacingCa } from './trust.ts';
-
-export interface NodeCertificate {
-  readonly certificate: Buffer;
-  readonly key: Buffer;
-}
-
-export interface Credentials {
-  readonly secret: Buffer;
-  readonly ca: Buffer;
-  readonly nodes: ReadonlyMap<string, NodeCertificate>;
-}
+import {
+  type Credentials,
+  checkCa,
+  checkCertificates,
+  type NodeCertificate,
+  replacingCa,
+} from './trust.ts';
 
 const secretFile = 'cluster.secret';
 const caFile = 'certs/ca.pem';

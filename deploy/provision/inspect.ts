@@ -28,6 +28,8 @@ export interface Server extends ListedServer {
   readonly packages: readonly string[];
   /** Whether the node has no data, the data of a single node, or that of a cluster's member. */
   readonly data: 'none' | 'single' | 'member';
+  /** Whether the command restore has begun here, and keeps the node from starting. */
+  readonly isRestoreUnfinished: boolean;
 
   readonly release: Release | undefined;
   /** The release that an upgrade has replaced, until the upgrade is final. */
@@ -43,6 +45,8 @@ export interface Server extends ListedServer {
   readonly areSettingsRecorded: boolean;
   /** The settings from before an upgrade, until the upgrade is final. */
   readonly oldSettings: string | undefined;
+  /** The feature level at the start of that upgrade. */
+  readonly oldLevel: number | undefined;
 
   /** The SHA-256 checksums of the files that the script installs, by path. */
   readonly checksums: ReadonlyMap<string, string>;
@@ -71,8 +75,11 @@ export const sshAdvice = ({ login }: ListedServer): string =>
   `It must be Debian or Ubuntu, and this must work: ssh ${login} sudo -n true`;
 
 /** Reads the facts of a server, and changes nothing there. @throws Refusal */
-export async function inspect(listed: ListedServer): Promise<Server | UnreachableServer> {
-  const remote = new Remote(listed);
+export async function inspect(
+  listed: ListedServer,
+  signal?: AbortSignal,
+): Promise<Server | UnreachableServer> {
+  const remote = new Remote(listed, signal);
   try {
     const report = await remote.step('inspect', listed.privateAddress ?? '');
     return { ...listed, remote, ...readFacts(report) };
@@ -111,6 +118,7 @@ function readFacts(report: string): Omit<Server, keyof ListedServer | 'remote'> 
     now: Number(word('seconds')) * 1000,
     packages: words('packages'),
     data: facts.has('data') ? dataKind : 'none',
+    isRestoreUnfinished: facts.has('unfinished-restore'),
 
     release: release('installed'),
     oldRelease: release('old'),
@@ -120,6 +128,7 @@ function readFacts(report: string): Omit<Server, keyof ListedServer | 'remote'> 
     settings,
     areSettingsRecorded: facts.has('settings-recorded'),
     oldSettings: file('old-settings'),
+    oldLevel: facts.has('old-level') ? Number(word('old-level')) : undefined,
 
     checksums: new Map(checksums.map(([, checksum, path]) => [path!, checksum!])),
     installed: { certificate: facts.get('certificate'), ca: facts.get('ca') },

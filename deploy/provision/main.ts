@@ -3,6 +3,7 @@
 import { parseArgs } from 'node:util';
 import { safeLines } from '../../tui/text/safe-text.ts';
 import { apply } from './apply.ts';
+import { openCluster } from './cluster.ts';
 import { Failure, Refusal } from './errors.ts';
 import { provisionMachine } from './prepared-machine.ts';
 import { finalize, rollBack, upgrade } from './upgrade.ts';
@@ -24,17 +25,17 @@ const commands: Readonly<Record<string, Command>> = {
   upgrade: {
     takes: '',
     summary: "Holds the feature level, and installs this laptop's release, one server at a time.",
-    run: ({ listFile }) => upgrade(listFile),
+    run: async ({ listFile }) => upgrade(await openCluster(listFile)),
   },
   rollback: {
     takes: '',
     summary: 'Goes back to the release and the settings from before the upgrade.',
-    run: ({ listFile }) => rollBack(listFile),
+    run: async ({ listFile }) => rollBack(await openCluster(listFile)),
   },
   finalize: {
     takes: '[--yes]',
     summary: 'Makes the upgrade final, and lets the feature level rise.',
-    run: ({ listFile, isYes }) => finalize(listFile, isYes),
+    run: async ({ listFile, isYes }) => finalize(await openCluster(listFile), isYes),
   },
 };
 
@@ -84,7 +85,7 @@ async function main(): Promise<void> {
   }
 
   if (first === undefined) {
-    await apply(listFile);
+    await apply(await openCluster(listFile));
     return;
   }
 

@@ -40,8 +40,11 @@ export class RemoteFailure extends Failure {
 export class Remote {
   readonly #name: string;
   readonly #login: string;
+  readonly #signal: AbortSignal | undefined;
 
-  constructor({ name, login }: { readonly name: string; readonly login: string }) {
+  /** When `signal` aborts, all commands end, and reject with its reason. */
+  constructor({ name, login }: Record<'name' | 'login', string>, signal?: AbortSignal) {
+    this.#signal = signal;
     this.#name = name;
     this.#login = login;
   }
@@ -79,14 +82,17 @@ export class Remote {
   /** Starts a command. Its text is visible to the server's users, so it must contain no secret. */
   spawn(command: string): ChildProcessWithoutNullStreams {
     const sudo = this.#login.startsWith('root@') ? '' : 'sudo -n ';
-    return spawn('ssh', [...sshOptions, this.#login, `${sudo}sh -c ${quote(command)}`]);
+    const args = [...sshOptions, this.#login, `${sudo}sh -c ${quote(command)}`];
+    return spawn('ssh', args, { signal: this.#signal });
   }
 
   /** Waits for a command of `spawn`, and reads its stderr. Rejects with `RemoteFailure`. */
   async untilDone(child: ChildProcessWithoutNullStreams): Promise<void> {
     const exit = new Promise<number | null>((resolve, reject) => {
       child.once('close', resolve);
-      child.once('error', ({ message }) => reject(new Refusal(`cannot run ssh: ${message}`)));
+      child.on('error', ({ message }) => {
+        reject(this.#signal?.reason ?? new Refusal(`cannot run ssh: ${message}`));
+      });
     });
 
     const [status, errors] = await Promise.all([exit, text(child.stderr)]);

@@ -1,6 +1,5 @@
 // The files that each server should have, as they follow from the laptop's files.
 import { type Cluster, isSingle, zooKeeperIdOf, zooKeepersOf } from './cluster.ts';
-import type { Credentials } from './credentials.ts';
 import { Refusal } from './errors.ts';
 import { passwordMark, type Server } from './inspect.ts';
 import { deployPath, readText, sha256 } from './laptop-files.ts';
@@ -12,6 +11,7 @@ import {
   withHeldLevel,
   withSetting,
 } from './settings.ts';
+import type { Credentials } from './trust.ts';
 
 export interface ServerFile {
   readonly path: string;

@@ -3,9 +3,20 @@
 import { createPrivateKey } from 'node:crypto';
 import { certificatesIn, isValidAt, rootOf } from '../../broker/offline/certificate-chains.ts';
 import { textOf } from '../../proto/text/text-file.ts';
-import type { Credentials, NodeCertificate } from './credentials.ts';
 import { Refusal } from './errors.ts';
 import type { Server } from './inspect.ts';
+
+export interface NodeCertificate {
+  readonly certificate: Buffer;
+  readonly key: Buffer;
+}
+
+/** The laptop's secret and certificates. */
+export interface Credentials {
+  readonly secret: Buffer;
+  readonly ca: Buffer;
+  readonly nodes: ReadonlyMap<string, NodeCertificate>;
+}
 
 export const replacingCa = 'To replace the CA, follow deploy/README.md#replace-the-ca.';
 

@@ -7,7 +7,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ownArchive, ownVersion } from './archives.ts';
 import { checkServers } from './check-servers.ts';
-import { type Cluster, openCluster, requireAllServers } from './cluster.ts';
+import { type Cluster, requireAllServers, requireNoRestore } from './cluster.ts';
 import { Failure, Refusal } from './errors.ts';
 import type { Server } from './inspect.ts';
 import { checkSettings, haveSettingsChanged, putSettings, replaceSettings } from './install.ts';
@@ -27,6 +27,7 @@ import {
   differencesBetween,
   heldLevelIn,
   holdKey,
+  lowestLevel,
   readTemplate,
   settingIn,
   withHeldLevel,
@@ -48,11 +49,13 @@ const placeKeys = [
   'STORE_CA',
 ];
 
+const restoring = 'To go back with a backup, see docs/upgrading.md#going-back.';
+
 /** How long the feature level may take to rise. */
 const risingMs = 60_000;
 
-export async function upgrade(listFile: string): Promise<void> {
-  const cluster = await openInstalledCluster(listFile);
+export async function upgrade(cluster: Cluster): Promise<void> {
+  requireInstalled(cluster);
   const { servers } = cluster;
 
   const newer = servers.find(({ release }) => isOlder(ownVersion(), release!.version));
@@ -86,16 +89,10 @@ export async function upgrade(listFile: string): Promise<void> {
   console.log('When you trust it, run the command finalize. Until then, rollback goes back.');
 }
 
-export async function rollBack(listFile: string): Promise<void> {
-  const cluster = await openInstalledCluster(listFile);
+export async function rollBack(cluster: Cluster): Promise<void> {
+  requireInstalled(cluster);
+  await requireWayBack(cluster);
   const { servers } = cluster;
-
-  const isUpgraded = servers.some(({ oldSettings }) => oldSettings !== undefined);
-  if (!isUpgraded || heldLevelOf(cluster) === undefined) {
-    throw new Refusal(
-      'There is no upgrade to undo, or it is final. After a final one, see docs/upgrading.md#going-back.',
-    );
-  }
 
   const oldSettings = new Map<Server, string>();
   for (const server of servers) {
@@ -119,8 +116,8 @@ export async function rollBack(listFile: string): Promise<void> {
   console.log('All servers have the release and the settings from before the upgrade.');
 }
 
-export async function finalize(listFile: string, isYes: boolean): Promise<void> {
-  const cluster = await openInstalledCluster(listFile);
+export async function finalize(cluster: Cluster, isYes: boolean): Promise<void> {
+  requireInstalled(cluster);
   const { servers } = cluster;
   requireServing(servers);
   requireOneRelease(servers);
@@ -148,10 +145,10 @@ export async function finalize(listFile: string, isYes: boolean): Promise<void> 
   );
 }
 
-/** Opens a cluster whose servers are all reachable and set up. @throws Refusal */
-async function openInstalledCluster(listFile: string): Promise<Cluster> {
-  const cluster = await openCluster(listFile);
+/** @throws Refusal unless all servers are reachable and set up */
+function requireInstalled(cluster: Cluster): void {
   requireAllServers(cluster);
+  requireNoRestore(cluster);
   checkServers(cluster);
 
   const fresh = cluster.servers.filter(({ release, settings }) => !release || !settings);
@@ -160,7 +157,26 @@ async function openInstalledCluster(listFile: string): Promise<Cluster> {
       `Chasqui is not set up on ${namesOf(fresh)}. First run this script without a command.`,
     );
   }
-  return cluster;
+}
+
+async function requireWayBack(cluster: Cluster): Promise<void> {
+  const oldLevel = lowestLevel(cluster.servers.map((server) => server.oldLevel));
+  if (oldLevel === undefined) {
+    throw new Refusal(`There is no upgrade to undo, or it is final. ${restoring}`);
+  }
+
+  const level = await currentLevelOf(cluster);
+  if (level === undefined || level > oldLevel) {
+    throw new Refusal(
+      `The feature level was not held at ${oldLevel}, so the old release may refuse the data. ${restoring}`,
+    );
+  }
+}
+
+/** The cluster's feature level. If no node serves, it is at most the held one. */
+async function currentLevelOf(cluster: Cluster): Promise<number | undefined> {
+  const serving = cluster.servers.find(servesClients);
+  return serving === undefined ? heldLevelOf(cluster) : (await readLevels(serving)).current;
 }
 
 function requireServing(servers: readonly Server[]): void {
@@ -188,13 +204,13 @@ const withAdvice = (advice: string) => (error: unknown) => {
 
 /** Saves each server's settings for a rollback, and holds the level. Resolves to that level. */
 async function holdLevel(cluster: Cluster): Promise<number> {
-  const { servers } = cluster;
-  const isResumed = servers.some(({ oldRelease }) => oldRelease !== undefined);
-  const heldLevel = isResumed ? heldLevelOf(cluster) : undefined;
-  const level = heldLevel ?? (await readLevels(servers.find(servesClients) ?? servers[0]!)).current;
+  const level = await currentLevelOf(cluster);
+  if (level === undefined) {
+    throw new Refusal('No node serves, so the feature level is unknown. First start the nodes.');
+  }
 
-  for (const server of servers) {
-    await server.remote.step('keep_old_settings');
+  for (const server of cluster.servers) {
+    await server.remote.step('keep_old_settings', String(level));
 
     const settings = withHeldLevel(server.settings!, level);
     if (haveSettingsChanged(server, settings)) {
@@ -234,11 +250,13 @@ async function replaceReleases(
     await awaitReady(server);
   }
 
+  // A node that has kept its release may still have new settings.
+  await restartChangedNodes(servers);
   await awaitReplicas(servers[0]!, servers);
 }
 
 /** Gives old settings the node's current addresses and store. */
-export const withPlaceOf = (current: string, old: string): string =>
+const withPlaceOf = (current: string, old: string): string =>
   placeKeys.reduce((text, key) => withSetting(text, key, settingIn(current, key)), old);
 
 async function restoreSettings(server: Server, settings: string): Promise<void> {

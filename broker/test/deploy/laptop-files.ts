@@ -19,7 +19,13 @@ export const archiveName = `chasqui-linux-${process.arch}.tar.gz`;
 
 /** The script finds the clone's settings and archives from its own path, so it cannot be a link. */
 const copiedPaths = ['chasqui', 'package.json', 'deploy', 'dist/deploy'];
-const linkedPaths = ['dist/broker', 'dist/proto', 'dist/tui', 'node_modules'];
+const linkedPaths = [
+  'dist/broker',
+  'dist/proto',
+  'dist/storage-adapters',
+  'dist/tui',
+  'node_modules',
+];
 
 /** Creates a laptop's home, with an ssh key and a clone that has the archives for the servers. */
 export function createLaptopFiles(home: string, archive: ArchiveKind): LaptopFiles {

@@ -408,7 +408,15 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['deploy/provision/'],
-    ours: ['broker/offline/', 'proto/', 'tui/text/', 'tui/commands/serve/parse-settings.ts'],
+    ours: [
+      'broker/core/',
+      'broker/offline/',
+      'broker/runtime/store/',
+      'storage-adapters/',
+      'proto/',
+      'tui/text/',
+      'tui/commands/serve/parse-settings.ts',
+    ],
     packages: [],
     node: true,
   },

@@ -12,6 +12,7 @@ inspect() {
 
   report_if data test -f /var/lib/chasqui/store.json -o -f /var/lib/chasqui/chasqui.db
   report_if first-node test -f $etc/first-node
+  report_if unfinished-restore test -f /etc/systemd/system/chasqui.service.d/unfinished-restore.conf
 
   report_if program test -d /opt/chasqui
   report_if program-scripts test -d /opt/chasqui/deploy/provision
@@ -22,6 +23,7 @@ inspect() {
   report settings without_password $etc/chasqui.env
   report_if settings-recorded sha256sum --check $etc/chasqui.env.sha256
   report old-settings without_password $etc/chasqui.env.old
+  report old-level cat $etc/feature-level.old
 
   report checksums sha256sum $etc/cluster.secret $etc/*.pem $etc/firewall.nft /usr/local/share/chasqui/store-ca.pem \
     /opt/zookeeper/conf/zoo.cfg /etc/systemd/system/zookeeper.service /etc/systemd/system/chasqui-firewall.service \

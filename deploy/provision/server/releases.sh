@@ -25,9 +25,12 @@ install_libraries() {
   quietly "$1/chasqui" --version
 }
 
-# Saves the settings for a rollback. After a second upgrade, a rollback still leads to the last final release.
+# Saves the settings and the feature level $1 for a rollback. After a second upgrade, it still leads to the last final release.
 keep_old_settings() {
-  [ -f $etc/chasqui.env.old ] || replace_file $etc/chasqui.env.old 600 '' < $etc/chasqui.env
+  [ ! -f $etc/chasqui.env.old ] || return 0
+
+  echo "$1" | replace_file $etc/feature-level.old 600 ''
+  replace_file $etc/chasqui.env.old 600 '' < $etc/chasqui.env
 }
 
 install_staged_release() {
@@ -58,5 +61,5 @@ use_new_unit() {
 
 forget_old_release() {
   discard /opt/chasqui.old
-  rm -f $etc/chasqui.env.old
+  rm -f $etc/chasqui.env.old $etc/feature-level.old
 }

@@ -1,6 +1,8 @@
+// Runs deploy/provision.sh as a program, with stand-ins for ssh, scp and curl.
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { createHash } from 'node:crypto';
+import { cpSync, existsSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import * as assert from 'uvu/assert';
 import { installScript } from '../readme/install-program.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
@@ -8,96 +10,130 @@ import { lacksLinux, testUnless } from '../rig/test-unless.ts';
 import { readEnvironmentFile } from './read-unit.ts';
 
 const test = testUnless(lacksLinux('a shell script'));
-const example = readFileSync('deploy/chasqui.env', 'utf8');
 
 /**
- * Runs provision.sh beside these settings, with stand-ins for ssh and scp. Returns the settings
- * that the machine gets.
+ * A fake ssh. It reports a fresh server with Chasqui, below a greeting, and keeps the steps of
+ * server N in steps-N. For a prepared machine, the file `installed` stands for its settings.
  */
-function provision(settings: string, name = 'n2', address = '192.168.7.2', ...zone: string[]) {
-  return withTemporaryFolder(async (folder) => {
-    const received = join(folder, 'received.env');
-    installScript(folder, 'ssh', `#!/bin/sh\ncase $2 in cat*) cat > '${received}' ;; esac\n`);
+const ssh = `#!/bin/sh
+echo "$*" >> calls
+case $2 in
+  test*) cat installed 2> /dev/null; exit 0 ;;
+  cat*) exec cat > installed ;;
+esac
+number=\${5##*.}
+script=$(sed -n '/^{$/,$p')
+echo "$script" >> steps-$number
+printf 'Welcome\\nchasqui-output\\n'
+fact() { echo "$1=$(echo "$2" | base64)"; }
+case $script in *"inspect '"*)
+  fact addresses "2: eth0 inet 10.0.0.$number/24"
+  fact seconds $(date +%s)
+  fact installed-manifest '{ "version": "0.8.0" }' ;;
+esac
+`;
+const curl = '#!/bin/sh\necho "$*" >> calls\nprintf release > "$7"\n';
+const zookeeper = 'apache-zookeeper-1.2.3-bin.tar.gz';
+
+const listOf = (store: string) =>
+  [1, 2, 3].map((number) => `n${number} admin@203.0.113.${number} ${store}\n`).join('');
+
+const usualFiles = {
+  'deploy/provision/zookeeper.sha512': `${createHash('sha512').update('release').digest('hex')}  ${zookeeper}\n`,
+  'servers.txt': listOf('mariadb'),
+  calls: '',
+};
+
+/** Runs the script beside these files. */
+function provision(
+  files: Readonly<Record<string, string | Buffer>>,
+  args: readonly string[] = ['--servers', 'servers.txt'],
+) {
+  return withTemporaryFolder((folder) => {
+    const path = (name: string) => join(folder, name);
+    const read = (name: string) => (existsSync(path(name)) ? readFileSync(path(name), 'utf8') : '');
+    for (const name of ['chasqui', 'package.json', 'deploy']) {
+      cpSync(name, path(name), { recursive: true });
+    }
+    cpSync('dist/tui/main.js', path('dist/tui/main.js'));
+    symlinkSync(resolve('dist/deploy'), path('dist/deploy'));
+    installScript(folder, 'ssh', ssh);
     installScript(folder, 'scp', '#!/bin/sh\n');
-    copyFileSync('deploy/provision.sh', join(folder, 'provision.sh'));
-    writeFileSync(join(folder, 'chasqui.env'), settings);
-    const env = { PATH: `${folder}:${process.env.PATH}` };
-    const { status, stderr } = spawnSync(
-      'sh',
-      [join(folder, 'provision.sh'), name, address, ...zone],
-      {
-        env,
-        encoding: 'utf8',
-      },
-    );
+    installScript(folder, 'curl', curl);
+    for (const [name, text] of Object.entries({ ...usualFiles, ...files })) {
+      writeFileSync(path(name), text);
+    }
+
+    const { status, stderr } = spawnSync('sh', ['deploy/provision.sh', ...args], {
+      cwd: folder,
+      env: { PATH: [folder, dirname(process.execPath), process.env.PATH].join(':') },
+      encoding: 'utf8',
+    });
+
+    const settings = /^put_settings '([^']+)'/m.exec(read('steps-2'))?.[1] ?? '';
     return {
       status,
       stderr,
-      got: existsSync(received) ? readEnvironmentFile(readFileSync(received, 'utf8')) : undefined,
+      calls: read('calls'),
+      settings: readEnvironmentFile(Buffer.from(settings, 'base64').toString()),
+      installed: readEnvironmentFile(read('installed')),
+      secret: read('cluster.secret').trim(),
+      secretMode: statSync(path('cluster.secret'), { throwIfNoEntry: false })?.mode,
     };
   });
 }
 
-const own = {
-  CHASQUI_NODE_NAME: 'n2',
-  CHASQUI_NODE_LISTEN: 'https://192.168.7.2:7470',
-  CHASQUI_NODE_PEER_LISTEN: '192.168.7.2:7471',
-};
-
-test('a machine gets its own name and address, whichever ones the settings show', async () => {
-  const edited = example.replaceAll('10.0.0.', '192.168.7.').replace('NAME=n1', 'NAME=first');
-  for (const settings of [example, edited, example.replaceAll('10.0.0.1', 'one.example.com')]) {
-    assert.equal((await provision(settings)).got, { ...readEnvironmentFile(settings), ...own });
-  }
-});
-
-test('a machine gets the zone that is given, instead of that of the settings', async () => {
-  const withZone = (settings: string, zone: string) =>
-    provision(settings, 'n2', '192.168.7.2', zone);
-  for (const settings of [example, `CHASQUI_NODE_ZONE=a\n${example}`]) {
-    assert.equal((await withZone(settings, 'b')).got, {
-      ...readEnvironmentFile(example),
-      ...own,
-      CHASQUI_NODE_ZONE: 'b',
-    });
-  }
-  assert.match((await withZone(example, 'b c')).stderr, 'ZONE may contain only');
-});
-
-test('the addresses of ZooKeeper and of a database stay as they are, also with ports', async () => {
-  const others = {
-    CHASQUI_NODE_COORDINATOR: 'zookeeper://10.0.0.1:2181,10.0.0.2:2181,10.0.0.3:2181/chasqui',
-    CHASQUI_NODE_STORE: 'postgres://chasqui@10.0.0.1:5432/chasqui',
-    CHASQUI_NODE_MQTT_ANONYMOUS_USER: 'n1',
-  };
-  const lines = Object.entries(others).map(([name, value]) => `${name}=${value}\n`);
-  assert.equal((await provision(lines.join(''))).got, others);
-});
-
-test("{node} in the store's URL gives each node its own database", async () => {
-  const { got } = await provision('CHASQUI_NODE_STORE=mysql://chasqui@db/chasqui_{node}\n');
-  assert.equal(got, { CHASQUI_NODE_STORE: 'mysql://chasqui@db/chasqui_n2' });
-});
-
-test('every listener moves to the machine, except those on loopback or on all addresses', async () => {
-  const settings = (host: string) => ({
-    CHASQUI_NODE_LISTEN: `https://${host},mqtts://${host}:8883,http://127.0.0.1:80,mqtt://localhost:1883,sqs://[::1]:9324`,
-    CHASQUI_NODE_PEER_LISTEN: '0.0.0.0:7471',
-    CHASQUI_NODE_PEER_ADVERTISE: `${host}:7471`,
+test('a node gets its own database and its public address, and no secret is an argument', async () => {
+  const list = `\uFEFF# Saved on Windows\n\n${listOf('url\tzone=b')}`.replaceAll('\n', '\r\n');
+  const example = readFileSync('deploy/chasqui.env', 'utf8');
+  const { stderr, settings, calls, secret, secretMode } = await provision({
+    'servers.txt': Buffer.from(list, 'utf16le'),
+    url: '\uFEFFmysql://ann:pa$&word@db/chasqui_{node}?sslmode=require\r\n',
+    'cluster.secret': '',
+    'deploy/chasqui.env': example.replace(/=zookeeper:.*/, '=standalone:').replaceAll('\n', '\r\n'),
   });
-  const lines = Object.entries(settings('10.0.0.1')).map(([name, value]) => `${name}=${value}\n`);
-  assert.equal((await provision(lines.join(''))).got, settings('192.168.7.2'));
+
+  assert.is(stderr, '');
+  assert.is(settings.CHASQUI_NODE_STORE, 'mysql://ann:pa$&word@db/chasqui_n2?sslmode=require');
+  assert.is(settings.CHASQUI_NODE_LISTEN, 'https://10.0.0.2:7470');
+  assert.is(settings.CHASQUI_NODE_ADVERTISE, 'https://203.0.113.2:7470');
+  assert.is(settings.CHASQUI_NODE_COORDINATOR, 'zookeeper://10.0.0.1,10.0.0.2,10.0.0.3/chasqui');
+  assert.is(settings.CHASQUI_NODE_ZONE, 'b');
+  assert.match(calls, `/zookeeper/zookeeper-1.2.3/${zookeeper}`);
+
+  assert.is(secret.length, 44);
+  assert.is(secretMode! & 0o777, 0o600);
+  assert.not.match(calls, 'pa$&word');
+  assert.not.match(calls, secret);
 });
 
-test('a name or an address with other characters is refused before anything is copied', async () => {
-  for (const [name, address, reason] of [
-    ['n/2', '192.168.7.2', /NAME may contain only/],
-    ['', '192.168.7.2', /NAME may contain only/],
-    ['n2', '192.168.7.2:7470', /ADDRESS must be/],
+test('a ZooKeeper with the wrong checksum is refused before a server changes', async () => {
+  const { status, stderr, calls } = await provision({ [zookeeper]: 'damaged' });
+
+  assert.match(stderr, 'has the wrong checksum');
+  assert.equal([status, calls.trim().split('\n').length], [2, 3]);
+});
+
+test('a prepared machine gets its settings, and keeps a held feature level', async () => {
+  const installed = 'CHASQUI_NODE_MAX_FEATURE_LEVEL=10\nCHASQUI_NODE_RATE_LIMIT=5\n';
+  const result = await provision({ installed }, ['n2', '192.168.7.2', 'b']);
+
+  assert.is(result.installed.CHASQUI_NODE_LISTEN, 'https://192.168.7.2:7470');
+  assert.is(result.installed.CHASQUI_NODE_ZONE, 'b');
+  assert.is(result.installed.CHASQUI_NODE_MAX_FEATURE_LEVEL, '10');
+  assert.match(result.calls, /cp -p \S+ \S+saved-.*cat > .*systemctl enable --now/s);
+});
+
+test('wrong arguments are refused before any server is called', async () => {
+  for (const [args, reason] of [
+    [['n/2', '192.168.7.2'], 'NAME may contain only'],
+    [['n2', '192.168.7.2', 'b c'], 'ZONE may contain only'],
+    [['--servers', 'servers.txt', 'upgrade', 'now'], 'usage: provision.sh'],
+    [['--servers', 'none.txt'], 'there is no file none.txt'],
   ] as const) {
-    const { status, stderr, got } = await provision(example, name, address);
-    assert.equal([status, got], [2, undefined]);
+    const { status, stderr, calls } = await provision({}, args);
     assert.match(stderr, reason);
+    assert.equal([status, calls], [2, '']);
   }
 });
 

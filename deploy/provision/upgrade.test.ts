@@ -1,0 +1,156 @@
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { chasquiArchive } from './archives.ts';
+import type { Server } from './inspect.ts';
+import { differencesBetween, heldLevelIn, withSetting } from './settings.ts';
+import { errorOf, names, withLaptop, withServerDown } from './test/fake-servers.ts';
+import { finalize, rollBack, upgrade } from './upgrade.ts';
+
+function buildArchive(version: string): void {
+  mkdirSync('chasqui', { recursive: true });
+  writeFileSync('chasqui/package.json', `{ "version": "${version}" }`);
+  execFileSync('tar', ['-czf', 'chasqui-linux-x64.tar.gz', 'chasqui']);
+}
+
+/** The facts of a server whose level is held, and whose release is still the old one. */
+const held = ({ settings }: Server): Partial<Server> => ({
+  settings: withSetting(settings!, 'MAX_FEATURE_LEVEL', '10'),
+  oldSettings: settings,
+  oldLevel: 10,
+});
+
+const upgraded = (server: Server): Partial<Server> => ({
+  ...held(server),
+  release: { version: '0.8.0', checksum: chasquiArchive(server).checksum },
+  oldRelease: server.release,
+});
+
+const stepsLike = (steps: readonly string[], pattern: RegExp) =>
+  steps.filter((step) => pattern.test(step));
+
+test('an upgrade holds the level on every server before it stops the first node', () =>
+  withLaptop(async (laptop) => {
+    buildArchive('0.8.0');
+
+    await upgrade(laptop.cluster());
+
+    assert.equal(stepsLike(laptop.steps, /put_settings|stop|restart|await_replicas/), [
+      ...names.map((name) => `${name} put_settings`),
+      ...names.flatMap((name) => [
+        `${name} await_replicas 20`,
+        `${name} stop chasqui`,
+        `${name} restart chasqui`,
+      ]),
+      'n1 await_replicas 20',
+    ]);
+    assert.equal([...laptop.written.values()].map(heldLevelIn), [10, 10, 10]);
+  }));
+
+test('an upgrade stops at a node that does not get ready, or exits later', async () => {
+  for (const failing of [/n1 await chasqui node_listens/, /n2 await_replicas/]) {
+    await withLaptop(async (laptop) => {
+      buildArchive('0.8.0');
+      laptop.failing = failing;
+
+      assert.match(await errorOf(upgrade(laptop.cluster())), /stopped at n.*rollback/s);
+      assert.equal(stepsLike(laptop.steps, /stop/), ['n1 stop chasqui']);
+    });
+  }
+});
+
+test('a second upgrade continues with the servers that lack the release', () =>
+  withLaptop(async (laptop) => {
+    buildArchive('0.8.0');
+
+    await upgrade(laptop.cluster((server) => (server.name === 'n1' ? upgraded : held)(server)));
+
+    assert.equal(stepsLike(laptop.steps, /stop/), ['n2 stop chasqui', 'n3 stop chasqui']);
+  }));
+
+test('an upgrade is refused with a stale archive, a newer server or an unhealthy cluster', () =>
+  withLaptop(async (laptop) => {
+    const refusalOf = (edit: Partial<Server>) =>
+      errorOf(upgrade(laptop.cluster(({ name }) => (name === 'n3' ? edit : {}))));
+
+    buildArchive('0.7.0');
+    assert.match(await refusalOf({}), 'has release 0.7.0, not 0.8.0');
+    writeFileSync('chasqui-linux-x64.tar.gz', 'cut off');
+    assert.match(await refusalOf({}), 'is damaged');
+
+    buildArchive('0.8.0');
+    const release = { version: '0.10.0', checksum: undefined };
+    assert.match(await refusalOf({ release }), 'n3 runs release 0.10.0, which is newer');
+    assert.match(await refusalOf({ isReady: false }), 'No node serves on n3');
+    assert.match(await errorOf(upgrade(withServerDown(laptop.cluster(), 'n2'))), 'cannot use');
+    assert.equal(laptop.steps, []);
+  }));
+
+test('a rollback begins with the unhealthy node, and ends each hold after its release is gone', () =>
+  withLaptop(async (laptop) => {
+    buildArchive('0.8.0');
+
+    await rollBack(laptop.cluster((one) => ({ ...upgraded(one), isReady: one.name !== 'n3' })));
+
+    const expected = ['n3', 'n1', 'n2'].flatMap((name) => [
+      `${name} install_old_release`,
+      `${name} put_settings`,
+    ]);
+    assert.equal(stepsLike(laptop.steps, /install_old|put_settings/), expected);
+    assert.equal([...laptop.written.values()].map(heldLevelIn), [undefined, undefined, undefined]);
+  }));
+
+test('a rollback brings the old settings back, with the addresses of today', () =>
+  withLaptop(async (laptop) => {
+    buildArchive('0.8.0');
+    const old = laptop.cluster().servers[0]!.settings!;
+    const changed = (server: Server) => {
+      const facts = upgraded(server);
+      const moved = withSetting(facts.settings!, 'ADVERTISE', 'https://moved:7470');
+      return { ...facts, settings: withSetting(moved, 'LOG_LEVEL', 'warn') };
+    };
+
+    await rollBack(laptop.cluster(changed));
+
+    const settings = laptop.written.get('n1')!;
+    assert.equal(differencesBetween(old, settings), ['CHASQUI_NODE_ADVERTISE changes']);
+    assert.match(settings, 'https://moved:7470');
+  }));
+
+test('a rollback is refused without an upgrade, and once the level has risen', () =>
+  withLaptop(async (laptop) => {
+    buildArchive('0.8.0');
+    assert.match(await errorOf(rollBack(laptop.cluster())), 'There is no upgrade to undo');
+
+    laptop.featureLevel = 11;
+    assert.match(await errorOf(rollBack(laptop.cluster(upgraded))), 'was not held at 10');
+    assert.equal(laptop.changes, []);
+  }));
+
+test('finalize ends the way back on every server before it ends the first hold', () =>
+  withLaptop(async (laptop) => {
+    buildArchive('0.8.0');
+
+    await finalize(laptop.cluster(upgraded), true);
+
+    const expected = ['forget_old_release', 'put_settings', 'restart chasqui'].flatMap((step) =>
+      names.map((name) => `${name} ${step}`),
+    );
+    assert.equal(laptop.changes, expected);
+    assert.equal([...laptop.written.values()].map(heldLevelIn), [undefined, undefined, undefined]);
+  }));
+
+test('finalize is refused for half an upgrade, and while the laptop holds the level', () =>
+  withLaptop(async (laptop) => {
+    buildArchive('0.8.0');
+    const half = laptop.cluster((server) => (server.name === 'n1' ? upgraded : held)(server));
+    assert.match(await errorOf(finalize(half, true)), 'n1 runs 0.8.0, n2 runs 0.7.0');
+
+    const whole = laptop.cluster(upgraded);
+    appendFileSync('deploy/chasqui.env', 'CHASQUI_NODE_MAX_FEATURE_LEVEL=10\n');
+    assert.match(await errorOf(finalize(whole, true)), 'first remove CHASQUI_NODE_MAX_FEATURE');
+    assert.equal(laptop.changes, []);
+  }));
+
+test.run();

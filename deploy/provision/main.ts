@@ -3,6 +3,8 @@
 import { parseArgs } from 'node:util';
 import { safeLines } from '../../tui/text/safe-text.ts';
 import { apply } from './apply.ts';
+import { backUp } from './backups/back-up.ts';
+import { restore } from './backups/restore.ts';
 import { openCluster } from './cluster.ts';
 import { Failure, Refusal } from './errors.ts';
 import { provisionMachine } from './prepared-machine.ts';
@@ -36,6 +38,16 @@ const commands: Readonly<Record<string, Command>> = {
     takes: '[--yes]',
     summary: 'Makes the upgrade final, and lets the feature level rise.',
     run: async ({ listFile, isYes }) => finalize(await openCluster(listFile), isYes),
+  },
+  backup: {
+    takes: '[DIRECTORY]',
+    summary: 'Backs all servers up into DIRECTORY, by default backups, and verifies the files.',
+    run: ({ listFile, directory }) => backUp(listFile, directory),
+  },
+  restore: {
+    takes: '[DIRECTORY] [--yes]',
+    summary: 'Restores the newest backup in DIRECTORY, onto the same servers or fresh ones.',
+    run: ({ listFile, directory, isYes }) => restore(listFile, directory, isYes),
   },
 };
 

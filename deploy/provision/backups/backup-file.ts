@@ -1,0 +1,86 @@
+import { createHash } from 'node:crypto';
+import { createReadStream, statSync } from 'node:fs';
+import { pipeline } from 'node:stream/promises';
+import { CatalogFold } from '../../../broker/core/catalog/catalog-fold.ts';
+import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
+import { blankNote, type MemberNote } from '../../../broker/core/recovery/member-note.ts';
+import { readStoppedStore } from '../../../broker/offline/stopped-store.ts';
+import { type VerifiedPartition, verifyStore } from '../../../broker/offline/verify-store.ts';
+import { heldReplicasOf, StoreNote } from '../../../broker/runtime/store/store-notes.ts';
+import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
+import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
+
+/** The facts about one node's backup file that has no damage. */
+export interface BackupFile {
+  readonly node: string;
+  readonly path: string;
+  readonly bytes: number;
+  readonly sha256: string;
+  /** A single node has a cluster id too. Undefined if no node has served from the store. */
+  readonly cluster: { readonly id: string; readonly partitions: number } | undefined;
+  readonly featureLevel: number;
+  /** The store's knowledge of its cluster. It is blank for a single node. */
+  readonly note: MemberNote;
+  /** The partitions of which the file has a replica. */
+  readonly replicas: readonly number[];
+}
+
+export interface VerifyOptions {
+  readonly signal: AbortSignal;
+  /** Reports the number of verified partitions, and their total. */
+  readonly onProgress: (done: number, of: number) => void;
+}
+
+/** Verifies a backup file as `chasqui storage verify` does. Rejects at the first damage. */
+export async function verifyFile(
+  node: string,
+  path: string,
+  { signal, onProgress }: VerifyOptions,
+): Promise<BackupFile> {
+  const store = `sqlite:${path}`;
+  let done = 0;
+  const onPartition = ({ damage }: VerifiedPartition, of: number) => {
+    if (damage !== undefined) {
+      throw new Error(damage);
+    }
+    done += 1;
+    onProgress(done, of);
+  };
+  await verifyStore(store, onPartition, signal);
+
+  const hash = createHash('sha256');
+  await pipeline(createReadStream(path), hash, { signal });
+
+  return readStoppedStore(store, async (storage, identity) => {
+    const note = (await StoreNote.ofMember(storage).read(identity)) ?? blankNote;
+    const catalog = await readCatalog(storage);
+    return {
+      node,
+      path,
+      bytes: statSync(path).size,
+      sha256: hash.digest('hex'),
+      cluster: note.cluster ?? catalog.cluster,
+      featureLevel: catalog.featureLevel,
+      note,
+      replicas: heldReplicasOf(identity).map(({ partition }) => partition),
+    };
+  });
+}
+
+/** Folds the whole catalog. A restore may also commit its uncommitted entries. */
+async function readCatalog(storage: StorageAdapter): Promise<CatalogFold> {
+  const log = new PartitionLog(new CatalogFold());
+  const checkpoint = await storage.loadCheckpoint(catalogPartition, 'newest');
+  if (checkpoint !== undefined) {
+    log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+  }
+
+  const end = (await storage.readState(catalogPartition))?.end ?? 0;
+  for await (const rows of storedLog(storage, catalogPartition, log.highWatermark, end)) {
+    for (const { offset, bytes } of rows) {
+      log.replay(offset, bytes);
+    }
+  }
+  return log.fold;
+}

@@ -1,0 +1,54 @@
+// Rebuilds ZooKeeper's records from the restored stores.
+import { startZooKeeper } from '../apply.ts';
+import { type Cluster, zooKeepersOf } from '../cluster.ts';
+import { Failure } from '../errors.ts';
+import { installedDirectory } from '../releases.ts';
+import { quote } from '../remote.ts';
+import { secretPath } from '../server-files.ts';
+import { say } from '../terminal.ts';
+
+/** The part of the JSON output of `cluster recover` that a restore reads. */
+interface RecoveryPlan {
+  readonly answered: readonly string[];
+  readonly lacking: readonly { readonly kind: string; readonly name: string }[];
+  readonly code?: string;
+}
+
+/**
+ * Restarts ZooKeeper without data. Its records may be those of another cluster, or of a feature
+ * level that locks the restored nodes out. The stores have all that a recovery needs.
+ */
+export async function resetZooKeeper(cluster: Cluster): Promise<void> {
+  const servers = zooKeepersOf(cluster);
+
+  // An emptied ZooKeeper would fetch the old records from one that still runs.
+  await Promise.all(servers.map(({ remote }) => remote.step('stop', 'zookeeper')));
+  for (const { remote } of servers) {
+    await remote.step('discard', '/var/lib/zookeeper/version-2');
+  }
+  await startZooKeeper(cluster);
+}
+
+/** Runs `cluster recover` while all nodes wait for it. The operator has accepted the loss. */
+export async function recover({ names, servers }: Cluster, coordinator: string): Promise<void> {
+  const server = servers[0]!;
+  const access = `--coordinator ${quote(coordinator)} --cluster-secret-file ${secretPath}`;
+  const command = `${installedDirectory}/chasqui cluster recover ${access} --nodes ${names.join()} --wait 3m --json`;
+
+  say(server, 'recovering the cluster');
+  const plan: RecoveryPlan = JSON.parse(await server.remote.run(`${command} --dry-run`));
+
+  // The operator has not accepted the loss of a node's backup.
+  const silent = names.filter((name) => !plan.answered?.includes(name));
+  if (silent.length > 0) {
+    throw new Failure(
+      `${silent.join(', ')} took no part in the recovery. Read the log there: journalctl -u chasqui`,
+    );
+  }
+
+  const accept = plan.code === undefined ? '' : `--accept-loss ${quote(plan.code)}`;
+  await server.remote.run(`${command} ${accept} --yes`);
+  for (const { kind, name } of plan.lacking) {
+    say(server, `the ${kind} ${name} is not restored, because it was created during the backup`);
+  }
+}

@@ -1,0 +1,34 @@
+import { copyPartition } from '../../../../broker/offline/copy-store.ts';
+import { SimulatedCluster } from '../../../../broker/test/recovery/simulated-cluster.ts';
+import { openStorage } from '../../../../storage-adapters/open-storage.ts';
+import { fileIn, type SetOptions } from '../backup-set.ts';
+
+export const quietly: SetOptions = {
+  signal: new AbortController().signal,
+  progress: { showShare() {} },
+};
+
+export const threeNodes = ['n1', 'n2', 'n3'];
+
+/** Starts n1 to n3 with two data partitions. n4 is a spare node that does not run yet. */
+export const foundCluster = (copies = 3) =>
+  SimulatedCluster.found({ nodes: 4, latecomers: 1, copies, minInSync: 1, partitions: 2 });
+
+/** Writes the stores of simulated nodes into `set`, as SQLite files. */
+export async function writeFiles(
+  cluster: SimulatedCluster,
+  set: string,
+  nodes: readonly string[],
+): Promise<void> {
+  for (const node of nodes) {
+    const { store } = cluster.node(node).disk.copy();
+    const { partitions } = await store.open();
+
+    const file = openStorage(`sqlite:${fileIn(set, node)}`, {});
+    await file.open();
+    for (const state of partitions) {
+      await copyPartition(store, file, state);
+    }
+    await file.close();
+  }
+}

@@ -1,0 +1,201 @@
+// A temporary directory on a server, for a backup file on its way to or from the laptop.
+//
+// The laptop cannot clean up after it was killed or cut off. So the directory belongs to a shell on
+// the server, to which the laptop sends heartbeats. When they end, the shell stops the directory's
+// command and deletes it. After a power cut, the next such shell deletes it.
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import { addAbortListener } from 'node:events';
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import type { Server } from '../inspect.ts';
+import { quote } from '../remote.ts';
+import { nodeSettingsOnly } from '../settings.ts';
+
+/** /run and /tmp may be in memory. */
+export const workParent = '/var/lib';
+export const dataDirectory = '/var/lib/chasqui';
+
+const heartbeatMs = 5_000;
+/** How long the laptop waits for a server to delete the directory. */
+const closingMs = 30_000;
+/** The start of the lines that the scripts print. A login script may print other text. */
+const mark = 'chasqui-transfer:';
+
+const ownerScript = `
+set -eu
+umask 077
+for old in $(find ${workParent} -maxdepth 1 -name 'chasqui-transfer.*' -mmin +1); do
+  flock -n "$old" rm -rf "$old" || true
+done
+
+directory=$(mktemp -d ${workParent}/chasqui-transfer.XXXXXXXX)
+cd "$directory"
+touch running command.lock
+trap 'rm -f running; flock -w 20 command.lock true || true; rm -rf "$directory"' EXIT
+trap 'exit 1' HUP INT PIPE TERM
+exec 9< .
+flock 9
+
+echo "${mark}$directory"
+while [ -n "$(timeout 60 head -c 1)" ]; do :; done
+`;
+
+/** Runs a command until it ends or the owner stops it. Meanwhile it prints the directory's size. */
+const commandScript = (command: string) => `
+exec 9< command.lock
+flock 9
+
+# timeout passes a signal on to the command's children too, and kills them if they ignore it.
+timeout --kill-after 10 24h ${command} > /dev/null &
+while kill -0 $! 2> /dev/null && [ -e running ]; do
+  (echo "${mark}$(du -sb . 2> /dev/null | cut -f 1)") || true
+  sleep 0.5
+done
+[ -e running ] || kill $!
+wait $!
+`;
+
+const fileName = 'backup.db';
+
+type OnBytes = (bytes: number) => void;
+
+/** Calls `onValue` for each line that a script has printed. */
+function readValues(output: Readable, onValue: (value: string) => void): void {
+  createInterface({ input: output }).on('line', (line) => {
+    const [, value] = line.split(mark);
+    if (value !== undefined) {
+      onValue(value);
+    }
+  });
+}
+
+export class WorkDirectory {
+  readonly server: Server;
+  readonly #owner: ChildProcessWithoutNullStreams;
+  readonly #closed: Promise<void>;
+  readonly #path: Promise<string>;
+  readonly #heartbeats: NodeJS.Timeout;
+
+  constructor(server: Server) {
+    this.server = server;
+    this.#owner = server.remote.spawn(ownerScript);
+    this.#closed = server.remote.untilDone(this.#owner);
+
+    this.#path = new Promise((resolve, reject) => {
+      readValues(this.#owner.stdout, resolve);
+      this.#closed.catch(reject);
+    });
+    // The next call in the directory reports a lost connection.
+    this.#path.catch(() => {});
+    this.#owner.stdin.on('error', () => {});
+
+    this.#heartbeats = setInterval(() => this.#owner.stdin.write('.'), heartbeatMs);
+  }
+
+  /** Makes `runStorageCommand` work on the store of a node with these settings. */
+  async chooseStore(settings: string): Promise<void> {
+    const text = quote(nodeSettingsOnly(settings));
+    const path = await this.#path;
+    await this.server.remote.run(`printf %s ${text} | with_password > ${path}/settings`);
+  }
+
+  /** Backs the store up into the directory's file, or restores that file. */
+  runStorageCommand(
+    tool: string,
+    verb: 'backup' | 'restore',
+    signal: AbortSignal,
+    onBytes: OnBytes = () => {},
+  ): Promise<void> {
+    const command = `${tool} storage ${verb} --data ${dataDirectory} --config settings ${fileName}`;
+    return this.#call(commandScript(command), signal, ({ stdout }) =>
+      readValues(stdout, (bytes) => onBytes(Number(bytes))),
+    );
+  }
+
+  async fileSize(signal: AbortSignal): Promise<number> {
+    return Number(await this.#valueOf(`stat -c %s ${fileName}`, signal));
+  }
+
+  async fileChecksum(signal: AbortSignal): Promise<string> {
+    return this.#valueOf(`sha256sum ${fileName} | cut -d ' ' -f 1`, signal);
+  }
+
+  upload(content: AsyncIterable<Buffer>, signal: AbortSignal): Promise<void> {
+    return this.#call(`cat > ${fileName}`, signal, ({ stdin, stdout }) => {
+      stdout.resume();
+      // If the command ends before its input does, its exit code tells why.
+      pipeline(Readable.from(content), stdin).catch(() => {});
+    });
+  }
+
+  download(onChunk: (chunk: Buffer) => Promise<void>, signal: AbortSignal): Promise<void> {
+    return this.#call(`printf %s ${mark}; cat ${fileName}`, signal, async ({ stdout }) => {
+      for await (const chunk of afterMark(stdout)) {
+        await onChunk(chunk);
+      }
+    });
+  }
+
+  /** Stops the directory's command, and deletes the directory. */
+  async close(): Promise<void> {
+    clearInterval(this.#heartbeats);
+    this.#owner.stdin.end();
+
+    const timer = setTimeout(() => this.#owner.kill('SIGKILL'), closingMs);
+    await this.#closed.catch(() => {});
+    clearTimeout(timer);
+  }
+
+  async #valueOf(command: string, signal: AbortSignal): Promise<string> {
+    let result = '';
+    await this.#call(`value=$(${command}); echo "${mark}$value"`, signal, ({ stdout }) =>
+      readValues(stdout, (value) => {
+        result = value;
+      }),
+    );
+    return result;
+  }
+
+  /** Runs a script in the directory, while `use` handles its streams. */
+  async #call(
+    script: string,
+    signal: AbortSignal,
+    use: (ssh: ChildProcessWithoutNullStreams) => Promise<void> | void,
+  ): Promise<void> {
+    const { remote } = this.server;
+    const ssh = remote.spawn(`set -eu; umask 077; cd ${await this.#path}; ${script}`);
+    using _abort = addAbortListener(signal, () => ssh.kill('SIGKILL'));
+
+    try {
+      await Promise.all([remote.untilDone(ssh), use(ssh)]);
+    } finally {
+      ssh.kill('SIGKILL');
+    }
+  }
+}
+
+/** Deletes several directories at once, so that a server that hangs delays no other. */
+export const closingTogether = (directories: readonly WorkDirectory[]): AsyncDisposable => ({
+  async [Symbol.asyncDispose]() {
+    await Promise.all(directories.map((directory) => directory.close()));
+  },
+});
+
+/** Passes on the bytes that follow the first mark. */
+async function* afterMark(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let start: Buffer | undefined = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    if (start === undefined) {
+      yield chunk;
+      continue;
+    }
+
+    start = Buffer.concat([start, chunk]);
+    const at = start.indexOf(mark);
+    if (at >= 0) {
+      yield start.subarray(at + mark.length);
+      start = undefined;
+    }
+  }
+}

@@ -17,27 +17,22 @@ export type ArchiveKind = 'complete' | 'without libraries';
 
 export const archiveName = `chasqui-linux-${process.arch}.tar.gz`;
 
-/** The script finds the clone's settings and archives from its own path, so it cannot be a link. */
-const copiedPaths = ['chasqui', 'package.json', 'deploy', 'dist/deploy'];
-const linkedPaths = [
-  'dist/broker',
-  'dist/proto',
-  'dist/storage-adapters',
-  'dist/tui',
-  'node_modules',
-];
+const copiedPaths = ['chasqui', 'package.json', 'deploy'];
+const linkedPaths = ['dist/deploy', 'dist/tui', 'node_modules'];
 
 /** Creates a laptop's home, with an ssh key and a clone that has the archives for the servers. */
 export function createLaptopFiles(home: string, archive: ArchiveKind): LaptopFiles {
   const clone = join(home, 'chasqui');
+  const releases = join(clone, 'dist/release');
   for (const path of copiedPaths) {
     cpSync(path, join(clone, path), { recursive: true });
   }
+  mkdirSync(releases, { recursive: true });
   for (const path of linkedPaths) {
     symlinkSync(resolve(path), join(clone, path));
   }
 
-  buildArchive(home, join(clone, 'dist/release'), archive);
+  buildArchive(home, releases, archive);
   packZooKeeper(home, clone);
 
   const bin = join(home, 'bin');
@@ -51,7 +46,6 @@ const builtArchives = new Map<ArchiveKind, Buffer>();
 
 /** Writes Chasqui's archive into `releases`. A process builds each kind only once. */
 function buildArchive(home: string, releases: string, kind: ArchiveKind): void {
-  mkdirSync(releases, { recursive: true });
   const built = builtArchives.get(kind);
   if (built !== undefined) {
     writeFileSync(join(releases, archiveName), built);

@@ -65,8 +65,8 @@ export async function apply(cluster: Cluster): Promise<void> {
   await startZooKeeper(cluster);
   await startNodes(cluster.servers);
 
+  await Promise.all(cluster.servers.map((server) => awaitReplicas(server, [server])));
   for (const { server, settings } of plan.servers) {
-    await awaitReplicas(server, [server]);
     say(server, `ready at ${settingIn(settings, 'ADVERTISE')}`);
   }
   mentionUpgrade(cluster);
@@ -137,9 +137,7 @@ async function startNodes(servers: readonly Server[]): Promise<void> {
     await restart(server);
     await awaitListening(server);
   }
-  for (const server of servers) {
-    await awaitReady(server);
-  }
+  await Promise.all(servers.map(awaitReady));
 
   await restartChangedNodes(servers);
 }

@@ -116,7 +116,6 @@ try {
   if (!(error instanceof Refusal || error instanceof Failure)) {
     throw error;
   }
-  const prefix = error.message === usage ? '' : 'provision.sh: ';
-  console.error(safeLines(`${prefix}${error.message}`));
+  console.error(safeLines(error.message));
   process.exitCode = error.exitCode;
 }

@@ -23,7 +23,9 @@ export class RemoteFailure extends Failure {
   readonly reason: string;
 
   constructor(server: string, status: number | null, reason: string) {
-    super(`${server}: ${reason}\nstopped at ${server}. Fix the cause, and run this command again.`);
+    // The last line is the error. Those before it are the output of a command, or a service's log.
+    const lines = reason.replace(/.*$/, `${server}: $&`);
+    super(`${lines}\nstopped at ${server}. Fix the cause, and run this command again.`);
     this.status = status;
     this.reason = reason;
   }

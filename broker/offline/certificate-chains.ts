@@ -1,12 +1,19 @@
 import { X509Certificate } from 'node:crypto';
 import { textOf } from '../../proto/text/text-file.ts';
 
-const pemBlock = /-----BEGIN ([A-Z0-9 ]*CERTIFICATE)-----[^-]+-----END \1-----/g;
+const pemStart = /-----BEGIN [A-Z0-9 ]*CERTIFICATE/g;
+/** OpenSSL reads a certificate only if its markers are on lines of their own. */
+const pemBlock = /^-----BEGIN ([A-Z0-9 ]*CERTIFICATE)-----[^-]+^-----END \1-----(?=[ \t]*$)/gm;
 const chainLengthMax = 10;
 
 /** The certificates in a PEM file. A file with a damaged one has none. */
 export function certificatesIn(file: Uint8Array | undefined): X509Certificate[] {
-  const blocks = textOf(file ?? new Uint8Array()).match(pemBlock) ?? [];
+  const text = textOf(file ?? new Uint8Array());
+  const blocks = text.match(pemBlock) ?? [];
+  if (blocks.length !== text.match(pemStart)?.length) {
+    return [];
+  }
+
   try {
     return blocks.map((block) => new X509Certificate(block));
   } catch {

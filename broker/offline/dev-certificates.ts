@@ -212,8 +212,10 @@ function existingKey(
 ): KeyObject | undefined {
   try {
     const found = createPrivateKey(textOf(readFileSync(key)));
-    // While a CA is being replaced, its file has two certificates.
-    const certificates = certificatesIn(readFileSync(cert));
+    const file = readFileSync(cert);
+    // While a CA is being replaced, its file has two certificates. The first counts even if the
+    // second is damaged.
+    const certificates = [new X509Certificate(textOf(file)), ...certificatesIn(file)];
     const fits = certificates.some((one) => one.checkPrivateKey(found) && isWanted(one));
     return fits ? found : undefined;
   } catch {

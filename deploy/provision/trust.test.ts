@@ -52,6 +52,22 @@ test('a CA file that does not verify an installed certificate is refused, and si
     assert.match(await errorOf(apply(cluster)), 'there is no file certs/ca.pem');
   }));
 
+test('a CA file from Windows is accepted, and one that OpenSSL would misread is refused', () =>
+  withLaptop(async (laptop) => {
+    const cluster = laptop.cluster();
+    const old = read('certs/ca.pem');
+    signAt(Date.now(), 'new');
+
+    for (const joined of [old.trimEnd(), `${old}\uFEFF`]) {
+      writeFileSync('certs/ca.pem', `${joined}${read('new/ca.pem')}`);
+      assert.match(await errorOf(apply(cluster)), 'Refusal: certs/ca.pem must be PEM');
+    }
+
+    writeFileSync('certs/ca.pem', `\uFEFF${old}${read('new/ca.pem')}`.replaceAll('\n', '\r\n'));
+    await apply(cluster);
+    assert.ok(laptop.changes.includes('n1 put_file /etc/chasqui/ca.pem'));
+  }));
+
 test('the old CA stays while a node still runs with its old certificate', () =>
   withLaptop(async (laptop) => {
     addNewCa();
@@ -107,7 +123,7 @@ test("a certificate of the operator's own CA is refused with the reason why it c
     rmSync('certs/ca.key.pem');
 
     for (const [file, text, reason] of [
-      ['node-n2.pem', read('certs/node-n2.pem').slice(0, 300), 'has no whole certificate'],
+      ['node-n2.pem', read('certs/node-n2.pem').slice(0, 300), 'must be PEM'],
       ['node-n2.pem', read('new/node-n2.pem'), 'is not signed by a CA in certs/ca.pem'],
       ['node-n2.key.pem', read('certs/node-n1.key.pem'), 'does not belong to'],
       ['node-n2.key.pem', '', 'has an unreadable key'],

@@ -20,6 +20,8 @@ export interface Credentials {
 
 export const replacingCa = 'To replace the CA, follow deploy/README.md#replace-the-ca.';
 
+const notPem = 'must be PEM, with whole certificates. Each BEGIN and END needs a line of its own.';
+
 /** Whether the running node's certificate, or its CA, has expired. No client can connect then. */
 export function hasExpired({ loaded: { certificate, ca }, now }: Server): boolean {
   return rootOf(certificate, ca) !== undefined && rootOf(certificate, ca, now) === undefined;
@@ -34,6 +36,9 @@ const isSame = (file: Buffer, other: Buffer | undefined): boolean => other?.equa
 export function checkCa(servers: readonly Server[], ca: Buffer): void {
   if (servers.every(({ installed }) => installed.ca === undefined || isSame(ca, installed.ca))) {
     return;
+  }
+  if (certificatesIn(ca).length === 0) {
+    throw new Refusal(`certs/ca.pem ${notPem}`);
   }
 
   for (const { name, installed, loaded } of servers) {
@@ -72,7 +77,7 @@ export function checkCertificates(servers: readonly Server[], credentials: Crede
 function problemOf(own: NodeCertificate, ca: Buffer, { name, now }: Server): string | undefined {
   const [leaf] = certificatesIn(own.certificate);
   if (leaf === undefined) {
-    return 'has no whole certificate. Save it as PEM.';
+    return notPem;
   }
   if (!isValidAt(leaf, Math.max(now, Date.now()))) {
     return `is valid only from ${leaf.validFrom} to ${leaf.validTo}. Replace it and its key.`;

@@ -5,8 +5,8 @@ root=$(cd "$(dirname "$0")/.." && pwd)
 entry=deploy/provision/main.js
 program=$root/dist/$entry
 
-# After a git pull, a clone has sources that are newer than their compiled form. An archive has no sources.
-if [ -d "$root/broker" ]; then
+# After a git pull, a clone has sources that are newer than their compiled form. An archive has no lock file, and needs no build.
+if [ -f "$root/package-lock.json" ]; then
   if [ ! -f "$program" ] || [ -n "$(find "$root/deploy/provision" -name '*.ts' -newer "$program")" ]; then
     (cd "$root" && npm run --silent prestart) >&2
     touch "$program"

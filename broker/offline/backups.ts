@@ -34,7 +34,7 @@ export async function backUpStore(
   if (isDatabaseUrl(store)) {
     await backUpServer(serverOf(store), to, editing);
   } else {
-    const advice = 'stop the node, and run chasqui storage copy --to sqlite:FILE';
+    const advice = 'stop the node, and run chasqui storage copy with --plugin';
     await backUpSqlite(requireSqliteFile(store, advice), to, editing);
   }
   return statSync(to).size;

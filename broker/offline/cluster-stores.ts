@@ -142,7 +142,7 @@ function refuseLostData(stores: readonly InspectedStore[]): void {
   if (lost.length > 0 && stores.every(({ cluster }) => cluster === undefined)) {
     const places = lost.map(({ place }) => place).join(', ');
     throw new StoreRefusal(
-      `The databases of this cluster are empty, gone, or closed to this user: ${places}. Check the user in --store, or restore a backup as in docs/databases.md#back-up-and-restore. ${anew}`,
+      `The databases of this cluster are empty, gone, or closed to this user: ${places}. Check the user in --store, or restore each node's backup with chasqui storage restore. ${anew}`,
     );
   }
 }

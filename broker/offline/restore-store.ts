@@ -1,7 +1,16 @@
-import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { isDatabaseUrl } from '../../proto/text/database-url.ts';
 import { copyStoppedSqlite } from '../../storage-adapters/backups/back-up-sqlite.ts';
+import { requireReadable } from '../../storage-adapters/backups/backup-rows.ts';
 import {
   type LockedDatabase,
   withLockedDatabase,
@@ -61,13 +70,16 @@ export async function restoreStore(
   return restoreFile(backup, requireSqliteFile(store, advice), options);
 }
 
+const formatAdvice =
+  'Unpack a compressed backup first. For the dump of a database, see docs/databases.md#dumps.';
+
 const inStep = (step: RestoreStep, { signal, onProgress }: RestoreOptions): BackupOptions => ({
   signal,
   onProgress: (done, of) => onProgress(done, of, step),
 });
 
 /** Rejects with `corrupt` at the first damaged partition. */
-function verifyBackup(backup: string, { signal, onProgress }: RestoreOptions): Promise<void> {
+async function verifyBackup(backup: string, { signal, onProgress }: RestoreOptions): Promise<void> {
   let done = 0;
   const onPartition = ({ damage }: VerifiedPartition, of: number) => {
     if (damage !== undefined) {
@@ -76,7 +88,11 @@ function verifyBackup(backup: string, { signal, onProgress }: RestoreOptions): P
     done += 1;
     onProgress(done, of, 'verifying');
   };
-  return verifyStore(`sqlite:${backup}`, onPartition, signal);
+
+  await verifyStore(`sqlite:${backup}`, onPartition, signal).catch((error) => {
+    const isOtherFormat = error.cause?.code === 'SQLITE_NOTADB';
+    throw isOtherFormat ? new StorageError('corrupt', `${error.message}. ${formatAdvice}`) : error;
+  });
 }
 
 /** A restored store is a backup, and has gone back in time. */
@@ -150,6 +166,7 @@ async function restoreDatabase(
   options: RestoreOptions,
 ): Promise<RestoredStore> {
   await verifyBackup(backup, options);
+  await requireReadable(backup, options.signal);
   const before = await prepareDatabase(backup, database, options);
 
   await database.begin(before && basename(before));
@@ -195,6 +212,7 @@ async function prepareDatabase(
   }
 
   await prepareDataFolder(data);
+  removeKilledDrafts(data);
   const before = unusedName(join(data, 'chasqui.db'), 'before', now);
   for (const sentence of await database.save(before, inStep('saving', options))) {
     options.onWarning?.(sentence);
@@ -207,4 +225,14 @@ async function prepareDatabase(
     throw error;
   });
   return before;
+}
+
+/** Deletes the files in which killed restores have begun to save old contents. */
+function removeKilledDrafts(data: string): void {
+  const drafts = readdirSync(data).filter((name) =>
+    /^chasqui\.db\.before-.*\.unfinished$/.test(name),
+  );
+  for (const name of drafts) {
+    rmSync(join(data, name));
+  }
 }

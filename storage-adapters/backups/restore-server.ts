@@ -1,6 +1,5 @@
 import { addAbortListener } from 'node:events';
 import { statSync } from 'node:fs';
-import type { Database as Backup } from 'better-sqlite3';
 import type { Knex } from 'knex';
 import { migrations, tablesOfStore } from '../../migrations/migrations.ts';
 import { sumOf } from '../../proto/sum.ts';
@@ -11,21 +10,19 @@ import { floorBytes } from '../dialects/server-disk.ts';
 import { ServerError } from '../dialects/server-errors.ts';
 import { ServerLock } from '../dialects/server-lock.ts';
 import { migrate, readSchema } from '../dialects/server-schema.ts';
-import { openUnchanged, shareLock, sqliteError } from '../dialects/sqlite-connection.ts';
 import { sql } from '../generated/sql.ts';
 import { migrateStore, migrationsTable, requireReplaceable } from '../migrate-store.ts';
 import { lossTables } from '../queries/loss-rows.ts';
-import type { Insertion, Query, SqlValue, Step } from '../queries/query.ts';
+import type { Query, Step } from '../queries/query.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapter.ts';
 import { measureServer, type ServerSpace, withSession } from './back-up-server.ts';
-import { mebibyte, mebibytesText } from './backup-room.ts';
-import { DraftTables, insertionOf } from './draft-tables.ts';
+import { mebibytesText } from './backup-room.ts';
+import { readBackup } from './backup-rows.ts';
+import { DraftTables } from './draft-tables.ts';
 import { storeInSession } from './session-store.ts';
 import { isRestoreMark, restoreMark } from './unfinished-restore.ts';
 import { type BackupOptions, type BackupSource, writeBackup } from './write-backup.ts';
 
-/** The limits of one transaction. It takes at least one row. */
-const transactionMax = { rows: 4096, bytes: 4 * mebibyte };
 /** The space that a server needs for rows in key order, compared with a backup's size. */
 const growth = 1.5;
 
@@ -143,23 +140,17 @@ export class LockedDatabase {
     const { disk } = await this.#measure();
     await this.#emptyTables();
 
-    using _lock = shareLock(path);
-    using opened = new DisposableStack();
-    const backup = opened.adopt(openUnchanged(path), (open) => open.close());
     const { size } = statSync(path);
     let loadedBytes = 0;
-
-    for (const table of tablesOfStore) {
-      for (const insertion of readTable(backup, table, path)) {
-        signal.throwIfAborted();
-        if (disk !== undefined && diskFreeBytesSync(disk.path) < floorBytes) {
-          throw new StorageError('full', `The disk of ${disk.path} is nearly full.`);
-        }
-
-        await this.#write(insertion);
-        loadedBytes += sumOf(insertion.rows, bytesOf);
-        onProgress(loadedBytes, size);
+    for (const insertion of readBackup(path)) {
+      signal.throwIfAborted();
+      if (disk !== undefined && diskFreeBytesSync(disk.path) < floorBytes) {
+        throw new StorageError('full', `The disk of ${disk.path} is nearly full.`);
       }
+
+      await this.#write(insertion);
+      loadedBytes += sumOf(insertion.rows, bytesOf);
+      onProgress(loadedBytes, size);
     }
   }
 
@@ -205,31 +196,5 @@ export class LockedDatabase {
 
   #measure(): Promise<ServerSpace> {
     return measureServer(this.#server, this.#connection);
-  }
-}
-
-/** Reads a table of a backup, as one insertion for each transaction. */
-function* readTable(backup: Backup, table: string, path: string): Generator<Insertion> {
-  try {
-    // InnoDB leaves its pages half empty unless the rows come in the order of their key.
-    const order = table === 'log_segments' ? 'order by partition_id, last_offset' : '';
-    const select = backup.prepare<[], SqlValue[]>(`select * from "${table}" ${order}`).raw();
-    const columns = select.columns().map(({ name }) => name);
-    const insert = insertionOf(table, columns);
-
-    let rows: SqlValue[][] = [];
-    let bytes = 0;
-    for (const row of select.iterate()) {
-      rows.push(row);
-      bytes += bytesOf(row);
-      if (rows.length === transactionMax.rows || bytes >= transactionMax.bytes) {
-        yield { insert, rows };
-        rows = [];
-        bytes = 0;
-      }
-    }
-    yield { insert, rows };
-  } catch (error) {
-    throw sqliteError(error, path);
   }
 }

@@ -386,11 +386,14 @@ function isReadOnly(path: string): boolean {
  * too, and then deletes the write-ahead log, which may be all that is left of the old database.
  */
 export function requireDatabase(path: string): void {
-  const size = statSync(path, { throwIfNoEntry: false })?.size;
-  if (size === undefined) {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined) {
     throw new StorageError('invalid', `There is no store at ${path}.`);
   }
-  if (size === 0) {
+  if (found.isDirectory()) {
+    throw new StorageError('invalid', `There is no store at ${path}: it is a directory.`);
+  }
+  if (found.size === 0) {
     throw new StorageError('invalid', `There is no store at ${path}: the file is empty.`);
   }
 }

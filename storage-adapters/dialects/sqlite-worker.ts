@@ -3,7 +3,6 @@
 import { randomUUID } from 'node:crypto';
 import { parentPort, workerData } from 'node:worker_threads';
 import Sqlite, { type Database } from 'better-sqlite3';
-import { refuseUnfinishedSwap } from '../backups/unfinished-restore.ts';
 import { isUpToDate } from '../migrate-store.ts';
 import { LogStore, pruneBytesMax, type WriteOperation } from '../queries/log-store.ts';
 import { beginBoot } from '../queries/node-row.ts';
@@ -99,7 +98,6 @@ async function openForWriting(path: string, appendRoom: SharedArrayBuffer) {
     lock.close();
   };
   try {
-    refuseUnfinishedSwap(path);
     new DiskReserve(path).releaseForStart();
     connection = new Sqlite(path);
     const applied = appliedMigrations(connection, path);

@@ -4,6 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { isLowOnSpace } from '../../proto/limits.ts';
+import { refuseUnfinishedSwap } from '../backups/unfinished-restore.ts';
 import type { WriteOperation } from '../queries/log-store.ts';
 import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
@@ -119,6 +120,7 @@ export class SqliteDialect implements Dialect {
   }
 
   async open(): Promise<StorageIdentity> {
+    refuseUnfinishedSwap(this.#path);
     this.#path = createFiles(this.#path);
     this.#fullSeen = 0;
     this.#failure = undefined;

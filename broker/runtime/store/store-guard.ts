@@ -36,6 +36,7 @@ export interface StoreGuardOptions {
 
 /** The number of outdated stores that a data folder remembers. */
 const outdatedMax = 16;
+const restoreAdvice = 'restore a backup with chasqui storage restore';
 
 /**
  * The node refuses its store until the operator decides. The message is one sentence for the
@@ -95,7 +96,7 @@ export class StoreGuard {
       }
       const file = sqliteFile(store);
       if (isAlone && note.cluster !== undefined && file !== undefined && (await isEmpty(file))) {
-        this.#accept(`${file} is empty or gone, and this node had data in it`, this.#restoring);
+        this.#accept(`${file} is empty or gone, and this node had data in it`, restoreAdvice);
         // Keeps the leftover log, so that the operator can still inspect it.
         await unlessMissing(rename(`${file}-wal`, `${file}-wal.${note.code}`));
       }
@@ -141,7 +142,7 @@ export class StoreGuard {
     const { data, isAlone, accepted, log } = this.#options;
     const isSame = this.#cluster === cluster;
     if (isAlone && this.#cluster !== undefined && !isSame) {
-      this.#accept('The store was emptied, or belongs to another node', this.#restoring);
+      this.#accept('The store was emptied, or belongs to another node', restoreAdvice);
     }
     if (accepted !== undefined && !this.#isAccepted) {
       log.info('there is nothing that --accept-storage would change');
@@ -186,14 +187,8 @@ export class StoreGuard {
     return sqliteFile(this.#options.store) !== undefined;
   }
 
-  get #restoring(): string {
-    return this.#isFile
-      ? 'restore a backup with chasqui storage restore'
-      : 'restore a backup as in docs/databases.md#back-up-and-restore';
-  }
-
   get #failureAdvice(): string {
-    return this.#isFile ? `run chasqui storage verify; then ${this.#restoring}` : this.#restoring;
+    return this.#isFile ? `run chasqui storage verify; then ${restoreAdvice}` : restoreAdvice;
   }
 
   /** The content of `store.json` for a store without a failure. */

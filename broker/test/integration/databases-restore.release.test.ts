@@ -37,11 +37,12 @@ function withSteps(
   home: string,
   body: (steps: Steps) => Promise<void>,
 ) {
-  const { hostname, port, username, password: encoded } = new URL(server);
-  const password = decodeURIComponent(encoded);
-  const settings = `[client]\nhost=${hostname}\nport=${port}\nprotocol=tcp\nuser=${username}\npassword="${password}"\n`;
+  const { hostname, port, username, password } = new URL(server);
+  const settings = `[client]\nhost=${hostname}\nport=${port}\nprotocol=tcp\nuser=root\n`;
   writeFileSync(join(home, '.my.cnf'), settings, { mode: 0o600 });
-  writeFileSync(join(home, '.pgpass'), `*:*:*:${username}:${password}\n`, { mode: 0o600 });
+  writeFileSync(join(home, '.pgpass'), `*:*:*:${username}:${decodeURIComponent(password)}\n`, {
+    mode: 0o600,
+  });
   installProgram(join(home, 'bin'), process.cwd());
   const path = [
     join(home, 'bin'),
@@ -60,18 +61,23 @@ function withSteps(
   const commands = readShellBlocks(
     sections.find((text) => text.startsWith(`Steps for ${section}`))!,
   );
-  const here = (text: string) => text.replace(/\w+:\/\/chasqui:secret@localhost\//, server);
+  const here = (text: string) =>
+    text
+      .replace('password=secret', `password=${password}`)
+      .replace('@localhost/', `@${hostname}:${port}/`)
+      .replace('@localhost', `@'${hostname}'`);
   return withShell({ folder: home, env }, (shell) =>
     body({
-      dump: () => runCommands(shell, commands.slice(0, 1), here),
-      restore: () => runCommands(shell, commands.slice(1), here),
+      dump: () => runCommands(shell, commands.slice(0, 2), here),
+      convert: () => runCommands(shell, commands.slice(2), here),
     }),
   );
 }
 
 interface Steps {
   dump(): Promise<void>;
-  restore(): Promise<void>;
+  /** Turns the dump into the backup `today.db`. */
+  convert(): Promise<void>;
 }
 
 /** The `storage` commands that name only the data folder must not claim to have done anything. */
@@ -99,12 +105,12 @@ async function assertAdvice(data: string, store: string): Promise<void> {
     config,
   ]);
   assert.is(exitCode, 2);
-  assert.match(err, 'give the node an empty one with --store');
+  assert.match(err, 'save it with chasqui storage backup');
 }
 
 function followPage(section: string, server: string): Promise<void> {
   return withTemporaryFolder((home) =>
-    withSteps(section, server, home, async ({ dump, restore }) => {
+    withSteps(section, server, home, async ({ dump, convert }) => {
       const data = join(home, 'data');
       const large = randomBytes(900_000);
       let node = await startNode(testNodeSettings(data, { store: `${server}chasqui` }));
@@ -124,8 +130,16 @@ function followPage(section: string, server: string): Promise<void> {
         await before.queues.create({ name: 'later' });
         await node.close();
         await assertAdvice(data, `${server}chasqui`);
-        await restore();
-        node = await startNode(testNodeSettings(data, { store: `${server}restored` }));
+        await convert();
+        const place = ['--data', data, '--config', join(data, 'node.env')];
+        const restored = await runCommandLine([
+          'storage',
+          'restore',
+          join(home, 'today.db'),
+          ...place,
+        ]);
+        assert.is(restored.exitCode, 0, restored.err);
+        node = await startNode(testNodeSettings(data, { store: `${server}chasqui` }));
         await using after = await connect({ nodes: node.addresses[0]!, token });
         const [first] = await after.queue('orders').receiveBatch({ max: 1 });
         assert.ok(large.equals(first!.bytes()));
@@ -149,10 +163,8 @@ test('a node on PostgreSQL is backed up under load and restored as its page says
 for (const [section, withServer] of Object.entries({ MySQL: withMysql, MariaDB: withMariadb })) {
   test(`a node on ${section} is backed up under load and restored as its page says`, () =>
     withServer(async (server: MysqlRig) => {
-      const grants = ['chasqui', 'restored'].map(
-        (name) => `grant all on ${name}.* to chasqui@'127.0.0.1'`,
-      );
-      await server.ask('mysql', ['create database chasqui', ...grants].join(';'));
+      const grant = "grant all on chasqui.* to chasqui@'127.0.0.1'";
+      await server.ask('mysql', `create database chasqui; ${grant}`);
       await followPage(section, server.url(''));
     }));
 }

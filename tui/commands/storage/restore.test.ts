@@ -1,4 +1,4 @@
-import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -59,6 +59,49 @@ test('a backup is put back also where the store has a folder of its own and the 
     assert.is(exitCode, 0, err);
   }));
 
+/** Runs `body` with a data folder whose node has left a store, and a backup of that store. */
+function withStoppedNode(body: (data: string, file: string) => Promise<void>): Promise<void> {
+  return withTemporaryFolder(async (data) => {
+    const file = join(data, 'backup.db');
+    const node = await startNode(testNodeSettings(data));
+    await node.router.createQueue({ user: 'ann', admin: false }, 'orders', {});
+    await node.close();
+    await runCommandLine(['storage', 'backup', file, '--data', data]);
+    await body(data, file);
+  });
+}
+
+test('a backup with a damaged row is not restored', () =>
+  withStoppedNode(async (data, file) => {
+    const before = readFileSync(join(data, 'chasqui.db'));
+    writeFileSync(file, readFileSync(file, 'latin1').replaceAll('orders', 'ordErs'), 'latin1');
+
+    const { err } = await runCommandLine(['storage', 'restore', file, '--data', data]);
+    assert.match(err, /backup\.db is damaged, so nothing was restored: .*partition 0/);
+    assert.ok(before.equals(readFileSync(join(data, 'chasqui.db'))));
+  }));
+
+test('no store opens between the two renames of a restore, and the next restore finishes them', () =>
+  withStoppedNode(async (data, file) => {
+    const path = join(data, 'chasqui.db');
+    const restore = () => runCommandLine(['storage', 'restore', file, '--data', data]);
+    // The restore cannot delete this directory, and fails between its renames.
+    rmSync(join(data, 'store.json'));
+    mkdirSync(join(data, 'store.json'));
+    assert.is.not((await restore()).exitCode, 0);
+    rmSync(join(data, 'store.json'), { recursive: true });
+
+    const refusal = await openStorage(`sqlite:${path}`).open().then(String, String);
+    assert.match(refusal, /is unfinished.* run chasqui storage restore again/);
+
+    // A crash may leave the old write-ahead log behind, which belongs to the renamed file.
+    writeFileSync(`${path}-wal`, 'the last commits');
+    const { before } = (await restore()).rows[0];
+    assert.ok(existsSync(before));
+    assert.is(readFileSync(`${before}-wal`, 'utf8'), 'the last commits');
+    await (await startNode(testNodeSettings(data))).close();
+  }));
+
 test('an invalid backup or target is named, and the old store stays', () =>
   withTemporaryFolder(async (folder) => {
     const store = join(folder, 'chasqui.db');
@@ -70,7 +113,11 @@ test('an invalid backup or target is named, and the old store stays', () =>
     for (const [args, sentence] of [
       [['restore', join(folder, 'none'), '--data', folder], /There is no store at .*none\. /],
       [['restore', empty, '--data', folder], /There is no store at .*empty: the file is empty\. /],
-      [['restore', foreign, '--data', folder], /foreign is damaged: file is not a database/],
+      [
+        ['restore', foreign, '--data', folder],
+        /foreign is damaged: file is not a database.* Unpack a compressed backup first/,
+      ],
+      [['restore', folder, '--data', folder], /There is no store at .*: it is a directory/],
       [
         ['restore', foreign, '--store', 'redis://db/x'],
         /For the store of a plugin, copy the backup into an empty one with chasqui storage copy/,

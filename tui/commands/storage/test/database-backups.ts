@@ -1,4 +1,4 @@
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { restoreStore } from '../../../../broker/offline/restore-store.ts';
@@ -35,6 +35,20 @@ export async function succeed(...args: string[]) {
   return rows[0];
 }
 
+/** The bytes of an SQLite store with a history. Making one takes seconds, so all tests share it. */
+let historyBytes: Buffer | undefined;
+
+/** Writes an SQLite store with a pruned history into a folder, and returns its path. */
+export async function writeHistory(folder: string): Promise<string> {
+  const file = join(folder, 'history.db');
+  if (historyBytes === undefined) {
+    await withRuntime(makeHistory, { storage: open(`sqlite:${file}`), maintenance });
+    historyBytes = readFileSync(file);
+  }
+  writeFileSync(file, historyBytes);
+  return file;
+}
+
 /** A database with a history, and a backup of it that lacks the queue `later`. */
 export interface BackedUp {
   readonly server: DatabaseRig;
@@ -58,9 +72,12 @@ export function withBackup(
     const file = join(folder, 'backup.db');
     const place = ['--store', store, '--data', data];
 
+    await withTemporaryFolder(async (source) => {
+      const history = await writeHistory(source);
+      await succeed('copy', '--store', `sqlite:${history}`, '--data', source, '--to', store);
+    });
     await withRuntime(
       async (rig) => {
-        await makeHistory(rig);
         await succeed('backup', file, ...place);
         await rig.router.createQueue(ann, 'later', {});
       },

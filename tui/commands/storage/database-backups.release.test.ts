@@ -1,0 +1,378 @@
+import { createHash } from 'node:crypto';
+import {
+  chownSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, join } from 'node:path';
+import Database from 'better-sqlite3';
+import * as assert from 'uvu/assert';
+import { restoreStore } from '../../../broker/offline/restore-store.ts';
+import { readStorageId } from '../../../broker/offline/stopped-store.ts';
+import { newestRelease, unpackRelease } from '../../../broker/test/compat/releases.ts';
+import {
+  type DatabaseRig,
+  databasePackages,
+  withServe,
+} from '../../../broker/test/rig/database-nodes.ts';
+import { SharedServer } from '../../../broker/test/rig/shared-server.ts';
+import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { mysqlPackages, withMariadb, withMysql } from '../../../broker/test/rig/with-mysql.ts';
+import { withPostgres } from '../../../broker/test/rig/with-postgres.ts';
+import { tablesOfStore } from '../../../migrations/migrations.ts';
+import {
+  emptySlice,
+  sampleBatch,
+  unlimited,
+} from '../../../storage-adapters/conformance/sample-rows.ts';
+import { withStore } from '../../../storage-adapters/test/with-store.ts';
+import { spawnChasqui, spawnProgram } from '../test/spawn-chasqui.ts';
+import {
+  type BackedUp,
+  checkRoundTrip,
+  hasLaterQueue,
+  interruptRestore,
+  open,
+  storage,
+  succeed,
+  withBackup,
+  writeHistory,
+} from './test/database-backups.ts';
+
+const test = testUnless(missingPackage(...databasePackages, ...mysqlPackages));
+
+const servers = {
+  PostgreSQL: new SharedServer<DatabaseRig>(withPostgres),
+  MariaDB: new SharedServer<DatabaseRig>(withMariadb),
+  MySQL: new SharedServer<DatabaseRig>(withMysql),
+};
+
+/** Registers a test for each server. `body` gets a new database with a backup. */
+function testEach(title: string, body: (backedUp: BackedUp) => Promise<void>): void {
+  for (const [name, server] of Object.entries(servers)) {
+    test(`${name}: ${title}`, async () => withBackup(await server.get(), body));
+  }
+}
+
+/** Registers a test of a rule that does not depend on the kind of server. */
+function testOnce(title: string, body: (backedUp: BackedUp) => Promise<void>): void {
+  test(title, async () => withBackup(await servers.MariaDB.get(), body));
+}
+
+/** A hash of all rows of a store. */
+async function hashRows({ server, database }: BackedUp): Promise<string> {
+  const hash = createHash('sha256');
+  for (const table of ['knex_migrations', ...tablesOfStore]) {
+    hash.update(JSON.stringify(await server.ask(database, `select * from ${table}`)));
+  }
+  return hash.digest('hex');
+}
+
+/** Flips a bit in the payload `a79` of the history. */
+const damage = (file: Buffer) =>
+  Buffer.from(file.toString('latin1').replaceAll('a79', 'a78'), 'latin1');
+
+test("MySQL: a running node's backup is restored under the same name, also after an interruption", async () =>
+  withBackup(await servers.MySQL.get(), checkRoundTrip));
+
+testEach('a backup writes nothing, and a refused restore changes nothing', async (backedUp) => {
+  const { store, folder, data, file, place } = backedUp;
+  const rows = await hashRows(backedUp);
+  await succeed('backup', join(folder, 'second.db'), ...place);
+
+  const damaged = join(folder, 'damaged.db');
+  writeFileSync(damaged, damage(readFileSync(file)));
+  assert.match((await storage('restore', damaged, ...place)).err, 'so nothing was restored');
+  assert.is(await hashRows(backedUp), rows);
+  assert.not(existsSync(data));
+
+  const refused = await withStore(store, () => storage('restore', file, ...place));
+  assert.is(refused.exitCode, 6);
+});
+
+testEach(
+  'a restore saves damaged rows, and the rest of a store that lacks tables',
+  async (backedUp) => {
+    const { server, database, store, file, place } = backedUp;
+    const column = { table: 'log_segments', name: 'bodies' };
+    assert.ok((await server.flipBit(database, column, Buffer.from('a79'))) > 0);
+
+    const first = await succeed('restore', file, ...place);
+    assert.is((await storage('verify', first.before)).exitCode, 3);
+    await succeed('verify', ...place);
+
+    await server.ask(database, 'drop table knex_migrations, epochs, node');
+    const second = await succeed('restore', file, ...place);
+    assert.ok(readFileSync(second.before).includes('a79'));
+    assert.not(await hasLaterQueue(store));
+  },
+);
+
+testEach(
+  'a restore fills an empty database, and refuses that of another program',
+  async (backedUp) => {
+    const { server, data, file } = backedUp;
+    const empty = server.url(await server.createDatabase());
+    await interruptRestore({ ...backedUp, store: empty });
+    const restored = await succeed('restore', file, '--store', empty, '--data', data);
+    assert.is(restored.before, undefined);
+    assert.not(existsSync(data));
+    assert.not(await hasLaterQueue(empty));
+
+    const foreign = await server.createDatabase();
+    await server.ask(
+      foreign,
+      'create table node (id integer); create table customers (id integer)',
+    );
+    const refused = await storage('restore', file, '--store', server.url(foreign), '--data', data);
+    assert.match(refused.err, 'is a database of another program');
+  },
+);
+
+testOnce(
+  'a backup refuses a recorded loss and a newer schema, and a restore ends the loss',
+  async (backedUp) => {
+    const { server, database, store, folder, file, place } = backedUp;
+    const refusalOf = async (...args: string[]) => (await storage(...args, ...place)).err;
+    const next = join(folder, 'next.db');
+
+    await server.ask(database, "insert into seen_loss values (1, 'c0de', 0, 'it is gone')");
+    assert.match(await refusalOf('backup', next), /would hide a loss \(it is gone\).* c0de/);
+    await succeed('restore', file, ...place);
+    assert.not(await hasLaterQueue(store));
+
+    await server.ask(database, "insert into knex_migrations (name) values ('0099-later')");
+    assert.match(await refusalOf('backup', next), 'a newer version of Chasqui');
+    assert.match(await refusalOf('restore', file), 'a newer version of Chasqui');
+    assert.equal(readdirSync(folder).sort(), ['backup.db', 'data']);
+  },
+);
+
+testOnce(
+  'an interrupted restore is saved if its first file is in another data folder',
+  async (backedUp) => {
+    const { store, folder, file, place } = backedUp;
+    await interruptRestore(backedUp);
+    assert.match((await storage('backup', join(folder, 'next.db'), ...place)).err, 'is unfinished');
+
+    const { exitCode, err, rows } = await storage(
+      'restore',
+      file,
+      '--store',
+      store,
+      '--data',
+      folder,
+    );
+    assert.is(exitCode, 0, err);
+    assert.match(err, /saved the old contents as chasqui\.db\.before-\w+, which is not in/);
+    assert.match((await storage('verify', rows[0].before)).err, 'is unfinished');
+  },
+);
+
+testOnce('a standby waits until a restore has ended', async ({ store, data, file }) => {
+  const { signal } = new AbortController();
+  const reasons: string[] = [];
+  let waiting: Promise<void> | undefined;
+  const onProgress = (_done: number, _of: number, step: string) => {
+    if (step === 'restoring') {
+      waiting ??= open(store).waitForLock!((reason) => reasons.push(reason), signal);
+    }
+  };
+
+  await restoreStore(file, store, { data, now: new Date(), signal, onProgress });
+  await waiting;
+  assert.match(reasons[0]!, 'is in use by another node');
+  assert.not(await hasLaterQueue(store));
+});
+
+testEach(
+  'the previous release runs during a backup, reads it, and refuses an unfinished restore',
+  async (backedUp) => {
+    const { server, folder, data, file } = backedUp;
+    const { program } = unpackRelease(newestRelease);
+    const store = server.url(await server.createDatabase());
+    const place = ['--store', store, '--data', data];
+    const old = join(folder, 'old.db');
+
+    await withServe(async (serve) => {
+      const node = await (await serve(store, [], { data, program })).ready();
+      await succeed('backup', old, ...place);
+      assert.is((await node.stop()).code, 0);
+
+      for (const args of [
+        ['verify', old],
+        ['restore', old, '--data', join(folder, 'sqlite')],
+      ]) {
+        const ran = spawnProgram(process.execPath, [program, 'storage', ...args], {});
+        assert.is(await ran.ended, 0, ran.err());
+      }
+
+      await interruptRestore({ ...backedUp, store, file });
+      const { said } = await (await serve(store, [], { program })).exit();
+      assert.match(said, 'a restore is unfinished: run chasqui storage restore');
+
+      await succeed('restore', old, ...place);
+      await (await serve(store, [], { data, program })).ready();
+    });
+  },
+);
+
+testEach('after SIGKILL at any moment, the store is old, refused or restored', async (backedUp) => {
+  const { store, data, file, place, server, database } = backedUp;
+  const oldId = await readStorageId(store);
+  const hasTable = (table: string) =>
+    server.ask(database, `select 1 from ${table} limit 1`).then(
+      () => true,
+      () => false,
+    );
+  const moments = [
+    () => existsSync(data),
+    async () => !(await hasTable('node')),
+    () => hasTable('boots'),
+  ];
+
+  for (const hasCome of moments) {
+    const { child, ended } = spawnChasqui(['storage', 'restore', file, ...place]);
+    let isOver = false;
+    void ended.then(() => (isOver = true));
+    await waitUntil('the moment has come', async () => isOver || hasCome());
+    child.kill('SIGKILL');
+    await ended;
+
+    const { exitCode, err } = await storage('verify', ...place);
+    assert.ok(exitCode === 0 || err.includes('is unfinished'), err);
+  }
+
+  await succeed('restore', file, ...place);
+  assert.is(await readStorageId(store), oldId);
+  const [first] = readdirSync(data)
+    .filter((name) => /^chasqui\.db\.before-[\w-]+$/.test(name))
+    .sort();
+  assert.ok(await hasLaterQueue(`sqlite:${join(data, first!)}`));
+});
+
+testOnce(
+  'a restore deletes the draft of one that was killed while it saved',
+  async ({ data, file, place }) => {
+    mkdirSync(data);
+    writeFileSync(join(data, 'chasqui.db.before-20260301T120000Z.unfinished'), 'half');
+
+    const { before } = await succeed('restore', file, ...place);
+    assert.equal(readdirSync(data), [basename(before)]);
+  },
+);
+
+testOnce(
+  'a restore changes nothing if a row that no replica needs is unreadable',
+  async (backedUp) => {
+    const { file, place } = backedUp;
+    const rows = await hashRows(backedUp);
+    const backup = new Database(file);
+    backup.prepare('insert into checkpoints values (999, 1, ?, 0)').run(Buffer.alloc(20_000, 'Q'));
+    backup.close();
+
+    // Each page of a long row begins with the number of the next one.
+    const bytes = readFileSync(file);
+    const page = bytes.indexOf('Q'.repeat(4092)) - 4;
+    bytes.writeUInt32BE(0xffffff, page);
+    writeFileSync(file, bytes);
+
+    await succeed('verify', file);
+    assert.match((await storage('restore', file, ...place)).err, 'backup.db is damaged');
+    assert.is(await hashRows(backedUp), rows);
+  },
+);
+
+testOnce(
+  'the contents that root saves belong to the owner of the data folder',
+  async ({ data, file, place }) => {
+    const owner = process.getuid?.() === 0 ? 1234 : process.getuid!();
+    mkdirSync(data);
+    chownSync(data, owner, -1);
+
+    const { before } = await succeed('restore', file, ...place);
+    assert.is(statSync(before).uid, owner);
+  },
+);
+
+for (const [name, shared] of Object.entries(servers)) {
+  test(`${name}: each backup is one snapshot, although rows are appended and pruned meanwhile`, () =>
+    withTemporaryFolder(async (folder) => {
+      const server = await shared.get();
+      const store = server.url(await server.createDatabase());
+      const partitions = [1, 2];
+      const files = ['a.db', 'b.db', 'c.db'].map((file) => join(folder, file));
+
+      await withStore(store, async (adapter) => {
+        const advance = async (from: number) => {
+          await adapter.append(
+            partitions.map((partition) => sampleBatch({ partition, from, size: 50_000 })),
+          );
+          await adapter.completeCheckpoint(1, from + 1, new Uint8Array(8));
+          await adapter.prune(1, {
+            ...emptySlice,
+            rows: from === 0 ? [] : [from - 1],
+            floor: from,
+          });
+        };
+        await advance(0);
+
+        let isBackingUp = true;
+        const backUp = async () => {
+          for (const file of files) {
+            const backup = spawnChasqui([
+              'storage',
+              'backup',
+              file,
+              '--store',
+              store,
+              '--data',
+              folder,
+            ]);
+            assert.is(await backup.ended, 0, backup.err());
+          }
+        };
+        const backups = backUp().finally(() => (isBackingUp = false));
+        for (let from = 1; isBackingUp; from++) {
+          await advance(from);
+        }
+        await backups;
+      });
+
+      for (const file of files) {
+        await withStore(`sqlite:${file}`, async (backup) => {
+          const { floor, end } = (await backup.readState(1))!;
+          assert.is((await backup.readState(2))!.end, end);
+          assert.is((await backup.read(1, floor, end, unlimited)).length, end - floor);
+          assert.ok(await backup.loadCheckpoint(1, 'newest'));
+        });
+      }
+    }));
+}
+
+test('a backup of SQLite is restored into each database, and comes back from there', () =>
+  withTemporaryFolder(async (folder) => {
+    let file = await writeHistory(folder);
+    const { rows } = await storage('verify', file);
+
+    for (const [name, shared] of Object.entries(servers)) {
+      const server = await shared.get();
+      const place = ['--store', server.url(await server.createDatabase()), '--data', folder];
+      await succeed('restore', file, ...place);
+      file = join(folder, `${name}.db`);
+      await succeed('backup', file, ...place);
+      assert.equal((await storage('verify', file)).rows, rows);
+    }
+  }));
+
+test.after(async () => {
+  await Promise.all(Object.values(servers).map((server) => server.end()));
+});
+
+test.run();

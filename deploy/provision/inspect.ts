@@ -31,6 +31,8 @@ export interface Server extends ListedServer {
   /** Whether the command restore has begun here, and keeps the node from starting. */
   readonly isRestoreUnfinished: boolean;
 
+  /** The free space for releases. */
+  readonly freeBytes: number;
   readonly release: Release | undefined;
   /** The release that an upgrade has replaced, until the upgrade is final. */
   readonly oldRelease: Release | undefined;
@@ -120,6 +122,7 @@ function readFacts(report: string): Omit<Server, keyof ListedServer | 'remote'> 
     data: facts.has('data') ? dataKind : 'none',
     isRestoreUnfinished: facts.has('unfinished-restore'),
 
+    freeBytes: Number(words('free-bytes').at(-1)),
     release: release('installed'),
     oldRelease: release('old'),
     stagedRelease: release('staged'),

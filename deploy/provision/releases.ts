@@ -1,11 +1,19 @@
 // The directories in /opt. A release appears under its name only when it is complete.
+
+import { bytesText } from '../../tui/text/numbers.ts';
 import { type Archive, ownArchive, ownVersion } from './archives.ts';
+import { Failure } from './errors.ts';
 import type { Release, Server } from './inspect.ts';
 import { say } from './terminal.ts';
 
 export const installedDirectory = '/opt/chasqui';
 export const stagedDirectory = '/opt/chasqui.staged';
 export const oldDirectory = '/opt/chasqui.old';
+
+/** The space that stays free on each disk. A node refuses sends below about 192 MiB. */
+export const spareBytes = 320 * 1024 * 1024;
+/** The size of an unpacked release, rounded up. */
+const releaseBytes = 256 * 1024 * 1024;
 
 /** The first release whose `storage backup` and `storage restore` work on every store. */
 const firstWithAllBackups = '0.8.0';
@@ -30,9 +38,20 @@ export async function unpack(server: Server, archive: Archive, directory: string
   await server.remote.step('finish_unpacking', directory, archive.checksum);
 }
 
+/** @throws Failure if a second release would bring the server's disk near the node's limit */
+export function requireRoom({ name, freeBytes }: Server): void {
+  const missing = releaseBytes + spareBytes - freeBytes;
+  if (missing > 0) {
+    throw new Failure(
+      `${name}: /opt has no room for a second release. Free ${bytesText(missing)} there.`,
+    );
+  }
+}
+
 /** Unpacks an archive beside the installed release, which keeps running. */
 export async function stage(server: Server, archive: Archive): Promise<void> {
   if (server.stagedRelease?.checksum !== archive.checksum) {
+    requireRoom(server);
     say(server, `unpacking release ${ownVersion()} as ${stagedDirectory}`);
     await unpack(server, archive, stagedDirectory);
   }

@@ -60,6 +60,20 @@ test('an upgrade stops at a node that does not get ready, or exits later', async
   }
 });
 
+test('an upgrade that would fill a disk fails before it changes a node', () =>
+  withLaptop(async (laptop) => {
+    buildArchive('0.8.0');
+    const cluster = laptop.cluster(({ name }) =>
+      name === 'n2' ? { freeBytes: 500 * 2 ** 20 } : {},
+    );
+
+    assert.match(
+      await errorOf(upgrade(cluster)),
+      'n2: /opt has no room for a second release. Free 76',
+    );
+    assert.equal(laptop.changes, ['n1 finish_unpacking /opt/chasqui.staged']);
+  }));
+
 test('a second upgrade continues with the servers that lack the release', () =>
   withLaptop(async (laptop) => {
     buildArchive('0.8.0');

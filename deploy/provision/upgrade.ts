@@ -18,6 +18,7 @@ import {
   isOlder,
   isSameRelease,
   oldDirectory,
+  requireRoom,
   stage,
   stagedDirectory,
   unpackCommand,
@@ -291,6 +292,7 @@ async function lendOldRelease(
     );
   }
 
+  requireRoom(server);
   say(server, `copying the old release from ${lender.name}`);
   const packing = lender.remote.spawn(`tar -czf - -C ${oldDirectory} .`);
   await Promise.all([

@@ -14,6 +14,7 @@ inspect() {
   report_if first-node test -f $etc/first-node
   report_if unfinished-restore test -f /etc/systemd/system/chasqui.service.d/unfinished-restore.conf
 
+  report free-bytes df --block-size 1 --output=avail /opt
   report_if program test -d /opt/chasqui
   report_if program-scripts test -d /opt/chasqui/deploy/provision
   report_release installed /opt/chasqui

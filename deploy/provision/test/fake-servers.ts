@@ -61,6 +61,7 @@ export class Laptop {
       packages: ['curl', 'nftables', 'mariadb-server', 'default-jre-headless'],
       data: 'none',
       isRestoreUnfinished: false,
+      freeBytes: 2 ** 33,
       release: { version: '0.7.0', checksum: undefined },
       oldRelease: undefined,
       stagedRelease: undefined,

@@ -26,11 +26,14 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { mysqlPackages, withMariadb, withMysql } from '../../../broker/test/rig/with-mysql.ts';
 import { withPostgres } from '../../../broker/test/rig/with-postgres.ts';
 import { tablesOfStore } from '../../../migrations/migrations.ts';
+import { backUpServer } from '../../../storage-adapters/backups/back-up-server.ts';
 import {
   emptySlice,
   sampleBatch,
   unlimited,
 } from '../../../storage-adapters/conformance/sample-rows.ts';
+import type { DatabaseServer } from '../../../storage-adapters/dialects/database-server.ts';
+import { serverOf } from '../../../storage-adapters/open-storage.ts';
 import { withStore } from '../../../storage-adapters/test/with-store.ts';
 import { spawnChasqui, spawnProgram } from '../test/spawn-chasqui.ts';
 import {
@@ -301,58 +304,52 @@ testOnce(
   },
 );
 
+/** A database server whose sessions await `action` before each scan of a table. */
+function serverWithPauses(store: string, action: () => Promise<void>): DatabaseServer {
+  const server = serverOf(store);
+  const connect = server.connect.bind(server);
+  server.connect = async (check) => {
+    const connection = await connect(check);
+    const scan = connection.scan.bind(connection);
+    connection.scan = (sql, onRow) => action().then(() => scan(sql, onRow));
+    return connection;
+  };
+  return server;
+}
+
 for (const [name, shared] of Object.entries(servers)) {
-  test(`${name}: each backup is one snapshot, although rows are appended and pruned meanwhile`, () =>
+  test(`${name}: a backup is one snapshot, although a node starts, appends and prunes meanwhile`, () =>
     withTemporaryFolder(async (folder) => {
       const server = await shared.get();
       const store = server.url(await server.createDatabase());
-      const partitions = [1, 2];
-      const files = ['a.db', 'b.db', 'c.db'].map((file) => join(folder, file));
+      const file = join(folder, 'backup.db');
 
-      await withStore(store, async (adapter) => {
-        const advance = async (from: number) => {
-          await adapter.append(
-            partitions.map((partition) => sampleBatch({ partition, from, size: 50_000 })),
-          );
-          await adapter.completeCheckpoint(1, from + 1, new Uint8Array(8));
+      let end = 0;
+      const advance = () =>
+        withStore(store, async (adapter) => {
+          const from = end++;
+          await adapter.append([sampleBatch({ partition: 1, from })]);
+          await adapter.completeCheckpoint(1, end, new Uint8Array(8));
           await adapter.prune(1, {
             ...emptySlice,
             rows: from === 0 ? [] : [from - 1],
             floor: from,
           });
-        };
-        await advance(0);
-
-        let isBackingUp = true;
-        const backUp = async () => {
-          for (const file of files) {
-            const backup = spawnChasqui([
-              'storage',
-              'backup',
-              file,
-              '--store',
-              store,
-              '--data',
-              folder,
-            ]);
-            assert.is(await backup.ended, 0, backup.err());
-          }
-        };
-        const backups = backUp().finally(() => (isBackingUp = false));
-        for (let from = 1; isBackingUp; from++) {
-          await advance(from);
-        }
-        await backups;
-      });
-
-      for (const file of files) {
-        await withStore(`sqlite:${file}`, async (backup) => {
-          const { floor, end } = (await backup.readState(1))!;
-          assert.is((await backup.readState(2))!.end, end);
-          assert.is((await backup.read(1, floor, end, unlimited)).length, end - floor);
-          assert.ok(await backup.loadCheckpoint(1, 'newest'));
         });
-      }
+      await advance();
+
+      const options = { signal: new AbortController().signal, onProgress: () => {} };
+      await backUpServer(serverWithPauses(store, advance), file, options);
+      assert.is(end, 1 + tablesOfStore.length);
+
+      await withStore(`sqlite:${file}`, async (backup) => {
+        const rows = await backup.read(1, 0, end, unlimited);
+        assert.equal(
+          rows.map(({ offset }) => offset),
+          [0],
+        );
+        assert.is((await backup.loadCheckpoint(1, 'newest'))?.offset, 1);
+      });
     }));
 }
 

@@ -113,7 +113,7 @@ async function requireLevel(server: Server, files: Files): Promise<void> {
   );
   const supported = Number(/supportedFeatureLevel = (\d+)/.exec(module)?.[1]);
   const level = Math.max(...[...files.values()].map(({ featureLevel }) => featureLevel));
-  if (level > supported) {
+  if (Number.isNaN(supported) || level > supported) {
     throw new Refusal(
       `The backup has feature level ${level}, and release ${server.release.version} on ${server.name} opens at most ${supported}. Run upgrade and finalize first, or take fresh servers.`,
     );

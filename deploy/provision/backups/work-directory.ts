@@ -57,6 +57,8 @@ wait $!
 `;
 
 const fileName = 'backup.db';
+const lostText =
+  'The server has lost its connection to the laptop, and deleted the temporary file.';
 
 type OnBytes = (bytes: number) => void;
 
@@ -164,7 +166,8 @@ export class WorkDirectory {
     use: (ssh: ChildProcessWithoutNullStreams) => Promise<void> | void,
   ): Promise<void> {
     const { remote } = this.server;
-    const ssh = remote.spawn(`set -eu; umask 077; cd ${await this.#path}; ${script}`);
+    const enter = `cd ${await this.#path} 2> /dev/null || { echo ${quote(lostText)} >&2; exit 1; }`;
+    const ssh = remote.spawn(`set -eu; umask 077; ${enter}; ${script}`);
     using _abort = addAbortListener(signal, () => ssh.kill('SIGKILL'));
 
     try {

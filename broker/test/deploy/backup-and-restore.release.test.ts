@@ -1,0 +1,95 @@
+import * as assert from 'uvu/assert';
+import type { Shell } from '../readme/with-shell.ts';
+import { testUnless } from '../rig/test-unless.ts';
+import { installing, outputOf, provision } from './follow-guide.ts';
+import { missingServers, withServers } from './with-servers.ts';
+
+const test = testUnless(missingServers());
+
+/** Cron has few variables, no terminal and no input. `~/bin` has only the rig's ssh. */
+const fromCron = (command: string) =>
+  `env -i HOME="$HOME" PATH="$HOME/bin:/usr/bin:/bin" setsid --wait ${command} < /dev/null 2>&1 | cat; (exit \${PIPESTATUS[0]})`;
+const backup = fromCron(`${provision} backup`);
+
+const asRoot = (shell: Shell, command: string) =>
+  outputOf(shell, `ssh admin@203.0.113.1 "sudo sh -c '${command}'"`);
+
+const send = (shell: Shell, payload: string) =>
+  asRoot(shell, `chasqui queue send orders ${payload}`);
+
+async function expectMessages(shell: Shell, payloads: readonly string[]): Promise<void> {
+  const lines = (await asRoot(shell, 'chasqui queue browse orders --json')).split('\n');
+  assert.equal(
+    lines.map((line) => JSON.parse(line).payload),
+    payloads,
+  );
+}
+
+async function expectFailure(shell: Shell, command: string, code: number, text: RegExp) {
+  const { output, exitCode } = await shell.run(command, installing);
+  assert.match(output, text);
+  assert.is(exitCode, code, output);
+}
+
+async function expectNothingLeft(shell: Shell): Promise<void> {
+  assert.not.match(await outputOf(shell, provision), /installing|starting|updating|saved/);
+  assert.not.match(await asRoot(shell, 'ls /var/lib'), 'chasqui-transfer');
+}
+
+async function backUpSingleServer(shell: Shell): Promise<void> {
+  await outputOf(shell, `echo 'n1 admin@203.0.113.1 sqlite' > servers.txt && ${provision}`);
+  await asRoot(shell, 'chasqui queue create orders');
+  await send(shell, 'first');
+
+  assert.match(await outputOf(shell, backup), /^Backed up n1 to backups\/\w+, .* verified it\.$/);
+  assert.is(await outputOf(shell, 'find backups -perm /077'), '');
+}
+
+/** Makes a restore fail after the node has stopped, and completes it. */
+async function restoreSingleServer(shell: Shell): Promise<void> {
+  await send(shell, 'later');
+  await expectFailure(shell, fromCron(`${provision} restore`), 2, /ago.*must be off.*--yes/s);
+
+  const obstacle = '/var/lib/chasqui/chasqui.db.restored';
+  await asRoot(shell, `mkdir ${obstacle}`);
+  await expectFailure(shell, `${provision} restore --yes`, 1, /restore is unfinished/);
+  await asRoot(shell, `rmdir ${obstacle}; ! systemctl start chasqui`);
+  await expectFailure(shell, backup, 2, /restore was interrupted/);
+
+  await outputOf(shell, `${provision} restore --yes`);
+  await expectMessages(shell, ['first']);
+  await expectNothingLeft(shell);
+}
+
+async function restoreCluster(shell: Shell): Promise<void> {
+  const lines = `'n2 admin@203.0.113.2 mariadb' 'n3 admin@203.0.113.3 mariadb'`;
+  await outputOf(shell, `printf '%s\\n' ${lines} >> servers.txt && ${provision}`);
+  await expectFailure(shell, `${provision} restore --yes`, 2, /has the nodes n1, and servers.txt/);
+
+  await send(shell, 'second');
+  await outputOf(shell, backup);
+  await send(shell, 'later');
+
+  await outputOf(shell, `${provision} restore --yes`);
+  await expectMessages(shell, ['first', 'second']);
+  await expectNothingLeft(shell);
+}
+
+async function failBackup(shell: Shell): Promise<void> {
+  const sets = await outputOf(shell, 'sha256sum backups/*/*');
+  await outputOf(shell, 'ssh admin@203.0.113.2 sudo systemctl stop chasqui mariadb');
+
+  await expectFailure(shell, backup, 1, /n2: .*cannot be reached.*last good set is .* ago/s);
+  assert.is(await outputOf(shell, 'sha256sum backups/*/*'), sets);
+  assert.not.match(await asRoot(shell, 'ls /var/lib'), 'chasqui-transfer');
+}
+
+test('backups from cron are restored onto the same servers, and a failed run keeps the last set', () =>
+  withServers(['prepared', 'prepared', 'prepared'], async ({ shell }) => {
+    await backUpSingleServer(shell);
+    await restoreSingleServer(shell);
+    await restoreCluster(shell);
+    await failBackup(shell);
+  }));
+
+test.run();

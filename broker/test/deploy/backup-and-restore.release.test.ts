@@ -56,6 +56,10 @@ async function restoreSingleServer(shell: Shell): Promise<void> {
   await asRoot(shell, `rmdir ${obstacle}; ! systemctl start chasqui`);
   await expectFailure(shell, backup, 2, /restore was interrupted/);
 
+  await asRoot(shell, 'mount -t tmpfs -o size=100m small /var/lib/chasqui');
+  await expectFailure(shell, `${provision} restore --yes`, 2, /n1: the disk of .* is too full/);
+  await asRoot(shell, 'umount /var/lib/chasqui');
+
   await outputOf(shell, `${provision} restore --yes`);
   await expectMessages(shell, ['first']);
   await expectNothingLeft(shell);

@@ -13,11 +13,11 @@ import { DraftSet, listSets } from './backup-directory.ts';
 import { type BackupSet, defaultDirectory, fileIn, verifyFiles } from './backup-set.ts';
 import { Progress } from './progress.ts';
 import { requireLaptopRoom } from './room.ts';
-import { together, unlessHung } from './tasks.ts';
+import { type Task, together, unlessHung } from './tasks.ts';
 import { closingTogether, WorkDirectory } from './work-directory.ts';
 
-/** How long a server of an older release may take to receive the laptop's archive. */
-const unpackingMs = 1_800_000;
+/** The limit of the preparation, in which a server of an older release gets the laptop's archive. */
+const preparationMs = 1_200_000;
 
 interface Run {
   /** The directory of the new set. */
@@ -64,15 +64,9 @@ async function writeSet(
   using draft = new DraftSet(directory);
   requireLaptopRoom(directory, 0);
 
-  const tools = new Map<Server, string>();
-  for (const server of cluster.servers) {
-    const task = { name: server.name, what: 'unpacking', signal, patienceMs: unpackingMs };
-    tools.set(server, await unlessHung(task, () => storageTool(server)));
-  }
-
   using progress = new Progress();
   const run = { path: draft.path, signal, progress };
-  const begunAt = await fetchFiles(tools, directory, run);
+  const begunAt = await fetchFiles(cluster.servers, directory, run);
 
   const files = await verifyFiles(draft.path, cluster.names, run);
   const heldLevel = heldLevelOf(cluster);
@@ -107,47 +101,55 @@ async function openBackedUpCluster(
   return cluster;
 }
 
-/** Backs up each server with its tool, and copies the files. Resolves to the time of the start. */
+/** Backs up each server, and copies the files. Resolves to the time of the start. */
 async function fetchFiles(
-  tools: ReadonlyMap<Server, string>,
+  servers: readonly Server[],
   directory: string,
   run: Run,
 ): Promise<string> {
-  const works = [...tools.keys()].map((server) => new WorkDirectory(server));
+  const works = servers.map((server) => new WorkDirectory(server));
   await using _works = closingTogether(works);
 
-  const onAll = <T>(what: string, step: Step<T>) =>
-    together(works, run.signal, (work, signal) =>
-      unlessHung({ name: work.server.name, what, signal }, (signal, onProgress) =>
-        step(work, { ...run, signal }, onProgress),
-      ),
-    );
-
   // Everything slow comes before the start, so that the snapshots are close in time.
-  await onAll('the preparation', (work) => work.chooseStore(work.server.settings!));
+  await onAll(works, run, { what: 'the preparation', patienceMs: preparationMs }, prepare);
   const begunAt = new Date().toISOString();
-  const sizes = await onAll('the backup', (work, run, onProgress) =>
-    writeFile(work, tools.get(work.server)!, run, onProgress),
-  );
+  const sizes = await onAll(works, run, { what: 'the backup' }, writeFile);
 
-  requireLaptopRoom(directory, sumOf(sizes, Number));
-  await onAll('the copy', (work, run, onProgress) =>
-    copyFile(work, sizes[works.indexOf(work)]!, run, onProgress),
+  requireLaptopRoom(
+    directory,
+    sumOf(sizes, (size) => size),
   );
+  await onAll(works, run, { what: 'the copy' }, copyFile);
   return begunAt;
 }
 
-type Step<T> = (work: WorkDirectory, run: Run, onProgress: () => void) => Promise<T>;
+/** Runs a step on all servers at once. If it fails or hangs on one, it stops on all. */
+function onAll<T>(
+  works: readonly WorkDirectory[],
+  run: Run,
+  task: Pick<Task, 'what' | 'patienceMs'>,
+  step: (work: WorkDirectory, run: Run, onProgress: () => void) => Promise<T>,
+): Promise<T[]> {
+  return together(works, run.signal, (work, signal) =>
+    unlessHung({ ...task, name: work.server.name, signal }, (signal, onProgress) =>
+      step(work, { ...run, signal }, onProgress),
+    ),
+  );
+}
+
+async function prepare(work: WorkDirectory): Promise<void> {
+  const { server } = work;
+  await work.prepare(await storageTool(server), server.settings!);
+}
 
 /** Writes the backup file on its server, and resolves to its size. */
 async function writeFile(
   work: WorkDirectory,
-  tool: string,
   { signal, progress }: Run,
   onProgress: () => void,
 ): Promise<number> {
   let written = 0;
-  await work.runStorageCommand(tool, 'backup', signal, (bytes) => {
+  await work.runStorageCommand('backup', signal, (bytes) => {
     if (bytes !== written) {
       written = bytes;
       onProgress();
@@ -159,11 +161,11 @@ async function writeFile(
 
 async function copyFile(
   work: WorkDirectory,
-  size: number,
   { path, signal, progress }: Run,
   onProgress: () => void,
 ): Promise<void> {
   const { name } = work.server;
+  const size = await work.fileSize(signal);
   await using file = await open(fileIn(path, name), 'wx', 0o600);
 
   let copied = 0;

@@ -57,10 +57,10 @@ export async function restore(
   const works = cluster.servers.map((server) => new WorkDirectory(server));
   await using _works = closingTogether(works);
   await uploadFiles(works, files);
-  const tools = await install(plan, works);
+  await install(plan, works);
 
   try {
-    await replaceStores(works, tools);
+    await replaceStores(works);
     await startCluster(plan);
   } catch (error) {
     throw new Failure(
@@ -153,20 +153,17 @@ async function uploadFiles(works: readonly WorkDirectory[], files: Files): Promi
   });
 }
 
-/** Installs what the plain run would, and starts nothing. Resolves to each server's tool. */
-async function install(plan: Plan, works: readonly WorkDirectory[]): Promise<string[]> {
+/** Installs what the plain run would, and starts nothing. */
+async function install(plan: Plan, works: readonly WorkDirectory[]): Promise<void> {
   // A fresh server that reboots would start an empty node.
   for (const server of plan.cluster.servers.filter(({ data }) => data === 'none')) {
     await blockNode(server);
   }
   await installServers(plan);
 
-  const tools: string[] = [];
   for (const [index, { server, settings }] of plan.servers.entries()) {
-    tools.push(await storageTool(server));
-    await works[index]!.chooseStore(settings);
+    await works[index]!.prepare(await storageTool(server), settings);
   }
-  return tools;
 }
 
 async function blockNode({ remote }: Server): Promise<void> {
@@ -178,17 +175,14 @@ async function unblockNode({ remote }: Server): Promise<void> {
   await remote.run(`rm ${blockPath}; sync --file-system /etc; systemctl daemon-reload`);
 }
 
-async function replaceStores(
-  works: readonly WorkDirectory[],
-  tools: readonly string[],
-): Promise<void> {
+async function replaceStores(works: readonly WorkDirectory[]): Promise<void> {
   const servers = works.map(({ server }) => server);
   await together(servers, signal, blockNode);
   await together(servers, signal, (server) => server.remote.step('stop', 'chasqui'));
 
   await together(works, signal, async (work, signal) => {
     say(work.server, 'restoring its store');
-    await work.runStorageCommand(tools[works.indexOf(work)]!, 'restore', signal);
+    await work.runStorageCommand('restore', signal);
     await work.server.remote.step('unmark_first_node');
     await work.close();
   });

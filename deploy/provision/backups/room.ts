@@ -4,7 +4,6 @@ import { bytesText } from '../../../tui/text/numbers.ts';
 import { Failure, Refusal } from '../errors.ts';
 import type { Server } from '../inspect.ts';
 import { mariadbDatabaseOf } from '../server-files.ts';
-import { sqliteUrl } from '../server-list.ts';
 import { dataDirectory, workParent } from './work-directory.ts';
 
 const mebibyte = 1024 * 1024;
@@ -56,7 +55,7 @@ async function needsOf(server: Server, fileBytes: number): Promise<[string, numb
     const oldBytes = Number(await server.remote.run(`du -sb ${tables} 2> /dev/null | cut -f 1`));
     needs.push([dataDirectory, oldBytes]);
     needs.push([mariadbDirectory, Math.max(0, mariadbGrowth * fileBytes - oldBytes)]);
-  } else if (server.storeUrl === sqliteUrl || server.data !== 'none') {
+  } else {
     // This is the new SQLite store, or an estimate for the old contents of another database.
     needs.push([dataDirectory, fileBytes]);
   }

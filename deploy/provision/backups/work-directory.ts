@@ -60,8 +60,6 @@ const fileName = 'backup.db';
 const lostText =
   'The server has lost its connection to the laptop, and deleted the temporary file.';
 
-type OnBytes = (bytes: number) => void;
-
 /** Calls `onValue` for each line that a script has printed. */
 function readValues(output: Readable, onValue: (value: string) => void): void {
   createInterface({ input: output }).on('line', (line) => {
@@ -78,6 +76,7 @@ export class WorkDirectory {
   readonly #closed: Promise<void>;
   readonly #path: Promise<string>;
   readonly #heartbeats: NodeJS.Timeout;
+  #tool = '';
 
   constructor(server: Server) {
     this.server = server;
@@ -95,8 +94,9 @@ export class WorkDirectory {
     this.#heartbeats = setInterval(() => this.#owner.stdin.write('.'), heartbeatMs);
   }
 
-  /** Makes `runStorageCommand` work on the store of a node with these settings. */
-  async chooseStore(settings: string): Promise<void> {
+  /** Gives `runStorageCommand` its program, and the settings that name the node's store. */
+  async prepare(tool: string, settings: string): Promise<void> {
+    this.#tool = tool;
     const text = quote(nodeSettingsOnly(settings));
     const path = await this.#path;
     await this.server.remote.run(`printf %s ${text} | with_password > ${path}/settings`);
@@ -104,12 +104,11 @@ export class WorkDirectory {
 
   /** Backs the store up into the directory's file, or restores that file. */
   runStorageCommand(
-    tool: string,
     verb: 'backup' | 'restore',
     signal: AbortSignal,
-    onBytes: OnBytes = () => {},
+    onBytes: (bytes: number) => void = () => {},
   ): Promise<void> {
-    const command = `${tool} storage ${verb} --data ${dataDirectory} --config settings ${fileName}`;
+    const command = `${this.#tool} storage ${verb} --data ${dataDirectory} --config settings ${fileName}`;
     return this.#call(commandScript(command), signal, ({ stdout }) =>
       readValues(stdout, (bytes) => onBytes(Number(bytes))),
     );

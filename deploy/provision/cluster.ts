@@ -1,6 +1,7 @@
 import { Refusal } from './errors.ts';
 import { inspect, type Server, sshAdvice, type UnreachableServer } from './inspect.ts';
 import { readServerList } from './server-list.ts';
+import { namesOf } from './terminal.ts';
 
 /** The servers of a list. One server is a single node, without ZooKeeper. */
 export interface Cluster {
@@ -14,14 +15,14 @@ export interface Cluster {
 const zooKeeperServers = 3;
 
 /** Reads the list, and inspects each server. It changes nothing. @throws Refusal */
-export async function openCluster(listFile: string, signal?: AbortSignal): Promise<Cluster> {
+export async function openCluster(listFile: string, inspectServer = inspect): Promise<Cluster> {
   const list = readServerList(listFile);
 
   const servers: Server[] = [];
   const unreachable: UnreachableServer[] = [];
   // One at a time, because ssh may ask the operator about a new host key.
   for (const listed of list) {
-    const found = await inspect(listed, signal);
+    const found = await inspectServer(listed);
     if ('remote' in found) {
       servers.push(found);
     } else {
@@ -49,6 +50,19 @@ export function requireNoRestore({ servers }: Cluster): void {
   if (server !== undefined) {
     throw new Refusal(
       `A restore was interrupted on ${server.name}. Run the command restore again.`,
+    );
+  }
+}
+
+/** @throws Refusal unless all servers are reachable and set up */
+export function requireInstalled(cluster: Cluster): void {
+  requireAllServers(cluster);
+  requireNoRestore(cluster);
+
+  const fresh = cluster.servers.filter(({ release, settings }) => !release || !settings);
+  if (fresh.length > 0) {
+    throw new Refusal(
+      `Chasqui is not set up on ${namesOf(fresh)}. First run this script without a command.`,
     );
   }
 }

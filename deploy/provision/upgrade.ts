@@ -7,7 +7,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ownArchive, ownVersion } from './archives.ts';
 import { checkServers } from './check-servers.ts';
-import { type Cluster, requireAllServers, requireNoRestore } from './cluster.ts';
+import { type Cluster, requireInstalled } from './cluster.ts';
 import { Failure, Refusal } from './errors.ts';
 import type { Server } from './inspect.ts';
 import { checkSettings, haveSettingsChanged, putSettings, replaceSettings } from './install.ts';
@@ -57,6 +57,7 @@ const risingMs = 60_000;
 
 export async function upgrade(cluster: Cluster): Promise<void> {
   requireInstalled(cluster);
+  checkServers(cluster);
   const { servers } = cluster;
 
   const newer = servers.find(({ release }) => isOlder(ownVersion(), release!.version));
@@ -92,6 +93,7 @@ export async function upgrade(cluster: Cluster): Promise<void> {
 
 export async function rollBack(cluster: Cluster): Promise<void> {
   requireInstalled(cluster);
+  checkServers(cluster);
   await requireWayBack(cluster);
   const { servers } = cluster;
 
@@ -119,6 +121,7 @@ export async function rollBack(cluster: Cluster): Promise<void> {
 
 export async function finalize(cluster: Cluster, isYes: boolean): Promise<void> {
   requireInstalled(cluster);
+  checkServers(cluster);
   const { servers } = cluster;
   requireServing(servers);
   requireOneRelease(servers);
@@ -144,20 +147,6 @@ export async function finalize(cluster: Cluster, isYes: boolean): Promise<void> 
   console.log(
     `The upgrade is final. The feature level is ${await awaitHighestLevel(servers[0]!)}.`,
   );
-}
-
-/** @throws Refusal unless all servers are reachable and set up */
-function requireInstalled(cluster: Cluster): void {
-  requireAllServers(cluster);
-  requireNoRestore(cluster);
-  checkServers(cluster);
-
-  const fresh = cluster.servers.filter(({ release, settings }) => !release || !settings);
-  if (fresh.length > 0) {
-    throw new Refusal(
-      `Chasqui is not set up on ${namesOf(fresh)}. First run this script without a command.`,
-    );
-  }
 }
 
 async function requireWayBack(cluster: Cluster): Promise<void> {

@@ -2,13 +2,11 @@
 import { open } from 'node:fs/promises';
 import { sumOf } from '../../../proto/sum.ts';
 import { bytesText, relativeText } from '../../../tui/text/numbers.ts';
-import { type Cluster, requireAllServers, requireNoRestore } from '../cluster.ts';
+import { openCluster, requireInstalled } from '../cluster.ts';
 import { Failure, Refusal } from '../errors.ts';
 import { inspect, type Server } from '../inspect.ts';
 import { storageTool } from '../releases.ts';
 import { heldLevelOf } from '../server-files.ts';
-import { readServerList } from '../server-list.ts';
-import { namesOf } from '../terminal.ts';
 import { DraftSet, listSets } from './backup-directory.ts';
 import { type BackupSet, defaultDirectory, fileIn, verifyFiles } from './backup-set.ts';
 import { Progress } from './progress.ts';
@@ -60,7 +58,12 @@ async function writeSet(
   const connections = new AbortController();
   using _connections = { [Symbol.dispose]: () => connections.abort() };
 
-  const cluster = await openBackedUpCluster(listFile, signal, connections.signal);
+  const cluster = await openCluster(listFile, (listed) => {
+    const task = { name: listed.name, what: 'the inspection', signal };
+    return unlessHung(task, () => inspect(listed, connections.signal));
+  });
+  requireInstalled(cluster);
+
   using draft = new DraftSet(directory);
   requireLaptopRoom(directory, 0);
 
@@ -71,34 +74,6 @@ async function writeSet(
   const files = await verifyFiles(draft.path, cluster.names, run);
   const heldLevel = heldLevelOf(cluster);
   return draft.publish({ begunAt, cluster: files[0]!.cluster!.id, heldLevel, files });
-}
-
-/** Like `openCluster` with a time limit, for servers that all have a node. @throws Refusal */
-async function openBackedUpCluster(
-  listFile: string,
-  signal: AbortSignal,
-  disconnect: AbortSignal,
-): Promise<Cluster> {
-  const list = readServerList(listFile);
-  const found = [];
-  for (const listed of list) {
-    const task = { name: listed.name, what: 'the inspection', signal };
-    found.push(await unlessHung(task, () => inspect(listed, disconnect)));
-  }
-
-  const cluster = {
-    names: list.map(({ name }) => name),
-    servers: found.filter((server) => 'remote' in server),
-    unreachable: found.filter((server) => 'reason' in server),
-  };
-  requireAllServers(cluster);
-  requireNoRestore(cluster);
-
-  const fresh = cluster.servers.filter(({ release, settings }) => !release || !settings);
-  if (fresh.length > 0) {
-    throw new Refusal(`Chasqui is not set up on ${namesOf(fresh)}.`);
-  }
-  return cluster;
 }
 
 /** Backs up each server, and copies the files. Resolves to the time of the start. */

@@ -3,14 +3,12 @@ import { diskFreeBytesSync } from '../../../storage-adapters/dialects/disk-space
 import { bytesText } from '../../../tui/text/numbers.ts';
 import { Failure, Refusal } from '../errors.ts';
 import type { Server } from '../inspect.ts';
+import { spareBytes } from '../releases.ts';
 import { mariadbDatabaseOf } from '../server-files.ts';
 import { dataDirectory, workParent } from './work-directory.ts';
 
-const mebibyte = 1024 * 1024;
-/** The space that stays free on each disk. A node refuses sends below about 192 MiB. */
-const spareBytes = 320 * mebibyte;
 /** Chasqui, MariaDB, Java and ZooKeeper. */
-const programBytes = 1024 * mebibyte;
+const programBytes = 1024 ** 3;
 /** The size of MariaDB's tables, compared with their backup. */
 const mariadbGrowth = 1.5;
 const mariadbDirectory = '/var/lib/mysql';

@@ -53,7 +53,7 @@ async function growAndReceive(shell: Shell): Promise<void> {
   assert.match(await outputOf(shell, 'chasqui queue receive orders --raw --timeout 1m'), /early$/);
 }
 
-test("a laptop's node moves to a server, is backed up and restored, and grows to three nodes", () =>
+test("a laptop's node moves to a server, and grows to three nodes", () =>
   withServers(disks, async ({ shell }) => {
     await startOnLaptop(shell);
 

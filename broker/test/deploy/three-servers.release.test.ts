@@ -17,6 +17,34 @@ import { type Laptop, missingServers, withServers } from './with-servers.ts';
 
 const test = testUnless(missingPackage('tmux') ?? missingServers());
 
+/**
+ * Starts `apt-get update` on the first server, as a cloud image does at its first boot. It holds its
+ * lock until another call of apt-get has failed.
+ */
+async function holdAptLock(shell: Shell): Promise<void> {
+  const hold = 'touch /run/apt-locked; until [ -e /run/apt-failed ]; do sleep 1; done';
+  await outputOf(
+    shell,
+    `ssh admin@203.0.113.1 sudo sh -e << 'END'
+       printf '%s\\n' '#!/bin/sh' '/usr/bin/apt-get "$@" || { touch /run/apt-failed; exit 100; }' |
+         install /dev/stdin /usr/local/sbin/apt-get
+       systemd-run --quiet /usr/bin/apt-get update -o 'APT::Update::Pre-Invoke::=${hold}'
+       until [ -e /run/apt-locked ]; do sleep 0.1; done
+END`,
+  );
+}
+
+/** Runs the guide's first section, with an archive and servers that both lack libatomic. */
+async function runFirstTime(shell: Shell): Promise<void> {
+  await outputOf(shell, '! tar -tzf dist/release/chasqui-linux-*.tar.gz | grep libatomic');
+  await outputOf(shell, 'ssh admin@203.0.113.1 "! sudo ldconfig -p | grep libatomic"');
+  await holdAptLock(shell);
+
+  await follow(shell, 'Three machines');
+
+  await outputOf(shell, 'ssh admin@203.0.113.1 test -e /run/apt-failed');
+}
+
 async function checkPorts(shell: Shell): Promise<void> {
   const openPorts = (host: string) =>
     outputOf(
@@ -46,7 +74,11 @@ async function checkSecrets(shell: Shell): Promise<void> {
 /** Makes each mistake in a copy of the operator's files. */
 async function checkRefusals(shell: Shell): Promise<void> {
   for (const [mistake, refusal] of [
-    ['rm -r certs', 'ca.pem differs from yours'],
+    ['rm -r certs', 'there is no file certs/ca.pem'],
+    [
+      'rm -r certs && chasqui cert dev --nodes n1 --out certs',
+      'does not verify the certificate that n1 has',
+    ],
     ['echo other > cluster.secret', 'cluster.secret differs from yours'],
     ['sed -i s/^n1/n9/ servers.txt', 'has the data of the node n1'],
     ['sed -i s/mariadb/sqlite/ servers.txt', 'its store is mysql://localhost/chasqui_node'],
@@ -96,26 +128,30 @@ async function runJourney(laptop: Laptop): Promise<void> {
 }
 
 test('three servers become a cluster as the guide says, and users behind NAT outlive the node of their login', () =>
-  withServers(['fresh', 'prepared', 'prepared', 'prepared', 'prepared'], async (laptop) => {
-    const { shell } = laptop;
-    await follow(shell, 'Three machines');
-    await checkPorts(shell);
-    await checkSecrets(shell);
-    await checkRefusals(shell);
-    assert.not.match(await outputOf(shell, provision), /installing|starting/);
+  withServers(
+    ['fresh', 'prepared', 'prepared', 'prepared', 'prepared'],
+    async (laptop) => {
+      const { shell } = laptop;
+      await runFirstTime(shell);
+      await checkPorts(shell);
+      await checkSecrets(shell);
+      await checkRefusals(shell);
+      assert.not.match(await outputOf(shell, provision), /installing|starting/);
 
-    await runJourney(laptop);
+      await runJourney(laptop);
 
-    await follow(
-      shell,
-      'Replacing a lost machine',
-      'Users',
-      'Killing a node',
-      'Adding a machine',
-      'Removing a machine',
-      'Restart, and new versions',
-      "Restoring a node's disk",
-    );
-  }));
+      await follow(
+        shell,
+        'Replacing a lost machine',
+        'Users',
+        'Killing a node',
+        'Adding a machine',
+        'Removing a machine',
+        'Restart',
+        "Restoring a node's disk",
+      );
+    },
+    { archive: 'without libraries' },
+  ));
 
 test.run();

@@ -22,6 +22,7 @@ jobs:
           - diagnosis
           - faults
           - recovery
+          - year
           - deployment
           - operations
           - packages

@@ -9,6 +9,7 @@ export interface LaptopFiles {
   /** The operator's clone. Its compiled code is only linked. */
   readonly clone: string;
   readonly publicKey: string;
+  readonly sshConfig: string;
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -39,7 +40,7 @@ export function createLaptopFiles(home: string, archive: ArchiveKind): LaptopFil
   installScript(bin, 'npm', '#!/bin/sh\necho "The rig has built the archive already."\n');
   const path = [bin, clone, dirname(process.execPath), process.env.PATH].join(':');
   const env = { PATH: path, HOME: home, LANG: 'C.UTF-8' };
-  return { clone, publicKey: setUpSsh(home, bin), env };
+  return { clone, env, ...setUpSsh(home, bin) };
 }
 
 const builtArchives = new Map<ArchiveKind, Buffer>();
@@ -79,8 +80,8 @@ export function packZooKeeper(home: string, clone: string): void {
   writeFileSync(checksumFile, `${checksum}  ${name}\n`);
 }
 
-/** Creates a key, and returns its public file. ssh ignores `HOME`, so scripts name its settings. */
-function setUpSsh(home: string, bin: string): string {
+/** Creates a key and the settings of ssh. It ignores `HOME`, so scripts name that file. */
+function setUpSsh(home: string, bin: string): Pick<LaptopFiles, 'publicKey' | 'sshConfig'> {
   const key = join(home, 'key');
   execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
 
@@ -98,5 +99,5 @@ function setUpSsh(home: string, bin: string): string {
   for (const program of ['ssh', 'scp']) {
     installScript(bin, program, `#!/bin/sh\nexec /usr/bin/${program} -F '${config}' "$@"\n`);
   }
-  return `${key}.pub`;
+  return { publicKey: `${key}.pub`, sshConfig: config };
 }

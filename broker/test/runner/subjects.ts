@@ -10,6 +10,7 @@ const patterns = {
   diagnosis: /diagnosis|incident/,
   faults: /\/faults\//,
   recovery: /\/recovery\/|\/seams\//,
+  year: /\/deploy\/year/,
   deployment: /three-servers|one-to-three|deploy-cluster|systemd/,
   operations: /\/deploy\/|\/commands\/(?:up|serve)\/|up-cluster|integration\/start/,
   packages: /\/test\/release\/|^examples\/|plugins/,

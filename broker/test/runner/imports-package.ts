@@ -8,6 +8,9 @@ import { programOf } from './list-test-files.ts';
  */
 const specifiersByFile = new Map<string, string[]>();
 
+/** An import of types. It loads no file, and a compiled file does not have it. */
+const typeImport = /^import type [^;]+;/gm;
+
 function specifiersOf(file: string): string[] {
   const changedAt = statSync(file, { throwIfNoEntry: false })?.mtimeMs;
   if (changedAt === undefined) {
@@ -15,7 +18,8 @@ function specifiersOf(file: string): string[] {
   }
   const key = `${file} ${changedAt}`;
   if (!specifiersByFile.has(key)) {
-    const imports = readFileSync(file, 'utf8').matchAll(/\b(?:from|import)[ (]['"]([^'"]+)['"]/g);
+    const code = readFileSync(file, 'utf8').replace(typeImport, '');
+    const imports = code.matchAll(/\b(?:from|import)[ (]['"]([^'"]+)['"]/g);
     specifiersByFile.set(
       key,
       Array.from(imports, (match) => match[1]!),

@@ -8,6 +8,7 @@ import {
   nodeSettingsOnly,
   settingIn,
   settingsForNode,
+  withHoldAtLeast,
   withSetting,
 } from './settings.ts';
 
@@ -77,6 +78,14 @@ test('a held level is found beside a line that cannot be read', () => {
   assert.is(heldLevelIn('a stray note\r\nCHASQUI_NODE_MAX_FEATURE_LEVEL=10\r\n'), 10);
   assert.is(heldLevelIn('#CHASQUI_NODE_MAX_FEATURE_LEVEL=10\n'), undefined);
   assert.is(heldLevelIn('CHASQUI_NODE_MAX_FEATURE_LEVEL=\n'), undefined);
+});
+
+test('a hold rises to the level of restored data, and is never lowered or added for it', () => {
+  const holdAfter = (text: string, level: number) => heldLevelIn(withHoldAtLeast(text, level));
+
+  assert.is(holdAfter('CHASQUI_NODE_MAX_FEATURE_LEVEL=10\n', 11), 11);
+  assert.is(holdAfter('CHASQUI_NODE_MAX_FEATURE_LEVEL=10\n', 9), 10);
+  assert.is(holdAfter('', 11), undefined);
 });
 
 test('differences name settings, and ignore order, quotes and comments', () => {

@@ -71,6 +71,12 @@ export function lowestLevel(levels: readonly (number | undefined)[]): number | u
 export const withHeldLevel = (text: string, level: number | undefined): string =>
   withSetting(text, holdKey, lowestLevel([heldLevelIn(text), level])?.toString());
 
+/** Raises a hold to the level that the data has already. Settings without a hold get none. */
+export function withHoldAtLeast(text: string, dataLevel: number): string {
+  const held = heldLevelIn(text);
+  return held !== undefined && held < dataLevel ? withSetting(text, holdKey, `${dataLevel}`) : text;
+}
+
 /** Names the settings that differ. The values stay unnamed, because they may be secret. */
 export function differencesBetween(before: string, after: string): string[] {
   const old = valuesOf(before);

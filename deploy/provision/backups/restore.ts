@@ -13,7 +13,13 @@ import type { Server } from '../inspect.ts';
 import { awaitListening, awaitReplicas, restart } from '../nodes.ts';
 import { installedDirectory, storageTool } from '../releases.ts';
 import { readServerList } from '../server-list.ts';
-import { heldLevelIn, lowestLevel, settingIn, withHeldLevel } from '../settings.ts';
+import {
+  heldLevelIn,
+  lowestLevel,
+  settingIn,
+  withHeldLevel,
+  withHoldAtLeast,
+} from '../settings.ts';
 import { confirm, namesOf, say } from '../terminal.ts';
 import { findSet } from './backup-directory.ts';
 import type { BackupFile } from './backup-file.ts';
@@ -47,9 +53,10 @@ export async function restore(
 
   const cluster = await openCluster(listFile);
   requireAllServers(cluster);
-  const plan = withHold(planChanges(cluster), set);
+  const level = Math.max(...[...files.values()].map(({ featureLevel }) => featureLevel));
+  const plan = withHold(planChanges(cluster), set, level);
   for (const server of cluster.servers) {
-    await requireLevel(server, files);
+    await requireLevel(server, level);
     await requireServerRoom(server, files.get(server.name)!.bytes);
   }
   await confirm(questionText(set, cluster), isYes);
@@ -91,17 +98,20 @@ async function verifiedFiles(set: BackupSet): Promise<Files> {
   }
 }
 
-/** Keeps the level that was held at the time of the backup, beside a hold of the servers. */
-function withHold(plan: Plan, { heldLevel }: BackupSet): Plan {
+/**
+ * Keeps the level that was held at the time of the backup, beside a hold of the servers. A hold
+ * below the set's own `level` would promise a way back that no longer exists.
+ */
+function withHold(plan: Plan, { heldLevel }: BackupSet, level: number): Plan {
   const servers = plan.servers.map((one) => ({
     ...one,
-    settings: withHeldLevel(one.settings, heldLevel),
+    settings: withHoldAtLeast(withHeldLevel(one.settings, heldLevel), level),
   }));
   return { ...plan, servers };
 }
 
-/** Checks that the server's release can open the set. @throws Refusal */
-async function requireLevel(server: Server, files: Files): Promise<void> {
+/** Checks that the server's release can open a set of this feature level. @throws Refusal */
+async function requireLevel(server: Server, level: number): Promise<void> {
   if (server.release === undefined) {
     // The server gets the laptop's own release, which has verified the set.
     ownArchive(server);
@@ -112,7 +122,6 @@ async function requireLevel(server: Server, files: Files): Promise<void> {
     `cat ${installedDirectory}/dist/proto/log/feature-level.js`,
   );
   const supported = Number(/supportedFeatureLevel = (\d+)/.exec(module)?.[1]);
-  const level = Math.max(...[...files.values()].map(({ featureLevel }) => featureLevel));
   if (Number.isNaN(supported) || level > supported) {
     throw new Refusal(
       `The backup has feature level ${level}, and release ${server.release.version} on ${server.name} opens at most ${supported}. Run upgrade and finalize first, or take fresh servers.`,

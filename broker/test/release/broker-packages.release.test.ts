@@ -90,7 +90,7 @@ test('in an empty root folder the archive delivers a message, and chasqui up sho
 test('the archive can load each of its modules, and the libraries that load on demand', async () => {
   const program = `
     import { globSync } from 'node:fs';
-    const programs = /(tui.main|keep-broker|sqlite-worker|vacuum-into|dist.scalar)\\.js$/;
+    const programs = /(tui.main|provision.main|keep-broker|sqlite-worker|vacuum-into|dist.scalar)\\.js$/;
     const files = globSync('/opt/chasqui/dist/**/*.js').filter((file) => !programs.test(file));
     for (const file of files) await import(file);
     for (const name of ['pg', 'mysql2', 'mysql2/promise']) await import(name);

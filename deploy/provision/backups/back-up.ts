@@ -14,7 +14,7 @@ import { requireLaptopRoom } from './room.ts';
 import { type Task, together, unlessHung } from './tasks.ts';
 import { closingTogether, WorkDirectory } from './work-directory.ts';
 
-/** The limit of the preparation, in which a server of an older release gets the laptop's archive. */
+/** How long the preparation may take. It uploads the archive to servers of an older release. */
 const preparationMs = 1_200_000;
 
 interface Run {

@@ -61,13 +61,14 @@ export class Prefetcher {
 
   /**
    * How many messages to fetch. The consumer can start `now` messages immediately, and has room for
-   * `max` including prefetched ones.
+   * `max` including prefetched ones. `soon` is how many it can probably start soon. The default is
+   * the number that it has settled in the last `windowMs`.
    */
-  sizeOf(now: number, max: number): number {
+  sizeOf(now: number, max: number, soon?: number): number {
     if (this.#sawRedelivery || max === now) {
       return Math.min(now, limits.receiveMax);
     }
-    const wanted = Math.max(now, this.#pace.recent);
+    const wanted = Math.max(now, soon ?? this.#pace.recent);
     return Math.min(wanted, max, limits.receiveMax);
   }
 
@@ -164,16 +165,22 @@ export async function releaseAll(messages: Iterable<ReceivedMessage>): Promise<v
  * The time window in which a consumer's settled messages are counted, to decide how many to
  * prefetch.
  */
-const windowMs = 50;
+export const windowMs = 50;
 
 /** Measures how fast a program settles messages. The result limits prefetching. */
 export class Pace {
   /** The number of settled messages in each of the latest milliseconds that had any. */
   readonly #counts: { readonly at: number; count: number }[] = [];
   #sum = 0;
+  readonly #now: () => number;
+
+  /** `now` is the clock, in ms. */
+  constructor(now = () => performance.now()) {
+    this.#now = now;
+  }
 
   settled(): void {
-    const at = Math.floor(performance.now());
+    const at = Math.floor(this.#now());
     if (this.#counts.at(-1)?.at !== at) {
       this.#forget(at);
       this.#counts.push({ at, count: 0 });
@@ -192,7 +199,7 @@ export class Pace {
    * Number of messages that the consumer settled in the last `windowMs`: a measure of its speed.
    */
   get recent(): number {
-    this.#forget(Math.floor(performance.now()));
+    this.#forget(Math.floor(this.#now()));
     return this.#sum;
   }
 }

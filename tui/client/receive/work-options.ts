@@ -9,7 +9,8 @@ export interface WorkOptions extends ReceiveOptions {
   readonly concurrency?: number | undefined;
   /**
    * The maximum number of messages to fetch ahead. The worker fetches ahead only while its handlers
-   * are quick. The default of 0 leaves waiting messages to other workers.
+   * are quick. Set it if the broker is far away or a cluster. The default of 0 leaves waiting
+   * messages to other workers.
    */
   readonly prefetch?: number | undefined;
   /**

@@ -16,6 +16,7 @@ import { inOwnTurn, inThisTurn } from './own-turn.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import { checked, ReceivedMessage } from './received-message.ts';
 import type { Settler } from './settler.ts';
+import { WorkAhead } from './work-ahead.ts';
 import type { CheckedOptions } from './work-options.ts';
 import type { WorkerControls, WorkerState } from './worker-handle.ts';
 
@@ -64,6 +65,8 @@ export interface WorkerOptions extends CheckedOptions {
   readonly isUnreachable: () => boolean;
   /** The most messages for one call of the handler, and how long the first waits for the others. */
   readonly batch: { readonly size: number; readonly waitMs: number };
+  /** Whether the worker also prefetches by the speed of its handlers, as `WorkAhead` explains. */
+  readonly worksAhead: boolean;
 }
 
 export const nackBackoff: Backoff = { baseMs: 1_000, maxMs: 300_000 };
@@ -82,6 +85,8 @@ export class Worker implements WorkerControls {
   #parts: WorkerParts | undefined;
   #concurrency: number;
   readonly #waiting: ReceivedMessage[] = [];
+  /** Undefined unless the option `worksAhead` is set. */
+  readonly #ahead: WorkAhead | undefined;
   /**
    * The number of places that are taken: by a running handler, or by a job whose settlement has not
    * left.
@@ -129,6 +134,9 @@ export class Worker implements WorkerControls {
     this.#options = options;
     this.#concurrency = options.concurrency ?? 1;
     this.#callbacks = new CallbackRuns(options.closing);
+    if (options.worksAhead) {
+      this.#ahead = new WorkAhead(this.#waiting, () => void this.#releaseWaiting());
+    }
   }
 
   get state(): WorkerState {
@@ -310,6 +318,7 @@ export class Worker implements WorkerControls {
   }
 
   #releaseWaiting(): Promise<void> {
+    this.#ahead?.stopWatching();
     for (const message of this.#waiting) {
       this.#heartbeat.drop(message);
     }
@@ -327,7 +336,10 @@ export class Worker implements WorkerControls {
       : (this.#concurrency - this.#taken) * batch.size;
     const free = Math.max(0, places - this.#waiting.length);
     const freeWithPrefetch = this.#oneByOne ? free : places + prefetch - this.#waiting.length;
-    const size = prefetcher.sizeOf(free, freeWithPrefetch);
+
+    const usualSize = prefetcher.sizeOf(free, freeWithPrefetch);
+    const lacking = this.#ahead?.lacking(usualSize);
+    const size = Math.max(usualSize, prefetcher.sizeOf(free, freeWithPrefetch, lacking ?? 0));
     if (this.#isPaused || size <= 0) {
       return this.#untilWoken();
     }
@@ -343,6 +355,9 @@ export class Worker implements WorkerControls {
     for (const message of messages) {
       this.#heartbeat.hold(message, leaseMs);
       this.#waiting.push(message);
+    }
+    if (lacking !== undefined && messages.length > free) {
+      this.#ahead?.watch();
     }
 
     // Among several jobs, one that starts early would be acked alone.
@@ -395,10 +410,12 @@ export class Worker implements WorkerControls {
 
   async #takePlace(messages: readonly ReceivedMessage[]): Promise<void> {
     this.#taken += 1;
+    const startedAt = this.#ahead?.started(this.#taken / this.#concurrency);
     try {
       await this.#handle(messages);
     } finally {
       this.#taken -= 1;
+      this.#ahead?.ended(startedAt!, this.#taken / this.#concurrency);
       this.#goOn();
     }
   }

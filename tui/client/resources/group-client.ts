@@ -218,7 +218,9 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     return startWorker(() => {
       const handle = handlerOf(handler);
       const one: BatchHandler = (messages, context) => handle(messages[0]!, context);
-      return this.#worker(one, checkOptions(options, 'work', 'results'), { size: 1, waitMs: 0 });
+      const own = checkOptions(options, 'work', 'results');
+      const batch = { size: 1, waitMs: 0 };
+      return this.#worker(one, own, { batch, worksAhead: Boolean(own.prefetch) });
     });
   }
 
@@ -239,11 +241,16 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
         waitMs: undefined,
         results: false,
       };
-      return this.#worker(handler as BatchHandler, shared, { size, waitMs });
+      const batch = { size, waitMs };
+      return this.#worker(handler as BatchHandler, shared, { batch, worksAhead: false });
     });
   }
 
-  #worker(handler: BatchHandler, options: CheckedOptions, batch: WorkerOptions['batch']): Worker {
+  #worker(
+    handler: BatchHandler,
+    options: CheckedOptions,
+    kind: Pick<WorkerOptions, 'batch' | 'worksAhead'>,
+  ): Worker {
     const { closing, leaving, isUnreachable } = this.#receiving;
     const signal = eitherSignal(options.signal, closing);
     const open = async (taking: AbortSignal) => {
@@ -268,10 +275,10 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     };
     return new Worker(handler, {
       ...options,
+      ...kind,
       signal,
       closing,
       leaving,
-      batch,
       open,
       isUnreachable,
     });

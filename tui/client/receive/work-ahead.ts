@@ -1,0 +1,90 @@
+import { after } from '../transport/timers.ts';
+import { Pace, windowMs } from './prefetcher.ts';
+
+/** The longest time that a quick job counts, and that a watched buffer may need to drain. */
+const staleMs = 1_000;
+
+/**
+ * Sizes the buffer of a worker whose broker is far away.
+ *
+ * Such a worker mostly waits for a receive, so it settles few messages in `windowMs` however quick
+ * its handlers are. This class counts quick jobs on a clock of work instead, whose speed is the
+ * share of the worker's places that are taken. A wait for the broker then hardly counts, but a job
+ * that still runs does. The clock never stands still, so an idle worker forgets its jobs. Past jobs
+ * cannot show that the next ones will hang, so the class also watches the buffer that it has
+ * filled, and gives it back when the handlers have become slow.
+ */
+export class WorkAhead {
+  readonly #buffer: readonly unknown[];
+  readonly #giveBack: () => void;
+  readonly #pace = new Pace(() => this.#workMsAt(performance.now()));
+  /** The clock of work when its speed last changed, at the real time `#changedAt`. */
+  #workMs = 0;
+  #changedAt = performance.now();
+  #load = 0;
+  #cancelWatch: (() => void) | undefined;
+
+  /** `giveBack` releases the messages of `buffer`. */
+  constructor(buffer: readonly unknown[], giveBack: () => void) {
+    this.#buffer = buffer;
+    this.#giveBack = giveBack;
+  }
+
+  /**
+   * The number of messages that the buffer lacks for `windowMs` of work. Undefined while
+   * `usualSize` is enough: working ahead begins only when it more than doubles a fetch.
+   */
+  lacking(usualSize: number): number | undefined {
+    const lacking = this.#pace.recent - this.#buffer.length;
+    const isWorkingAhead = this.#cancelWatch !== undefined;
+    return isWorkingAhead || lacking > 2 * usualSize ? lacking : undefined;
+  }
+
+  /** Notes the start of a job, and returns its time. `load` is the share of taken places now. */
+  started(load: number): number {
+    return this.#setLoad(load);
+  }
+
+  /** Notes that a job has freed its place. `load` is the share of taken places now. */
+  ended(startedAt: number, load: number): void {
+    const runMs = this.#setLoad(load) - startedAt;
+    if (runMs < windowMs) {
+      this.#pace.settled();
+    }
+  }
+
+  /** Checks the buffer every `staleMs`, until it is given back or the quick jobs have ended. */
+  watch(): void {
+    this.#cancelWatch ??= after(staleMs, () => this.#check());
+  }
+
+  stopWatching(): void {
+    this.#cancelWatch?.();
+    this.#cancelWatch = undefined;
+  }
+
+  #check(): void {
+    this.stopWatching();
+
+    const startedInTime = this.#pace.recent * (staleMs / windowMs);
+    if (this.#buffer.length > startedInTime) {
+      this.#giveBack();
+    } else if (startedInTime > 0) {
+      this.watch();
+    }
+  }
+
+  /** Changes the speed of the clock of work. Returns the real time. */
+  #setLoad(load: number): number {
+    const now = performance.now();
+    this.#workMs = this.#workMsAt(now);
+    this.#changedAt = now;
+    this.#load = load;
+    return now;
+  }
+
+  #workMsAt(now: number): number {
+    const speed = Math.max(this.#load, windowMs / staleMs);
+    return this.#workMs + (now - this.#changedAt) * speed;
+  }
+}

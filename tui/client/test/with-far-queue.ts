@@ -1,0 +1,100 @@
+import { mock } from 'node:test';
+import { GroupMessages } from '../resources/group-messages.ts';
+import { nextTurn, sleep } from '../transport/timers.ts';
+import type { Asked } from './scripted-node.ts';
+import type { ScriptedQueue } from './scripted-queue.ts';
+import type { Pass } from './with-clock.ts';
+import { type WorkerRig, withWorker } from './with-worker.ts';
+
+export const roundTripMs = 60;
+
+/** How often an open poll looks for messages. */
+const lookMs = 10;
+
+/** The turns of the event loop between the end of a job and the start of the next. */
+const turnsPerJob = 3;
+
+export interface FarRig extends WorkerRig {
+  /** Adds this many messages. Their payloads count up from 0. */
+  fill(count: number): void;
+  /** Stands for a handler's work. Resolves once `pass` has advanced the virtual clock by `ms`. */
+  takeTime(ms: number, signal?: AbortSignal): Promise<void>;
+  /** Resolves when a worker has made its first receive. Until then, its calls need a socket. */
+  readonly polled: Promise<void>;
+}
+
+type Receive = typeof GroupMessages.receiveRaw;
+type Settle = GroupMessages['settleBatch'];
+
+/**
+ * Works like `withWorker`, but receives and settlements take `roundTripMs` of virtual time. They
+ * use no socket, so every run has the same counts.
+ */
+export function withFarQueue(action: (rig: FarRig) => Promise<void>): Promise<void> {
+  return withWorker(async (rig) => {
+    const { queue, stop } = rig;
+    const first = Promise.withResolvers<void>();
+    const receive: Receive = (...call) => {
+      first.resolve();
+      return receiveFrom(queue)(...call);
+    };
+    const mocks = [
+      mock.method(GroupMessages, 'receiveRaw', receive),
+      mock.method(GroupMessages.prototype, 'settleBatch', settleAt(queue)),
+    ];
+
+    let next = 0;
+    const fill = (count: number) => queue.push(...Array.from({ length: count }, () => next++));
+    try {
+      await action({
+        ...rig,
+        pass: inSmallSteps(rig.pass),
+        fill,
+        takeTime: sleep,
+        polled: first.promise,
+      });
+    } finally {
+      stop();
+      await rig.pass(5 * roundTripMs);
+      for (const one of mocks) {
+        one.mock.restore();
+      }
+    }
+  });
+}
+
+/** Advances the clock by single milliseconds, so that a worker's own turns take no time. */
+function inSmallSteps(pass: Pass): Pass {
+  return async (ms) => {
+    for (let step = 0; step < ms; step++) {
+      await pass(1);
+      for (let turn = 0; turn < turnsPerJob; turn++) {
+        await nextTurn();
+      }
+    }
+  };
+}
+
+function receiveFrom(queue: ScriptedQueue): Receive {
+  return async (_from, _group, request, { signal }) => {
+    await sleep(roundTripMs / 2, signal);
+    const until = performance.now() + request.waitMs!;
+    while (queue.waiting === 0 && performance.now() < until) {
+      await sleep(lookMs, signal);
+    }
+
+    const { body } = await queue.receive({ body: { ...request, waitMs: 0 } } as Asked);
+    await sleep(roundTripMs / 2);
+    return { ...(body as Awaited<ReturnType<Receive>>), repeated: false };
+  };
+}
+
+function settleAt(queue: ScriptedQueue): Settle {
+  return async (_group, request, { onSent }) => {
+    onSent?.();
+    await sleep(roundTripMs / 2);
+    const { body } = queue.settle({ body: request } as Asked);
+    await sleep(roundTripMs / 2);
+    return { ...(body as Awaited<ReturnType<Settle>>), repeated: false };
+  };
+}

@@ -1,4 +1,5 @@
-import { type Query, together } from '../queries/query.ts';
+import type { Query } from '../queries/query.ts';
+import { sideBySide } from '../queries/selects.ts';
 import { StorageError } from '../storage-adapter.ts';
 import type { ServerConnection } from './database-server.ts';
 import type { Retries } from './retries.ts';
@@ -141,7 +142,7 @@ export class ServerReaders {
 
     this.#busy.add(session);
     try {
-      await runUncommitted(session, this.#tools.begin, together(reads.map(settle)));
+      await runUncommitted(session, this.#tools.begin, sideBySide(reads.map(settle)));
       // The next transaction need not wait for this commit.
       session.command('commit').catch(() => session.destroy());
     } catch (error) {

@@ -18,6 +18,7 @@ import {
 } from '../storage-adapter.ts';
 import { readMarks } from './partition-rows.ts';
 import { inLists, type Query, select, selectFirst } from './query.ts';
+import { sideBySide } from './selects.ts';
 
 /**
  * Saves one batch of a checkpoint: queue and subscription states, and index blocks. Saving one
@@ -73,16 +74,20 @@ export function* deleteSuperseded({
   newestCheckpoint,
   previousCheckpoint,
 }: PartitionRecord): Query<void> {
-  if (newestCheckpoint !== undefined) {
-    yield* deleteReplacedBlocks(partition, newestCheckpoint);
-  }
-  if (previousCheckpoint === undefined) {
+  if (newestCheckpoint === undefined) {
     return;
   }
-  const previous = { partition, checkpoint: previousCheckpoint };
+
+  const newest = { partition, checkpoint: newestCheckpoint };
+  const previous = { partition, checkpoint: previousCheckpoint ?? -1 };
+  const [blocks, groups] = yield* sideBySide<[BlockPlace[], { group: number }[]]>([
+    select(sql.readSavedBlocks(newest)),
+    select(sql.readSavedGroups(previous)),
+  ]);
+
+  yield* deleteBlocks(partition, blocks, 'before', newest.checkpoint);
   yield sql.deleteHeadersBefore(previous);
-  const groups = yield* select<{ group: number }>(sql.readSavedGroups(previous));
-  yield* deleteParts(partition, groups, 'before', previousCheckpoint);
+  yield* deleteParts(partition, groups, 'before', previous.checkpoint);
   yield sql.deleteRemovedParts(previous);
 }
 
@@ -157,22 +162,12 @@ function* insertBlocks(
   yield sql.insertBlocks(blocks.map(rowOf));
 }
 
-/** Deletes older versions of the message index blocks that this completed checkpoint wrote. */
-function* deleteReplacedBlocks(partition: number, checkpoint: number): Query<void> {
-  const blocks = yield* select<BlockPlace>(sql.readSavedBlocks({ partition, checkpoint }));
-  yield* deleteBlocks(partition, blocks, 'before', checkpoint);
-}
-
 export function* readBlocks(
   partition: number,
   { group, lane, from, limit }: { group: number; lane: number; from: number; limit: number },
 ): Query<IndexBlock[]> {
-  const newest = (yield* readMarks(partition))?.newestCheckpoint;
-  if (newest === undefined) {
-    return [];
-  }
   const rows = yield* select<IndexBlock & { crc: StoredChecksum }>(
-    sql.readBlocks({ partition, group, lane, offset: from, checkpoint: newest, limit }),
+    sql.readBlocks({ partition, group, lane, offset: from, limit }),
   );
   return rows.map(({ crc, ...block }) => {
     verifyBlock(partition, block, crc);

@@ -46,7 +46,8 @@ import {
 import { guardBootSequence, type NodeIdentity } from './node-row.ts';
 import { readLogEnd, savePartition } from './partition-rows.ts';
 import { type Query, select, selectFirst } from './query.ts';
-import { SegmentsAhead, selectSegment } from './read-operation.ts';
+import { selectSegment } from './read-operation.ts';
+import { HeadsAhead, visitSegments } from './segment-batches.ts';
 
 /** The most bytes that one transaction prunes. All other writes wait for it. */
 export const pruneBytesMax = 2 * 1024 * 1024;
@@ -282,7 +283,7 @@ function* onPartition(
     }
     case 'installRows': {
       const next = afterInstallRows(record, operation.rows);
-      yield* insertRows(record.partition, operation.rows);
+      yield* insertSegments(segmentRows(record.partition, operation.rows));
       return { record: next };
     }
     case 'finishInstall': {
@@ -354,8 +355,8 @@ function* prune(
   return { record: next };
 }
 
-function insertRows(partition: number, rows: readonly LogRow[]): Query<void> {
-  return insertSegments(packRows(rows).map((segment) => segmentRow(partition, segment)));
+function segmentRows(partition: number, rows: readonly LogRow[]): StoredSegment[] {
+  return packRows(rows).map((segment) => segmentRow(partition, segment));
 }
 
 function* insertSegments(segments: readonly StoredSegment[]): Query<void> {
@@ -370,13 +371,13 @@ function* deleteFrom(partition: number, end: number): Query<void> {
   }
   // Later segments are not listed. They are few, and the reusable space only looks smaller for it.
   yield { ...sql.deleteSegmentsFrom({ partition, offset: end }), deleted: [straddling] };
-  yield* insertKept(straddling, (offset) => offset < end);
+  yield* insertSegments(keptOf(straddling, (offset) => offset < end));
 }
 
 /**
- * Deletes the entries at these ascending offsets and skips missing ones. Adjacent segments that
- * become empty are deleted in one statement. Stops after `bytesMax` and returns how many offsets
- * are done.
+ * Deletes the entries at these ascending offsets and skips missing ones. Stops after `bytesMax` and
+ * returns how many offsets are done. All selects come first, so the changes need no round trip of
+ * their own.
  */
 function* deleteRows(
   partition: number,
@@ -384,9 +385,11 @@ function* deleteRows(
   bytesMax: number,
 ): Query<number> {
   const doomed = new Set(offsets);
-  const ahead = new SegmentsAhead<StoredHeads>(partition, { offsets }, sql.readHeads);
-  /** The adjacent segments that are empty now, and not deleted yet. */
-  const emptied: StoredHeads[] = [];
+  const segmentsMax = Math.ceil(bytesMax / segmentBytesMin);
+  const ahead = new HeadsAhead(partition, { offsets }, { read: sql.readHeadsToPrune, segmentsMax });
+  const deleted: StoredHeads[] = [];
+  /** The deleted segments that keep some of their entries. */
+  const rewritten: StoredHeads[] = [];
   let at = 0;
   let bytes = 0;
 
@@ -397,27 +400,44 @@ function* deleteRows(
       break;
     }
 
-    const { firstOffset, lastOffset } = heads;
     const open = new OpenHeads(heads);
     const found = countIn(open, doomed);
     bytes += costOfDeleting(heads);
-    while (at < offsets.length && offsets[at]! <= lastOffset) {
+    while (at < offsets.length && offsets[at]! <= heads.lastOffset) {
       at += 1;
     }
 
-    if (found === open.count) {
-      const isAdjacent = emptied.at(-1)?.lastOffset === firstOffset - 1;
-      if (!isAdjacent) {
-        yield* deleteSegments(partition, emptied.splice(0));
-      }
-      emptied.push(heads);
-    } else if (found > 0) {
-      yield* rewriteSegment(heads, (offset) => !doomed.has(offset));
+    if (found > 0) {
+      deleted.push(heads);
+    }
+    if (found > 0 && found < open.count) {
+      rewritten.push(heads);
     }
   }
 
-  yield* deleteSegments(partition, emptied);
+  const kept: StoredSegment[] = [];
+  const isKept = (offset: number) => !doomed.has(offset);
+  yield* visitSegments(rewritten, (segment) => kept.push(...keptOf(segment, isKept)));
+
+  for (const run of adjacentRuns(deleted)) {
+    yield* deleteSegments(partition, run);
+  }
+  yield* insertSegments(kept);
   return at;
+}
+
+/** Splits ascending segments into runs that leave no offset between two neighbours. */
+function adjacentRuns(segments: readonly StoredHeads[]): StoredHeads[][] {
+  const runs: StoredHeads[][] = [];
+  for (const heads of segments) {
+    const run = runs.at(-1);
+    if (run?.at(-1)?.lastOffset === heads.firstOffset - 1) {
+      run.push(heads);
+    } else {
+      runs.push([heads]);
+    }
+  }
+  return runs;
 }
 
 const costOfDeleting = (heads: StoredHeads) => Math.max(segmentBytesMin, segmentBytesOf(heads));
@@ -443,16 +463,8 @@ function* deleteSegments(partition: number, deleted: readonly StoredHeads[]): Qu
   yield { ...sql.deleteSegmentsBetween({ partition, firstEnd, lastEnd }), deleted };
 }
 
-function* rewriteSegment(heads: StoredHeads, isKept: (offset: number) => boolean): Query<void> {
-  const segment = yield* selectSegment(heads.partition, heads.lastOffset);
-  yield* deleteSegments(heads.partition, [heads]);
-  if (segment !== undefined) {
-    yield* insertKept(segment, isKept);
-  }
-}
-
-/** Reinserts the entries of a just deleted log segment for which `isKept` is true. */
-function insertKept(segment: StoredSegment, isKept: (offset: number) => boolean): Query<void> {
+/** Packs the entries of a log segment for which `isKept` is true into new rows of the table. */
+function keptOf(segment: StoredSegment, isKept: (offset: number) => boolean): StoredSegment[] {
   const open = new OpenSegment(segment);
   const rows: LogRow[] = [];
   for (let i = 0; i < open.count; i++) {
@@ -460,7 +472,7 @@ function insertKept(segment: StoredSegment, isKept: (offset: number) => boolean)
       rows.push(open.row(i));
     }
   }
-  return insertRows(segment.partition, rows);
+  return segmentRows(segment.partition, rows);
 }
 
 function segmentRow(partition: number, segment: LogSegment): StoredSegment {

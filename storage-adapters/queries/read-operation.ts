@@ -4,7 +4,9 @@ import { type RowSum, retainedChecksum } from '../retained-checksum.ts';
 import type { LogRow, ReadLimit } from '../storage-adapter.ts';
 import { loadCheckpoint, readBlocks } from './checkpoint-rows.ts';
 import { readMarks, readState } from './partition-rows.ts';
-import { inListLength, padInList, type Query, select, selectFirst } from './query.ts';
+import { type Query, selectFirst } from './query.ts';
+import { HeadsAhead, visitSegments, type WantedEntries } from './segment-batches.ts';
+import { sideBySide } from './selects.ts';
 
 /** Maps each kind of store read to the function that generates its SQL statements. */
 const reads = {
@@ -40,27 +42,27 @@ export function performRead(operation: ReadOperation): Query<ReadResult> {
 }
 
 /**
- * The statements of one read transaction on a database server. Log segments are prefetched to save
- * round trips.
+ * The statements of one read transaction on a database server. Log segments are fetched in batches
+ * to save round trips.
  */
 export function performReadAhead(operation: ReadOperation): Query<ReadResult> {
-  const { kind, partition } = operation;
-  if (kind === 'streams' || kind === 'summary') {
-    const heads = new SegmentsAhead<StoredHeads>(partition, operation, sql.readHeads);
-    const findHeads = (offset: number) => heads.reaching(offset);
-    return kind === 'streams'
-      ? readStreams(partition, operation, findHeads)
-      : summarizeRows(partition, operation, findHeads);
+  const { partition } = operation;
+  switch (operation.kind) {
+    case 'range':
+      return readRange(partition, operation, readInBatches);
+    case 'offsets':
+      return readOffsets(partition, operation, readInBatches);
+    case 'retained':
+      return readRetained(partition, operation, readInBatches);
+    case 'streams':
+      return readStreams(partition, operation, headsAhead(partition, operation));
+    case 'summary': {
+      const wanted = { until: operation.until, rows: operation.until - operation.from };
+      return summarizeRows(partition, operation, headsAhead(partition, wanted));
+    }
+    default:
+      return performRead(operation);
   }
-
-  if (kind !== 'range' && kind !== 'offsets') {
-    return performRead(operation);
-  }
-  const ahead = new SegmentsAhead(partition, operation);
-  const find = (offset: number) => ahead.reaching(offset);
-  return kind === 'range'
-    ? readRange(partition, operation, find)
-    : readOffsets(partition, operation, find);
 }
 
 type Range = { readonly from: number; readonly until: number };
@@ -71,142 +73,235 @@ export function selectSegment(partition: number, offset: number): Query<StoredSe
 }
 
 /**
- * Collects rows up to a limit. Takes at least one row, and includes the row that reaches the byte
- * limit.
+ * Counts entries up to a limit. Takes at least one entry, and includes the entry that reaches the
+ * byte limit.
  */
-class BoundedRows {
-  readonly rows: LogRow[] = [];
-  #bytes = 0;
+class Tally {
+  bytes = 0;
+  #rows = 0;
   readonly #limit: ReadLimit;
 
   constructor(limit: ReadLimit) {
     this.#limit = limit;
   }
 
-  get isFull(): boolean {
-    return (
-      this.rows.length > 0 &&
-      (this.rows.length >= this.#limit.rows || this.#bytes >= this.#limit.bytes)
-    );
-  }
-
-  add(row: LogRow): void {
-    this.rows.push(row);
-    this.#bytes += row.bytes.length;
+  /** Counts an entry of this size. Returns whether there is room for another one. */
+  add(bytes: number): boolean {
+    this.#rows += 1;
+    this.bytes += bytes;
+    return this.#rows < this.#limit.rows && this.bytes < this.#limit.bytes;
   }
 }
 
 /**
- * Finds the segment that contains an offset, or else the next segment. Offsets ascend from call to
+ * Opens the segment that contains an offset, or else the next segment. Offsets ascend from call to
  * call.
  */
-type FindSegment = (offset: number) => Query<StoredSegment | undefined>;
+type Find<Open extends OpenHeads> = (offset: number) => Query<Open | undefined>;
 
-function* readRange(
-  partition: number,
-  { from, until, limit }: Range & { readonly limit: ReadLimit },
-  find: FindSegment = (offset) => selectSegment(partition, offset),
-): Query<LogRow[]> {
-  const result = new BoundedRows(limit);
+/** Takes entry `i` of a segment. Returns whether the scan goes on. */
+type Visit<Open extends OpenHeads> = (open: Open, i: number) => boolean;
+
+/** Opens the row that a query finds, if there is one. */
+function* opened<Row, Open>(
+  query: Query<Row | undefined>,
+  Opened: new (row: Row) => Open,
+): Query<Open | undefined> {
+  const row = yield* query;
+  return row === undefined ? undefined : new Opened(row);
+}
+
+function segmentsOneByOne(partition: number): Find<OpenSegment> {
+  return (offset) => opened(selectSegment(partition, offset), OpenSegment);
+}
+
+function headsOneByOne(partition: number): Find<OpenHeads> {
+  return (offset) =>
+    opened(selectFirst<StoredHeads>(sql.readHeads.first({ partition, offset })), OpenHeads);
+}
+
+/** Open heads that keep the row from which they were opened. */
+class KeptHeads extends OpenHeads {
+  readonly stored: StoredHeads;
+
+  constructor(stored: StoredHeads) {
+    super(stored);
+    this.stored = stored;
+  }
+}
+
+function headsAhead(partition: number, wanted: WantedEntries): Find<KeptHeads> {
+  const ahead = new HeadsAhead(partition, wanted);
+  return (offset) => opened(ahead.reaching(offset), KeptHeads);
+}
+
+/** Visits each log entry in [from, until). */
+function* scanRange<Open extends OpenHeads>(
+  find: Find<Open>,
+  { from, until }: Range,
+  visit: Visit<Open>,
+): Query<void> {
+  for (let next = from; next < until; ) {
+    const open = yield* find(next);
+    if (open === undefined) {
+      return;
+    }
+
+    const end = open.indexOf(until);
+    for (let i = open.indexOf(next); i < end; i++) {
+      if (!visit(open, i)) {
+        return;
+      }
+    }
+    next = lastOffsetOf(open) + 1;
+  }
+}
+
+/** Visits the log entries at these ascending offsets, and skips missing ones. */
+function* scanOffsets<Open extends OpenHeads>(
+  find: Find<Open>,
+  offsets: readonly number[],
+  visit: Visit<Open>,
+): Query<void> {
+  for (let at = 0; at < offsets.length; ) {
+    const open = yield* find(offsets[at]!);
+    if (open === undefined) {
+      return;
+    }
+
+    for (const last = lastOffsetOf(open); at < offsets.length && offsets[at]! <= last; at++) {
+      const i = open.indexOf(offsets[at]!);
+      if (open.offsetAt(i) === offsets[at] && !visit(open, i)) {
+        return;
+      }
+    }
+  }
+}
+
+const lastOffsetOf = (open: OpenHeads): number => open.offsetAt(open.count - 1);
+
+/** A read of entries with their bodies. */
+interface RowsRead {
+  readonly partition: number;
+  readonly wanted: WantedEntries;
+  readonly limit: ReadLimit;
+  /** Visits the wanted entries. */
+  scan<Open extends OpenHeads>(find: Find<Open>, visit: Visit<Open>): Query<void>;
+}
+
+/** Reads entries with one select for each segment. */
+function* readOneByOne({ partition, limit, scan }: RowsRead): Query<LogRow[]> {
+  const rows: LogRow[] = [];
   if ((yield* readMarks(partition)) === undefined) {
+    return rows;
+  }
+
+  const tally = new Tally(limit);
+  yield* scan(segmentsOneByOne(partition), (open, i) => {
+    rows.push(open.verifiedRow(i));
+    return tally.add(open.lengthAt(i));
+  });
+  return rows;
+}
+
+/**
+ * Chooses the entries by their heads, and then selects only their segments. The entries are copied
+ * into one buffer, because a view would keep its segment and the driver's packet alive.
+ */
+function* readInBatches(read: RowsRead): Query<LogRow[]> {
+  const [marks, chosen] = yield* sideBySide([readMarks(read.partition), chooseEntries(read)]);
+  if (marks === undefined) {
     return [];
   }
-  for (let next = from; next < until && !result.isFull; ) {
-    const segment = yield* find(next);
-    if (segment === undefined) {
-      break;
-    }
+
+  const rows: LogRow[] = [];
+  const buffer = new Uint8Array(chosen.bytes);
+  let end = 0;
+  yield* visitSegments(chosen.segments, (segment) => {
     const open = new OpenSegment(segment);
-    const end = open.indexOf(until);
-    for (let i = open.indexOf(next); i < end && !result.isFull; i++) {
-      result.add(open.verifiedRow(i));
+    for (const i of chosen.indexes.get(segment.lastOffset)!) {
+      const row = open.verifiedRow(i);
+      const bytes = buffer.subarray(end, end + row.bytes.length);
+      bytes.set(row.bytes);
+      end += bytes.length;
+      rows.push({ ...row, bytes });
     }
-    next = segment.lastOffset + 1;
-  }
-  return result.rows;
+  });
+  return rows;
+}
+
+interface ChosenEntries {
+  readonly segments: readonly StoredHeads[];
+  /** The indexes of the entries in each segment, by the segment's last offset. */
+  readonly indexes: ReadonlyMap<number, readonly number[]>;
+  readonly bytes: number;
+}
+
+/** Finds the entries that fit the limit of a read. No body is read. */
+function* chooseEntries({ partition, wanted, limit, scan }: RowsRead): Query<ChosenEntries> {
+  const segments: StoredHeads[] = [];
+  const indexes = new Map<number, number[]>();
+  const tally = new Tally(limit);
+
+  yield* scan(headsAhead(partition, wanted), (open, i) => {
+    const { lastOffset } = open.stored;
+    if (!indexes.has(lastOffset)) {
+      segments.push(open.stored);
+      indexes.set(lastOffset, []);
+    }
+    indexes.get(lastOffset)!.push(i);
+    return tally.add(open.lengthAt(i));
+  });
+  return { segments, indexes, bytes: tally.bytes };
+}
+
+function readRange(
+  partition: number,
+  range: Range & { readonly limit: ReadLimit },
+  read = readOneByOne,
+): Query<LogRow[]> {
+  const { until, limit } = range;
+  const wanted = { until, rows: limit.rows };
+  return read({ partition, wanted, limit, scan: (find, visit) => scanRange(find, range, visit) });
+}
+
+function readOffsets(
+  partition: number,
+  { offsets, limit }: { readonly offsets: readonly number[]; readonly limit: ReadLimit },
+  read = readOneByOne,
+): Query<LogRow[]> {
+  const wanted = { offsets };
+  return read({
+    partition,
+    wanted,
+    limit,
+    scan: (find, visit) => scanOffsets(find, offsets, visit),
+  });
 }
 
 function* readRetained(
   partition: number,
   { from, limit }: { from: number; limit: ReadLimit },
+  read = readOneByOne,
 ): Query<LogRow[]> {
   const marks = yield* readMarks(partition);
   return marks === undefined
     ? []
-    : yield* readRange(partition, { from, until: marks.floor, limit });
-}
-
-function* readOffsets(
-  partition: number,
-  { offsets, limit }: { readonly offsets: readonly number[]; readonly limit: ReadLimit },
-  find: FindSegment = (offset) => selectSegment(partition, offset),
-): Query<LogRow[]> {
-  const result = new BoundedRows(limit);
-  if ((yield* readMarks(partition)) === undefined) {
-    return [];
-  }
-  for (let at = 0; at < offsets.length && !result.isFull; ) {
-    const segment = yield* find(offsets[at]!);
-    if (segment === undefined) {
-      break;
-    }
-    const open = new OpenSegment(segment);
-    for (; at < offsets.length && offsets[at]! <= segment.lastOffset && !result.isFull; at++) {
-      const i = open.indexOf(offsets[at]!);
-      if (open.offsetAt(i) === offsets[at]) {
-        result.add(open.verifiedRow(i));
-      }
-    }
-  }
-  return result.rows;
-}
-
-/** Like `FindSegment`, but without the bodies of the entries. */
-type FindHeads = (offset: number) => Query<StoredHeads | undefined>;
-
-const headsOneByOne =
-  (partition: number): FindHeads =>
-  (offset) =>
-    selectFirst<StoredHeads>(sql.readHeads.first({ partition, offset }));
-
-/**
- * Calls `visit` for the header of each log entry in [from, until), until it returns false. No body
- * is read.
- */
-function* scanHeads(
-  find: FindHeads,
-  from: number,
-  until: number,
-  visit: (heads: OpenHeads, i: number) => boolean,
-) {
-  for (let next = from; next < until; ) {
-    const segment = yield* find(next);
-    if (segment === undefined) {
-      return;
-    }
-    const heads = new OpenHeads(segment);
-    const end = heads.indexOf(until);
-    for (let i = heads.indexOf(next); i < end; i++) {
-      if (!visit(heads, i)) {
-        return;
-      }
-    }
-    next = segment.lastOffset + 1;
-  }
+    : yield* readRange(partition, { from, until: marks.floor, limit }, read);
 }
 
 function* readStreams(
   partition: number,
-  { from, until, rows }: Range & { readonly rows: number },
+  range: Range & { readonly rows: number },
   find = headsOneByOne(partition),
 ) {
   const result: { offset: number; stream: number }[] = [];
   if ((yield* readMarks(partition)) === undefined) {
     return result;
   }
-  yield* scanHeads(find, from, until, (heads, i) => {
+  yield* scanRange(find, range, (heads, i) => {
     result.push({ offset: heads.offsetAt(i), stream: heads.streamAt(i) });
-    return result.length < rows;
+    return result.length < range.rows;
   });
   return result;
 }
@@ -217,11 +312,11 @@ function* readStreams(
  */
 function* summarizeRows(
   partition: number,
-  { from, until }: Range,
+  range: Range,
   find = headsOneByOne(partition),
 ): Query<RowSum> {
   const summary = { rows: 0, bytes: 0, checksum: 0 };
-  yield* scanHeads(find, from, until, (open, i) => {
+  yield* scanRange(find, range, (open, i) => {
     summary.rows += 1;
     summary.bytes += open.lengthAt(i);
     summary.checksum = retainedChecksum(summary.checksum, open.offsetAt(i), open.crcAt(i));
@@ -229,96 +324,3 @@ function* summarizeRows(
   });
   return summary;
 }
-
-/**
- * The target size of one prefetch of log segments, estimated from the largest segment of the last
- * fetch.
- */
-const bytesAhead = 512 * 1024;
-
-type Wanted = { readonly offsets: readonly number[] } | { readonly until: number };
-
-/**
- * Prefetches the log segments that a read will need, to save database round trips. The wanted
- * offsets must ascend.
- */
-export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
-  readonly #partition: number;
-  readonly #read: typeof sql.readSegments;
-  readonly #offsets: readonly number[] | undefined;
-  readonly #until: number;
-  #fetched: Row[] = [];
-  #atOnce = 4;
-  /**
-   * The average number of log offsets that one table row covered in the last query. It sizes the
-   * next query.
-   */
-  #span = 1;
-
-  constructor(partition: number, wanted: Wanted, read = sql.readSegments) {
-    this.#partition = partition;
-    this.#read = read;
-    if ('until' in wanted) {
-      this.#until = wanted.until;
-      return;
-    }
-    const first = wanted.offsets[0] ?? 0;
-    const last = wanted.offsets.at(-1) ?? 0;
-    this.#until = last + 1;
-    if (last - first > 2 * wanted.offsets.length) {
-      this.#offsets = wanted.offsets;
-    }
-  }
-
-  /**
-   * Returns the segment that contains `offset`, or the next one. Call it with wanted offsets, in
-   * ascending order.
-   */
-  *reaching(offset: number): Query<Row | undefined> {
-    const next = this.#fetched.findIndex(({ lastOffset }) => lastOffset >= offset);
-    this.#fetched = next < 0 ? yield* this.#fetch(offset) : this.#fetched.slice(next);
-    return this.#fetched[0];
-  }
-
-  *#fetch(offset: number): Query<Row[]> {
-    const segments =
-      this.#offsets === undefined
-        ? yield* this.#fetchRange(offset)
-        : yield* this.#fetchScattered(this.#offsets, offset);
-    if (segments.length === 0) {
-      return segments;
-    }
-    const largest = Math.max(...segments.map(bytesOf));
-    this.#atOnce = Math.max(1, Math.min(inListLength, Math.floor(bytesAhead / largest)));
-    this.#span = (segments.at(-1)!.lastOffset + 1 - segments[0]!.firstOffset) / segments.length;
-    return segments;
-  }
-
-  /** Fetches a batch of consecutive log segments from `offset` on. */
-  #fetchRange(offset: number): Query<Row[]> {
-    const limit = Math.min(this.#atOnce, Math.ceil((this.#until - offset) / this.#span));
-    return select<Row>(this.#read.some({ partition: this.#partition, offset, limit }));
-  }
-
-  /**
-   * Fetches a batch of the log segments that hold the far-apart `offsets`, beginning at `offset`.
-   */
-  *#fetchScattered(offsets: readonly number[], offset: number): Query<Row[]> {
-    const wanted = offsets.slice(offsets.indexOf(offset)).slice(0, this.#atOnce);
-    const ends = yield* selectFirst<Record<string, number | null>>(
-      sql.readSegmentEnds({ partition: this.#partition, offsets: padInList(wanted) }),
-    );
-    const found = [...new Set(Object.values(ends ?? {}))].filter((end) => end !== null);
-    if (found.length === 0) {
-      return [];
-    }
-    const segments = yield* select<Row>(
-      this.#read.endingAt({ partition: this.#partition, ends: padInList(found) }),
-    );
-    // Sorting here is cheaper than `order by`.
-    return segments.sort((a, b) => a.lastOffset - b.lastOffset);
-  }
-}
-
-const bytesOf = ({ heads, bodies }: StoredHeads & Partial<StoredSegment>): number =>
-  heads.length + (bodies?.length ?? 0);

@@ -1,7 +1,7 @@
 // The statements of a store, written with Knex's query builder. The build runs the builder and
 // saves the result in generated/sql.ts, because loading Knex would cost each of a node's database
 // threads 20 MB and slow down its start.
-import knex from 'knex';
+import knex, { type Knex } from 'knex';
 import { inListLength } from '../queries/query.ts';
 import { parameter, parameterList } from './parameters.ts';
 
@@ -122,10 +122,25 @@ const headColumns = {
  */
 const segmentsFrom = (from: number) => rowsOf('log_segments').where('last_offset', '>=', from);
 
-/** The three ways to read log segments, with these columns. */
-const segmentReads = (columns: Record<string, string>) => ({
+/**
+ * The heads' checksum of a segment with several entries, otherwise null. The column follows `bodies`,
+ * so SQLite walks all pages of a large message to reach it. A single entry is deleted by its key.
+ */
+const crcOfSeveral = db.raw('case when ?? <> ?? then ?? end', [
+  'first_offset',
+  'last_offset',
+  'heads_crc',
+]);
+
+/** The ways to read log segments, with these columns. */
+const segmentReads = (columns: Record<string, string | Knex.Raw>) => ({
   first: segmentsFrom(offset).select(columns).orderBy('last_offset').limit(1),
   some: segmentsFrom(offset).select(columns).orderBy('last_offset').limit(parameter('limit')),
+  endingBefore: segmentsFrom(offset)
+    .where('last_offset', '<', parameter('last'))
+    .select(columns)
+    .orderBy('last_offset')
+    .limit(parameter('limit')),
   endingAt: rowsOf('log_segments')
     .whereIn('last_offset', parameterList('ends', inListLength))
     .select(columns),
@@ -144,6 +159,7 @@ const lastOffset = parameter('lastOffset');
 /** The log. */
 const logStatements = {
   readHeads: segmentReads(headColumns),
+  readHeadsToPrune: segmentReads({ ...headColumns, headsCrc: crcOfSeveral }),
   readSegments: segmentReads({ ...headColumns, bodies: 'bodies' }),
   readSegmentEnds: db.select(
     parameterList('offsets', inListLength).map((from, i) => segmentEnd(from).as(`end${i}`)),
@@ -234,6 +250,9 @@ const blocksOfLane = () => rowsOf('index_blocks').where({ group_id: group, lane 
 const blockVersions = (is: Comparison) =>
   blocksOfLane().where('first_offset', firstOffset).where(unindexedCheckpoint, is, checkpoint);
 
+/** The newest complete checkpoint. Null while the partition is being installed or removed. */
+const newestCheckpoint = rowsOf('partitions').where('installing', 0).select('newest_checkpoint');
+
 /** The blocks of the index of message offsets. Each belongs to the checkpoint that wrote it. */
 const blockStatements = {
   readBlocks: blocksOfLane()
@@ -245,7 +264,7 @@ const blockStatements = {
       crc: 'crc',
     })
     .where('last_offset', '>=', offset)
-    .where(unindexedCheckpoint, '<=', checkpoint)
+    .where(unindexedCheckpoint, '<=', newestCheckpoint)
     .orderBy('first_offset')
     .limit(parameter('limit')),
   readSavedBlocks: ofCheckpoint('index_blocks').select({

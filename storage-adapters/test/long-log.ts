@@ -10,8 +10,15 @@ import { packBatches } from '../log-segment.ts';
 import { LogStore, type WriteOperation } from '../queries/log-store.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
-import { type Query, type SqlRow, selectFirst } from '../queries/query.ts';
+import {
+  type Query,
+  type SqlRow,
+  type Statement,
+  type Step,
+  selectFirst,
+} from '../queries/query.ts';
 import { performReadAhead, type ReadOperation } from '../queries/read-operation.ts';
+import { registerBacklog } from './backlog-trips.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, withStore } from './with-store.ts';
 
@@ -29,6 +36,7 @@ function readsOf(partition: number, end: number): readonly ReadOperation[] {
     { kind: 'range', partition, from: 10, until: 11, limit },
     { kind: 'offsets', partition, offsets: scattered, limit },
     { kind: 'offsets', partition, offsets: [half], limit },
+    { kind: 'offsets', partition, offsets: [half, half + 1, half + 3], limit },
     { kind: 'streams', partition, from: half, until: end, rows: 100 },
     { kind: 'blocks', partition, group: 1, lane: 0, from: 0, limit: 10 },
     { kind: 'state', partition },
@@ -41,6 +49,7 @@ function writesTo(partition: number, end: number): readonly WriteOperation[] {
     { kind: 'append', packed: packBatches([sampleBatch({ partition, from: end, count: 100 })]) },
     ...[1_000, 1_100, 1_200].flatMap((offset) => checkpoint(partition, offset)),
     { kind: 'prune', partition, slice: { ...emptySlice, rows, floor: 900 } },
+    { kind: 'prune', partition, slice: { ...emptySlice, rows: [901, 902, 903], floor: 904 } },
     { kind: 'truncate', partition, end: end + 50 },
   ];
 }
@@ -76,6 +85,8 @@ export function registerLongLog(
   server: () => Promise<TestServer>,
   Server: new (address: ServerAddress) => DatabaseServer,
 ): void {
+  registerBacklog(test, server);
+
   test('a log of a million rows, and many groups, are read and written through indexes: no scan, no sort, no more rows than are wanted', async () => {
     const { url, database, rig } = await emptyDatabase(server);
     const short = 2_000;
@@ -167,15 +178,21 @@ async function runWatched<Result>(
   return runTransaction(connection, begin, watched());
 }
 
+function statementsOf(step: Step): readonly Statement[] {
+  if ('selects' in step) {
+    return step.selects;
+  }
+  return 'sql' in step ? [step] : [];
+}
+
+const usesLargeTable = ({ sql }: Statement): boolean =>
+  /"(log_segments|index_blocks|checkpoint_parts)"/.test(sql);
+
 /** Runs a query, and fails if the plan of a statement scans a table that may be large, or sorts. */
 function* explained<Result>(query: Query<Result>): Query<Result> {
   let step = query.next([]);
   while (!step.done) {
-    if (
-      'sql' in step.value &&
-      /"(log_segments|index_blocks|checkpoint_parts)"/.test(step.value.sql)
-    ) {
-      const { sql, values } = step.value;
+    for (const { sql, values } of statementsOf(step.value).filter(usesLargeTable)) {
       const plan: SqlRow[] = yield { sql: `explain ${sql}`, values, returnsRows: true };
       const text = `${sql}: ${JSON.stringify(plan)}`;
       assert.not.match(text, /Seq Scan|Sort|filesort/);

@@ -86,7 +86,7 @@ export class HostedPartitions {
     this.#tools = {
       ...tools,
       cache: new RowCache(rowCacheBytes),
-      readAhead: new ReadAhead(tools.storage, readAheadBytesMax),
+      readAhead: new ReadAhead(tools.storage, tools.clock, readAheadBytesMax),
       followerReads: new FollowerReads(tools.clock),
       send: (to, partition, message) => network?.send(to, partition, message),
       install: (from, partition) => this.#install(network!, from, partition),

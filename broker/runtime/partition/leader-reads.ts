@@ -102,9 +102,7 @@ export async function readStored(
   const rows =
     ahead ??
     (await storage.readOffsets(partition, offsets, { rows: offsets.length, bytes: readBytesMax }));
-  const last = inOrder ? rows.at(-1) : undefined;
-  const nextRead =
-    last && readAhead.begin(partition, group, last.offset, offsets.length, ahead !== undefined);
+  const nextRead = inOrder && readAhead.readOn(partition, group, rows);
   if (test === undefined) {
     onRead({ type: 'rowsRead', group, rows, reader });
   }

@@ -1,36 +1,82 @@
 import { sumOf } from '../../../proto/sum.ts';
-import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
+import type { ReadLimit, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { Clock } from '../time/clock.ts';
 import { storedOffsets } from './stored-offsets.ts';
 
-/** The minimum number of messages per prefetch, once consumers have used an earlier prefetch. */
-const usefulRows = 64;
+/** The range of messages per prefetch, once consumers have used an earlier prefetch. */
+const rowsPerRead = { min: 64, max: 1_000 };
+/** The most prefetches at a time. Each may end with one message that is larger than expected. */
+const readsMax = 16;
+/** A group loses its prefetched messages this long after its last prefetch began. */
+const keptMs = 10_000;
 
 type Store = Pick<StorageAdapter, 'readBlocks' | 'readOffsets'>;
 
-interface Ahead {
-  /** The prefetched messages that no consumer has taken yet, ascending by offset. */
-  readonly rows: readonly ReadRow[];
+interface ReadSize {
+  readonly limit: ReadLimit;
+  /** The bytes that the read counts for while it runs. */
+  readonly reserved: number;
+}
+
+interface Prefetch extends ReadSize {
+  readonly partition: number;
+  readonly group: number;
+  readonly from: number;
+}
+
+/** The result of one prefetch. Its messages may share a buffer, so it counts until all are gone. */
+interface Batch {
+  readonly lastOffset: number;
   readonly bytes: number;
+}
+
+/** The prefetched messages of one group. */
+class Ahead {
+  /** The messages that no consumer has taken yet, ascending by offset. */
+  rows: readonly ReadRow[] = [];
+  batches: Batch[] = [];
+  reading: Promise<void> | undefined;
+  /** The number of messages for the next prefetch. It is 0 until consumers use prefetched ones. */
+  count = 0;
+  /** The number of messages that the last prefetch has read, and the size of the largest. */
+  last = { count: 0, largest: 0 };
+  /** Whether the last prefetch gave nothing. The next then waits until all messages are taken. */
+  isAtEnd = false;
+  /** The start of the last prefetch, on the monotonic clock. */
+  readAt = 0;
+
+  get bytes(): number {
+    return sumOf(this.batches, ({ bytes }) => bytes);
+  }
 }
 
 /**
  * Prefetches the next messages of a group while its consumers work. Without it a consumer of a
- * backlog waits for the disk half of the time. All queues share one byte limit, and the oldest
- * messages are evicted. A queue whose messages were evicted unused starts again with small reads.
+ * backlog waits for the store most of the time. Each prefetch that consumers use doubles the next,
+ * and the next begins while the last one is served. Only messages of the stored index are read.
+ * They are committed, so no truncation or new leader can change them.
+ *
+ * All groups share one byte limit for their messages and running reads. A group reads a quarter of
+ * the room that the others leave, so its two batches take half. Some room therefore remains for the
+ * next group, and none evicts the messages of another. A slow group's messages expire.
  */
 export class ReadAhead {
   readonly #storage: Store;
+  readonly #clock: Pick<Clock, 'steady'>;
   readonly #bytesMax: number;
   /**
-   * Prefetched messages by partition and group. The same offsets can occur in several partitions.
+   * The groups by partition and id, in the order of their last prefetches. The same offsets can occur
+   * in several partitions.
    */
-  readonly #ahead = new Map<string, Ahead>();
-  readonly #reading = new Map<string, Promise<void>>();
+  readonly #groups = new Map<string, Ahead>();
+  #reads = 0;
+  /** The size of all batches, and the room that is reserved for running reads. */
   bytes = 0;
 
-  constructor(storage: Store, bytesMax: number) {
+  constructor(storage: Store, clock: Pick<Clock, 'steady'>, bytesMax: number) {
     this.#storage = storage;
+    this.#clock = clock;
     this.#bytesMax = bytesMax;
   }
 
@@ -43,91 +89,142 @@ export class ReadAhead {
     group: number,
     offsets: readonly number[],
   ): Promise<ReadRow[] | undefined> {
-    const key = keyOf(partition, group);
-    await this.#reading.get(key);
-    const ahead = this.#ahead.get(key);
+    const ahead = this.#groups.get(keyOf(partition, group));
     if (ahead === undefined) {
       return undefined;
     }
-    this.#forget(key, ahead);
-    const { found, rest } = pick(ahead.rows, offsets);
+
+    // The running read may bring the missing messages.
+    if (pick(ahead.rows, offsets).found.length < offsets.length) {
+      await ahead.reading;
+    }
+
+    const { found, next } = pick(ahead.rows, offsets);
     if (found.length * 2 < offsets.length) {
+      this.#keepOnly(ahead, []);
+      ahead.count = 0;
       return undefined;
     }
-    if (rest.length > 0) {
-      this.#keep(key, rest);
-    }
+
+    this.#keepOnly(ahead, ahead.rows.slice(next));
+    ahead.count = Math.min(rowsPerRead.max, Math.max(rowsPerRead.min, 2 * ahead.last.count));
     return found;
   }
 
   /**
-   * Starts prefetching the messages after `offset`, unless some are left. `asked` is the size of
-   * the last request, and `wasHit` tells whether prefetched messages served it.
+   * Prefetches the next messages of a group, unless enough are left or there is no room. `served`
+   * are the messages that its last request got.
    */
-  async begin(
-    partition: number,
-    group: number,
-    offset: number,
-    asked: number,
-    wasHit: boolean,
-  ): Promise<void> {
+  async readOn(partition: number, group: number, served: readonly ReadRow[]): Promise<void> {
+    this.#forgetExpired();
+
     const key = keyOf(partition, group);
-    if (this.#reading.has(key) || this.#ahead.has(key)) {
+    const ahead = this.#groups.get(key) ?? new Ahead();
+    const last = ahead.rows.at(-1) ?? served.at(-1);
+    const hasEnough = ahead.batches.length > (ahead.isAtEnd ? 0 : 1);
+    if (last === undefined || hasEnough || ahead.reading !== undefined) {
       return;
     }
-    // With a multiple of the request's size, no request finds only a part of its messages.
-    const count = wasHit ? Math.ceil(usefulRows / asked) * asked : asked;
-    const reading = this.#read(partition, group, offset + 1, count);
-    this.#reading.set(key, reading);
+
+    const size = this.#sizeOfRead(ahead, served);
+    if (size === undefined || this.#reads === readsMax) {
+      return;
+    }
+
+    ahead.readAt = this.#clock.steady();
+    this.#groups.delete(key);
+    this.#groups.set(key, ahead);
+
+    ahead.reading = this.#fill(ahead, { partition, group, from: last.offset + 1, ...size });
     try {
-      await reading;
+      await ahead.reading;
     } finally {
-      this.#reading.delete(key);
+      ahead.reading = undefined;
     }
   }
 
-  async #read(partition: number, group: number, from: number, count: number): Promise<void> {
-    const run = await storedOffsets(this.#storage, partition, group, from, count);
-    if (run === undefined) {
+  #forgetExpired(): void {
+    const now = this.#clock.steady();
+    for (const [key, ahead] of this.#groups) {
+      if (now - ahead.readAt < keptMs) {
+        return;
+      }
+      if (ahead.reading === undefined) {
+        this.#keepOnly(ahead, []);
+        this.#groups.delete(key);
+      }
+    }
+  }
+
+  /** The size of a group's next read. Undefined if there is no room for half a request. */
+  #sizeOfRead(ahead: Ahead, served: readonly ReadRow[]): ReadSize | undefined {
+    const rows = Math.max(ahead.count, served.length);
+    const largest = Math.max(largestOf(served), ahead.count > 0 ? ahead.last.largest : 0);
+    const free = this.#bytesMax - this.bytes;
+    const bytes = Math.min(rows * largest, Math.floor((free + ahead.bytes) / 4));
+
+    // A read includes the message that reaches its limit.
+    const reserved = bytes + largest;
+    const isWorthIt = reserved <= free && 2 * reserved >= bytesOf(served);
+    return isWorthIt ? { limit: { rows, bytes }, reserved } : undefined;
+  }
+
+  async #fill(ahead: Ahead, { partition, group, from, limit, reserved }: Prefetch): Promise<void> {
+    let rows: readonly ReadRow[];
+    this.#reads += 1;
+    this.bytes += reserved;
+    try {
+      const run = await storedOffsets(this.#storage, partition, group, from, limit.rows);
+      rows = run ? await this.#storage.readOffsets(partition, run.offsets, limit) : [];
+    } finally {
+      this.#reads -= 1;
+      this.bytes -= reserved;
+    }
+
+    this.#add(ahead, rows);
+  }
+
+  /** Keeps the messages of a prefetch, unless a large one at its end leaves no room for them. */
+  #add(ahead: Ahead, rows: readonly ReadRow[]): void {
+    const bytes = bytesOf(rows);
+    ahead.last = { count: rows.length, largest: largestOf(rows) };
+    ahead.isAtEnd = rows.length === 0 || this.bytes + bytes > this.#bytesMax;
+    if (ahead.isAtEnd) {
       return;
     }
-    const limit = { rows: count, bytes: this.#bytesMax / 4 };
-    this.#keep(
-      keyOf(partition, group),
-      await this.#storage.readOffsets(partition, run.offsets, limit),
-    );
-  }
 
-  #keep(key: string, rows: readonly ReadRow[]): void {
-    const bytes = sumOf(rows, (row) => row.bytes.length);
-    this.#ahead.set(key, { rows, bytes });
+    ahead.rows = ahead.rows.concat(rows);
+    ahead.batches.push({ lastOffset: rows.at(-1)!.offset, bytes });
     this.bytes += bytes;
-    for (const [oldest, ahead] of this.#ahead) {
-      if (this.bytes <= this.#bytesMax) {
-        break;
-      }
-      this.#forget(oldest, ahead);
-    }
   }
 
-  #forget(key: string, ahead: Ahead): void {
-    this.#ahead.delete(key);
+  /** Drops a group's messages before `rest`, and frees the room of the batches that are gone. */
+  #keepOnly(ahead: Ahead, rest: readonly ReadRow[]): void {
+    const firstOffset = rest[0]?.offset ?? Number.POSITIVE_INFINITY;
     this.bytes -= ahead.bytes;
+    ahead.rows = rest;
+    ahead.batches = ahead.batches.filter(({ lastOffset }) => lastOffset >= firstOffset);
+    this.bytes += ahead.bytes;
   }
 }
+
+const bytesOf = (rows: readonly ReadRow[]): number => sumOf(rows, ({ bytes }) => bytes.length);
+
+const largestOf = (rows: readonly ReadRow[]): number =>
+  rows.reduce((largest, { bytes }) => Math.max(largest, bytes.length), 0);
 
 function keyOf(partition: number, group: number): string {
   return `${partition}/${group}`;
 }
 
 /**
- * Splits prefetched messages into the requested ones, up to the first missing offset, and the later
- * ones.
+ * Finds the requested messages among prefetched ones, up to the first missing offset. `next` is the
+ * index of the first later message.
  */
 function pick(
   rows: readonly ReadRow[],
   offsets: readonly number[],
-): { found: ReadRow[]; rest: readonly ReadRow[] } {
+): { found: ReadRow[]; next: number } {
   const found: ReadRow[] = [];
   let index = 0;
   for (const offset of offsets) {
@@ -139,5 +236,5 @@ function pick(
     }
     found.push(rows[index++]!);
   }
-  return { found, rest: rows.slice(index) };
+  return { found, next: index };
 }

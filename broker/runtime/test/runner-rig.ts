@@ -212,7 +212,7 @@ export class RunnerRig {
       onFailure,
       journal: new Journal(storage, onFailure),
       cache: new RowCache(0),
-      readAhead: new ReadAhead(storage, 0),
+      readAhead: new ReadAhead(storage, clock, 0),
       followerReads: new FollowerReads(clock),
       feeds: new FeedHub(clock, new NodeMemory(), () => {}),
       coordinator: () => ({ propose: () => {}, read: () => {}, checkVersion: () => {} }),

@@ -60,8 +60,13 @@ function createStore(
     log.warn({ reason }, 'waiting for the database');
     waitingPages.show(() => storage.outage && outageText(storage.outage));
   };
-  const waitsAtStart = !settings.isAttended;
-  const storage = openStorage(settings.store, { ...settings, waitsUntil, waitsAtStart, onOutage });
+  const storage = openStorage(settings.store, {
+    ...settings,
+    waitsUntil,
+    waitsAtStart: !settings.isAttended,
+    onOutage,
+    onBinaryLog: (notice) => log.info({ help: 'docs/databases.md#limit-the-binary-log' }, notice),
+  });
   return storage;
 }
 

@@ -5,6 +5,8 @@ import { encodeFields, field } from './nested-bytes.ts';
 // The numbers of the field `message` of an entry, and of the field `payload` of a message.
 const messageField = 3;
 const payloadField = 2;
+/** The fields `group_defined`, with a webhook's secret and headers, and `dedup_rule`, with a key. */
+const secretFields = [10, 39];
 // The protobuf tags of the fields `timestamp` and `message` of an entry.
 const timestampTag = 1 << 3;
 const messageTag = (messageField << 3) | 2;
@@ -129,13 +131,29 @@ export function encodeEach<T>(
  */
 export function streamOfEntry(bytes: Uint8Array): number {
   const reader = protobuf.Reader.create(bytes);
-  // Fields are written in the order of their numbers: `timestamp` (1), `message` (3), and in that
-  // `stream` (1).
-  if (bytes[0] === timestampTag) {
-    reader.skip(1).skip();
-  }
-  if (reader.uint32() >>> 3 !== messageField) {
+  if (readKind(reader) !== messageField) {
     return 0;
   }
+  // The first field of a message is `stream`.
   return Number(reader.skip().skip(1).uint64());
+}
+
+/** Whether an encoded entry of a data partition may hold a secret of the broker. */
+export function mayHoldSecret(bytes: Uint8Array): boolean {
+  try {
+    return secretFields.includes(readKind(protobuf.Reader.create(bytes)));
+  } catch {
+    return true;
+  }
+}
+
+/**
+ * Reads the number of the field that says which kind an entry is. Fields are written in the order
+ * of their numbers, so only `timestamp` comes before it.
+ */
+function readKind(reader: protobuf.Reader): number {
+  if (reader.buf[0] === timestampTag) {
+    reader.skip(1).skip();
+  }
+  return reader.uint32() >>> 3;
 }

@@ -35,13 +35,12 @@ export const nameBytesMax = 63;
 
 export interface Outcome {
   readonly rows: SqlRow[];
-  /** The number of rows inserted, deleted or updated. */
-  readonly changed: number;
 }
 
 /**
  * One session with a database server. Calls may overlap and run in call order. They reject with
- * `ServerError` only. Numbers are exact up to 2^53, and bytes come back as they were stored.
+ * `ServerError` only. After a call of a transaction has failed, those that overlap it have no
+ * effect, not even `commit`. Numbers are exact up to 2^53, and bytes come back as they were stored.
  */
 export abstract class ServerConnection {
   /** The database server's id for this connection. */
@@ -83,8 +82,15 @@ export abstract class ServerConnection {
 
   /** Gives a new session its settings. */
   abstract setUp(statements: readonly string[]): Promise<void>;
-  /** Runs a statement. Each `?` takes one value. */
-  abstract run(sql: string, values: readonly SqlValue[]): Promise<Outcome>;
+  /** Runs a statement. Each `?` takes one value. `allowsHex` lets bytes go into the SQL text. */
+  abstract run(sql: string, values: readonly SqlValue[], allowsHex?: boolean): Promise<Outcome>;
+  /**
+   * Runs an update of one row, whose SQL ends with its conditions. If it finds no row, it fails with
+   * `fenced` or `moved`. So the caller need not wait for it before it calls `commit`.
+   */
+  abstract guard(sql: string, values: readonly SqlValue[]): Promise<void>;
+  /** Commits durably. After a rejection the outcome is unknown, and the caller must roll back. */
+  abstract commit(): Promise<void>;
   /** Runs SQL that has no values and is not prepared, such as `begin`. */
   abstract command(sql: string): Promise<void>;
   /** Runs a select that has no deadline, and passes each row on without keeping it. */
@@ -114,16 +120,6 @@ export abstract class ServerConnection {
     });
     if (failure !== undefined) {
       throw failure;
-    }
-  }
-
-  /** Commits durably. After a rejection the outcome is unknown, and no transaction is open. */
-  async commit(): Promise<void> {
-    try {
-      await this.command('commit');
-    } catch (error) {
-      await this.rollBack();
-      throw error;
     }
   }
 
@@ -315,6 +311,8 @@ export abstract class DatabaseServer {
   protected abstract readonly socketPath: string | undefined;
   /** Reads where the server keeps its files. */
   abstract readFiles(connection: ServerConnection): Promise<ServerFiles>;
+  /** Reads what an operator must know about the server's binary log. Undefined if it has none. */
+  describeBinaryLog?(connection: ServerConnection): Promise<string | undefined>;
   /** Returns the most space that a row of this size takes in the log's table. */
   abstract footprintOf(rowBytes: number): number;
   /** Makes the space of the log's deleted rows reusable, if the server does not do that at once. */

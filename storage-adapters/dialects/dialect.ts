@@ -56,6 +56,8 @@ export interface StorageOptions {
   readonly waitsAtStart?: boolean;
   /** Called once at the start of each outage of the database server. */
   readonly onOutage?: (reason: string) => void;
+  /** Called by `open` if the database server has a binary log. `notice` says what it keeps. */
+  readonly onBinaryLog?: (notice: string) => void;
 }
 
 /** The pause between two looks of a standby at the store's lock. */

@@ -1,5 +1,7 @@
 import { register } from '../conformance/conformance.ts';
 import { registerLongLog } from '../test/long-log.ts';
+import { registerScripts } from '../test/mysql-scripts.ts';
+import { registerPipelinedCommits } from '../test/pipelined-commits.ts';
 import { registerRefusedScripts } from '../test/refused-scripts.ts';
 import { mysqlStores } from '../test/server-stores.ts';
 import { MysqlServer } from './mysql-server.ts';
@@ -8,6 +10,8 @@ const { kind, server, test } = mysqlStores('mariadb');
 
 register(kind, test);
 registerLongLog('mariadb', test, server, MysqlServer);
+registerPipelinedCommits(test, server);
+registerScripts(test, server);
 registerRefusedScripts(test, server);
 
 test.run();

@@ -3,7 +3,7 @@ import type { Connection as Driver } from 'mysql2';
 import type { Connection, ResultSetHeader } from 'mysql2/promise';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
 import { noAnswer, type Outcome, queryTimeoutMs, ServerConnection } from './database-server.ts';
-import type { ServerError } from './server-errors.ts';
+import { ServerError } from './server-errors.ts';
 
 /** Marks a parameter as a 64-bit integer. Otherwise the driver sends every number as a float. */
 type AsInteger = (value: number) => unknown;
@@ -17,6 +17,12 @@ interface Script {
 /** The most statements in one script. They share one deadline, and must fit into one packet. */
 const scriptLengthMax = 256;
 
+/**
+ * A statement that fails unless the one before has changed one row. A subquery with two rows is an
+ * error in every SQL mode, unlike a division by zero or a missing value.
+ */
+const requireOneRow = 'select (select 1 union all select 2 from dual where row_count() <> 1)';
+
 /** The connection of the driver's callback API behind one of its promise API. */
 const driverOf = (connection: unknown): Driver => (connection as { connection: Driver }).connection;
 
@@ -29,11 +35,12 @@ export const socketOf = (driver: unknown): Socket => (driver as { stream: Socket
  * A statement may run only if those queued before it have succeeded. After a deadlock or a refused
  * `start transaction` there is no open transaction, and each remaining statement would commit on
  * its own. Awaiting each statement would cost a round trip, and preparing it another. So queued
- * statements are joined into a script, which the server ends at its first error. Only integers and
- * null are ever written into SQL. A statement with text or bytes is prepared, and sent alone.
+ * statements are joined into a script, which the server ends at its first error. A small write is
+ * one script, from `start transaction` to `commit`. Only integers, null and hex are ever written
+ * into SQL, so nothing needs escaping. Any other statement is prepared, and sent alone.
  *
- * A proxy may refuse scripts. Each statement is then sent alone, when the one before has succeeded.
- * `commit` is never part of a transaction's script, so the guard is checked first in both modes.
+ * A proxy may refuse scripts. Each statement is then sent alone, when the one before has succeeded,
+ * and the node checks the guard's row count itself.
  */
 export class MysqlConnection extends ServerConnection {
   readonly session: number;
@@ -43,8 +50,7 @@ export class MysqlConnection extends ServerConnection {
   #last: Promise<unknown> | undefined;
   /** The last request, if it is a script that still takes statements. */
   #script: Script | undefined;
-  /** The most statements in one request. */
-  #statementsMax = 1;
+  #takesScripts = false;
 
   constructor(connection: Connection, place: string, asInteger: AsInteger) {
     super(connection, socketOf(driverOf(connection)), place);
@@ -64,9 +70,7 @@ export class MysqlConnection extends ServerConnection {
         this.#connection.query({ sql, timeout: queryTimeoutMs }),
       );
       // A proxy may run only the first statement.
-      if ((results as unknown[]).length === 2) {
-        this.#statementsMax = scriptLengthMax;
-      }
+      this.#takesScripts = (results as unknown[]).length === 2;
     } catch (error) {
       const { kind, message } = error as ServerError;
       // A busy or unresponsive server has not refused the script.
@@ -81,14 +85,34 @@ export class MysqlConnection extends ServerConnection {
     await Promise.all(statements.map((sql) => this.command(sql)));
   }
 
-  async run(sql: string, values: readonly SqlValue[]): Promise<Outcome> {
-    const result = values.every((value) => value === null || Number.isSafeInteger(value))
+  async run(sql: string, values: readonly SqlValue[], allowsHex = false): Promise<Outcome> {
+    const usesHex = allowsHex && this.#takesScripts;
+    const fitsInText = (value: SqlValue) =>
+      value instanceof Uint8Array ? usesHex : value === null || Number.isSafeInteger(value);
+
+    const result = values.every(fitsInText)
       ? await this.#runInScript(withValues(sql, values))
       : await this.#runPrepared(sql, values);
-    if (!Array.isArray(result)) {
-      return { rows: [], changed: (result as ResultSetHeader).affectedRows };
+    return { rows: Array.isArray(result) ? result.map(withPlainBytes) : [] };
+  }
+
+  async guard(sql: string, values: readonly SqlValue[]): Promise<void> {
+    if (this.#takesScripts) {
+      await Promise.all([this.run(sql, values), this.command(requireOneRow)]);
+      return;
     }
-    return { rows: result.map(withPlainBytes), changed: 0 };
+
+    await this.#send(async () => {
+      const query = { sql: withValues(sql, values), timeout: queryTimeoutMs };
+      const [{ affectedRows }] = await this.#connection.query<ResultSetHeader>(query);
+      if (affectedRows !== 1) {
+        throw new ServerError('fenced', `${this.place} lacks the row that a write must update`);
+      }
+    });
+  }
+
+  commit(): Promise<void> {
+    return this.command('commit');
   }
 
   async command(sql: string): Promise<void> {
@@ -125,7 +149,8 @@ export class MysqlConnection extends ServerConnection {
   }
 
   async #runInScript(sql: string): Promise<unknown> {
-    if (this.#script === undefined || this.#script.statements.length === this.#statementsMax) {
+    const lengthMax = this.#takesScripts ? scriptLengthMax : 1;
+    if (this.#script === undefined || this.#script.statements.length === lengthMax) {
       this.#script = this.#queueScript();
     }
 
@@ -144,7 +169,16 @@ export class MysqlConnection extends ServerConnection {
     const results = this.#send(async () => {
       const sql = statements.join(';');
       const [result] = await this.#connection.query({ sql, timeout: queryTimeoutMs });
-      return statements.length === 1 ? [result] : (result as unknown[]);
+      if (statements.length === 1) {
+        return [result];
+      }
+
+      // A proxy may stop in the middle of a script without an error. `commit` has not run then.
+      const results = result as unknown[];
+      if (results.length !== statements.length) {
+        throw new ServerError('lost', `${this.place} ran only a part of a multi-statement query`);
+      }
+      return results;
     });
     return { statements, results };
   }
@@ -165,7 +199,15 @@ export class MysqlConnection extends ServerConnection {
 
 function withValues(sql: string, values: readonly SqlValue[]): string {
   let next = 0;
-  return sql.replaceAll('?', () => String(values[next++]));
+  return sql.replaceAll('?', () => literalOf(values[next++] as SqlValue));
+}
+
+function literalOf(value: SqlValue): string {
+  if (value instanceof Uint8Array) {
+    const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+    return `x'${bytes.toString('hex')}'`;
+  }
+  return String(value);
 }
 
 /** Converts the driver's Buffers to plain Uint8Arrays, as all other stores return. */

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type { Knex } from 'knex';
 import type { ConnectionOptions } from 'mysql2/promise';
+import { ageWords } from '../../proto/diagnosis/words.ts';
 import { StorageError } from '../storage-adapter.ts';
 import {
   connectMs,
@@ -197,6 +198,23 @@ export class MysqlServer extends DatabaseServer {
     };
   }
 
+  override async describeBinaryLog(connection: ServerConnection): Promise<string | undefined> {
+    // Unlike a select, `show` skips the variables that a version lacks.
+    const { rows } = await connection.run(
+      `show global variables where variable_name in
+        ('log_bin', 'binlog_expire_logs_seconds', 'expire_logs_days', 'binlog_expire_logs_auto_purge')`,
+      [],
+    );
+    const variables = Object.fromEntries(rows.map((row) => [row.Variable_name, row.Value]));
+    if (variables.log_bin !== 'ON') {
+      return undefined;
+    }
+
+    const seconds = binaryLogSecondsOf(variables);
+    const time = seconds > 0 ? `for at least ${ageWords(seconds * 1000)}` : 'until it is purged';
+    return `The database's binary log keeps a copy of each message ${time}, also after its deletion. See binlog_expire_logs_seconds.`;
+  }
+
   /**
    * A page that has been split keeps half of its rows. A large row takes whole pages of its own.
    * And a table keeps up to an eighth of its pages ready for new rows.
@@ -297,6 +315,15 @@ function directoryNameOf(database: string): string {
  */
 const isOff = (value: number | string): boolean =>
   ['0', 'OFF'].includes(String(value).toUpperCase());
+
+/** The age at which the server deletes a file of its binary log. 0 if it never does. */
+function binaryLogSecondsOf(variables: Readonly<Record<string, string>>): number {
+  if (variables.binlog_expire_logs_auto_purge === 'OFF') {
+    return 0;
+  }
+  const seconds = Number(variables.binlog_expire_logs_seconds);
+  return seconds || Number(variables.expire_logs_days ?? 0) * 86_400;
+}
 
 function durabilityOf(reported: ReportedDurability): ServerSettings {
   const {

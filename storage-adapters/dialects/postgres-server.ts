@@ -17,7 +17,7 @@ import {
   sessionTimeoutSeconds,
 } from './database-server.ts';
 import type { ServerFiles } from './local-server.ts';
-import { ServerError, serverError } from './server-errors.ts';
+import { hasKind, ServerError, serverError } from './server-errors.ts';
 
 /** Drops query plans. Plans from when the tables were short would scan whole tables later. */
 export const planAgain = 'discard plans';
@@ -46,6 +46,8 @@ class PostgresConnection extends ServerConnection {
   #plannedAt = performance.now();
   /** The number of commits that have stopped waiting for the synchronous replicas. */
   #cancelledWaits = 0;
+  /** The address (`ctid`) at which the last guard has left its row. */
+  #guardedAt: string | undefined;
 
   /** Wraps a connected PostgreSQL client in pipeline mode. `place` names the database in errors. */
   constructor(client: Client, place: string) {
@@ -63,13 +65,49 @@ class PostgresConnection extends ServerConnection {
     [this.session] = await Promise.all([this.#readSession(), this.command(statements.join(';'))]);
   }
 
-  /** Commits. If the wait for a replica is cancelled, the server only warns and reports success. */
-  override async commit(): Promise<void> {
-    const before = this.#cancelledWaits;
-    await super.commit();
-    if (this.#cancelledWaits > before) {
+  /**
+   * Runs a guard. Each update leaves an old version of its row, and any open transaction on the
+   * server keeps them all. A search by key would visit each of them, so the guard also names the
+   * row's last address. That condition only narrows the others.
+   */
+  async guard(sql: string, values: readonly SqlValue[]): Promise<void> {
+    const address = this.#guardedAt;
+    const outcome =
+      address === undefined
+        ? this.run(requiringOneRow(sql), values)
+        : this.run(requiringOneRow(`${sql} and ctid = ?::tid`), [...values, address]);
+
+    try {
+      const { rows } = await outcome;
+      this.#guardedAt = rows[0]!.address as string;
+    } catch (error) {
+      if (address !== undefined && hasKind(error, 'fenced')) {
+        throw new ServerError('moved', `${this.place} has moved the row that a write must update`);
+      }
+      throw error;
+    }
+  }
+
+  /**
+   * Commits. The server reports no error if the transaction has failed before, or if its wait for a
+   * replica is cancelled.
+   */
+  async commit(): Promise<void> {
+    const cancelledBefore = this.#cancelledWaits;
+    this.#gather();
+    const { command } = await this.answer(this.#client.query('commit'));
+
+    if (command !== 'COMMIT') {
+      throw new ServerError('temporary', `${this.place} rolled a transaction back`);
+    }
+    if (this.#cancelledWaits > cancelledBefore) {
       throw new ServerError('temporary', `${this.place} stopped waiting for its replica`);
     }
+  }
+
+  override rollBack(): Promise<void> {
+    this.#guardedAt = undefined;
+    return super.rollBack();
   }
 
   /** Whether a connection pooler, such as PgBouncer, stands between node and database. */
@@ -117,8 +155,8 @@ class PostgresConnection extends ServerConnection {
       this.#client.query(planAgain).catch(() => {}); // The next statement reports the same failure.
     }
     const query = { name, text, values: values.map(asParameter) };
-    const { rows, rowCount } = await this.answer(this.#client.query<SqlRow>(query));
-    return { rows, changed: rowCount ?? 0 };
+    const { rows } = await this.answer(this.#client.query<SqlRow>(query));
+    return { rows };
   }
 
   async command(sql: string): Promise<void> {
@@ -162,6 +200,11 @@ class PostgresConnection extends ServerConnection {
   }
 }
 
+/** SQL that runs an update, and selects its row's new address. It fails if there is no such row. */
+const requiringOneRow = (update: string): string =>
+  `with updated as (${update} returning ctid)
+    select max(ctid)::text as "address", 1 / count(*) from updated`;
+
 const socketOf = (client: Client) => client.connection.stream as Socket;
 
 /** Wraps bytes in a Buffer, because the driver treats other typed arrays as lists. */
@@ -183,7 +226,7 @@ const lockKey = { classid: 0x63686173, objid: 0x717569 };
  * Settings of every session, whatever defaults the server, the database or the user has.
  * - Bytes come as hex, the only form that `parsers` reads.
  * - No table scans: statistics lag behind a fast-growing log and mislead the planner. Every query
- *   has an index.
+ *   has an index, and a guard has its row's address.
  * - No JIT: compiling a statement would take a hundred times as long as running it.
  * - A lock timeout turns a forgotten lock into an error, not an endless wait.
  * - Only a client's silence ends a session: the writer's session holds the lock of the store.
@@ -193,6 +236,7 @@ const sessionSettings = {
   bytea_output: 'hex',
   enable_seqscan: 'off',
   enable_bitmapscan: 'off',
+  enable_tidscan: 'on',
   jit: 'off',
   lock_timeout: `${lockTimeoutSeconds}s`,
   statement_timeout: 0,

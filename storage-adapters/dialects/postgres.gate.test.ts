@@ -1,5 +1,7 @@
 import { register } from '../conformance/conformance.ts';
 import { registerLongLog } from '../test/long-log.ts';
+import { registerPipelinedCommits } from '../test/pipelined-commits.ts';
+import { registerRowAddress } from '../test/postgres-row-address.ts';
 import { postgresStores } from '../test/server-stores.ts';
 import { PostgresServer } from './postgres-server.ts';
 
@@ -7,5 +9,7 @@ const { kind, server, test } = postgresStores();
 
 register(kind, test);
 registerLongLog('postgres', test, server, PostgresServer);
+registerPipelinedCommits(test, server);
+registerRowAddress(test, server);
 
 test.run();

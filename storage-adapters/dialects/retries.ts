@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { StorageError } from '../storage-adapter.ts';
 import type { StorageOptions } from './dialect.ts';
-import { isRetryable, ServerError, storageError } from './server-errors.ts';
+import { hasKind, isRetryable, type ServerError, storageError } from './server-errors.ts';
 
 /** How long a `storage` command waits for the database: enough for a restart or a switch-over. */
 const commandWaitsMs = 30_000;
@@ -93,5 +93,5 @@ export class Retries {
  * can check the copy that an operator puts in its place.
  */
 export function mayPassWhileOpen(error: unknown): error is ServerError {
-  return isRetryable(error) || (error instanceof ServerError && error.kind === 'missing');
+  return isRetryable(error) || hasKind(error, 'missing');
 }

@@ -1,4 +1,7 @@
+import { mayHoldSecret } from '../../proto/log/encode-entries.ts';
+import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { sumOf } from '../../proto/sum.ts';
+import { OpenSegment, type StoredSegment } from '../log-segment.ts';
 import type { Insertion, Query, SqlRow, SqlValue, Statement } from '../queries/query.ts';
 import type { ServerConnection } from './database-server.ts';
 
@@ -9,82 +12,133 @@ import type { ServerConnection } from './database-server.ts';
 const rowsMax = 64;
 /** The most bytes in one `insert`, unless a single row is larger. Servers limit the packet size. */
 const insertBytesMax = 1024 * 1024;
+/**
+ * The most bytes of log entries that a transaction may write into its SQL. Hex saves MySQL two round
+ * trips, but doubles the bytes.
+ */
+const hexBytesMax = 128 * 1024;
 
 /**
  * Runs a query on a database server and commits it. `begin` is the SQL that begins the transaction.
+ * Rolls back on failure. If the query has returned by then, the commit may have happened.
  */
-export async function runTransaction<T>(
+export function runTransaction<T>(
   connection: ServerConnection,
   begin: string,
   query: Query<T>,
 ): Promise<T> {
-  const result = await runUncommitted(connection, begin, query);
-  await connection.commit();
-  return result;
+  return new Transaction(connection).run(begin, query, { commits: true });
+}
+
+/** Begins a transaction, runs the query in it, and leaves it open. Rolls back on failure. */
+export function runUncommitted<T>(
+  connection: ServerConnection,
+  begin: string,
+  query: Query<T>,
+): Promise<T> {
+  return new Transaction(connection).run(begin, query, { commits: false });
 }
 
 /**
- * Begins a transaction and runs the query in it. Rolls back on failure. Statements that return no
- * rows are pipelined, so a journal batch takes one round trip for each select and one for the
- * commit. `begin` is pipelined too. If it fails, the statements behind it must not commit one by
- * one: see `MysqlConnection`, and `takeLock` of `PostgresServer`.
+ * One transaction on a database server. It waits only for selects, and pipelines all else, from
+ * `begin` to `commit`. So an append takes one round trip.
+ *
+ * That is safe because a failed statement stops those behind it: see `ServerConnection`. Even after
+ * a failed `begin`, they do not commit one by one: see `MysqlConnection`, and `takeLock` of
+ * `PostgresServer`.
  */
-export async function runUncommitted<T>(
-  connection: ServerConnection,
-  begin: string,
-  query: Query<T>,
-): Promise<T> {
-  const sent: Promise<unknown>[] = [];
-  const send = (call: Promise<unknown>) => {
-    call.catch(() => {}); // Awaited below.
-    sent.push(call);
-  };
-  const select = async (selects: readonly Statement[]) => {
-    const calls = selects.map(({ sql, values }) => connection.run(sql, values));
-    calls.forEach(send);
-    // The rows count only if all earlier statements have succeeded, including `begin`.
-    await Promise.all(sent);
-    sent.length = 0;
-    return (await Promise.all(calls)).map(({ rows }) => rows);
-  };
+class Transaction {
+  readonly #connection: ServerConnection;
+  /** The calls that have not been awaited yet, in order. */
+  readonly #sent: Promise<unknown>[] = [];
+  /** The bytes of log entries that this transaction has inserted. */
+  #entryBytes = 0;
 
-  try {
-    send(connection.command(begin));
-    let step = query.next([]);
-    while (!step.done) {
-      let rows: SqlRow[] = [];
-      if ('insert' in step.value) {
-        for (const part of insertions(step.value)) {
-          send(connection.run(part.sql, part.values));
+  constructor(connection: ServerConnection) {
+    this.#connection = connection;
+  }
+
+  async run<T>(begin: string, query: Query<T>, { commits }: { commits: boolean }): Promise<T> {
+    try {
+      this.#send(this.#connection.command(begin));
+
+      let step = query.next([]);
+      while (!step.done) {
+        let rows: SqlRow[] = [];
+        if ('insert' in step.value) {
+          this.#insert(step.value);
+        } else if ('selects' in step.value) {
+          step.value.results = await this.#select(step.value.selects);
+        } else if (step.value.returnsRows) {
+          rows = (await this.#select([step.value]))[0]!;
+        } else {
+          this.#change(step.value);
         }
-      } else if ('selects' in step.value) {
-        step.value.results = await select(step.value.selects);
-      } else if (step.value.returnsRows) {
-        rows = (await select([step.value]))[0]!;
-      } else {
-        send(change(connection, step.value));
+        step = query.next(rows);
       }
-      step = query.next(rows);
+
+      if (commits) {
+        this.#send(this.#connection.commit());
+      }
+      await Promise.all(this.#sent);
+      return step.value;
+    } catch (error) {
+      const outcomes = await Promise.allSettled(this.#sent);
+      await this.#connection.rollBack();
+      // Report the first failure. The statements after it fail too, and their errors often arrive
+      // earlier.
+      throw outcomes.find((outcome) => outcome.status === 'rejected')?.reason ?? error;
     }
-    await Promise.all(sent);
-    return step.value;
-  } catch (error) {
-    const outcomes = await Promise.allSettled(sent);
-    await connection.rollBack();
-    // Report the first failure. The statements after it fail too, and their errors often arrive
-    // earlier.
-    throw outcomes.find((outcome) => outcome.status === 'rejected')?.reason ?? error;
+  }
+
+  async #select(selects: readonly Statement[]): Promise<SqlRow[][]> {
+    const calls = selects.map(({ sql, values }) => this.#connection.run(sql, values));
+    for (const call of calls) {
+      this.#send(call);
+    }
+
+    // The rows count only if all earlier statements have succeeded, including `begin`.
+    await Promise.all(this.#sent);
+    this.#sent.length = 0;
+    return (await Promise.all(calls)).map(({ rows }) => rows);
+  }
+
+  #change({ sql, values, isGuard }: Statement): void {
+    this.#send(isGuard ? this.#connection.guard(sql, values) : this.#connection.run(sql, values));
+  }
+
+  #insert(insertion: Insertion): void {
+    // Only rows of the log may go as hex. A checkpoint holds secrets.
+    const segments = insertion.inserted;
+    this.#entryBytes += sumOf(segments ?? [], ({ bodies }) => bodies.length);
+    const allowsHex =
+      segments !== undefined && this.#entryBytes <= hexBytesMax && !segments.some(holdsSecret);
+
+    for (const { sql, values } of insertions(insertion)) {
+      this.#send(this.#connection.run(sql, values, allowsHex));
+    }
+  }
+
+  #send(call: Promise<unknown>): void {
+    call.catch(() => {}); // Awaited later.
+    this.#sent.push(call);
   }
 }
 
-async function change(
-  connection: ServerConnection,
-  { sql, values, unlessChanged }: Statement,
-): Promise<void> {
-  const { changed } = await connection.run(sql, values);
-  if (changed === 0 && unlessChanged !== undefined) {
-    throw unlessChanged();
+/** Whether a row of the log may hold a secret of the broker, such as the signing key. */
+function holdsSecret(segment: StoredSegment): boolean {
+  if (segment.partition === catalogPartition) {
+    return true;
   }
+
+  const open = new OpenSegment(segment);
+  for (let i = 0; i < open.count; i++) {
+    const isMessage = open.streamAt(i) !== 0;
+    if (!isMessage && mayHoldSecret(open.row(i).bytes)) {
+      return true;
+    }
+  }
+  return false;
 }
 
 /** Groups the rows into as few `insert` statements as the limits allow. */

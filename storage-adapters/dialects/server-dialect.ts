@@ -11,13 +11,7 @@ import {
   readLoss,
   recordLoss,
 } from '../queries/loss-rows.ts';
-import {
-  beginBoot,
-  numberWrite,
-  OpenedByAnother,
-  readIdentity,
-  readWriteMark,
-} from '../queries/node-row.ts';
+import { beginBoot, OpenedByAnother, readIdentity, readWriteMark } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import { type Query, withChanges } from '../queries/query.ts';
 import {
@@ -34,11 +28,12 @@ import {
 } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection, StoreSize } from './database-server.ts';
 import type { Dialect, StorageOptions } from './dialect.ts';
+import { NumberedWrite } from './numbered-write.ts';
 import { mayPassWhileOpen, Retries } from './retries.ts';
 import { ReusableSpace } from './reusable-space.ts';
-import { runTransaction, runUncommitted } from './run-transaction.ts';
+import { runTransaction } from './run-transaction.ts';
 import { readSize, ServerDisk } from './server-disk.ts';
-import { isRetryable, ServerError, storageError } from './server-errors.ts';
+import { hasKind, isRetryable, ServerError, storageError } from './server-errors.ts';
 import { ServerLock } from './server-lock.ts';
 import { ServerReaders } from './server-readers.ts';
 import { addLossTables, checkSchema, hasAllTables, migrate } from './server-schema.ts';
@@ -55,14 +50,11 @@ const countWaitsMs = 3_000;
  * time.
  *
  * The writing session holds the lock of the database. The lock ends with the connection, so every
- * transaction also checks that no other node has opened the store since. Each transaction stores
- * its number. After a commit without an answer, the number tells whether it happened. Each new
- * session checks that the server still has all confirmed writes: see queries/loss-rows.ts.
+ * transaction also checks that no other node has opened the store since: see `NumberedWrite`. Each
+ * new session checks that the server still has all confirmed writes: see queries/loss-rows.ts.
  *
- * A write that is visible is not yet durable: a commit that waits for a synchronous replica becomes
- * visible when its session ends. So only the answer to a commit that changes a row confirms a
- * write. Replicas get commits in order, so that answer also covers all earlier ones. After a start
- * or a takeover, this commit is the one that records the start.
+ * A start or a takeover may find writes that are visible, but not durable yet. The answer to the
+ * commit that records the start covers them.
  */
 export class ServerDialect implements Dialect {
   readonly supports: Dialect['supports'];
@@ -276,6 +268,11 @@ export class ServerDialect implements Dialect {
     await this.#write((guard) => store.dropIncompleteCheckpoints(guard));
     await this.#watchSpace(store);
 
+    const binaryLog = await this.#server.describeBinaryLog?.(await this.#connected());
+    if (binaryLog !== undefined) {
+      this.#options.onBinaryLog?.(binaryLog);
+    }
+
     this.#checkTimer = setInterval(this.#checkAndTidy, checkMs).unref();
     return { ...store.identity, ...(loss && { loss }) };
   }
@@ -386,29 +383,13 @@ export class ServerDialect implements Dialect {
    */
   async #write<Result>(make: (guard: Query<void>) => Query<Result>): Promise<Result> {
     const boot = this.#boot!;
-    /** The result of the last attempt that has sent its commit. */
-    let committing: { readonly result: Result } | undefined;
-    let isVisible = false;
-    function* onlyGuard(guard: Query<void>): Query<Result> {
-      yield* guard;
-      return committing!.result;
-    }
+    const write = new NumberedWrite(this.#server, boot, make);
 
     const attempt = async () => {
       const connection = await this.#connected();
-      const lastWrite = committing ? await this.#readLastWrite(connection) : boot.lastWrite;
-      // A visible write must not be repeated, but it still needs a commit that is answered.
-      isVisible = lastWrite > boot.lastWrite;
-      const number = (isVisible ? lastWrite : boot.lastWrite) + 1;
-      const guard = numberWrite(boot.bootSequence, number);
-      const query = isVisible ? onlyGuard(guard) : make(guard);
-
-      const result = await runUncommitted(connection, this.#server.beginWrite, query).catch(
-        (error) => this.#explainRefusal(connection, error),
-      );
-      // From here on, a failure leaves the outcome unknown.
-      committing = { result };
-      await connection.commit();
+      const { number, result } = await write
+        .attempt(connection)
+        .catch((error) => this.#explainRefusal(connection, error));
 
       this.#boot = { ...boot, lastWrite: number };
       return result;
@@ -416,21 +397,18 @@ export class ServerDialect implements Dialect {
 
     // A visible write waits for a full disk, because `full` would say that nothing was stored.
     const mayPass = (error: unknown): error is ServerError =>
-      mayPassWhileOpen(error) || (isVisible && storageError(error).code === 'full');
+      mayPassWhileOpen(error) || (write.isVisible && hasKind(error, 'full'));
     return this.#retries.run(attempt, { mayPass });
-  }
-
-  async #readLastWrite(connection: ServerConnection): Promise<number> {
-    const mark = await runTransaction(connection, this.#server.beginRead, readWriteMark());
-    return mark.lastWrite;
   }
 
   /** Rethrows the error of a write. If its guard refused it, finds out why. */
   async #explainRefusal(connection: ServerConnection, error: unknown): Promise<never> {
-    if (error instanceof OpenedByAnother) {
-      await this.#requireOwnStore(connection);
+    if (!hasKind(error, 'fenced')) {
+      throw error;
     }
-    throw error;
+
+    await this.#requireOwnStore(connection);
+    throw new OpenedByAnother();
   }
 
   /**

@@ -9,9 +9,19 @@ import { StorageError, type StorageErrorCode } from '../storage-adapter.ts';
  * - `missing`: the database or a table does not exist, as in the middle of a restore.
  * - `full`: rolled back, because the disk is full.
  * - `damaged`: the server's disk has failed, or its files are damaged.
+ * - `fenced`: rolled back, because the guard of a write did not find its row.
+ * - `moved`: the same, but the guard has only looked at the row's last address.
  * - `refused`: a retry will not help, but the stored data is not in doubt.
  */
-export type ServerErrorKind = 'lost' | 'temporary' | 'missing' | 'full' | 'damaged' | 'refused';
+export type ServerErrorKind =
+  | 'lost'
+  | 'temporary'
+  | 'missing'
+  | 'full'
+  | 'damaged'
+  | 'fenced'
+  | 'moved'
+  | 'refused';
 
 /** An error of a database server. The message is one sentence for the operator. */
 export class ServerError extends Error {
@@ -74,6 +84,8 @@ const rows: Readonly<Record<string, Row>> = {
   },
   'a table was rebuilt meanwhile': { kind: 'temporary', postgres: [], mysql: [1412, 1615] },
   'an earlier statement was cancelled': { kind: 'temporary', postgres: ['25P02'], mysql: [] },
+  // A guard divides by zero on PostgreSQL. On MySQL, its subquery returns two rows.
+  'a guard has failed on purpose': { kind: 'fenced', postgres: ['22012'], mysql: [1242] },
   'the disk is full': { kind: 'full', postgres: ['53100'], mysql: [1021, 1114] },
   'the database or a table is gone': {
     kind: 'missing',
@@ -122,21 +134,29 @@ interface DriverError {
   readonly errno?: number;
 }
 
+/** Bytes as a server or a proxy quotes them: a literal, or a piece from the middle of one. */
+const quotedBytes = /\bx'[\da-f]*|(?:\\x[\da-f]+)+|[\da-f]{16,}/gi;
+
 /**
  * Classifies an error of the PostgreSQL or MySQL driver. `place` names the database in the message.
+ * The result holds no payload. A driver's error may have the whole statement or the refused row, so
+ * only its codes are kept.
  */
 export function serverError(error: unknown, place: string): ServerError {
   if (error instanceof ServerError) {
     return error;
   }
   const { code = '', message, severity, sqlState, errno = 0 } = error as DriverError;
-  const text = message || code;
+  const isFromServer = sqlState !== undefined || severity !== undefined;
+  const text = isFromServer ? message.replace(quotedBytes, '…') : message || code;
+  const cause = Object.assign(new Error(text), { code, errno });
   const create = (kind: ServerErrorKind | undefined, verb: string, advice: string | undefined) =>
     new ServerError(
       kind ?? 'refused',
       `${place} ${verb}: ${text}${advice ? `; ${advice}` : ''}`,
-      error,
+      cause,
     );
+
   if (sqlState !== undefined) {
     return create(kinds.get(errno), 'says', mysqlAdvice[errno]);
   }
@@ -174,6 +194,9 @@ function tlsAdvice(code: string, message: string): string | undefined {
 export function isRetryable(error: unknown): error is ServerError {
   return error instanceof ServerError && (error.kind === 'lost' || error.kind === 'temporary');
 }
+
+export const hasKind = (error: unknown, kind: ServerErrorKind): boolean =>
+  error instanceof ServerError && error.kind === kind;
 
 /** Whether the server refused a database or a statement because the user lacks a privilege. */
 export function isDenied(error: unknown): boolean {

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { SqlRow } from '../queries/query.ts';
@@ -41,7 +42,7 @@ async function judge(
   differs: SqlRow,
 ): Promise<string> {
   const answering = (row: SqlRow) =>
-    ({ run: async () => ({ rows: [row], changed: 0 }) }) as unknown as ServerConnection;
+    ({ run: async () => ({ rows: [row] }) }) as unknown as ServerConnection;
   const reported = { ...sound, ...differs };
   const { version, isReplica, readOnly, ...durability } = reported;
   const settings = server
@@ -89,6 +90,40 @@ test('each setting that may lose a commit is named with the value that it needs'
     'without the log it says nothing',
   );
   assert.is(await judge(mysql, { innodb_flush_log_at_trx_commit: 3 }), '', 'stricter than 1');
+});
+
+test('the notice of a binary log says how long the server keeps it', async () => {
+  const noticeFor = (variables: Record<string, string>) => {
+    const rows = Object.entries(variables).map(([name, Value]) => ({ Variable_name: name, Value }));
+    const connection = { run: async () => ({ rows }) } as unknown as ServerConnection;
+    return mysql.server.describeBinaryLog(connection);
+  };
+  const usual = { log_bin: 'ON', binlog_expire_logs_seconds: '2592000' };
+  const withoutSeconds = { ...usual, binlog_expire_logs_seconds: '0' };
+
+  assert.is(await noticeFor({ ...usual, log_bin: 'OFF' }), undefined);
+  assert.match((await noticeFor(usual))!, 'for at least 30d');
+  assert.match((await noticeFor({ ...withoutSeconds, expire_logs_days: '7' }))!, 'at least 7d');
+  for (const variables of [withoutSeconds, { ...usual, binlog_expire_logs_auto_purge: 'OFF' }]) {
+    assert.match((await noticeFor(variables))!, 'until it is purged');
+  }
+});
+
+test('an error keeps no bytes that the server, a proxy or the driver quotes', () => {
+  const hex = Buffer.from('a payload').toString('hex');
+  const quotes = [
+    `near 'x'${hex.slice(0, 8)}`,
+    `near '${hex}', 5)'`,
+    `row (\\x${hex.slice(0, 8)})`,
+  ];
+  for (const message of quotes) {
+    const failure = { errno: 1064, sqlState: '42000', message, sql: hex, detail: hex };
+    const error = storageError(serverError(failure, 'db'));
+    assert.not.match(inspect(error, { depth: null }), hex.slice(0, 8));
+  }
+
+  const ordinary = "Duplicate entry '1-123456789' for key 'PRIMARY'";
+  assert.match(serverError({ sqlState: '23000', message: ordinary }, 'db').message, ordinary);
 });
 
 test('temporary and permanent errors are told apart on each server', () => {

@@ -145,15 +145,12 @@ export class SqliteSession {
       }
       return [];
     }
-    const { sql, values, returnsRows, unlessChanged } = statement;
+    const { sql, values, returnsRows } = statement;
     const prepared = this.#prepare(sql);
     if (returnsRows) {
       return prepared.all(values as SqlValue[]);
     }
-    const { changes } = prepared.run(values as SqlValue[]);
-    if (changes === 0 && unlessChanged !== undefined) {
-      throw unlessChanged();
-    }
+    prepared.run(values as SqlValue[]);
     return [];
   }
 

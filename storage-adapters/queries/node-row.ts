@@ -65,10 +65,8 @@ export function* guardBootSequence(mine: number): Query<void> {
  * database servers: SQLite needs neither, and would write one more page per commit.
  */
 export function* numberWrite(bootSequence: number, number: number): Query<void> {
-  yield {
-    ...sql.setLastWrite({ bootSequence, previous: number - 1, next: number }),
-    unlessChanged: () => new OpenedByAnother(),
-  };
+  const update = sql.setLastWrite({ bootSequence, previous: number - 1, next: number });
+  yield { ...update, isGuard: true };
 }
 
 export interface WriteMark {

@@ -1,12 +1,11 @@
-import type { StoredHeads } from '../log-segment.ts';
-import type { StorageError } from '../storage-adapter.ts';
+import type { StoredHeads, StoredSegment } from '../log-segment.ts';
 
 export type SqlValue = number | string | Uint8Array | null;
 export type SqlRow = Readonly<Record<string, SqlValue>>;
 
 /** The rows of the log's table that a statement inserts or deletes. */
 export interface SegmentChange {
-  readonly inserted?: readonly StoredHeads[];
+  readonly inserted?: readonly StoredSegment[];
   readonly deleted?: readonly StoredHeads[];
 }
 
@@ -15,8 +14,8 @@ export interface Statement extends SegmentChange {
   /** One value for each `?`, in order. */
   readonly values: readonly SqlValue[];
   readonly returnsRows: boolean;
-  /** Creates the error to throw if the statement changes no row. */
-  readonly unlessChanged?: () => StorageError;
+  /** Whether this is an update that must find its row: see `ServerConnection.guard`. */
+  readonly isGuard?: boolean;
 }
 
 /**

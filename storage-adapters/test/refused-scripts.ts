@@ -1,17 +1,12 @@
 import * as assert from 'uvu/assert';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
 import { refusals, withSingleStatements } from '../../broker/test/rig/with-single-statements.ts';
-import { sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
+import { sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import { assertCode, type RegisterTest } from '../conformance/suite.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
+import { appendToTwo, hasty } from './pipelined-commits.ts';
 import type { TestServer } from './server-stores.ts';
-import { emptyDatabase, withProxiedStore, withStore } from './with-store.ts';
-
-const options = { acceptWeakDurability: true };
-
-/** Appends to two partitions, so that a write has several statements. */
-const append = (adapter: StorageAdapter, from: number) =>
-  adapter.append([1, 2].map((partition) => sampleBatch({ partition, from })));
+import { emptyDatabase, withStore } from './with-store.ts';
 
 const assertEntries = async (adapter: StorageAdapter, count: number) =>
   assert.equal(
@@ -29,18 +24,18 @@ export function registerRefusedScripts(
       const { rig, database, url } = await emptyDatabase(server);
       await withSingleStatements(rig.port, refusal, (host) => {
         const use = async (adapter: StorageAdapter) => {
-          await append(adapter, 0);
+          await appendToTwo(adapter, 0);
           await rig.endSessions(database);
-          await append(adapter, 1);
+          await appendToTwo(adapter, 1);
           await assertEntries(adapter, 2);
 
           await rig.ask(database, 'update node set boot_sequence = boot_sequence + 1');
-          await assertCode(append(adapter, 2), 'unavailable');
+          await assertCode(appendToTwo(adapter, 2), 'unavailable');
         };
-        return withStore(rig.url(database, host), use, options);
+        return withStore(rig.url(database, host), use, hasty);
       });
 
-      await withStore(url, (adapter) => assertEntries(adapter, 2), options);
+      await withStore(url, (adapter) => assertEntries(adapter, 2), hasty);
     });
   }
 
@@ -51,31 +46,20 @@ export function registerRefusedScripts(
         const use = async (adapter: StorageAdapter) => {
           let end = 0;
           proxy.replaceOnce('start transaction read write', 'kill query connection_id()');
-          await append(adapter, end++);
+          await appendToTwo(adapter, end++);
           assert.ok(proxy.hasMatched);
 
           for (let responses = 1; responses <= 8; responses++) {
             const before = proxy.connections;
             proxy.cutAfter(responses);
             while (proxy.connections === before) {
-              await append(adapter, end++);
+              await appendToTwo(adapter, end++);
             }
           }
           await assertEntries(adapter, end);
         };
-        return withStore(rig.url(database, new URL(proxy.address).host), use, options);
+        return withStore(rig.url(database, new URL(proxy.address).host), use, hasty);
       }),
     );
   });
-
-  test('a proxy that allows multi-statement queries gets them', () =>
-    withProxiedStore(
-      server,
-      async (adapter, proxy) => {
-        proxy.replaceOnce('read write;update', 'read write;update');
-        await append(adapter, 0);
-        assert.ok(proxy.hasMatched);
-      },
-      options,
-    ));
 }

@@ -1,6 +1,7 @@
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
+import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { plainRows, sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import { assertCode, type RegisterTest } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
@@ -140,7 +141,8 @@ function registerChangedSettings(
       const { url } = await emptyDatabase(server);
       await withStore(url, async (adapter) => {
         await set(true);
-        await appendThrough(adapter, 1, async () => {
+        // The catalog's writes are prepared on all servers.
+        await appendThrough(adapter, catalogPartition, async () => {
           const saysIt = () => adapter.outage?.includes(says);
           await waitUntil('the store waits', saysIt).finally(() => set(false));
         });

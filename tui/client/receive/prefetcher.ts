@@ -75,15 +75,21 @@ export class Prefetcher {
   /**
    * Fetches up to `size` messages, a result of `sizeOf`. The consumer can start `now` of them
    * immediately. Returns none if the long-poll times out, is aborted or fails temporarily.
+   * @param until the latest end of the long-poll, by `performance.now()`.
    * @throws ChasquiError
    */
-  async fetch(now: number, size: number, signal?: Signal): Promise<ReceivedMessage[]> {
+  async fetch(
+    now: number,
+    size: number,
+    signal?: Signal,
+    until?: number,
+  ): Promise<ReceivedMessage[]> {
     const nacksAnswered = this.#holds.beginFetch(signal ?? this.#options.signal);
     if (nacksAnswered) {
       await nacksAnswered;
     }
 
-    const deliveries = await this.#fetcher.poll(size, undefined, signal);
+    const deliveries = await this.#fetcher.poll(size, until, signal);
     if (!deliveries?.length) {
       return [];
     }

@@ -137,7 +137,7 @@ test('one hung handler does not slow down the other places, and no job is given 
 test('a worker that has been idle takes only its places from a burst of slow jobs', () =>
   withFarQueue(async (rig) => {
     rig.fill(1_000);
-    const { jobs } = await startWorker(rig, () => 1, { waitMs: 1_000 });
+    const { jobs } = await startWorker(rig, () => 1);
     await rig.pass(warmUpMs + 2_500);
     assert.is(rig.queue.leases('ack').length, 1_000);
 
@@ -151,7 +151,9 @@ test('slow jobs that reach a poll from the time of the quick ones are given back
   withFarQueue(async (rig) => {
     rig.fill(1_000);
     const { jobs } = await startWorker(rig, () => 1);
-    await rig.pass(warmUpMs + 2_500);
+    while (rig.queue.leases('ack').length < 1_000) {
+      await rig.pass(10);
+    }
 
     jobs.runMs = () => 5_000;
     rig.fill(1_000);

@@ -2,7 +2,7 @@ import { after } from '../transport/timers.ts';
 import { Pace, windowMs } from './prefetcher.ts';
 
 /** The longest time that a quick job counts, and that a watched buffer may need to drain. */
-const staleMs = 1_000;
+export const staleMs = 1_000;
 
 /**
  * Sizes the buffer of a worker whose broker is far away.

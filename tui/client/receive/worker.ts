@@ -16,7 +16,7 @@ import { inOwnTurn, inThisTurn } from './own-turn.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import { checked, ReceivedMessage } from './received-message.ts';
 import type { Settler } from './settler.ts';
-import { WorkAhead } from './work-ahead.ts';
+import { staleMs, WorkAhead } from './work-ahead.ts';
 import type { CheckedOptions } from './work-options.ts';
 import type { WorkerControls, WorkerState } from './worker-handle.ts';
 
@@ -344,7 +344,9 @@ export class Worker implements WorkerControls {
       return this.#untilWoken();
     }
 
-    const fetched = await prefetcher.fetch(free, size, this.#poll.signal);
+    // A poll that works ahead must not stay open until the jobs that sized it are long past.
+    const until = size > usualSize ? performance.now() + staleMs : undefined;
+    const fetched = await prefetcher.fetch(free, size, this.#poll.signal, until);
     const messages = fetched.filter((one) => !this.#heartbeat.adopt(one) && !settler.adopt(one));
 
     this.#oneByOne = messages.some(({ alone }) => alone);

@@ -110,7 +110,7 @@ async function beginSnapshot(server: DatabaseServer, connection: ServerConnectio
   }
 
   const hasLossTables = await hasAllTables(server, connection);
-  const { rows } = hasLossTables ? await connection.run(sql.readLoss().sql, []) : { rows: [] };
+  const rows = hasLossTables ? await connection.run(sql.readLoss().sql, []) : [];
   const [loss] = rows;
   if (loss !== undefined) {
     throw invalid(

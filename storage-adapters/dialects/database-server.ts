@@ -33,10 +33,6 @@ const closeMs = 1_000;
 /** The longest name of a new database. PostgreSQL silently cuts a longer one. */
 export const nameBytesMax = 63;
 
-export interface Outcome {
-  readonly rows: SqlRow[];
-}
-
 /**
  * One session with a database server. Calls may overlap and run in call order. They reject with
  * `ServerError` only. After a call of a transaction has failed, those that overlap it have no
@@ -82,8 +78,11 @@ export abstract class ServerConnection {
 
   /** Gives a new session its settings. */
   abstract setUp(statements: readonly string[]): Promise<void>;
-  /** Runs a statement. Each `?` takes one value. `allowsHex` lets bytes go into the SQL text. */
-  abstract run(sql: string, values: readonly SqlValue[], allowsHex?: boolean): Promise<Outcome>;
+  /**
+   * Runs a statement, and returns its rows. Each `?` takes one value. `allowsHex` lets bytes go into
+   * the SQL text.
+   */
+  abstract run(sql: string, values: readonly SqlValue[], allowsHex?: boolean): Promise<SqlRow[]>;
   /**
    * Runs an update of one row, whose SQL ends with its conditions. If it finds no row, it fails with
    * `fenced` or `moved`. So the caller need not wait for it before it calls `commit`.
@@ -338,7 +337,7 @@ export abstract class DatabaseServer {
 
   /** Reads the names of the database's tables. */
   async readTables(connection: ServerConnection): Promise<string[]> {
-    const { rows } = await connection.run(this.tablesQuery, []);
+    const rows = await connection.run(this.tablesQuery, []);
     return rows.map(({ name }) => String(name));
   }
 

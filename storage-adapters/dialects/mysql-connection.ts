@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { Connection as Driver } from 'mysql2';
 import type { Connection, ResultSetHeader } from 'mysql2/promise';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
-import { noAnswer, type Outcome, queryTimeoutMs, ServerConnection } from './database-server.ts';
+import { noAnswer, queryTimeoutMs, ServerConnection } from './database-server.ts';
 import { ServerError } from './server-errors.ts';
 
 /** Marks a parameter as a 64-bit integer. Otherwise the driver sends every number as a float. */
@@ -85,7 +85,7 @@ export class MysqlConnection extends ServerConnection {
     await Promise.all(statements.map((sql) => this.command(sql)));
   }
 
-  async run(sql: string, values: readonly SqlValue[], allowsHex = false): Promise<Outcome> {
+  async run(sql: string, values: readonly SqlValue[], allowsHex = false): Promise<SqlRow[]> {
     const usesHex = allowsHex && this.#takesScripts;
     const fitsInText = (value: SqlValue) =>
       value instanceof Uint8Array ? usesHex : value === null || Number.isSafeInteger(value);
@@ -93,7 +93,7 @@ export class MysqlConnection extends ServerConnection {
     const result = values.every(fitsInText)
       ? await this.#runInScript(withValues(sql, values))
       : await this.#runPrepared(sql, values);
-    return { rows: Array.isArray(result) ? result.map(withPlainBytes) : [] };
+    return Array.isArray(result) ? result.map(withPlainBytes) : [];
   }
 
   async guard(sql: string, values: readonly SqlValue[]): Promise<void> {

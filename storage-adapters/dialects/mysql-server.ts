@@ -144,7 +144,7 @@ export class MysqlServer extends DatabaseServer {
   }
 
   async requirePrimary(connection: ServerConnection): Promise<void> {
-    const { rows } = await connection.run(
+    const rows = await connection.run(
       `select version() as "version", @@global.read_only as "readOnly", @@global.max_allowed_packet as "packetBytes"`,
       [],
     );
@@ -166,7 +166,7 @@ export class MysqlServer extends DatabaseServer {
   }
 
   async readDurability(connection: ServerConnection): Promise<ServerSettings> {
-    const { rows } = await connection.run(
+    const rows = await connection.run(
       `select @@global.log_bin as "logBin", @@global.sync_binlog as "sync_binlog",
         @@global.innodb_flush_log_at_trx_commit as "innodb_flush_log_at_trx_commit",
         @@global.innodb_doublewrite as "innodb_doublewrite"`,
@@ -176,7 +176,7 @@ export class MysqlServer extends DatabaseServer {
   }
 
   async readFiles(connection: ServerConnection): Promise<ServerFiles> {
-    const { rows } = await connection.run(
+    const rows = await connection.run(
       `select @@global.datadir as "directory", database() as "database", @@global.socket as "socket",
         if(@@global.log_bin, @@global.log_bin_basename, null) as "binaryLog",
         host as "client", unix_timestamp() as "now"
@@ -191,7 +191,7 @@ export class MysqlServer extends DatabaseServer {
     return {
       directory,
       subdirectory: directoryNameOf(reported.database),
-      startedAt: (reported.now - Number(uptime.rows[0]?.Value)) * 1000 - startErrorMs,
+      startedAt: (reported.now - Number(uptime[0]?.Value)) * 1000 - startErrorMs,
       clientPort: port === undefined ? undefined : Number(port),
       socket: socket ? resolve(directory, socket) : undefined,
       binaryLog: binaryLog ? resolve(directory, binaryLog) : undefined,
@@ -200,7 +200,7 @@ export class MysqlServer extends DatabaseServer {
 
   override async describeBinaryLog(connection: ServerConnection): Promise<string | undefined> {
     // Unlike a select, `show` skips the variables that a version lacks.
-    const { rows } = await connection.run(
+    const rows = await connection.run(
       `show global variables where variable_name in
         ('log_bin', 'binlog_expire_logs_seconds', 'expire_logs_days', 'binlog_expire_logs_auto_purge')`,
       [],
@@ -228,7 +228,7 @@ export class MysqlServer extends DatabaseServer {
   }
 
   override async readSetUpSql(connection: ServerConnection): Promise<string[]> {
-    const { rows } = await connection.run(
+    const rows = await connection.run(
       'select current_user() as "account", @@global.max_allowed_packet as "packetBytes"',
       [],
     );
@@ -245,19 +245,19 @@ export class MysqlServer extends DatabaseServer {
    * `partial_revokes`. Their escapes count towards the length of the name.
    */
   async #readGrantName(connection: ServerConnection): Promise<string> {
-    const { rows } = await connection.run("show global variables like 'partial_revokes'", []);
+    const rows = await connection.run("show global variables like 'partial_revokes'", []);
     const { database } = this.address;
     const escaped = database.replace(/[\\_%]/g, '\\$&');
     return rows[0]?.Value === 'ON' || escaped.length > nameBytesMax ? database : escaped;
   }
 
   async takeLock(connection: ServerConnection): Promise<boolean> {
-    const { rows } = await connection.run(`select get_lock(${lockName}, 0) as "taken"`, []);
+    const rows = await connection.run(`select get_lock(${lockName}, 0) as "taken"`, []);
     return rows[0]?.taken === 1;
   }
 
   async readLockHolder(connection: ServerConnection): Promise<number | undefined> {
-    const { rows } = await connection.run(`select is_used_lock(${lockName}) as "holder"`, []);
+    const rows = await connection.run(`select is_used_lock(${lockName}) as "holder"`, []);
     return (rows[0]?.holder as number | null) ?? undefined;
   }
 

@@ -100,7 +100,7 @@ class Transaction {
     // The rows count only if all earlier statements have succeeded, including `begin`.
     await Promise.all(this.#sent);
     this.#sent.length = 0;
-    return (await Promise.all(calls)).map(({ rows }) => rows);
+    return Promise.all(calls);
   }
 
   #change({ sql, values, isGuard }: Statement): void {

@@ -356,7 +356,7 @@ export class ServerDialect implements Dialect {
     }
     const look = async () => {
       const connection = await this.#connected();
-      const [{ rows }] = await Promise.all([
+      const [rows] = await Promise.all([
         connection.run(sql.readLoss().sql, []),
         this.#checkDurability(connection),
       ]);

@@ -47,7 +47,7 @@ export async function readSchema(server: DatabaseServer, connection: ServerConne
 }
 
 async function readMigrations(connection: ServerConnection): Promise<string[]> {
-  const { rows } = await connection.run(sql.readMigrations().sql, []);
+  const rows = await connection.run(sql.readMigrations().sql, []);
   return rows.map(({ name }) => String(name));
 }
 

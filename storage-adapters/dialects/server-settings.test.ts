@@ -41,8 +41,7 @@ async function judge(
   { server, sound }: { server: DatabaseServer; sound: SqlRow },
   differs: SqlRow,
 ): Promise<string> {
-  const answering = (row: SqlRow) =>
-    ({ run: async () => ({ rows: [row] }) }) as unknown as ServerConnection;
+  const answering = (row: SqlRow) => ({ run: async () => [row] }) as unknown as ServerConnection;
   const reported = { ...sound, ...differs };
   const { version, isReplica, readOnly, ...durability } = reported;
   const settings = server
@@ -95,7 +94,7 @@ test('each setting that may lose a commit is named with the value that it needs'
 test('the notice of a binary log says how long the server keeps it', async () => {
   const noticeFor = (variables: Record<string, string>) => {
     const rows = Object.entries(variables).map(([name, Value]) => ({ Variable_name: name, Value }));
-    const connection = { run: async () => ({ rows }) } as unknown as ServerConnection;
+    const connection = { run: async () => rows } as unknown as ServerConnection;
     return mysql.server.describeBinaryLog(connection);
   };
   const usual = { log_bin: 'ON', binlog_expire_logs_seconds: '2592000' };

@@ -2,7 +2,8 @@ import { sql } from '../generated/sql.ts';
 import { emptyPartition, type PartitionRecord, partitionStates } from '../partition-rules.ts';
 import { rowChecksum, type StoredChecksum } from '../row-checksum.ts';
 import { type PartitionState, StorageError } from '../storage-adapter.ts';
-import { type Query, select, selectFirst, together } from './query.ts';
+import { type Query, select, selectFirst } from './query.ts';
+import { sideBySide } from './selects.ts';
 
 interface PartitionRow {
   readonly partition: number;
@@ -29,7 +30,7 @@ const unfinishedStates = [undefined, 'installation', 'removal'] as const;
  */
 export function* readPartitions(): Query<PartitionRecord[]> {
   const rows = yield* select<PartitionRow>(sql.readPartitions());
-  return yield* together(rows.map(readRecord));
+  return yield* sideBySide(rows.map(readRecord));
 }
 
 export function* readState(partition: number): Query<PartitionState | undefined> {

@@ -68,24 +68,6 @@ export function* withChanges<Result>(
 }
 
 /**
- * Runs queries that yield only single selects side by side. Together they take as many round trips
- * as the longest of them.
- */
-export function* together<Result>(queries: readonly Query<Result>[]): Query<Result[]> {
-  const runs = queries.map((query) => ({ query, step: query.next([]) }));
-  const unfinished = () => runs.filter(({ step }) => !step.done);
-
-  for (let running = unfinished(); running.length > 0; running = unfinished()) {
-    const round: Selects = { selects: running.map(({ step }) => step.value as Statement) };
-    yield round;
-    for (const [index, run] of running.entries()) {
-      run.step = run.query.next(round.results![index]!);
-    }
-  }
-  return runs.map(({ step }) => step.value as Result);
-}
-
-/**
  * The fixed length of an `in (…)` list. Each different length would be another statement to
  * prepare.
  */

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { emptySlice, sampleBatch, sampleBlock } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
 import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
-import { planAgain } from '../dialects/postgres-server.ts';
+import { planAgain } from '../dialects/postgres-connection.ts';
 import { runTransaction } from '../dialects/run-transaction.ts';
 import { parseServerAddress, type ServerAddress } from '../dialects/server-address.ts';
 import { packBatches } from '../log-segment.ts';

@@ -1,8 +1,14 @@
 // The program of a node under measurement. It takes its settings as JSON and sends its address when
 // it serves.
 import { Session } from 'node:inspector/promises';
-import { type NodeSettings, releaseStartMemory, startNode } from '../main.ts';
+import type { NodeSettings } from '../main.ts';
 import { startProfile, timeTurns } from './measure.ts';
+
+// The variable names the `broker/main.js` of a release, whose package has no benchmarks.
+const { BENCH_NODE_MAIN: main } = process.env;
+const { releaseStartMemory, startNode }: typeof import('../main.ts') = await (main === undefined
+  ? import('../main.ts')
+  : import(main));
 
 const first = JSON.parse(process.argv[2]!) as NodeSettings;
 const nodes = [await startNode(first)];

@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert';
 import { testUnless } from '../test/rig/test-unless.ts';
 import { startBroker } from './bench-broker.ts';
 import { causes } from './causes.bench.ts';
+import { distance, stores } from './distance.bench.ts';
 import { failures } from './failures.bench.ts';
 import { atTheLimits } from './limits.bench.ts';
 import { matches } from './matches.bench.ts';
@@ -54,6 +55,26 @@ test('the benchmark steady fills every row for Chasqui', async () => {
   for (const [title, cell] of table!.slice(1)) {
     assert.match(cell!, /^(?:-?\d|falls behind)/, `${title}: ${cell}`);
   }
+});
+
+test('the benchmark distance has a figure in every row, and names the stores that it leaves out', async () => {
+  const { table, remarks } = await distance.answer(tinyScale);
+  const [headings, ...lines] = table!;
+  for (const [title, ...cells] of lines) {
+    assert.match(cells.join(''), /^\d[\d.,/ ×]*$/, `${title}: ${cells}`);
+  }
+  assert.ok(lines.some(([title]) => title!.endsWith('Chasqui : 0.7.0')));
+  for (const store of ['SQLite', 'PostgreSQL', 'MariaDB', 'MySQL']) {
+    assert.is.not(headings!.includes(store), remarks!.join().includes(`${store} is left out`));
+  }
+});
+
+test('the benchmark stores measures only the rows that are asked for', async () => {
+  const { table } = await stores.answer({ ...tinyScale, only: /^one send.*SQLite/ });
+  assert.equal(
+    table!.slice(1).map(([title]) => title),
+    ['one send, 0 ms away: p50 / p99 ms, Chasqui'],
+  );
 });
 
 test('the benchmark topics reports CPU time, delays and syncs for each kind of consumer', async () => {

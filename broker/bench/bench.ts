@@ -7,6 +7,7 @@ import { causes } from './causes.bench.ts';
 import { copies, failover, forward, partitions } from './cluster.bench.ts';
 import { costs } from './costs.bench.ts';
 import { cure } from './cure.bench.ts';
+import { distance, stores } from './distance.bench.ts';
 import { edge } from './edge.bench.ts';
 import { failures } from './failures.bench.ts';
 import { growth } from './growth.bench.ts';
@@ -17,7 +18,7 @@ import { atTheLimits, clusterAtTheLimits } from './limits.bench.ts';
 import { matches } from './matches.bench.ts';
 import { fleet, mqtt } from './mqtt.bench.ts';
 import { neighbour } from './neighbour.bench.ts';
-import { receive, send, stores } from './node.bench.ts';
+import { receive, send } from './node.bench.ts';
 import { overload } from './overload.bench.ts';
 import { clusterPeers, peers } from './peers.bench.ts';
 import type { Answer, Question, Scale } from './question.ts';
@@ -34,6 +35,7 @@ const questions: readonly Question[] = [send, receive];
 const longQuestions: readonly Question[] = [
   neighbour,
   stores,
+  distance,
   guards,
   screen,
   mqtt,
@@ -74,9 +76,9 @@ const usage = [
   'With --cluster, which needs ZooKeeper and Java from Debian:',
   ...clusterQuestions.map(lineOf),
   '  --seconds N       duration of each measurement (default 4)',
-  '  --rounds N        rounds of peers and steady (default 5)',
-  '  --only PATTERN    the rows of peers, steady, topics, failover or limits whose title matches, such as "one send, (Chasqui|Redis)"',
-  '  --against FOLDER  a built checkout of another commit, as one more side of peers, steady and topics',
+  '  --rounds N        rounds of peers, steady, stores and distance (default 5)',
+  '  --only PATTERN    the rows of peers, steady, stores, distance, topics, failover or limits whose title matches, such as "one send, (Chasqui|Redis)"',
+  '  --against FOLDER  a built checkout of another commit, as one more side of peers, steady, distance and topics',
   '  --profile FOLDER  CPU profiles of nodes and client',
   '  --megabytes N     the backlog of growth (default 1000)',
   '  --rate N          the sends per second of growth (default 100)',

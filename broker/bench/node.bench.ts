@@ -1,21 +1,8 @@
-import { setTimeout as pause } from 'node:timers/promises';
-import { withMariadb } from '../test/rig/with-mysql.ts';
-import { withPostgres } from '../test/rig/with-postgres.ts';
-import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
+import { queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
-import { Latency, measure } from './measure.ts';
-import type { Finding, Question, Row } from './question.ts';
-import { queueCalls } from './rivals/chasqui.ts';
-import { sendAtRate, withWorker } from './steady/load.ts';
-import {
-  compareTraffic,
-  drain,
-  inFlight,
-  max,
-  messagesPerSecond,
-  type SendPlan,
-  sendMany,
-} from './traffic.ts';
+import { measure } from './measure.ts';
+import type { Finding, Question } from './question.ts';
+import { drain, inFlight, max, messagesPerSecond, type SendPlan, sendMany } from './traffic.ts';
 
 export const send: Question = {
   name: 'send',
@@ -69,53 +56,3 @@ export const receive: Question = {
     return { rows: [one, four], findings: [best], durability: node.durability };
   },
 };
-
-export const stores: Question = {
-  name: 'stores',
-  asks: 'The same work on SQLite, and on PostgreSQL and MariaDB from Debian',
-  async answer(scale) {
-    const rows: Row[] = [];
-    const findings: Finding[] = [];
-    const durability: Record<string, string> = {};
-    const measureStore = async (title: string, settings: { store?: string }) => {
-      await using node = await startBroker(scale, [settings]);
-      const measured = await compareTraffic([{ ...node, title }], queue, { ...scale, rounds: 1 });
-      rows.push(...measured.rows, await measureFixedRate(node, title, 5 * scale.seconds));
-      findings.push({
-        what: `send, ${title}`,
-        value: measured.send[0]!.perSecond,
-        unit: '/s',
-        atLeast: 25_000,
-      });
-      for (const [name, value] of Object.entries(node.durability)) {
-        durability[name] = name in durability ? `${durability[name]}, ${value}` : value;
-      }
-    };
-    await measureStore('sqlite', {});
-    for (const [title, withServer] of Object.entries({
-      postgres: withPostgres,
-      mysql: withMariadb,
-    })) {
-      await withServer(async (server) =>
-        measureStore(title, { store: server.url(await server.createDatabase()) }),
-      );
-    }
-    return { rows, findings, durability };
-  },
-};
-
-/** Measures the time of a send of 1 KiB at a fixed rate, beside a worker, as `steady` does. */
-function measureFixedRate(node: BenchBroker, store: string, seconds: number): Promise<Row> {
-  const perSecond = 2_000;
-  const sendFor = (ms: number, latency: Latency) =>
-    withWorker(queueCalls(node.client, queue), (send) =>
-      sendAtRate(send, perSecond, pause(ms), latency),
-    );
-
-  return measure(node, `1 KiB at a fixed rate, ${store}`, async () => {
-    const latency = new Latency();
-    await sendFor(seconds * 1_000, new Latency());
-    await sendFor(seconds * 1_000, latency);
-    return { messages: 2 * perSecond * seconds, latency: latency.percentiles() };
-  });
-}

@@ -4,7 +4,7 @@ export interface Scale {
   readonly seconds: number;
   /** The number of rounds when setups take turns. The best round counts. */
   readonly rounds: number;
-  /** The number of rounds in `peers` and `steady`. */
+  /** The number of rounds in `peers`, `steady`, `stores` and `distance`. */
   readonly peerRounds: number;
   /**
    * The number of queues that `send` spreads messages over, and of devices in `mqtt`. It also sizes
@@ -22,11 +22,11 @@ export interface Scale {
   /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
   /**
-   * Chooses the rows of `peers`, `steady`, `topics` and `failover` by their titles, and the cases
-   * of `limits` by their names.
+   * Chooses the rows of `peers`, `steady`, `stores`, `distance`, `topics` and `failover` by their
+   * titles, and the cases of `limits` by their names.
    */
   readonly only?: RegExp | undefined;
-  /** The folders of other built checkouts that `peers`, `steady` and `topics` measure too. */
+  /** The other built checkouts that `peers`, `steady`, `distance` and `topics` measure too. */
   readonly against?: readonly string[] | undefined;
   /** The limit of each node's heap. Default: Node's own. */
   readonly heapMegabytes?: number;

@@ -1,9 +1,10 @@
 // Chasqui in the comparison. Another commit can be a rival, to show whether a change has made a row
 // slower.
-import { basename, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import type { NodeSettings } from '../../main.ts';
+import { type Commit, unpackRelease } from '../../test/compat/releases.ts';
 import { type BenchBroker, queue, startBroker } from '../bench-broker.ts';
 import type { Scale } from '../question.ts';
 import { drain } from '../traffic.ts';
@@ -64,6 +65,18 @@ export async function loadCheckout(folder: string): Promise<Checkout> {
   const { startBroker } = await loadStarter(folder);
   const { connect } = await loadSdk(folder);
   return { name: nameOfCheckout(folder), startBroker, connect };
+}
+
+/** The node and the SDK of a released package. */
+export async function loadRelease(name: string, commit: Commit): Promise<Checkout> {
+  const { dist } = unpackRelease(commit);
+  const { connect } = await loadSdk(dirname(dist));
+  const environmentOf = () => ({ BENCH_NODE_MAIN: join(dist, 'broker/main.js') });
+  return {
+    name,
+    startBroker: (scale, nodes) => startBroker({ ...scale, environmentOf }, nodes),
+    connect,
+  };
 }
 
 /** The built checkout in `folder` as a rival: a single node, or the cluster of `nodes`. */

@@ -26,6 +26,8 @@ export interface Calls {
    * minutes.
    */
   readonly backlogShare?: number;
+  /** Stores `count` messages with this text at once, if single sends would take minutes. */
+  readonly fill?: (payload: string, count: number) => Promise<unknown>;
   /** Opens another producer, with a connection of its own. */
   readonly openProducer?: () => Promise<Send>;
   /** Receives and acks `count` messages in large batches. */

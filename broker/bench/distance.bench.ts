@@ -1,0 +1,78 @@
+import { measureFarWorker } from './distance/far-worker.ts';
+import { graphilePackage, loadGraphileWorker } from './distance/graphile-worker.ts';
+import { measureOpenTransaction } from './distance/open-transaction.ts';
+import { timeEcho } from './distance/relay.ts';
+import { Results } from './distance/results.ts';
+import {
+  allStores,
+  bareInsert,
+  nodeOf,
+  type Program,
+  postgres,
+  type Store,
+} from './distance/sides.ts';
+import { measureStores } from './distance/store-rows.ts';
+import type { Answer, Finding, Question, Scale } from './question.ts';
+import { loadCheckout, loadRelease, thisCheckout } from './rivals/chasqui.ts';
+import { findProgram } from './rivals/rival.ts';
+
+export const stores: Question = {
+  name: 'stores',
+  asks: 'Sends and jobs on each store, with the database 0 to 60 ms away',
+  answer: (scale) => compareStores([nodeOf(thisCheckout, scale)], scale, new Results(scale)),
+};
+
+export const distance: Question = {
+  name: 'distance',
+  asks: 'The work of stores beside 0.7.0, a bare INSERT and Graphile Worker; an open transaction; a far worker',
+  async answer(scale) {
+    const others = await Promise.all((scale.against ?? []).map(loadCheckout));
+    const checkouts = [thisCheckout, await loadRelease('0.7.0', '87ad01de'), ...others];
+    const libraries = await loadGraphileWorker();
+    const results = new Results(scale);
+
+    await measureFarWorker(checkouts, scale, results);
+    if (isInstalled(postgres)) {
+      await measureOpenTransaction(checkouts, scale, results);
+    }
+    const nodes = checkouts.map((checkout) => nodeOf(checkout, scale));
+    const answer = await compareStores([...nodes, bareInsert, ...libraries], scale, results);
+
+    const missing = libraries.length === 0 ? [leftOut('Graphile Worker', graphilePackage)] : [];
+    return { ...answer, remarks: [...answer.remarks!, ...missing] };
+  },
+};
+
+/** Measures the programs on the installed stores. The table also has the earlier `results`. */
+async function compareStores(
+  programs: readonly Program[],
+  scale: Scale,
+  results: Results,
+): Promise<Answer> {
+  const installed = allStores.filter(isInstalled);
+  const entrants = installed.flatMap((store) =>
+    programs.filter(({ stores }) => stores.includes(store)).map((program) => ({ program, store })),
+  );
+  const durability = await measureStores(entrants, scale, results);
+
+  const findings: Finding[] = [];
+  for (const delayMs of [0, 1, 10, 60]) {
+    const value = await timeEcho(delayMs, scale.seconds / 8);
+    findings.push({ what: `an echo through the relay, ${delayMs} ms away`, value, unit: 'ms' });
+  }
+
+  const missing = allStores.filter((store) => !installed.includes(store));
+  const remarks = [
+    'Messages have 1 KiB. A ratio of latencies compares the medians.',
+    ...missing.map(({ name, server }) => leftOut(name, server!.program)),
+  ];
+  return { rows: [], findings, table: results.table(installed), remarks, durability };
+}
+
+function isInstalled({ server }: Store): boolean {
+  return server === undefined || findProgram(server.program) !== undefined;
+}
+
+function leftOut(name: string, needed: string): string {
+  return `${name} is left out, because ${needed} is not installed.`;
+}

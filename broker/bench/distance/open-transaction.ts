@@ -30,7 +30,7 @@ export async function measureOpenTransaction(
     }
   }
 
-  const limits = { messages: 30_000 * scale.seconds, seconds: 45 * scale.seconds };
+  const limits = { messages: 120_000, seconds: 30 * scale.seconds };
   await Promise.all(sides.map((side) => side.send(limits)));
 
   for (const { cell, firstMs, sample, countCommits } of sides) {

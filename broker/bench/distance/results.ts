@@ -66,4 +66,4 @@ export function inOrderOf<T>(round: number, sides: readonly T[]): readonly T[] {
 }
 
 /** Returns the number of rounds for work whose turns take seconds. */
-export const fewRounds = ({ peerRounds }: Scale): number => Math.ceil(peerRounds / 2);
+export const fewRounds = ({ peerRounds }: Scale): number => Math.ceil(peerRounds / 3);

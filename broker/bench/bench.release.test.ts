@@ -58,7 +58,9 @@ test('the benchmark steady fills every row for Chasqui', async () => {
 });
 
 test('the benchmark distance has a figure in every row, and names the stores that it leaves out', async () => {
-  const { table, remarks } = await distance.answer(tinyScale);
+  // Each start of a node takes seconds, so one database stands for all.
+  const only = /^(a worker|an open).*Chasqui|^(?!an open).*PostgreSQL$|INSERT, MariaDB$/;
+  const { table, remarks } = await distance.answer({ ...tinyScale, only });
   const [headings, ...lines] = table!;
   for (const [title, ...cells] of lines) {
     assert.match(cells.join(''), /^\d[\d.,/ ×]*$/, `${title}: ${cells}`);

@@ -1,5 +1,5 @@
 import { measureFarWorker } from './distance/far-worker.ts';
-import { graphilePackage, loadGraphileWorker } from './distance/graphile-worker.ts';
+import { graphileWorkers } from './distance/graphile-worker.ts';
 import { measureOpenTransaction } from './distance/open-transaction.ts';
 import { timeEcho } from './distance/relay.ts';
 import { Results } from './distance/results.ts';
@@ -28,7 +28,6 @@ export const distance: Question = {
   async answer(scale) {
     const others = await Promise.all((scale.against ?? []).map(loadCheckout));
     const checkouts = [thisCheckout, await loadRelease('0.7.0', '87ad01de'), ...others];
-    const libraries = await loadGraphileWorker();
     const results = new Results(scale);
 
     await measureFarWorker(checkouts, scale, results);
@@ -36,10 +35,7 @@ export const distance: Question = {
       await measureOpenTransaction(checkouts, scale, results);
     }
     const nodes = checkouts.map((checkout) => nodeOf(checkout, scale));
-    const answer = await compareStores([...nodes, bareInsert, ...libraries], scale, results);
-
-    const missing = libraries.length === 0 ? [leftOut('Graphile Worker', graphilePackage)] : [];
-    return { ...answer, remarks: [...answer.remarks!, ...missing] };
+    return compareStores([...nodes, bareInsert, ...graphileWorkers], scale, results);
   },
 };
 
@@ -64,15 +60,13 @@ async function compareStores(
   const missing = allStores.filter((store) => !installed.includes(store));
   const remarks = [
     'Messages have 1 KiB. A ratio of latencies compares the medians.',
-    ...missing.map(({ name, server }) => leftOut(name, server!.program)),
+    ...missing.map(
+      ({ name, server }) => `${name} is left out, because ${server!.program} is not installed.`,
+    ),
   ];
   return { rows: [], findings, table: results.table(installed), remarks, durability };
 }
 
 function isInstalled({ server }: Store): boolean {
   return server === undefined || findProgram(server.program) !== undefined;
-}
-
-function leftOut(name: string, needed: string): string {
-  return `${name} is left out, because ${needed} is not installed.`;
 }

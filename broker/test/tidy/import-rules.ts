@@ -301,6 +301,7 @@ export const rooms: readonly Room[] = [
       'mqtt-packet',
       'fastify',
       'bullmq',
+      'graphile-worker',
       'redis',
       'amqplib',
       '@nats-io/jetstream',

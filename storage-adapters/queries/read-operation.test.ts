@@ -150,8 +150,9 @@ for (const [layout, log] of Object.entries({ packed, single })) {
         assert.ok(ahead.roundTrips <= roundTripsMax, `${what}: ${ahead.roundTrips} round trips`);
 
         // The heads come twice.
-        const [bytes, needed] = [ahead, one].map((asked) => sumOf(asked.bytes, (size) => size));
-        assert.ok(bytes! <= 2 * needed!, `${what}: ${bytes} bytes in place of ${needed}`);
+        const bytes = sumOf(ahead.bytes, (size) => size);
+        const needed = sumOf(one.bytes, (size) => size);
+        assert.ok(bytes <= 2 * needed, `${what}: ${bytes} bytes in place of ${needed}`);
       }
     }));
 }

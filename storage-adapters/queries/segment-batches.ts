@@ -4,9 +4,10 @@
 // should ask for many rows at once. But any row may hold a message of 4 MiB, and the SQL cannot
 // leave it out cheaply: InnoDB reads a whole blob to find its length.
 //
-// So the heads come first. A segment has at most 4,000 bytes or a single entry, so its heads never
-// exceed 4,000 bytes, and a limit on the rows is a limit on the bytes. The heads give the length of
-// each body. The segments with their bodies are then selected by key, in batches of a known size.
+// The solution. A read first selects the heads of the segments, which give the length of each body.
+// A segment has at most 4,000 bytes or a single entry, so its heads never exceed 4,000 bytes. A limit
+// on their rows is therefore a limit on the bytes. The read then selects the whole segments by key,
+// in batches of a known size.
 import { countBefore } from '../../proto/binary-search.ts';
 import { sql } from '../generated/sql.ts';
 import { type StoredHeads, type StoredSegment, segmentBytesOf } from '../log-segment.ts';

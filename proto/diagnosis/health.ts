@@ -7,6 +7,7 @@ import { sumOf } from '../sum.ts';
 import type { Changes } from './changes.ts';
 import { type Contact, mergeContacts, mergeWaiting, type Waiting } from './lateness.ts';
 import type { Sickness } from './node-problems.ts';
+import type { Tries } from './tries.ts';
 
 /**
  * Signs of trouble that the counts do not show. Each comes from one partition. Times are ms
@@ -153,21 +154,6 @@ export interface Symptoms {
 
 /** The numbers of messages that expired or that a size limit dropped, and the time of the last. */
 export type RecentLoss = Readonly<Record<'expired' | 'dropped' | 'lastAt', number>>;
-
-interface Tries {
-  /** The rates of failed and acked attempts, per second. */
-  readonly failed: number;
-  readonly acked: number;
-  /** Their numbers among the recent attempts. An older release omits this field and the next. */
-  readonly recent?: { readonly failed: number; readonly acked: number; readonly lost?: number };
-  /** Whether any message was ever acked. */
-  readonly hasAcked?: boolean;
-  /** The number of all acks. Releases before 0.7.0 omit it. */
-  readonly ackedEver?: number;
-  /** Whether a failed message is ready again. */
-  readonly isReturned: boolean;
-  readonly errors: readonly string[];
-}
 
 /**
  * The reason why a webhook pushes nothing. Without `setBy`, the owner may not receive the messages.

@@ -1,21 +1,19 @@
 // The data that a partition's leader supplies for health verdicts.
 
-import { errorLine, firstLine } from '../../../proto/diagnosis/error-pattern.ts';
-import { dyingMs } from '../../../proto/diagnosis/failed-attempts.ts';
+import { firstLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { fullness, type Symptoms } from '../../../proto/diagnosis/health.ts';
 import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
 import { isNamed, workerName } from '../../../proto/diagnosis/worker-name.ts';
-import { limits } from '../../../proto/limits.ts';
-import { FailureShare } from '../../core/diagnosis/failure-share.ts';
 import type { Lease } from '../../core/dispatch/lease.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { needsDeadTo } from '../../core/groups/moved-letters.ts';
-import { hasReadyRetry, isScheduled, postponedAt } from '../../core/groups/postponed-messages.ts';
+import { isScheduled, postponedAt } from '../../core/groups/postponed-messages.ts';
 import type { Meters } from '../../core/partition/activity.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { endWaitsOf } from '../messages/message-ends.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 import { deadCountOf, deadSymptoms, loadDead } from './dead-symptoms.ts';
+import { failureSymptoms, hasRecentFailures, loadErrors } from './failure-symptoms.ts';
 import { holdSymptom } from './hold-symptom.ts';
 import { healthReadsMax, isOldestMoved, loadOldest } from './oldest-messages.ts';
 import { runnableSymptom } from './runnable-wait.ts';
@@ -36,49 +34,6 @@ export async function loadHealth(
     await loadErrors(source, groups);
     await loadKeys(source, groups);
   });
-}
-
-/** Caches some errors of each group's retrying messages, until these messages change. */
-const errorsCache = new WeakMap<DeliveryGroup, { version: string; errors: string[] }>();
-/** The commonest error is taken from this many retrying messages, spread over all of them. */
-const errorsSampled = 20;
-
-/**
- * Reads and caches a sample of each group's errors. The samples are smaller if very many groups
- * fail.
- */
-async function loadErrors(source: QuerySource, groups: readonly DeliveryGroup[]): Promise<void> {
-  const failing = groups.filter(({ retrying }) => retrying.count > 0);
-  const share = Math.ceil(limits.errorsCountedMax / failing.length);
-  const read = new Map<DeliveryGroup, { version: string; errors: string[] }>();
-  const wanted: { at: number; offset: number; errors: string[] }[] = [];
-  for (const group of failing) {
-    const { retrying } = group;
-    const length = Math.min(retrying.count, errorsSampled, share);
-    const version = `${retrying.count} ${source.leader?.activity.of(group.id).failed?.total}`;
-    const known = errorsCache.get(group);
-    if (known?.version === version && known.errors.length >= length) {
-      continue;
-    }
-    const errors: string[] = [];
-    read.set(group, { version, errors });
-    for (let i = 0; i < length; i++) {
-      const offset = retrying.offsetAt(Math.floor((i * retrying.count) / length));
-      wanted.push({ at: retrying.get(offset)!.at, offset, errors });
-    }
-  }
-  const byEntry = Map.groupBy(wanted, ({ at }) => at);
-  for await (const { offset: at, entry } of readEntries(source, byEntry.keys())) {
-    for (const { offset, errors } of byEntry.get(at)!) {
-      const failure = entry.returned?.messages?.find((message) => message.offset === offset);
-      if (failure) {
-        errors.push(errorLine(failure.error || failure.reason || ''));
-      }
-    }
-  }
-  for (const [group, sample] of read) {
-    errorsCache.set(group, sample);
-  }
 }
 
 /**
@@ -111,6 +66,11 @@ async function loadKeys(source: QuerySource, groups: readonly DeliveryGroup[]): 
   }
 }
 
+function keysSymptom(group: DeliveryGroup): Symptoms {
+  const keys = keysCache.get(group);
+  return keys ? { keys } : {};
+}
+
 function fullKey(
   { leader, partition }: QuerySource,
   { id, definition }: DeliveryGroup,
@@ -129,32 +89,13 @@ function fullKey(
   };
 }
 
-function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: number): Symptoms {
-  const errors = (group.retrying.count > 0 && errorsCache.get(group)?.errors) || [];
-  const keys = keysCache.get(group);
-  const failed = meters?.failed?.rate(now) ?? 0;
-  const acked = meters?.out.rate(now) ?? 0;
-  // A message without a retry delay is ready again at once.
-  const isReturned = hasReadyRetry(group);
-  const latest = errors.length === 0 ? [errorLine(meters?.lastError ?? '')] : errors;
-  const share = meters?.share ?? new FailureShare(meters?.out.total ?? 0, acked, now);
-  const recent = { failed: share.failed, acked: share.acked, lost: share.lost };
-  const ever = { hasAcked: group.acked > 0, ackedEver: group.acked };
-  const tries = { failed, acked, recent, ...ever, isReturned, errors: latest };
-  return { ...(keys && { keys }), tries: [tries] };
-}
-
 /** Whether a group is plainly healthy: it is empty, and its partition lacks no replicas or disk. */
 export function isCalm(source: QuerySource, group: DeliveryGroup): boolean {
-  const { leader, log, now } = source;
-  const lostAt = leader?.activity.meters.get(group.id)?.lostAt ?? Number.NEGATIVE_INFINITY;
-  if (group.postponeRule !== undefined || now - lostAt < dyingMs) {
+  const { leader, log } = source;
+  if (group.postponeRule !== undefined || hasRecentFailures(source, group)) {
     return false;
   }
-  if (log.fold.packedIds?.cuts.has(group.id) || leader?.attempts.lateAcksOf(group.id, now)) {
-    return false;
-  }
-  if (keptIdsSymptom(source, group)) {
+  if (log.fold.packedIds?.cuts.has(group.id) || keptIdsSymptom(source, group)) {
     return false;
   }
   const lackSince = leader?.activity.lacksCopiesSince ?? leader?.activity.diskFullSince;
@@ -180,9 +121,10 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     return {};
   }
   const meters = leader.activity.meters.get(group.id);
-  const symptoms = {
+  const symptoms: Symptoms = {
     ...partitionSymptoms(source),
-    ...failureSymptoms(group, meters, now),
+    ...keysSymptom(group),
+    ...failureSymptoms(source, group),
     ...lastUses(meters),
   };
   const full = fullness(group.definition, group.live, group.liveBytes);

@@ -118,7 +118,7 @@ export const limits = {
   postponeMsDefault: 3_600_000,
   /** The further searches of one rule of postponement. */
   postponeOrMax: 15,
-  /** The rules that have postponed messages in one group: so many holds, and so many others. */
+  /** The most timed rules that have postponed messages in one group, and the most other rules. */
   postponeRulesMax: 60,
   /**
    * The causes that the broker lists by default, and the queues and subscriptions that it lists for

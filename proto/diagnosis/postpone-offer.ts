@@ -50,7 +50,7 @@ const isSlow = ({ kind }: Culprit): boolean => kind === 'slow';
 const isInTheWay = (culprit: Culprit): boolean =>
   isSlow(culprit) || (!culprit.isAlone && (culprit.having !== 0 || culprit.goesOn === true));
 
-/** Whether a rule covers new messages of all culprits, and its conditions hold them back. */
+/** Whether a rule covers new messages of all culprits, and its conditions restrain them. */
 function isAtWork(rule: KnownRule, culprits: readonly Culprit[], facts: Asked['facts']): boolean {
   const isCovered = ({ search, kind, having }: Culprit) =>
     // A rule may select a flood in other words. Then none of the flood is ready.
@@ -67,8 +67,8 @@ function isAtWork(rule: KnownRule, culprits: readonly Culprit[], facts: Asked['f
   if (slotsMax === undefined) {
     return rule.whenIdle || rule.maxLeased !== undefined || isRateLow;
   }
-  const heldSlots = sumOf(culprits.filter(isSlow), ({ having = 0 }) => having);
-  return rule.maxLeased !== undefined || (isRateLow && heldSlots <= slotsMax);
+  const usedSlots = sumOf(culprits.filter(isSlow), ({ having = 0 }) => having);
+  return rule.maxLeased !== undefined || (isRateLow && usedSlots <= slotsMax);
 }
 
 const hasConditions = ({ rate, whenIdle, maxLeased }: Conditions): boolean =>
@@ -104,7 +104,7 @@ function optionsWithConditions(
 }
 
 function conditionsFor(culprits: readonly Culprit[], rule: KnownRule | undefined): Conditions {
-  // A rule without conditions holds all its matches back. Any condition would let them run.
+  // A rule without conditions stops all its matches. Any condition would let them run.
   if (rule?.endsInMs && !hasConditions(rule)) {
     return {};
   }
@@ -131,7 +131,7 @@ function optionsWithRate(
 function sparePerSecond({ runMs, having }: Culprit, facts: Asked['facts']): number {
   const out = Number(facts.outPerSecond);
   // Slow jobs finish more seldom than the queue's rate suggests. `having` is the number of places
-  // that they hold.
+  // that they use.
   if (runMs) {
     return (1_000 * (having || 1)) / runMs;
   }

@@ -397,7 +397,7 @@ export const BrowseQuery = exact({
   state: Type.Optional(
     oneOf(
       [...browseStates, 'blocking', 'retrying', 'postponed'],
-      'blocking: holds back others of its key; retrying and postponed: the parts of scheduled that have failed, or that a rule holds back',
+      'blocking: holds back others of its key; retrying and postponed: the parts of scheduled that have failed, or that a rule has postponed',
     ),
   ),
   search: Type.Optional(SearchQuery),

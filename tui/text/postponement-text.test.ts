@@ -15,7 +15,7 @@ test('a rule names all its searches and conditions', () => {
   assert.match(ruleText(rule, running), /^a hidden search, set by ana, until/);
 });
 
-test('a rule that only holds its last messages says that it has ended', () => {
+test('a rule that only keeps its last messages says that it has ended', () => {
   assert.match(ruleText(rule, running + 1), /set by ana, ended at 2030-/);
 });
 

@@ -16,7 +16,7 @@ export function ruleText(rule: Rule, now = Date.now()): string {
   const searches = [search, ...or].join(' or ');
   const subject = [searches, conditionsText(rule, 'when idle')].filter(Boolean).join(' ');
   const end = hasEnded(rule, now)
-    ? `ended at ${clockText(until)}, and holds only the messages from before`
+    ? `ended at ${clockText(until)}, and keeps only the messages from before`
     : `until ${clockText(until)}`;
   return `${subject}, set by ${by}, ${end}`;
 }

@@ -3,13 +3,13 @@ import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
 /**
  * How the matches of a rule come back.
  *
- * - `hold`: when the rule's time is over.
+ * - `timed`: when the rule's time is over. It has no conditions.
  * - `conditions`: when `whenIdle`, `maxLeased` and `rate` allow it.
  * - `undo`: a user is making them ready. Until that is done, idle workers get them.
  * - `turns`: at times that are handed out in advance. The rule was set below feature level 9, and
  *   its search matches as in 0.5.0.
  */
-export type RuleKind = 'hold' | 'conditions' | 'undo' | 'turns';
+export type RuleKind = 'timed' | 'conditions' | 'undo' | 'turns';
 
 /**
  * A group's order to postpone the messages that match a search. `partition/postponing.ts` explains
@@ -69,7 +69,7 @@ function kindOf(stored: IPostponeRule): RuleKind {
     return 'turns';
   }
   if (!stored.whenIdle && !stored.maxLeased && !stored.rate) {
-    return 'hold';
+    return 'timed';
   }
   return (stored.until ?? 0) <= (stored.since ?? 0) ? 'undo' : 'conditions';
 }

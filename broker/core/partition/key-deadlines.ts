@@ -8,7 +8,7 @@ import { SortedTable, type TableRow } from '../packed/sorted-table.ts';
 const spareRows = 1_000;
 
 /**
- * The expiry times in the keys of an ordered group. A postponed message holds back its key, so the
+ * The expiry times in the keys of an ordered group. A postponed message blocks its key, so the
  * messages behind it must be able to wait too. By the group's time to live they outlive it, unless
  * they were delayed and have joined the key behind a newer one.
  *

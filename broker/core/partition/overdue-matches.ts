@@ -3,7 +3,7 @@
 // A due time leaves a message half of its life. That is enough for one message, but a flood shares
 // one deadline: 3,000 jobs at 4/s need 12.5 of their 15 minutes. So a rule with conditions also
 // frees a message once the workers could not finish it and the newer ones that expire, in the time
-// that it has left. A hold never does, because its messages must not run.
+// that it has left. A timed rule never does, because its messages must not run.
 import { undatedAt } from '../../../proto/postponement.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { parseRate } from '../../../proto/text/typed-rate.ts';
@@ -27,7 +27,7 @@ const sampleSize = 256;
 
 type IsFree = (offset: number) => boolean;
 
-/** The offsets of overdue messages for which `isFree` holds. Some may be listed twice. */
+/** The offsets of overdue messages for which `isFree` is true. Some may be listed twice. */
 export function overdueMatches(
   leader: LeaderState,
   group: DeliveryGroup,
@@ -41,8 +41,8 @@ export function overdueMatches(
 /** The messages that are due, although no timer says so. */
 function dueMatches({ earliest, sliceMax }: LeaderState, group: DeliveryGroup, isFree: IsFree) {
   return group.rules.flatMap(({ id, kind, until }) => {
-    // A hold without an id may have messages that it took over, and that have no new date yet.
-    const isOver = id === 0 && kind === 'hold' && until <= earliest;
+    // A timed rule without an id may have messages that it took over, with no new date yet.
+    const isOver = id === 0 && kind === 'timed' && until <= earliest;
     const sets = isOver ? [group.returned, group.scheduled] : [group.returned];
     const isDue = (offset: number, dueAt: number) =>
       (isOver || dueAt <= earliest) && isFree(offset);

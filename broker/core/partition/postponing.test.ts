@@ -137,7 +137,7 @@ test('below level 9, a second rule gives its matches new times, and the others k
   assert.equal(waits(leader), [5_000, 5_000, 5_000, 5_000]);
 });
 
-test('in an ordered queue a match keeps its place, and holds back its key', () => {
+test('in an ordered queue a match keeps its place, and blocks its key', () => {
   const leader = new OneQueueLeader({ ordered: 'key' });
   leader.send({ ...flood, key: 'a' }, { ...other, key: 'a' }, { ...other, key: 'b' });
   postpone(leader);
@@ -275,7 +275,7 @@ test('a delayed message that joins a postponed key does not expire by the time t
   }
 });
 
-test('a new leader frees a held key at the half life of a message behind it', () => {
+test('a new leader frees a blocked key at the half life of a message behind it', () => {
   const leader = new OneQueueLeader({ ordered: 'key' });
   leader.send({ ...flood, key: 'a' });
   postpone(leader);

@@ -65,7 +65,7 @@ class RunningRule {
  *
  * So a rule has conditions, which are checked when a message is leased. A match passes three steps:
  *
- *     ready ──test──▶ postponed ──next in turn──▶ staged ──conditions hold──▶ leased
+ *     ready ──test──▶ postponed ──next in turn──▶ staged ──conditions met───▶ leased
  *                         └───────────┴──── overdue ────▶ ready
  *
  * 1. The test. The core cannot search a payload in short turns, so it asks the runtime to test the
@@ -74,10 +74,10 @@ class RunningRule {
  *    seldom meets a match. Neither stores its position: a new leader sweeps again.
  * 2. Staging (`staging.ts`). A postponed message is a scheduled one with a mark, and only an entry
  *    can bring it back. No receive should wait for that, so the next few hundred are staged.
- * 3. The gate (`dispatch/staged-gate.ts`) lets a staged message through when the conditions hold.
+ * 3. The gate (`dispatch/staged-gate.ts`) lets a staged message through if the conditions are met.
  *
- * A match also has a due time, so that it does not expire (`overdue-matches.ts`). A hold needs only
- * that time, and so does a rule from below feature level 9 (`due-times.ts`).
+ * A match also has a due time, so that it does not expire (`overdue-matches.ts`). A timed rule
+ * needs only that time, and so does a rule from below feature level 9 (`due-times.ts`).
  *
  * Only a group's newest rule tests messages. Each postponed message carries the id of its rule, and
  * keeps that rule's conditions and time unless a newer rule matches it.

@@ -18,12 +18,12 @@ import {
 
 const a = { user: 'a' };
 const b = { user: 'b' };
-const holdA = { search: 'sender:a', forMs: 24 * hour };
+const timedA = { search: 'sender:a', forMs: 24 * hour };
 const slowB = { search: 'sender:b', rate: '5/s' };
 const runNow = (leader: OneQueueLeader) => sendersOf(drain(leader)).join('');
 
-test('a hold frees no job by an estimate, and all at their half life', () => {
-  for (const [forMs, heldMs] of [
+test('a timed rule frees no job by an estimate, and all at their half life', () => {
+  for (const [forMs, postponedMs] of [
     [10 * minute, 10 * minute],
     [2 * hour, 30 * minute],
   ] as const) {
@@ -31,22 +31,22 @@ test('a hold frees no job by an estimate, and all at their half life', () => {
     leader.send(...times(4_000, flood));
     postpone(leader, { forMs });
 
-    leader.pass(heldMs - 1_000);
+    leader.pass(postponedMs - 1_000);
     assert.equal(counts(leader), { ready: 0, postponed: 4_000 });
     leader.pass(2_000);
     assert.equal(counts(leader), { ready: 4_000, postponed: 0 });
   }
 });
 
-test('a message that expires frees only the held messages in front of it', () => {
+test('a message that expires frees only the postponed messages in front of it', () => {
   for (const isRuleFirst of [false, true]) {
     const leader = queueWith({ ordered: 'key' });
     if (isRuleFirst) {
-      postpone(leader, holdA);
+      postpone(leader, timedA);
     }
     leader.send({ ...a, key: 'k' }, { ...b, key: 'k', ttlMs: minute }, { ...a, key: 'k' });
     if (!isRuleFirst) {
-      postpone(leader, holdA);
+      postpone(leader, timedA);
     }
 
     leader.pass(31_000);
@@ -54,10 +54,10 @@ test('a message that expires frees only the held messages in front of it', () =>
   }
 });
 
-test('a message does not expire behind a long hold that stands between short ones', () => {
+test('a message does not expire behind a long timed rule that stands between short ones', () => {
   const leader = queueWith({ ordered: 'key' });
   leader.send({ ...b, key: 'k' }, { ...a, key: 'k' }, { ...b, key: 'k' });
-  postpone(leader, holdA);
+  postpone(leader, timedA);
   postpone(leader, { search: 'sender:b', forMs: 1_000 });
 
   leader.send({ ...other, key: 'k', ttlMs: minute });
@@ -65,24 +65,24 @@ test('a message does not expire behind a long hold that stands between short one
   assert.is(runNow(leader), 'babother');
 });
 
-test('a hold keeps a job that the rule before it was about to free', () => {
+test('a timed rule keeps a job that the rule before it was about to free', () => {
   const leader = queueWith({ ordered: 'key' });
   leader.send({ ...a, key: 'k' });
   postpone(leader, { search: 'sender:a', whenIdle: true });
   leader.slowDown();
   leader.send({ ...b, key: 'k', ttlMs: minute });
-  postpone(leader, holdA);
+  postpone(leader, timedA);
   leader.store();
 
   leader.pass(20_000);
   assert.is(runNow(leader), '');
 });
 
-test('held jobs stay held and slowed jobs keep their rate, in either order and across restarts', () => {
+test('stopped jobs stay stopped and slowed jobs keep their rate, in either order and across restarts', () => {
   for (const kind of [{}, { fairBy: 'key' } as const]) {
     for (const [first, second] of [
-      [holdA, slowB],
-      [slowB, holdA],
+      [timedA, slowB],
+      [slowB, timedA],
     ]) {
       const leader = queueWith(kind);
       leader.send(...times(3, a), ...times(17, b));
@@ -117,10 +117,10 @@ test('two slowed customers keep their own rate and limit', () => {
   assert.is(begun.map(({ sender }) => sender).join(''), `aa${'b'.repeat(15)}`);
 });
 
-test('a new rule takes over the held and the slowed jobs that it matches', () => {
+test('a new rule takes over the stopped and the slowed jobs that it matches', () => {
   const leader = queueWith({ sliceMax: 2 });
   leader.send(a, b, { ...a, key: 'k' }, { ...b, key: 'k' }, b);
-  postpone(leader, holdA);
+  postpone(leader, timedA);
   postpone(leader, { search: 'sender:b', rate: '1/h' });
 
   postpone(leader, { search: 'key:k', forMs: minute });
@@ -130,12 +130,12 @@ test('a new rule takes over the held and the slowed jobs that it matches', () =>
   assert.is(runNow(leader), 'ab');
 });
 
-test('a new leader finishes taking over, and delivers no match of a hold meanwhile', () => {
+test('a new leader finishes taking over, and delivers no match of a timed rule meanwhile', () => {
   const leader = queueWith({ sliceMax: 2 });
   leader.send(...times(9, a));
   postpone(leader, { search: 'sender:a', whenIdle: true });
   leader.slowReads();
-  postpone(leader, holdA);
+  postpone(leader, timedA);
   leader.failOver();
 
   const poll = { max: 9, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u' };
@@ -144,10 +144,10 @@ test('a new leader finishes taking over, and delivers no match of a hold meanwhi
   assert.equal([leader.leased.length, leader.group.postponeRule!.count], [0, 9]);
 });
 
-test('the jobs of an earlier hold follow a change of the time to live', () => {
+test('the jobs of an earlier timed rule follow a change of the time to live', () => {
   const leader = queueWith({ ttlMs: 2 * minute });
   leader.send(a);
-  postpone(leader, holdA);
+  postpone(leader, timedA);
   postpone(leader, slowB);
 
   leader.define({ ttlMs: 10 * minute });
@@ -164,7 +164,7 @@ test('a rule from level 8 or 9 goes on working beside a new one', () => {
     postpone(leader, { search: 'sender:b', rate: '1/m' });
 
     level = 10;
-    postpone(leader, holdA);
+    postpone(leader, timedA);
     leader.checkpoint();
     leader.restart();
     const begun = runWorkers(leader, { forMs: 4 * minute });
@@ -175,7 +175,7 @@ test('a rule from level 8 or 9 goes on working beside a new one', () => {
   }
 });
 
-test('beyond the limit of rules, no held job starts and no slowed job is held', () => {
+test('beyond the limit of rules, no stopped job starts and no slowed job stops', () => {
   const leader = queueWith();
   const count = 3 * limits.postponeRulesMax;
   for (let customer = 100; customer < 100 + count; customer++) {
@@ -191,7 +191,7 @@ test('beyond the limit of rules, no held job starts and no slowed job is held', 
 test('the undo frees the jobs of all rules', () => {
   const leader = queueWith();
   leader.send(a, b);
-  postpone(leader, holdA);
+  postpone(leader, timedA);
   postpone(leader, slowB);
 
   for (const count of [2, 0]) {
@@ -209,7 +209,7 @@ test('only the jobs that their own rule would let run count as lacking a worker'
   const oldest = leader.group.nextMatchFrom - 9;
   const runnable = () => ({ ...leader.partition.runnablePostponed(leader.group, leader.now) });
   postpone(leader, slowB);
-  postpone(leader, holdA);
+  postpone(leader, timedA);
   assert.equal(runnable(), { count: 5, oldest });
 
   leader.receive(9);

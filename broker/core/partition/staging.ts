@@ -111,8 +111,8 @@ export class Staging extends PartitionPart {
   }
 
   /**
-   * Frees a postponed message in time for one that it blocks, which expires at `deadline`. A hold
-   * lasts until that one's half life. Any other rule gives way at once.
+   * Frees a postponed message in time for one that it blocks, which expires at `deadline`. A timed
+   * rule lasts until that one's half life. Any other rule gives way at once.
    */
   hurry(group: DeliveryGroup, message: Exception, deadline: number): void {
     const { now } = this.leader;
@@ -128,7 +128,7 @@ export class Staging extends PartitionPart {
     const latest = halfLifeAt(deadline, now);
     const known = hurried.get(message.offset);
     if (latest < (known?.ruleId === rule.id ? known.at : message.at)) {
-      hurried.set(message.offset, { at: rule.kind === 'hold' ? latest : 0, ruleId: rule.id });
+      hurried.set(message.offset, { at: rule.kind === 'timed' ? latest : 0, ruleId: rule.id });
       this.tickAt = Math.min(this.tickAt, now);
     }
   }

@@ -63,7 +63,7 @@ for (const [conditions, runnable] of [
     }));
 }
 
-test('a held flood without workers is calm', () =>
+test('a flood under a timed rule without workers is calm', () =>
   withRule({}, async (q, rig) => {
     await flood(q, rig);
     await q.pass(20_000);

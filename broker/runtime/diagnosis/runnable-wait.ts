@@ -39,6 +39,6 @@ export function runnableSymptom(source: QuerySource, group: DeliveryGroup): Symp
     return {};
   }
 
-  // An earlier rule may have held the message.
+  // An earlier rule may have postponed the message.
   return { oldestRunnable: { since: Math.max(oldest.dueAt, group.postponeRule?.since ?? 0) } };
 }

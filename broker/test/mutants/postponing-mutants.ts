@@ -33,7 +33,7 @@ export const postponingMutants: readonly Mutant[] = [
     killer: { test: 'rule-conditions.gate' },
   },
   {
-    name: 'postponing: a hold frees its jobs by an estimate',
+    name: 'postponing: a timed rule frees its jobs by an estimate',
     find: 'for (const { id } of group.rules.filter(hasConditions))',
     replace: 'for (const { id } of group.rules)',
     killer: { test: 'rule-changes.test' },

@@ -103,7 +103,7 @@ export function mayReturnEarly(
     return false;
   }
   const { id, givesTurns, hasConditions } = queue.rules![ruleId!]!;
-  const holdsKey = queue.isOrdered && key !== '';
-  // A hold without an id may end before it has given dates to the messages that it took over.
-  return holdsKey || (!givesTurns && (hasConditions || id === 0));
+  const blocksKey = queue.isOrdered && key !== '';
+  // A timed rule without an id may end before it has dated the messages that it took over.
+  return blocksKey || (!givesTurns && (hasConditions || id === 0));
 }

@@ -413,7 +413,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
 
   /**
    * Returns the number of postponed messages, and the rule of `postpone`. A rule stays after its
-   * `until` while it still holds messages.
+   * `until` while it still has postponed messages.
    */
   postponement(options?: CallOptions): Promise<Postponement> {
     return this.#groups.messages.matches.postponement(this.name, options);

@@ -75,7 +75,7 @@ export interface DeleteMatchesOptions extends CallOptions {
 }
 
 /**
- * A postponed message is delivered when all given conditions hold: `whenIdle`, `maxLeased` and
+ * A postponed message is delivered when all given conditions are met: `whenIdle`, `maxLeased` and
  * `rate`. Without any, the matches wait until the rule ends, and then return at once.
  */
 export interface PostponeOptions extends CallOptions {

@@ -73,7 +73,7 @@ test('postpone makes the matches wait, shows its rule, and retry --postponed und
     );
   }));
 
-test('after a second rule, info and why count the messages that the first still holds', () =>
+test('after a second rule, info and why count the messages that the first still postpones', () =>
   withCommands(async (rig) => {
     succeeded(await rig.run('queue create q'));
     await flood(rig, 10);
@@ -169,7 +169,7 @@ async function sendOrders({ run }: CommandRig): Promise<void> {
   succeeded(await run('queue send q --lines -', { stdin }));
 }
 
-test('--search given twice means that both must hold, and an empty or unfinished one is refused', () =>
+test('--search given twice means that both must match, and an empty or unfinished one is refused', () =>
   withCommands(async (rig) => {
     await sendOrders(rig);
     const deleteBoth = (first: string, second: string) =>
@@ -346,7 +346,7 @@ test('moved dead letters are postponed by their cause, or by its negation', () =
     assert.is((await infoOf(rig)).postponed, 1);
   }));
 
-test('a hold warns of a ttl of the queue or of a match, and a rule with conditions does not', () =>
+test('a timed rule warns of a ttl of the queue or of a match, and a rule with conditions does not', () =>
   withCommands(async (rig) => {
     const warningOf = async (words: string) =>
       succeeded(await rig.run(`queue postpone q ${words} --yes`)).err;

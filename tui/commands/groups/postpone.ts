@@ -17,8 +17,8 @@ import { noteNoMatch } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import { countEach, requiredSearch, requiredSearchOption } from './count-matches.ts';
+import { expiryWarnings } from './expiry-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
-import { expiryWarnings } from './hold-expiry.ts';
 import { withIdleTerms } from './idle-terms.ts';
 
 const rate: Option<string | undefined> = {
@@ -48,7 +48,7 @@ export const postpone = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} postpone`,
     summary: 'Make the matches of a search wait, so that the others go first',
-    details: `It covers the ready messages, and those that become ready during --for. A match is delivered when all given conditions hold: --when-idle, --max-leased and --rate. Without any, they wait until --for is over. They count as scheduled, and not as failed. Leased messages are left alone. A second rule replaces the first, but changes only the postponed messages that it matches. \`${kind.noun} retry --postponed\` undoes all rules.`,
+    details: `It covers the ready messages, and those that become ready during --for. A match is delivered when all given conditions are met: --when-idle, --max-leased and --rate. Without any, they wait until --for is over. They count as scheduled, and not as failed. Leased messages are left alone. A second rule replaces the first, but changes only the postponed messages that it matches. \`${kind.noun} retry --postponed\` undoes all rules.`,
     arguments: { name: kind.argument },
     options: {
       search: { ...requiredSearchOption, required: true },
@@ -80,7 +80,7 @@ export const postpone = (kind: GroupKind) =>
       const ready = await countEach(kind, { name, searches, state: 'ready' }, context);
       const counts = countsText(ready);
       const warnings = await warningsOf(kind, name, searches, context);
-      if (isHold(options)) {
+      if (isTimed(options)) {
         warnings.push(...(await expiryWarnings(kind, { name, searches, ready }, context)));
       }
 
@@ -117,7 +117,7 @@ export const postpone = (kind: GroupKind) =>
       );
 
       // This search comes after the rule, so that no match runs while a script waits for it.
-      if (printsWarnings && isHold(options)) {
+      if (printsWarnings && isTimed(options)) {
         noteAll(await expiryWarnings(kind, { name, searches }, context), context);
       }
 
@@ -140,7 +140,7 @@ function noteAll(warnings: readonly string[], context: CommandContext): void {
   }
 }
 
-const isHold = (conditions: Conditions): boolean => conditionsText(conditions) === '';
+const isTimed = (conditions: Conditions): boolean => conditionsText(conditions) === '';
 
 /** Says how to get an even pace, if the rate of a rule allows a burst. */
 function evenPaceText({ rate }: Conditions): string[] {

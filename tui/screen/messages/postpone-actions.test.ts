@@ -44,7 +44,7 @@ test('postponed messages get a tab, whose list and deletion leave out a delayed 
     await ui.until(/1 of 2 postponed messages match/);
   }));
 
-test('the question of a hold warns if a ready or delayed match may expire', () =>
+test('the question of a timed rule warns if a ready or delayed match may expire', () =>
   withScreen({ given }, async (_, client) => {
     const questionOf = async (values: Record<string, string>) =>
       (await verbs['queue postpone'].prepare({ name: 'builds', ...values }).question(client))!;
@@ -53,8 +53,8 @@ test('the question of a hold warns if a ready or delayed match may expire', () =
       { payload: 'reminder', ttlMs: 3_600_000, delayMs: 600_000 },
     ]);
 
-    assert.match(await questionOf({ search: 'urgent' }), 'Held messages may expire');
-    assert.match(await questionOf({ search: 'reminder' }), 'Held messages may expire');
+    assert.match(await questionOf({ search: 'urgent' }), 'Postponed messages may expire');
+    assert.match(await questionOf({ search: 'reminder' }), 'Postponed messages may expire');
     assert.not.match(await questionOf({ search: 'big' }), 'expire');
     assert.not.match(await questionOf({ search: 'urgent', rate: '5/s' }), 'expire');
   }));

@@ -5,7 +5,7 @@ import { countEach } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
 
 /** A rule of postponement without conditions. */
-interface Hold {
+interface TimedRule {
   readonly name: string;
   readonly searches: readonly string[];
   /** The ready matches, unless the rule has postponed them already. */
@@ -13,12 +13,12 @@ interface Hold {
 }
 
 const warning = (reason: string): string =>
-  `Held messages may expire, because ${reason}. Each is held for at most half of its remaining life, and a worker must take it before the rest is over.`;
+  `Postponed messages may expire, because ${reason}. Each waits for at most half of its remaining life, and a worker must take it before the rest is over.`;
 
-/** Warns if a time to live applies to the matches of a hold. */
+/** Warns if a time to live applies to the matches of a timed rule. */
 export async function expiryWarnings(
   kind: GroupKind,
-  { name, searches, ready = [] }: Hold,
+  { name, searches, ready = [] }: TimedRule,
   context: CommandContext,
 ): Promise<string[]> {
   const { options } = await kind.group(await context.client(), name).info(context.call);
@@ -26,7 +26,7 @@ export async function expiryWarnings(
     return [warning(`the ${kind.word} has a ttl of ${durationText(options.ttlMs)}`)];
   }
 
-  // A hold also covers delayed, retrying and postponed matches.
+  // The rule also covers delayed, retrying and postponed matches.
   const scheduled = await countEach(kind, { name, searches, state: 'scheduled' }, context);
   const pages = [...ready, ...scheduled].flatMap((matches) => matches.pages);
   return pages.some(({ mayExpire }) => mayExpire) ? [warning('some have their own ttl')] : [];

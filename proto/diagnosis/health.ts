@@ -10,6 +10,19 @@ import type { Sickness } from './node-problems.ts';
 import type { Tries } from './tries.ts';
 
 /**
+ * The limit that keeps ready messages back (`broker/core/dispatch/delivery-limits.ts`). It is
+ * `workers` if delivery would serve a further consumer.
+ */
+export type Limit =
+  | 'pause'
+  | 'hold'
+  | 'rate'
+  | 'maxLeased'
+  | 'maxLeasedPerKey'
+  | 'keyOrder'
+  | 'workers';
+
+/**
  * Signs of trouble that the counts do not show. Each comes from one partition. Times are ms
  * since 1970.
  */

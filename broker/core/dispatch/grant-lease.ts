@@ -4,7 +4,7 @@ import type { Choice } from '../groups/delivery-lane.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import { lastTakenBack } from '../groups/taken-back.ts';
 import type { Grant, Lease, Waiter } from './lease.ts';
-import { leaseNonce } from './lease-nonce.ts';
+import { type LeaseCounter, leaseNonce } from './lease-nonce.ts';
 import type { LeaseTable } from './lease-table.ts';
 
 /** A message that was picked for delivery and read. */
@@ -14,11 +14,11 @@ export interface Taken {
   readonly publishedAt: number;
 }
 
-export interface LeaseHost {
+/** The state of a partition's leader that a new lease depends on. */
+export interface LeaseContext {
   readonly leaderEpoch: number;
   readonly now: number;
-  /** Returns a number that rises with each lease. */
-  countLease(): number;
+  readonly leaseCounter: LeaseCounter;
   readonly lastEnds: {
     /** Notes a redelivery, and returns how often in a row the message's lease ran out. */
     redelivered(lease: Lease): number;
@@ -36,10 +36,10 @@ export function grantLease(
   { group, leases }: LeasedGroup,
   taken: Taken,
   waiter: Waiter,
-  host: LeaseHost,
+  context: LeaseContext,
 ): Grant {
   const { candidate, message, publishedAt } = taken;
-  const { now } = host;
+  const { now } = context;
   const { offset, from } = candidate;
   const returned = group.returned.get(offset);
 
@@ -49,8 +49,8 @@ export function grantLease(
     from,
     size: messageSize(message),
     attempt: (returned?.attempts ?? 0) + 1,
-    leaderEpoch: host.leaderEpoch,
-    nonce: leaseNonce(group.definition, publishedAt, host.countLease()),
+    leaderEpoch: context.leaderEpoch,
+    nonce: leaseNonce(group.definition, publishedAt, context.leaseCounter.next(now)),
     consumer: waiter.consumer,
     process: waiter.process,
     user: waiter.user,
@@ -67,7 +67,7 @@ export function grantLease(
   group.index?.order.main.delivered(candidate);
 
   const isAlone =
-    returned !== undefined && mustBeAlone(group, lease, host.lastEnds.redelivered(lease));
+    returned !== undefined && mustBeAlone(group, lease, context.lastEnds.redelivered(lease));
   const revivedAt = group.revivedAt(offset);
   const takenBack = returned === undefined ? 0 : lastTakenBack(group.takenBack, offset);
 

@@ -46,3 +46,14 @@ export function isSameLease(one: LeaseClaim, other: LeaseClaim): boolean {
     one.attempt === other.attempt
   );
 }
+
+/** Numbers the leases of one leader. */
+export class LeaseCounter {
+  #count: number | undefined;
+
+  next(now: number): number {
+    // The count starts from the time, because a store that went back unnoticed repeats this epoch.
+    this.#count = (this.#count ?? Math.floor(now)) + 1;
+    return this.#count;
+  }
+}

@@ -126,48 +126,54 @@ export class LeaseTable extends BusyMap<number, Lease> {
   }
 
   /**
-   * The number of further leases that a key may get. Messages without a key have the hash 0, and no
-   * limit.
+   * The number of further leases that `maxLeasedPerKey` allows a key. Messages without a key have
+   * the hash 0, and no limit.
    */
-  roomOf(key: number): number {
-    const { maxLeasedPerKey: max, ordered } = this.#group.definition;
-    const cancelled = key === 0 ? 0 : (this.#cancelled?.countOfKey(key) ?? 0);
-    if (cancelled > 0 && ordered === 'key') {
-      return 0;
-    }
+  roomUnderKeyLimit(key: number): number {
+    const max = this.#group.definition.maxLeasedPerKey;
     if (max === undefined || key === 0) {
       return Number.POSITIVE_INFINITY;
     }
-    return max - cancelled - (this.#counted().get(key)?.size ?? 0);
+    return max - this.#cancelledOf(key) - (this.#counted().get(key)?.size ?? 0);
+  }
+
+  /** 0 while a cancelled job of an ordered key still runs. The order itself has forgotten it. */
+  roomInKeyOrder(key: number): number {
+    const isWaiting = this.#cancelledOf(key) > 0 && this.#group.definition.ordered === 'key';
+    return isWaiting ? 0 : Number.POSITIVE_INFINITY;
   }
 
   /** Whether the key of the message at this offset may get a further lease. */
   hasRoomFor(offset: number): boolean {
-    return this.roomOf(this.#keyAt(offset)) > 0;
+    const key = this.#keyAt(offset);
+    return this.roomUnderKeyLimit(key) > 0 && this.roomInKeyOrder(key) > 0;
   }
 
   /**
-   * Finds a key that is at its limit while more of its messages are ready. Returns the offset of one
-   * of its running jobs, and the number of those that are cancelled.
+   * The keys that are at their `maxLeasedPerKey` while more of their messages are ready. Each has
+   * the offset of one of its running jobs, and the number of those that are cancelled.
    */
-  ofFullKey(): { offset: number; cancelled: number } | undefined {
-    if (this.#group.definition.maxLeasedPerKey === undefined) {
-      return undefined;
+  fullKeys(): { key: number; offset: number; cancelled: number }[] {
+    const { definition, index } = this.#group;
+    if (definition.maxLeasedPerKey === undefined) {
+      return [];
     }
 
-    const isFull = (key: number) =>
-      this.roomOf(key) <= 0 && this.#group.index?.order.main.hasDeliverable(key);
+    const jobOfKey = new Map<number, number>();
     for (const { key, lease } of this.#cancelled?.places() ?? []) {
-      if (isFull(key)) {
-        return { offset: lease.offset, cancelled: this.#cancelled!.countOfKey(key) };
-      }
+      jobOfKey.set(key, jobOfKey.get(key) ?? lease.offset);
     }
     for (const [key, offsets] of this.#counted()) {
-      if (isFull(key)) {
-        return { offset: offsets.values().next().value!, cancelled: 0 };
-      }
+      jobOfKey.set(key, jobOfKey.get(key) ?? offsets.values().next().value!);
     }
-    return undefined;
+
+    return [...jobOfKey]
+      .filter(([key]) => this.roomUnderKeyLimit(key) <= 0 && index?.order.main.hasDeliverable(key))
+      .map(([key, offset]) => ({ key, offset, cancelled: this.#cancelledOf(key) }));
+  }
+
+  #cancelledOf(key: number): number {
+    return key === 0 ? 0 : (this.#cancelled?.countOfKey(key) ?? 0);
   }
 
   #counted(): Map<number, Set<number>> {

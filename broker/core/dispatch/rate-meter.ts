@@ -1,4 +1,5 @@
-const windowMs = 5_000;
+/** The time over which a rate meter averages. */
+export const rateWindowMs = 5_000;
 
 /** Measures events per second as a decaying average over about five seconds. It needs no timer. */
 export class RateMeter {
@@ -10,13 +11,13 @@ export class RateMeter {
 
   add(count: number, now: number): void {
     this.total += count;
-    this.#perSecond = this.rate(now) + (count * 1000) / windowMs;
+    this.#perSecond = this.rate(now) + (count * 1000) / rateWindowMs;
     this.lastAt = now;
   }
 
   rate(now: number): number {
     // The absolute value lets the rate decay also after the clock was set back.
     const elapsed = Math.abs(now - this.lastAt);
-    return elapsed === 0 ? this.#perSecond : this.#perSecond * Math.exp(-elapsed / windowMs);
+    return elapsed === 0 ? this.#perSecond : this.#perSecond * Math.exp(-elapsed / rateWindowMs);
   }
 }

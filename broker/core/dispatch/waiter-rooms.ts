@@ -1,5 +1,6 @@
 import type { BusyMap } from '../../../proto/busy-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import type { Act } from './dispatch-step.ts';
 import type { Room, Waiter } from './lease.ts';
 
 /** The bytes that a delivery takes beside its payload, key and headers, roughly. */
@@ -11,14 +12,6 @@ const envelopeBytes = 300;
 const readBytes = { small: 64 * 1024, max: 8 * 1024 * 1024 };
 /** How long messages stay for a consumer of another node that is reserving room for them. */
 const keptMs = 50;
-
-export interface RoomHost {
-  readonly now: number;
-  /** Ends a wait without messages. The consumer may ask again when it has reserved `bytes`. */
-  lacksRoom(waiter: Waiter, bytes: number): void;
-  /** Delivers the group's messages again at this time. */
-  pumpAt(group: number, at: number): void;
-}
 
 /** The room that messages of these sizes need on their way to a consumer. */
 export const roomFor = (bytes: number, count: number): number => bytes + count * envelopeBytes;
@@ -35,6 +28,7 @@ export const fixedRoom = (bytes: number): Room => ({ isFixed: true, reserve: () 
  */
 export class WaiterRooms {
   readonly #waiters: BusyMap<number, Waiter>;
+  readonly #act: Act;
   /** The consumers that have reserved room for the running read. */
   #readFor: Waiter[] = [];
   /**
@@ -44,8 +38,9 @@ export class WaiterRooms {
   #expected = 0;
   #keptUntil = 0;
 
-  constructor(waiters: BusyMap<number, Waiter>) {
+  constructor(waiters: BusyMap<number, Waiter>, act: Act) {
     this.#waiters = waiters;
+    this.#act = act;
   }
 
   /**
@@ -94,11 +89,11 @@ export class WaiterRooms {
     group: DeliveryGroup,
     waiters: readonly Waiter[],
     count: number,
-    host: RoomHost,
+    now: number,
   ): number {
     const size = Math.ceil(group.liveBytes / group.live);
     const sizes = new Array<number>(Math.min(count, Math.ceil(readBytes.max / size))).fill(size);
-    return this.share(waiters, sizes, host, (waiter) => this.#readFor.push(waiter));
+    return this.share(waiters, sizes, now, (waiter) => this.#readFor.push(waiter));
   }
 
   /** Frees the room of the consumers that got nothing from the read, and wait on. */
@@ -120,7 +115,7 @@ export class WaiterRooms {
   share(
     waiters: readonly Waiter[],
     sizes: readonly number[],
-    host: RoomHost,
+    now: number,
     give: (waiter: Waiter, from: number, to: number) => void,
   ): number {
     let given = 0;
@@ -136,7 +131,7 @@ export class WaiterRooms {
       if (count > 0) {
         give(waiter, given, given + count);
       } else {
-        this.#sendAway(waiter, bytes, host);
+        this.#sendAway(waiter, bytes, now);
       }
       given += count;
       left -= count === 0 && waiter.room?.isFixed ? due : count;
@@ -144,16 +139,16 @@ export class WaiterRooms {
     return given;
   }
 
-  #sendAway(waiter: Waiter, bytes: number, host: RoomHost): void {
+  #sendAway(waiter: Waiter, bytes: number, now: number): void {
     this.#waiters.delete(waiter.id);
-    host.lacksRoom(waiter, bytes);
+    this.#act({ type: 'sendAway', waiter, neededBytes: bytes });
     // A consumer of this node has no room now, so the messages go to the others at once.
     if (!waiter.room?.isFixed) {
       return;
     }
     this.#expected += 1;
-    this.#keptUntil = host.now + keptMs;
-    host.pumpAt(waiter.group, this.#keptUntil);
+    this.#keptUntil = now + keptMs;
+    this.#act({ type: 'pumpAt', at: this.#keptUntil });
   }
 }
 

@@ -151,6 +151,10 @@ export class DeliveryLane {
     return sumOf([...this.#deliverable.values()], (table) => table.memoryBytes);
   }
 
+  get count(): number {
+    return sumOf([...this.#deliverable.values()], (table) => table.count);
+  }
+
   /** Fills an empty lane with the messages at these ascending positions of the three arrays. */
   load(
     positions: readonly number[],
@@ -217,6 +221,25 @@ export class DeliveryLane {
       }
     }
     return choices;
+  }
+
+  /** Whether the lane has a message that is not taken, and whose key has room. */
+  hasChoice({ isTaken, roomOf }: Pick<Chooser, 'isTaken' | 'roomOf'>): boolean {
+    for (const table of this.#deliverable.values()) {
+      let row = table.first([0]);
+      while (row !== undefined) {
+        const [turnKey, offset] = row as [number, number];
+        const hasRoom = roomOf(this.#messageAt(offset)!.key) > 0;
+        if (hasRoom && !isTaken(offset)) {
+          return true;
+        }
+
+        // With round robin, all rows of a key stand together.
+        const skipsKey = !hasRoom && turnKey !== 0;
+        row = table.first(skipsKey ? [turnKey + 1] : [turnKey, offset + 1]);
+      }
+    }
+    return false;
   }
 
   /** Whether a message of this key waits for its turn. It needs round robin among keys. */

@@ -34,6 +34,7 @@ import type { ReadRow } from '../dispatch/read-rows.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import type { OffsetRun } from '../groups/known-offsets.ts';
 import { isRecoveryBetween } from '../recovery/timeline.ts';
+import { pump } from './delivering.ts';
 import type { GroupLocks } from './group-locks.ts';
 import { adoptLease } from './handing-over.ts';
 import type { LeaderState } from './leader-state.ts';
@@ -206,7 +207,7 @@ export class EarlierTokens extends PartitionPart {
     if (this.leader.dispatchers.get(input.group) !== dispatcher) {
       return;
     }
-    dispatcher.pump(this.leader);
+    pump(this.leader, dispatcher);
     this.leader.dropIfIdle(dispatcher);
   }
 

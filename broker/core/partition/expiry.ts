@@ -1,5 +1,6 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import { checkHead } from './delivering.ts';
 import { PartitionPart } from './partition-part.ts';
 
 /** The minimum time between two searches for expired messages. */
@@ -121,7 +122,7 @@ export class Expiry extends PartitionPart {
       this.leader.sweepBy(this.leader.now);
     } else {
       this.leader.headChecks.delete(group.id);
-      dispatcher.checkHead(this.leader);
+      checkHead(this.leader, dispatcher);
     }
   }
 

@@ -8,6 +8,7 @@ import type { IReturnedMessage } from '../../../proto/log/log-messages.ts';
 import { endOf, type Hold, halfLifeOf, wholeGroup } from '../dispatch/holds.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isScheduled } from '../groups/postponed-messages.ts';
+import { checkHead } from './delivering.ts';
 import type { DueMessages } from './due-messages.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
@@ -125,7 +126,7 @@ export class Holding extends PartitionPart {
     const { leader } = this;
     const known = hold.publishedAt;
     if (!known && hold.key === wholeGroup && group.definition.ttlMs > 0 && !group.seek) {
-      leader.dispatcherOf(group).checkHead(leader);
+      checkHead(leader, leader.dispatcherOf(group));
     }
 
     const done = (found: ReadonlyMap<number, number>) => {

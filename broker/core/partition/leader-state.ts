@@ -13,10 +13,11 @@ import { AttemptRecord } from '../diagnosis/attempt-record.ts';
 import { Timings } from '../diagnosis/timings.ts';
 import type { Place } from '../dispatch/cancelled-leases.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
-import { type DispatchHost, GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { HeadCheck } from '../dispatch/head-check.ts';
-import { wholeGroup } from '../dispatch/holds.ts';
+import type { DispatchContext } from '../dispatch/dispatch-step.ts';
+import { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage, Grant, Lease, Waiter } from '../dispatch/lease.ts';
+import { LeaseCounter } from '../dispatch/lease-nonce.ts';
+import { LimitWatch } from '../dispatch/limit-watch.ts';
 import { RateLimits } from '../dispatch/rate-limits.ts';
 import type { RuleTest } from '../dispatch/rule-test.ts';
 import type { StagedGate } from '../dispatch/staged-gate.ts';
@@ -89,7 +90,7 @@ export interface PartitionSizes {
  * The state that all parts of a partition's leader share: the log, open requests, dispatchers and
  * the current step's effects.
  */
-export class LeaderState implements DispatchHost {
+export class LeaderState implements DispatchContext {
   readonly log: PartitionLog<GroupFold>;
   /**
    * The epoch in which this leader was elected. Copied from the log, whose epoch may rise before
@@ -118,6 +119,8 @@ export class LeaderState implements DispatchHost {
   readonly attempts = new AttemptRecord();
   readonly timings = new Timings();
   readonly rateLimits = new RateLimits();
+  readonly limitWatch = new LimitWatch();
+  readonly leaseCounter = new LeaseCounter();
   readonly gates = new Map<number, StagedGate>();
   readonly leaseDeadlines = new Deadlines<Lease>(leaseBucketMs);
   readonly waiterDeadlines = new Deadlines<Waiter>(64);
@@ -148,7 +151,6 @@ export class LeaderState implements DispatchHost {
   #effects: PartitionEffect[] = [];
   /** The newest entry of this step that may wait to share a commit. */
   #mayWait: { readonly offset: number; readonly waitMs: number } | undefined;
-  #leaseCount: number | undefined;
 
   constructor(log: PartitionLog<GroupFold>, sizes: PartitionSizes) {
     const {
@@ -202,12 +204,6 @@ export class LeaderState implements DispatchHost {
     return this.now - Math.max(this.earliest, this.log.writtenAt || this.now);
   }
 
-  countLease(): number {
-    // The count starts from the time, because a store that went back unnoticed repeats this epoch.
-    this.#leaseCount = (this.#leaseCount ?? Math.floor(this.now)) + 1;
-    return this.#leaseCount;
-  }
-
   scan(group: number, from: number, limit: number, reader: Reader = 'dispatcher'): void {
     this.#effects.push({ type: 'scan', group, from, limit, reader });
   }
@@ -223,36 +219,9 @@ export class LeaderState implements DispatchHost {
     this.#effects.push(test === undefined ? read : { ...read, test });
   }
 
-  granted(waiter: Waiter, grants: readonly Grant[]): void {
+  endReceive(waiter: Waiter, answer: { grants: readonly Grant[]; neededBytes?: number }): void {
     this.waiterDeadlines.remove(waiter, waiter.deadline);
-    for (const { lease } of grants) {
-      this.leaseDeadlines.add(lease, lease.deadline);
-    }
-    if (grants.length > 0) {
-      this.#timeGrants(waiter, grants);
-    }
-    this.gates.get(waiter.group)?.pace.answered(this.now);
-    this.reply(waiter.id, { type: 'received', grants });
-  }
-
-  #timeGrants(waiter: Waiter, grants: readonly Grant[]): void {
-    const { group, ready } = this.dispatchers.get(waiter.group)!;
-    const timings = this.timings.leased(group.id, waiter, ready, this.now);
-
-    for (const { lease, message, publishedAt, revivedAt } of grants) {
-      // A message does not say when a retry, a redrive or a seek made it ready again.
-      const isReadyAgain = lease.attempt > 1 || (lease.isReturned && (revivedAt || !message.dueAt));
-      if (isReadyAgain) {
-        continue;
-      }
-      const readyAt = Math.max(publishedAt, message.dueAt ?? 0, group.definition.createdAt);
-      timings.started(this.now - readyAt);
-    }
-  }
-
-  lacksRoom(waiter: Waiter, neededBytes: number): void {
-    this.waiterDeadlines.remove(waiter, waiter.deadline);
-    this.reply(waiter.id, { type: 'received', grants: [], neededBytes });
+    this.reply(waiter.id, { type: 'received', ...answer });
   }
 
   backlogChanged(group: number): void {
@@ -397,28 +366,6 @@ export class LeaderState implements DispatchHost {
     );
   }
 
-  forgetPhantom(dispatcher: GroupDispatcher, offset: number): void {
-    const entry = {
-      settled: {
-        group: dispatcher.group.id,
-        outcome: Outcome.DROPPED_DELETED,
-        exceptions: [offset],
-      },
-    };
-    this.endUnleased(dispatcher, [{ offset, from: offset, size: 0, isReturned: true }], entry);
-  }
-
-  headChecked(dispatcher: GroupDispatcher, { deadline, halfLifeAt }: HeadCheck): void {
-    const { group } = dispatcher;
-    this.rateLimits.holds.endBy(group.id, wholeGroup, halfLifeAt);
-    if (Number.isFinite(deadline)) {
-      this.checkHeadAt(group, deadline);
-    }
-    if (dispatcher.isUnused && !this.locks.isLocked(group.id)) {
-      this.#drop(dispatcher);
-    }
-  }
-
   /** Schedules an expiry check of the oldest messages of a group, if it has a time to live. */
   checkHeadAt({ id, definition }: DeliveryGroup, at: number): void {
     if (definition.ttlMs === 0) {
@@ -513,28 +460,25 @@ export class LeaderState implements DispatchHost {
     this.#awake.add(dispatcher);
   }
 
-  /** Lets each group deliver that `wake` has named. */
-  pumpAwake(): void {
-    if (this.#awake.size === 0) {
-      return;
-    }
-    for (const dispatcher of this.#awake) {
-      dispatcher.pump(this);
-      this.dropIfIdle(dispatcher);
-    }
+  /** Returns the dispatchers that `wake` has named since the last call. */
+  takeAwake(): ReadonlySet<GroupDispatcher> {
+    const awake = this.#awake;
     // `clear` would make garbage in the old generation. busy-map.ts says why.
-    this.#awake = new Set();
+    if (awake.size > 0) {
+      this.#awake = new Set();
+    }
+    return awake;
   }
 
   dropIfIdle(dispatcher: GroupDispatcher): void {
-    if (dispatcher.isIdle && !this.locks.isLocked(dispatcher.group.id)) {
-      this.#drop(dispatcher);
+    if (dispatcher.isIdle) {
+      this.dropUnlessLocked(dispatcher);
     }
   }
 
-  #drop(dispatcher: GroupDispatcher): void {
+  dropUnlessLocked(dispatcher: GroupDispatcher): void {
     const { id } = dispatcher.group;
-    if (this.dispatchers.get(id) === dispatcher) {
+    if (this.dispatchers.get(id) === dispatcher && !this.locks.isLocked(id)) {
       this.dispatchers.delete(id);
     }
   }

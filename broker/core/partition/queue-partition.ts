@@ -23,6 +23,7 @@ import { Activity } from './activity.ts';
 import { cancel, cancelMany } from './cancelling.ts';
 import { DeadExpiry } from './dead-expiry.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './definitions.ts';
+import { pumpAwake, takeRead } from './delivering.ts';
 import { DueMessages } from './due-messages.ts';
 import { EarlierTokens } from './earlier-tokens.ts';
 import { Expiry } from './expiry.ts';
@@ -439,17 +440,10 @@ export class QueuePartition {
   }
 
   #readForDelivery(input: InputOf<'scanned' | 'rowsRead'>): void {
-    const isScan = input.type === 'scanned';
-    if (!isScan && input.tested) {
+    if (input.type === 'rowsRead' && input.tested) {
       this.#parts.postponing.deliveryRead(input.group, input.tested);
     }
-
-    const dispatcher = this.dispatcher(input.group);
-    if (isScan) {
-      dispatcher?.scanned(input.run, this.#leader);
-    } else {
-      dispatcher?.rowsRead(input.rows, this.#leader, this.#leader.now);
-    }
+    takeRead(this.#leader, input);
   }
 
   #advance(end: number): void {
@@ -727,7 +721,7 @@ export class QueuePartition {
     this.#retry('publishes');
     this.#parts.seeking.retryWaiting();
     this.#parts.topics.retryWaiting();
-    this.#leader.pumpAwake();
+    pumpAwake(this.#leader);
   }
 
   /**

@@ -3,6 +3,7 @@ import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Waiter } from '../dispatch/lease.ts';
 import { fixedRoom } from '../dispatch/waiter-rooms.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import { dismiss, pump } from './delivering.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -61,11 +62,11 @@ export class Receiving extends PartitionPart {
       .get(group.id)
       ?.pace.asked(waiter.max, dispatcher.waiters.size, this.leader.now);
     dispatcher.rooms.add(waiter);
-    dispatcher.pump(this.leader);
+    pump(this.leader, dispatcher);
 
     // A request without a wait is answered at once, unless a read is running for it.
     if (input.waitMs === 0 && !this.#mayDeliverSoon(dispatcher)) {
-      this.#endWait(waiter, dispatcher);
+      dismiss(this.leader, dispatcher, waiter);
     }
   }
 
@@ -78,7 +79,7 @@ export class Receiving extends PartitionPart {
     const dispatcher = this.leader.dispatchers.get(group);
     const waiter = dispatcher?.waiters.get(id);
     if (dispatcher && waiter) {
-      this.#endWait(waiter, dispatcher);
+      dismiss(this.leader, dispatcher, waiter);
     }
   }
 
@@ -119,7 +120,7 @@ export class Receiving extends PartitionPart {
 
   #endEarly(waiter: Waiter): void {
     this.#early.delete(waiter.id);
-    this.leader.granted(waiter, []);
+    this.leader.endReceive(waiter, { grants: [] });
   }
 
   #waiterOf(input: InputOf<'receive'>): Waiter {
@@ -151,22 +152,17 @@ export class Receiving extends PartitionPart {
     return isReading || rooms.isKeeping(this.leader.now) || this.#staging.isUnderWay(group.id);
   }
 
-  #endWait(waiter: Waiter, dispatcher: GroupDispatcher): void {
-    if (!dispatcher.waiters.delete(waiter.id)) {
-      return;
-    }
-    this.leader.granted(waiter, []);
-    this.leader.dropIfIdle(dispatcher);
-  }
-
   /**
-   * Serves the consumers that a rate limit held back, and sends an empty answer to long polls that
+   * Serves the consumers that a rate limit kept waiting, and sends an empty answer to long polls that
    * timed out.
    */
   override tick(): void {
     const { rateLimits, dispatchers, now } = this.leader;
     for (const group of rateLimits.waiting.takeDue(now)) {
-      dispatchers.get(group)?.pump(this.leader);
+      const dispatcher = dispatchers.get(group);
+      if (dispatcher !== undefined) {
+        pump(this.leader, dispatcher);
+      }
     }
 
     for (const waiter of this.leader.waiterDeadlines.takeDue(this.leader.now)) {
@@ -182,7 +178,7 @@ export class Receiving extends PartitionPart {
       if (this.#mayDeliverSoon(dispatcher) && !isStuckBehindMatches(waiter, dispatcher, now)) {
         this.leader.waiterDeadlines.add(waiter, this.leader.now + waitExtensionMs);
       } else {
-        this.#endWait(waiter, dispatcher);
+        dismiss(this.leader, dispatcher, waiter);
       }
     }
   }

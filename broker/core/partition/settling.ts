@@ -11,6 +11,7 @@ import { retryPauseMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { takenBackReason } from '../groups/taken-back.ts';
 import { isFailedTry } from './activity.ts';
+import { pump } from './delivering.ts';
 import type { LeaderState } from './leader-state.ts';
 import type {
   InputOf,
@@ -99,7 +100,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   if (input.mayWait && !deliveryNeedsAcks(leader, dispatcher)) {
     leader.allowWait(lastAppended);
   }
-  dispatcher.pump(leader);
+  pump(leader, dispatcher);
   leader.dropIfIdle(dispatcher);
 
   if (last < leader.log.highWatermark) {
@@ -235,7 +236,7 @@ export function endLeases(
       continue;
     }
     dispatcher.waiters.delete(waiter.id);
-    leader.granted(waiter, []);
+    leader.endReceive(waiter, { grants: [] });
   }
 
   for (const lease of [...dispatcher.leases.values()]) {
@@ -247,7 +248,7 @@ export function endLeases(
     }
   }
 
-  dispatcher.pump(leader);
+  pump(leader, dispatcher);
   leader.dropIfIdle(dispatcher);
 }
 
@@ -502,7 +503,7 @@ export class LeaseExpiry extends PartitionPart {
       expire(leader, dispatcher, running);
 
       if (freed.length > 0) {
-        dispatcher.pump(leader);
+        pump(leader, dispatcher);
         leader.dropIfIdle(dispatcher);
       }
     }
@@ -531,7 +532,7 @@ function expire(leader: LeaderState, dispatcher: GroupDispatcher, leases: readon
     leader.spendBudget(failed.length, last);
   }
   if (failed.length < leases.length) {
-    dispatcher.pump(leader);
+    pump(leader, dispatcher);
   }
 }
 

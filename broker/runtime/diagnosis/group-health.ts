@@ -76,7 +76,7 @@ function fullKey(
   { id, definition }: DeliveryGroup,
 ): Symptoms['fullKey'] {
   const dispatcher = leader?.dispatcher(id);
-  const full = dispatcher?.leases.ofFullKey();
+  const full = dispatcher?.leases.fullKeys()[0];
   if (full === undefined) {
     return undefined;
   }

@@ -315,8 +315,8 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'webhooks: every probe is a message that has failed',
-    find: 'returned.attempts > 0 || host.lastEnds.wasTemporaryNack({ group: this.group.id, offset })',
-    replace: 'host.now < 0',
+    find: 'returned.attempts > 0 || lastEnds.wasTemporaryNack({ group: this.#group.id, offset })',
+    replace: 'lastEnds === undefined',
     killer: { test: 'webhooks/failing-messages.gate' },
   },
   {

@@ -21,7 +21,7 @@ export const goingBackMutants: readonly Mutant[] = [
   },
   {
     name: 'going back: a repeated epoch repeats its leases',
-    find: 'leaseNonce(group.definition, publishedAt, host.countLease())',
+    find: 'leaseNonce(group.definition, publishedAt, context.leaseCounter.next(now))',
     replace: 'candidate.offset',
     killer: { seams: 'repeated epoch' },
   },

@@ -1,0 +1,142 @@
+// The limits that can keep a group's ready messages from its consumers. This is their only list:
+// delivery asks it how many messages may go, and `limit-watch.ts` asks it which limit is in the way.
+import type { Limit } from '../../../proto/diagnosis/health.ts';
+import { limits } from '../../../proto/limits.ts';
+import { sumOf } from '../../../proto/sum.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import { readyCount } from '../groups/postponed-messages.ts';
+import type { DispatchContext } from './dispatch-step.ts';
+import { wholeGroup } from './holds.ts';
+import type { LeaseTable } from './lease-table.ts';
+
+/** A group with its running jobs. */
+export interface Limited {
+  readonly group: DeliveryGroup;
+  readonly leases: LeaseTable;
+  readonly isCheckingTokens?: boolean;
+}
+
+export type LimitContext = Pick<DispatchContext, 'now' | 'locks' | 'rateLimits'>;
+
+/** A limit on all messages of a group. */
+interface GroupLimit {
+  /** Undefined for a limit that lasts only a moment, and so explains no wait. */
+  readonly name: Limit | undefined;
+  /** The number of messages that the limit allows now. */
+  room(limited: Limited, context: LimitContext): number;
+}
+
+/** A limit on the messages of each key. Messages of other keys pass. */
+interface KeyLimit {
+  readonly name: Limit;
+  /** The number of messages that the limit allows a key now. */
+  roomOfKey(limited: Limited, context: LimitContext, key: number): number;
+  /** The number of ready messages that the limit keeps back. */
+  keptBack(limited: Limited, context: LimitContext): number;
+}
+
+const unlimited = Number.POSITIVE_INFINITY;
+
+/**
+ * The limits, the most decisive first. A rate that is used up sets the throughput, even if the
+ * limits after it are reached in between.
+ */
+const deliveryLimits: readonly (GroupLimit | KeyLimit)[] = [
+  {
+    name: 'pause',
+    room: ({ group }) => (group.definition.paused ? 0 : unlimited),
+  },
+  {
+    // An operation such as a purge, a change of leader, or the check of an earlier leader's tokens.
+    name: undefined,
+    room: ({ group, isCheckingTokens }, { locks }) =>
+      isCheckingTokens || locks.isFrozen(group.id) ? 0 : unlimited,
+  },
+  {
+    name: 'hold',
+    room: (limited, context) => (isHeld(limited, context, wholeGroup) ? 0 : unlimited),
+  },
+  {
+    name: 'rate',
+    room: ({ group }, { rateLimits, now }) => rateLimits.leftOfRate(group, now),
+  },
+  {
+    name: 'maxLeased',
+    room: ({ group, leases }) => maxLeasedOf(group) - leases.running,
+  },
+  {
+    name: 'hold',
+    roomOfKey: (limited, context, key) => (isHeld(limited, context, key) ? 0 : unlimited),
+    keptBack: heldCount,
+  },
+  {
+    name: 'maxLeasedPerKey',
+    roomOfKey: ({ leases }, _, key) => leases.roomUnderKeyLimit(key),
+    keptBack(limited, context) {
+      const { group, leases } = limited;
+      const full = leases.fullKeys().filter(({ key }) => !isHeld(limited, context, key));
+      return sumOf(full, ({ key }) => group.index!.order.main.countOfKey(key));
+    },
+  },
+  {
+    // The group's `DeliveryOrder` offers only the first message of each key.
+    name: 'keyOrder',
+    roomOfKey: ({ leases }, _, key) => leases.roomInKeyOrder(key),
+    keptBack(limited, context) {
+      const { group, leases } = limited;
+      if (group.definition.ordered !== 'key') {
+        return 0;
+      }
+
+      const offered = group.index?.order.main.count ?? 0;
+      return readyCount(group, leases) - offered - heldCount(limited, context);
+    },
+  },
+];
+
+export const groupLimits = deliveryLimits.filter((limit) => 'room' in limit);
+export const keyLimits = deliveryLimits.filter((limit) => 'roomOfKey' in limit);
+
+/** The number of messages that the limits of a group allow now. */
+export function roomOfGroup(limited: Limited, context: LimitContext): number {
+  let room = unlimited;
+  for (const limit of groupLimits) {
+    room = Math.min(room, limit.room(limited, context));
+  }
+  return Math.max(0, room);
+}
+
+/** The number of messages that the limits of a key allow now. */
+export function roomOfKey(limited: Limited, context: LimitContext, key: number): number {
+  let room = unlimited;
+  for (const limit of keyLimits) {
+    room = Math.min(room, limit.roomOfKey(limited, context, key));
+  }
+  return Math.max(0, room);
+}
+
+export const maxLeasedOf = ({ definition }: DeliveryGroup): number =>
+  definition.maxLeased ?? limits.leasedMax;
+
+const isHeld = ({ group }: Limited, { rateLimits, now }: LimitContext, key: number): boolean =>
+  rateLimits.holds.has(group.id, key, now);
+
+/** The number of ready messages that workers have put on hold. */
+export function heldCount(limited: Limited, context: LimitContext): number {
+  const { group, leases } = limited;
+  if (isHeld(limited, context, wholeGroup)) {
+    return readyCount(group, leases);
+  }
+
+  const keys = [...(context.rateLimits.holds.byGroup.get(group.id)?.keys() ?? [])];
+  const held = keys.filter((key) => isHeld(limited, context, key));
+  return sumOf(held, (key) => readyOfKey(group, key));
+}
+
+/** Counts the ready messages of a held key. In an ordered queue, they wait behind the nacked one. */
+function readyOfKey({ definition, index }: DeliveryGroup, key: number): number {
+  const { order } = index!;
+  return definition.ordered === 'key'
+    ? Math.max(0, order.lengthOf(key) - 1)
+    : order.main.countOfKey(key);
+}

@@ -1,0 +1,156 @@
+// Runs the steps of a leader's dispatchers, and performs the actions that they return.
+import { Outcome } from '../../../proto/log/log-messages.ts';
+import { scanLimit } from '../dispatch/backlog-reader.ts';
+import type { DispatchAction } from '../dispatch/dispatch-step.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { HeadCheck } from '../dispatch/head-check.ts';
+import { wholeGroup } from '../dispatch/holds.ts';
+import type { Grant, Waiter } from '../dispatch/lease.ts';
+import type { LeaderState } from './leader-state.ts';
+import type { InputOf } from './partition-input.ts';
+
+/** Lets a group deliver to its waiting consumers. */
+export function pump(leader: LeaderState, dispatcher: GroupDispatcher): void {
+  finishStep(leader, dispatcher, dispatcher.pump(leader));
+}
+
+/** Lets each group deliver that `LeaderState.wake` has named. */
+export function pumpAwake(leader: LeaderState): void {
+  for (const dispatcher of leader.takeAwake()) {
+    pump(leader, dispatcher);
+    leader.dropIfIdle(dispatcher);
+  }
+}
+
+/** Starts a check of a group's oldest messages for expiry. */
+export function checkHead(leader: LeaderState, dispatcher: GroupDispatcher): void {
+  finishStep(leader, dispatcher, dispatcher.checkHead(leader));
+}
+
+/** Gives a dispatcher the result of its read. */
+export function takeRead(leader: LeaderState, input: InputOf<'scanned' | 'rowsRead'>): void {
+  const dispatcher = leader.dispatchers.get(input.group);
+  if (dispatcher === undefined) {
+    return;
+  }
+
+  const actions =
+    input.type === 'scanned'
+      ? dispatcher.scanned(input.run, leader)
+      : dispatcher.rowsRead(input.rows, leader);
+  finishStep(leader, dispatcher, actions);
+}
+
+/** Ends the wait of a consumer that gets no message. */
+export function dismiss(leader: LeaderState, dispatcher: GroupDispatcher, waiter: Waiter): void {
+  if (dispatcher.waiters.delete(waiter.id)) {
+    answer(leader, dispatcher, waiter, []);
+    watchLimits(leader, dispatcher);
+    leader.dropIfIdle(dispatcher);
+  }
+}
+
+function finishStep(
+  leader: LeaderState,
+  dispatcher: GroupDispatcher,
+  actions: readonly DispatchAction[],
+): void {
+  for (const action of actions) {
+    perform(leader, dispatcher, action);
+  }
+
+  watchLimits(leader, dispatcher);
+  leader.backlogChanged(dispatcher.group.id);
+}
+
+function watchLimits(leader: LeaderState, dispatcher: GroupDispatcher): void {
+  const areWaiting = dispatcher.waiters.size > 0 && !dispatcher.isReading;
+  leader.limitWatch.stepped(dispatcher, leader, areWaiting);
+}
+
+function perform(leader: LeaderState, dispatcher: GroupDispatcher, action: DispatchAction): void {
+  const { id } = dispatcher.group;
+  switch (action.type) {
+    case 'scan':
+      leader.scan(id, action.from, scanLimit);
+      return;
+    case 'read':
+      leader.rows(id, action.offsets, action.inOrder, 'dispatcher', action.test);
+      return;
+    case 'answer':
+      answer(leader, dispatcher, action.waiter, action.grants);
+      return;
+    case 'sendAway':
+      leader.endReceive(action.waiter, { grants: [], neededBytes: action.neededBytes });
+      return;
+    case 'pumpAt':
+      leader.pumpAt(id, action.at);
+      return;
+    case 'expire':
+      leader.expire(dispatcher, action.messages);
+      return;
+    case 'forgetPhantom':
+      forgetPhantom(leader, dispatcher, action.offset);
+      return;
+    case 'headChecked':
+      headChecked(leader, dispatcher, action.check);
+  }
+}
+
+function answer(
+  leader: LeaderState,
+  dispatcher: GroupDispatcher,
+  waiter: Waiter,
+  grants: readonly Grant[],
+): void {
+  for (const { lease } of grants) {
+    leader.leaseDeadlines.add(lease, lease.deadline);
+  }
+
+  if (grants.length > 0) {
+    timeGrants(leader, dispatcher, waiter, grants);
+  }
+  if (grants.length < waiter.max && waiter.deadline <= leader.now && !dispatcher.isReading) {
+    leader.limitWatch.turnedAway(dispatcher, leader);
+  }
+  leader.gates.get(waiter.group)?.pace.answered(leader.now);
+
+  leader.endReceive(waiter, { grants });
+}
+
+function timeGrants(
+  leader: LeaderState,
+  { group, ready }: GroupDispatcher,
+  waiter: Waiter,
+  grants: readonly Grant[],
+): void {
+  const { now } = leader;
+  const timings = leader.timings.leased(group.id, waiter, ready, now);
+
+  for (const { lease, message, publishedAt, revivedAt } of grants) {
+    // A message does not say when a retry, a redrive or a seek made it ready again.
+    const isReadyAgain = lease.attempt > 1 || (lease.isReturned && (revivedAt || !message.dueAt));
+    if (isReadyAgain) {
+      continue;
+    }
+    const readyAt = Math.max(publishedAt, message.dueAt ?? 0, group.definition.createdAt);
+    timings.started(now - readyAt);
+  }
+}
+
+function forgetPhantom(leader: LeaderState, dispatcher: GroupDispatcher, offset: number): void {
+  const group = dispatcher.group.id;
+  const entry = { settled: { group, outcome: Outcome.DROPPED_DELETED, exceptions: [offset] } };
+  leader.endUnleased(dispatcher, [{ offset, from: offset, size: 0, isReturned: true }], entry);
+}
+
+function headChecked(leader: LeaderState, dispatcher: GroupDispatcher, check: HeadCheck): void {
+  const { group } = dispatcher;
+  leader.rateLimits.holds.endBy(group.id, wholeGroup, check.halfLifeAt);
+  if (Number.isFinite(check.deadline)) {
+    leader.checkHeadAt(group, check.deadline);
+  }
+  if (dispatcher.isUnused) {
+    leader.dropUnlessLocked(dispatcher);
+  }
+}

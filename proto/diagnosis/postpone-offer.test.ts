@@ -45,7 +45,7 @@ function verdictOn(findings: WaitFinding[] | undefined, { symptoms, ...health }:
     options: { leaseMs: 30_000, lateAfterMs: 60_000 },
     consumers: 4,
     paused: false,
-    featureLevel: 9,
+    featureLevel: 11,
     ...health,
     symptoms: { waiting, changes, ...symptoms },
   };
@@ -127,9 +127,42 @@ test('a rule that has ended, or that is too generous, gets an offer that adds to
 
 test('below feature level 9 the offer is a rate, and never replaces a rule', () => {
   const featureLevel = 8;
-  assert.is(advise([flood, slow], { featureLevel }).offer, '--search a:1 --rate 5/s');
-  assert.is(advise([slow], { featureLevel }).offer, '--search b:2 --rate 6/m');
+  assert.is(advise([flood, slow], { featureLevel }).offer, '--search a:1 priority:0 --rate 5/s');
+  assert.is(advise([slow], { featureLevel }).offer, '--search b:2 priority:0 --rate 6/m');
   assert.is(advise([slow], { ...ruleWith({ rate: '5/s' }), featureLevel }).offer, '');
+});
+
+test('an offer covers no job that ranks above the other messages', () => {
+  const ranked = { ...flood, othersPriority: 2 };
+  const urgent = { ...slow, othersPriority: 2, isUrgent: true };
+  assert.is(advise([ranked, urgent]).offer, '--search a:1 priority:0..2 --when-idle');
+  assert.is(advise([urgent]).offer, '');
+  assert.match(advise([urgent]).text, /^Find out why the jobs take longer.*their own queue/);
+});
+
+test('while a priority starves the others, no reason offers to postpone', () => {
+  const starvation: WaitFinding = { ...flood, kind: 'priority', search: 'priority:0', priority: 1 };
+  const held = { consumer: 'ana', message: '1-1', since: now - 600_000 };
+  for (const symptoms of [{}, { held }, { rateUsedUp: true } as const]) {
+    const { text, offer } = advise([starvation, flood, slow], { symptoms });
+    assert.is(offer, '');
+    assert.match(text, 'their own queue');
+  }
+});
+
+test('an offer covers only priority 0 while a leader may not report priorities', () => {
+  const featureLevel = 10;
+  assert.is(advise([flood], { featureLevel }).offer, '--search a:1 priority:0 --when-idle');
+  assert.match(advise([flood], { ...ruleWith({ whenIdle: true }), featureLevel }).text, 'at work');
+});
+
+test('an offer does not tighten a rule that may cover urgent jobs', () => {
+  const offerAfter = (rule: Parameters<typeof ruleWith>[0]) =>
+    advise([{ ...flood, othersPriority: 0 }], ruleWith({ search: 'c:3', ...rule })).offer;
+  assert.is(offerAfter({ rate: '5/s' }), '');
+  assert.is(offerAfter({ whenIdle: true, until: now }), '');
+  assert.is(offerAfter({ whenIdle: true }), '--search c:3 --or a:1 priority:0 --when-idle');
+  assert.match(offerAfter({ search: 'c:3 priority:0', rate: '5/s' }), '--or a:1 priority:0');
 });
 
 test('more consumers are advised for more arrivals only after the messages were compared', () => {

@@ -2,21 +2,37 @@
 //
 // A queue has one rule, and a second one replaces it. So an offer repeats the searches and the
 // conditions of the present rule, and only adds to them.
+//
+// A postponed message loses the lead of its priority, and may not run at all while others wait. So
+// where priorities are in use, an offer covers only the messages that rank no higher than the
+// others.
 
 import { limits } from '../limits.ts';
+import { sampledPriorityFeatureLevel } from '../log/feature-level.ts';
 import { sumOf } from '../sum.ts';
 import { rateOf } from '../text/typed-rate.ts';
 import type { Advice, Asked } from './cause-row.ts';
 import { type Conditions, type KnownRule, knowsConditions, ruleIn } from './postponing.ts';
-import { type Culprit, culpritsIn } from './wait-findings.ts';
+import { type Culprit, culpritsIn, priorityTerm, starvationIn } from './wait-findings.ts';
 
 const hourMs = 3_600_000;
 /** The share of the workers' time that a rate leaves to the culprit. */
 const culpritShare = 1 / 4;
 
+const separateQueue =
+  'To keep the jobs of lower priority moving, give them their own queue and workers.';
+
 /** Adds the offer to the advice for a wait, if postponing its culprits would help the others. */
 export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Asked): Advice {
-  const culprits = culpritsIn(verdict);
+  const found = culpritsIn(verdict);
+  const ceiling = ceilingOf(found, facts);
+  const culprits = found
+    .filter(({ isUrgent }) => !isUrgent)
+    .map((culprit) => ({ ...culprit, search: upTo(ceiling, culprit.search) }));
+  if (starvationIn(verdict) || (found.length > 0 && culprits.length === 0)) {
+    return { ...advice, text: `${advice.text} ${separateQueue}` };
+  }
+
   const rule = ruleIn(verdict);
   // Slow jobs also need a repair of their own.
   const kept = culprits.some(isSlow) ? `${advice.text} ` : '';
@@ -25,7 +41,7 @@ export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Asked
   if (rule && culprits.length > 0 && isAtWork(rule, inTheWay, facts)) {
     return { ...advice, text: `${kept}The rule that postpones these messages is at work.` };
   }
-  if (inTheWay.length === 0) {
+  if (inTheWay.length === 0 || mayStopUrgentMatches(rule, ceiling)) {
     return advice;
   }
 
@@ -46,6 +62,30 @@ export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Asked
 
 const isSlow = ({ kind }: Culprit): boolean => kind === 'slow';
 
+/**
+ * The highest priority that an offer may cover. Undefined if the queue uses no priorities. An older
+ * leader does not tell that, so only priority 0 is safe then.
+ */
+function ceilingOf(culprits: readonly Culprit[], facts: Asked['facts']): number | undefined {
+  const known = culprits.flatMap(({ othersPriority }) => othersPriority ?? []);
+  if (known.length > 0) {
+    return Math.min(...known);
+  }
+  return Number(facts.featureLevel) < sampledPriorityFeatureLevel ? 0 : undefined;
+}
+
+const upTo = (ceiling: number | undefined, search: string): string =>
+  ceiling === undefined ? search : `${search} ${priorityTerm(ceiling)}`;
+
+/** Whether an offer would add `--when-idle` to searches of the rule that may match urgent jobs. */
+function mayStopUrgentMatches(rule: KnownRule | undefined, ceiling: number | undefined): boolean {
+  if (rule === undefined || ceiling === undefined) {
+    return false;
+  }
+  const areStopped = rule.endsInMs !== 0 && (rule.whenIdle || !hasConditions(rule));
+  return !areStopped && !rule.searches.every((search) => search.endsWith(upTo(ceiling, '')));
+}
+
 /** Whether other messages wait behind a culprit. A flood may be gone, or have the queue alone. */
 const isInTheWay = (culprit: Culprit): boolean =>
   isSlow(culprit) || (!culprit.isAlone && (culprit.having !== 0 || culprit.goesOn === true));
@@ -53,8 +93,10 @@ const isInTheWay = (culprit: Culprit): boolean =>
 /** Whether a rule covers new messages of all culprits, and its conditions restrain them. */
 function isAtWork(rule: KnownRule, culprits: readonly Culprit[], facts: Asked['facts']): boolean {
   const isCovered = ({ search, kind, having }: Culprit) =>
-    // A rule may select a flood in other words. Then none of the flood is ready.
-    rule.searches.includes(search) || (kind === 'flood' && having === 0);
+    // A rule may lack the term for the priority, or select a flood in other words. Then none of the
+    // flood is ready.
+    rule.searches.some((own) => `${search} `.startsWith(`${own} `)) ||
+    (kind === 'flood' && having === 0);
   if (rule.endsInMs === 0 || !culprits.every(isCovered)) {
     return false;
   }

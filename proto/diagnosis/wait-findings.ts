@@ -4,6 +4,7 @@
 /** One result of comparing the waiting or the running messages with earlier ones. */
 export interface WaitFinding {
   /**
+   * - `priority`: the jobs from `priority` upwards starve the others, which `search` selects.
    * - `flood`: arrivals rose, and the messages that `search` selects explain most of the rise.
    * - `slow`: the jobs that `search` selects take more of the workers' time than before, or are
    *   held too long.
@@ -13,7 +14,7 @@ export interface WaitFinding {
    * - `uncompared`: there was nothing to compare with. `search`, if present, selects the
    *   messages that the sentence describes. They are not accused.
    */
-  readonly kind: 'flood' | 'slow' | 'worker' | 'alike' | 'uncompared';
+  readonly kind: 'priority' | 'flood' | 'slow' | 'worker' | 'alike' | 'uncompared';
   /** The state of the messages that were counted. */
   readonly state: 'ready' | 'leased';
   readonly search?: string;
@@ -27,8 +28,14 @@ export interface WaitFinding {
   readonly isSample: boolean;
   /** For a flood: whether such messages still arrive much faster than before. */
   readonly goesOn?: boolean;
-  /** For a flood: true if no other message waits or arrives, so that it delays nobody else. */
+  /** For a flood: true if it delays nobody, as no other message waits, or all of them go first. */
   readonly isAlone?: boolean;
+  /** For the kind `priority`: the lowest priority of the jobs that starve the others. */
+  readonly priority?: number;
+  /** For a culprit in a queue that uses priorities: the lowest priority of the other messages. */
+  readonly othersPriority?: number;
+  /** For a culprit: true if nearly all its messages have a priority above `othersPriority`. */
+  readonly isUrgent?: boolean;
   /** For slow jobs: the number of jobs that the workers run at once. */
   readonly slots?: number;
   /** For slow jobs: the time that one of them takes, in ms. */
@@ -54,5 +61,13 @@ export const culpritsIn = (verdict: Verdict): Culprit[] =>
     (finding): finding is Culprit => finding.kind === 'flood' || finding.kind === 'slow',
   );
 
-/** The strongest finding of a reason that names a culprit. */
-export const culpritOf = (reason: Verdict[number]): Culprit | undefined => culpritsIn([reason])[0];
+/** The finding of a verdict that names a priority which starves the lower ones. */
+export const starvationIn = (verdict: Verdict): WaitFinding | undefined =>
+  findingsIn(verdict).find(({ kind }) => kind === 'priority');
+
+/** The strongest finding of a reason that names a priority or a culprit. */
+export const culpritOf = (reason: Verdict[number]): WaitFinding | undefined =>
+  starvationIn([reason]) ?? culpritsIn([reason])[0];
+
+/** The search term for the messages with a priority of at most `max`. */
+export const priorityTerm = (max: number): string => `priority:${max === 0 ? 0 : `0..${max}`}`;

@@ -63,7 +63,7 @@ const causes = Type.Array(FailureCause, {
 const WaitFinding = exact({
   kind: Type.String({
     description:
-      'flood or slow: `search` selects the culprits. worker: the slow jobs are those of one worker or host, or `workers` finish no job. alike: no kind of message explains the change. uncompared: there was nothing to compare with. More may be added',
+      'priority: the jobs from `priority` upwards starve the others, which `search` selects. flood or slow: `search` selects the culprits. worker: the slow jobs are those of one worker or host, or `workers` finish no job. alike: no kind of message explains the change. uncompared: there was nothing to compare with. More may be added',
   }),
   state: Type.String({ description: 'The state of the counted messages: ready or leased' }),
   search: optionalString({
@@ -74,6 +74,18 @@ const WaitFinding = exact({
   isSample: Type.Boolean({ description: 'false: all messages in the state were counted' }),
   goesOn: optionalBoolean({ description: 'true: the messages of a flood still arrive' }),
   isAlone: optionalBoolean({ description: 'true: no other message waits behind a flood' }),
+  priority: Type.Optional({
+    ...Counter,
+    description: 'The lowest priority of the jobs that starve the others',
+  }),
+  othersPriority: Type.Optional({
+    ...Counter,
+    description:
+      'For a culprit in a queue that uses priorities: the lowest priority of the other messages',
+  }),
+  isUrgent: optionalBoolean({
+    description: 'true: nearly all messages of a culprit have a priority above `othersPriority`',
+  }),
   slots: Type.Optional({
     ...Counter,
     description: 'For slow jobs: the jobs that the workers run at once',

@@ -164,6 +164,8 @@ export const deletionFeatureLevel = 10;
 export const noticesFeatureLevel = 10;
 /** The level at which every leader can sample its waiting and running messages. */
 export const waitSampleFeatureLevel = 8;
+/** The level at which every leader's sample has the priorities of its messages. */
+export const sampledPriorityFeatureLevel = 11;
 /** The level at which every leader can sort its queues by severity. */
 export const severitySortFeatureLevel = 8;
 

@@ -1,6 +1,10 @@
 // Answers "who makes the messages wait?" from the samples of all partitions of a queue or
 // subscription.
-import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
+import {
+  culpritsIn,
+  priorityTerm,
+  type WaitFinding,
+} from '../../../proto/diagnosis/wait-findings.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import {
@@ -9,6 +13,7 @@ import {
   floodBesideRule,
   withoutEarlierFlood,
 } from './compare-arrivals.ts';
+import { findStarvation, lowestOtherPriority, rankCulprit } from './compare-priorities.ts';
 import {
   type ComparedRun,
   compareRuns,
@@ -16,14 +21,23 @@ import {
   type RunVerdict,
   workerTerm,
 } from './compare-runs.ts';
-import { type Compared, countHaving, hasTrait, isUnknown, unpack } from './compared-message.ts';
+import {
+  type Compared,
+  countHaving,
+  hasTrait,
+  isUnknown,
+  priorityOf,
+  unpack,
+} from './compared-message.ts';
 import {
   commonText,
   floodText,
   nobodyText,
   type Share,
   slowText,
+  starvationText,
   stuckText,
+  urgentText,
 } from './finding-text.ts';
 import { type LastEnd, type StuckWorkers, stuckWorkers } from './stuck-workers.ts';
 import {
@@ -45,8 +59,30 @@ interface Counted<Message = Compared> extends SampledSet<Message> {
   readonly state: WaitFinding['state'];
 }
 
+type UnpackedRun = ComparedRun & { readonly terms: Set<string> };
+
+/** The samples of all partitions, merged and unpacked. */
+type Sets = {
+  readonly ready: Counted;
+  readonly earlier: SampledSet<Compared>;
+  readonly arrived: SampledSet<Compared>;
+  readonly running: SampledSet<UnpackedRun>;
+  readonly finished: SampledSet<UnpackedRun>;
+};
+
+/** The kinds of findings, the strongest first. */
+const order: readonly WaitFinding['kind'][] = [
+  'priority',
+  'flood',
+  'slow',
+  'worker',
+  'alike',
+  'uncompared',
+];
+
 /**
- * The findings about the waiting and the running messages. Those that name a culprit come first.
+ * The findings about the waiting and the running messages. Those that name a priority or a culprit
+ * come first.
  */
 export function* compareWaits(
   samples: readonly WaitSample[],
@@ -54,12 +90,18 @@ export function* compareWaits(
   now: number,
   lastEnds: readonly LastEnd[],
 ): Steps<WaitFinding[]> {
-  const ofRuns = asksForRuns(question) ? yield* runFindings(samples, question, now, lastEnds) : [];
-  const ofArrivals = yield* arrivalFindings(samples, question, now);
-  const order: readonly WaitFinding['kind'][] = ['flood', 'slow', 'worker', 'alike', 'uncompared'];
-  const findings = [...ofArrivals, ...ofRuns].sort(
+  const sets = yield* unpackAll(samples);
+  const ofRuns = asksForRuns(question) ? yield* runFindings(sets, question, now, lastEnds) : [];
+  const ofArrivals = yield* arrivalFindings(sets, question, now);
+  const ofPriorities = starvationFindings(sets, question, now);
+
+  // A priority stands out, even if the arrivals are all alike.
+  const floods = culpritsIn([{ findings: ofArrivals }]);
+  const all = [...ofPriorities, ...(ofPriorities.length > 0 ? floods : ofArrivals), ...ofRuns];
+  const findings = withRanks(all, sets, question).sort(
     (a, b) => order.indexOf(a.kind) - order.indexOf(b.kind),
   );
+
   // A remark that names nobody adds nothing to a culprit, and the same search is given once.
   const hasCulprit = findings.some(({ kind }) => kind === 'flood' || kind === 'slow');
   return findings.filter(({ kind, search }, index) => {
@@ -73,22 +115,55 @@ export function* compareWaits(
   });
 }
 
+function starvationFindings(
+  { ready, running, finished }: Sets,
+  { shortage }: WaitQuestion,
+  now: number,
+): WaitFinding[] {
+  const runs = [...finished.messages, ...running.messages];
+  const starvation = shortage && findStarvation(ready.messages, runs, shortage, now);
+  if (!starvation) {
+    return [];
+  }
+
+  const { priority } = starvation;
+  const sentence = starvationText(starvation, shortage);
+  return [{ ...findingOf('priority', ready, sentence, priorityTerm(priority - 1)), priority }];
+}
+
+/** Tells of each culprit how it ranks among the other messages, if the queue uses priorities. */
+function withRanks(findings: WaitFinding[], sets: Sets, question: WaitQuestion): WaitFinding[] {
+  const all = Object.values(sets).flatMap(({ messages }): readonly Compared[] => messages);
+  if (!question.usesPriorities && !all.some(priorityOf)) {
+    return findings;
+  }
+
+  const culprits: readonly WaitFinding[] = culpritsIn([{ findings }]);
+  const searches = culprits.map(({ search }) => search!);
+  const othersPriority = lowestOtherPriority(all, searches);
+  const runs = [...sets.finished.messages, ...sets.running.messages];
+
+  return findings.map((finding) => {
+    if (!culprits.includes(finding)) {
+      return finding;
+    }
+    const messages = finding.kind === 'flood' ? sets.arrived.messages : runs;
+    const rank = rankCulprit(finding, messages, othersPriority);
+    const sentence = rank.isUrgent ? `${finding.sentence} ${urgentText}` : finding.sentence;
+    return { ...finding, ...rank, othersPriority, sentence };
+  });
+}
+
 function* arrivalFindings(
-  samples: readonly WaitSample[],
+  { ready, earlier: allEarlier, arrived }: Sets,
   question: WaitQuestion,
   now: number,
 ): Steps<WaitFinding[]> {
   if (question.arrivals === undefined) {
     return [];
   }
-  const ready: Counted = {
-    ...(yield* unpackSet(samples.map(({ ready }) => ready))),
-    state: 'ready',
-  };
   const rise = { ...question.arrivals, now };
-  const allEarlier = yield* unpackSet(samples.map(({ earlier }) => earlier));
   const earlier = withoutEarlierFlood(allEarlier, rise);
-  const arrived = yield* unpackSet(samples.map(({ arrived }) => arrived));
 
   const verdict =
     (yield* floodBesideRule(earlier, arrived, rise, question.postponed ?? [])) ??
@@ -135,15 +210,11 @@ function waitAlone(
 }
 
 function* runFindings(
-  samples: readonly WaitSample[],
+  { running, finished }: Sets,
   question: WaitQuestion,
   now: number,
   lastEnds: readonly LastEnd[],
 ): Steps<WaitFinding[]> {
-  const running = yield* unpackSet(samples.map(({ running }) => running));
-  const finished = yield* unpackSet(
-    samples.map(({ finished }) => ({ messages: finished, total: finished.length })),
-  );
   const leased: Counted<ComparedRun> = { ...running, state: 'leased' };
   const stuck = yield* stuckWorkers(running.messages, finished.messages, lastEnds, now);
 
@@ -209,7 +280,7 @@ function findingsOfRuns(
  * Gives each job its worker as a trait, and the pools of that worker: its name, its host, and the
  * starts of both.
  */
-function addWorkers(runs: readonly (ComparedRun & { readonly terms: Set<string> })[]): void {
+function addWorkers(runs: readonly UnpackedRun[]): void {
   const byWorker = Map.groupBy(runs, ({ worker }) => workerKey(worker));
   const workers = Array.from(byWorker.values(), ([run]): WorkerIdentity => run!.worker);
   for (const { name, members } of poolsOf(workers)) {
@@ -250,6 +321,19 @@ function findingOf(
 function shareIn({ messages, total }: Counted, term: string): Share {
   const known = messages.filter((message) => !isUnknown(message, term));
   return { having: countHaving(known, term), of: known.length, isAll: known.length === total };
+}
+
+function* unpackAll(samples: readonly WaitSample[]): Steps<Sets> {
+  const ready = yield* unpackSet(samples.map(({ ready }) => ready));
+  return {
+    ready: { ...ready, state: 'ready' },
+    earlier: yield* unpackSet(samples.map(({ earlier }) => earlier)),
+    arrived: yield* unpackSet(samples.map(({ arrived }) => arrived)),
+    running: yield* unpackSet(samples.map(({ running }) => running)),
+    finished: yield* unpackSet(
+      samples.map(({ finished }) => ({ messages: finished, total: finished.length })),
+    ),
+  };
 }
 
 function* unpackSet<Sampled extends SampledSend>(sets: readonly SampledSet<Sampled>[]) {

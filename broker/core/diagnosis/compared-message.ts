@@ -5,6 +5,7 @@ import type { Traits } from './message-traits.ts';
 export interface Compared {
   /** The publish date, in ms. */
   readonly sentAt: number;
+  readonly priority?: number;
   readonly terms: ReadonlySet<string>;
   /** The numbers in each field, and the payload's `size`. A field in a list may have several. */
   readonly numbers: ReadonlyMap<string, readonly number[]>;
@@ -13,6 +14,9 @@ export interface Compared {
 
 const numberTerm = /^(size|exact\.json[^:]*):(-?\d+(?:\.\d+)?(?:e[+-]?\d+)?)$/;
 const rangePattern = /^([^:]*):([<>])=(.*)$/;
+const priorityPattern = /^priority:0(?:\.\.(\d))?$/;
+
+export const priorityOf = ({ priority = 0 }: Pick<Compared, 'priority'>): number => priority;
 
 /** Unpacks the traits of a sampled message, and keeps its other fields. */
 export function unpack<Sampled extends Traits & { readonly sentAt: number }>(sampled: Sampled) {
@@ -36,12 +40,16 @@ export function unpack<Sampled extends Traits & { readonly sentAt: number }>(sam
 }
 
 /**
- * The test for a term: a value, a field that is present, a range of numbers, or after `!` the
- * opposite.
+ * The test for a term: a value, a field that is present, a range of numbers, a `priorityTerm`, or
+ * after `!` the opposite.
  */
 export function hasTrait(term: string): (message: Compared) => boolean {
   if (term.startsWith('!')) {
     return lacksTrait(term.slice(1));
+  }
+  const [isPriority, priorityMax = 0] = priorityPattern.exec(term) ?? [];
+  if (isPriority) {
+    return (message) => priorityOf(message) <= Number(priorityMax);
   }
   const [, field, sign, operand] = rangePattern.exec(term) ?? [];
   if (field === undefined) {

@@ -5,11 +5,13 @@ import { ageWords, countWords, errorWords, runTimeWords } from '../../../proto/d
 import { isIdentified } from '../../../proto/diagnosis/worker-name.ts';
 import { listWords } from '../../../proto/text/list-words.ts';
 import type { Flood } from './compare-arrivals.ts';
+import type { Starvation } from './compare-priorities.ts';
 import { isWorker, type RunTimes, type SlowJobs } from './compare-runs.ts';
 import { valueIn } from './compared-message.ts';
 import type { CausePart } from './failure-sample.ts';
 import type { StuckWorkers } from './stuck-workers.ts';
 import { traitWords, withWords } from './trait-words.ts';
+import type { Shortage } from './wait-sample.ts';
 
 /** The number of compared messages, and whether no others exist. */
 interface Compared {
@@ -83,6 +85,21 @@ export function floodText(
   const state = goesOn ? `More keep arriving${from}.` : 'The flood has ended.';
   return `${now}${waiting}. ${earlier}${twinsText(twins)} ${state}`;
 }
+
+export function starvationText(
+  { priority, hasHigher, share }: Starvation,
+  shortage: Shortage,
+): string {
+  const jobs = `Jobs of priority ${priority}${hasHigher ? ' and higher' : ''}`;
+  const use =
+    shortage === 'rate'
+      ? `get ${percentText(share)} of the deliveries`
+      : `take ${percentText(share)} of the workers' time`;
+  return `${jobs} keep jobs of lower priority waiting. They ${use}.`;
+}
+
+/** The end of the sentence about a culprit that outranks the other messages. */
+export const urgentText = 'These jobs have a higher priority than others.';
 
 export function slowText(
   { term, twins, change, times, areRunning, others }: SlowJobs,

@@ -3,7 +3,7 @@
 
 import type { Incident } from '../../../proto/diagnosis/incidents.ts';
 import { rowOf } from '../../../proto/diagnosis/verdict.ts';
-import { culpritsIn } from '../../../proto/diagnosis/wait-findings.ts';
+import { culpritsIn, starvationIn } from '../../../proto/diagnosis/wait-findings.ts';
 import { errorWords, instantOf, runTimeWords } from '../../../proto/diagnosis/words.ts';
 import { listWords } from '../../../proto/text/list-words.ts';
 import type { StoredIncident } from '../groups/incident-records.ts';
@@ -88,7 +88,9 @@ function culpritWords(incident: StoredIncident, found: Findings): string {
     const culprits = culpritsIn([found]).map(
       ({ kind, search }) => `${kind === 'flood' ? 'a flood' : 'slow jobs'} ${withWords(search)}`,
     );
-    return [standstillWords(incident, found), culprits.join(' and ')]
+    const starvation = starvationIn([found]);
+    const urgent = starvation && `jobs of priority ${starvation.priority} went first`;
+    return [standstillWords(incident, found), urgent, culprits.join(' and ')]
       .filter(Boolean)
       .join(', and ');
   }

@@ -34,6 +34,13 @@ test('a look that names nobody does not replace a culprit, and no comparison rep
   assert.equal(after(wonka, alike), [wonka]);
 });
 
+test('a record keeps one starving priority, and the latest rank of a culprit', () => {
+  const faded = { ...wonka, having: 1, othersPriority: 0, isUrgent: true };
+  const fresh = [finding('priority', 'priority:0..2'), faded];
+  const recorded = [finding('priority', 'priority:0'), { ...wonka, having: 9 }];
+  assert.equal(mergeFindings({ findings: fresh }, { findings: recorded }).merged.findings, fresh);
+});
+
 test('a second culprit joins the first, and a look that names both replaces them', () => {
   assert.equal(mergeFindings({ findings: [acme] }, { findings: [wonka] }), {
     merged: { findings: [acme, wonka] },

@@ -50,11 +50,11 @@ const lacking = (names: readonly string[], others: readonly string[]): string[] 
 const isLess = (fresh: readonly string[], recorded: readonly string[]): boolean =>
   lacking(recorded, fresh).length > 0 && lacking(fresh, recorded).length === 0;
 
-/** The names of a wait's culprits. A finding without a search, such as a worker, has its kind. */
+/** The names of a wait's culprits. A priority, or a finding without a search, has its kind. */
 const culpritsOf = (findings: readonly WaitFinding[]): string[] =>
   findings
     .filter(({ kind }) => kind !== 'alike' && kind !== 'uncompared')
-    .map(({ kind, search }) => search ?? kind);
+    .map(({ kind, search }) => (kind === 'priority' ? kind : (search ?? kind)));
 
 const isCompared = ({ kind }: WaitFinding): boolean => kind !== 'uncompared';
 
@@ -94,10 +94,15 @@ export function mergeFindings(
 
 const shareOf = ({ having = 0, of }: WaitFinding): number => having / Math.max(1, of);
 
-/** Whether a culprit has lost over half of its share of the messages, as it does after a cure. */
+/**
+ * Whether a culprit has lost over half of its share of the messages, as it does after a cure. Its
+ * rank must be as before, because the advice relies on that.
+ */
 const hasFaded = (fresh: WaitFinding, recorded: WaitFinding): boolean =>
   fresh.kind === recorded.kind &&
   fresh.search === recorded.search &&
+  fresh.othersPriority === recorded.othersPriority &&
+  fresh.isUrgent === recorded.isUrgent &&
   2 * shareOf(fresh) < shareOf(recorded);
 
 function mergeWaits(fresh: readonly WaitFinding[], recorded: readonly WaitFinding[]) {

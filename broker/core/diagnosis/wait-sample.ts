@@ -10,6 +10,9 @@ import type { Attempt } from './attempt-record.ts';
 import { spreadIndexes } from './failure-sample.ts';
 import type { Traits } from './message-traits.ts';
 
+/** The thing for which the priorities of a queue compete. */
+export type Shortage = 'workers' | 'rate';
+
 /** The known changes of a queue. Times are ms since 1970. */
 export interface WaitQuestion {
   /** Set if arrivals rose, or a rule may hide that: the time, and the rate per second before it. */
@@ -21,11 +24,17 @@ export interface WaitQuestion {
   readonly runTimeRoseAt?: number | undefined;
   /** Whether a job is held too long. */
   readonly isHeld: boolean;
+  /** Set if some of the queue's present messages have a priority. */
+  readonly usesPriorities?: boolean;
+  /** Set if higher priorities may starve the lower ones. */
+  readonly shortage?: Shortage | undefined;
 }
 
 export interface SampledSend extends Traits {
   /** The publish date, in ms. */
   readonly sentAt: number;
+  /** Absent from a leader of release 0.7.0 or earlier. */
+  readonly priority?: number;
 }
 
 /** One delivery of a message. */
@@ -53,7 +62,12 @@ export interface WaitSample {
   readonly arrived: SampledSet;
   readonly running: SampledSet<SampledSend & Run>;
   readonly finished: readonly (SampledSend & Run)[];
+  /** Whether a ready, leased or scheduled message has a priority. Absent from an older leader. */
+  readonly usesPriorities?: boolean;
 }
+
+/** The question that needs no set, so that a leader reads no message for it. */
+export const emptyQuestion: WaitQuestion = { isHeld: false };
 
 /** The most messages of each set. The finished jobs before and after a rise are two sets. */
 export const setLengthMax = 300;
@@ -76,6 +90,7 @@ const heldCauses = ['held_too_long', 'no_consumers', 'webhook_down'];
 export function questionOf(
   waits: readonly Pick<Reason, 'cause' | 'facts'>[],
   rule?: KnownRule,
+  usesPriorities = false,
 ): WaitQuestion | undefined {
   const changes = waits.flatMap(({ facts }) => changesIn(facts) ?? []);
   const postponed = rule?.endsInMs ? rule.searches : [];
@@ -93,8 +108,20 @@ export function questionOf(
     postponed,
     runTimeRoseAt: slowed && msOf(slowed.runTimeRoseAt!),
     isHeld: waits.some(({ cause, facts }) => heldCauses.includes(cause) || 'oldestJobMs' in facts),
+    ...(usesPriorities && { usesPriorities, shortage: shortageIn(waits) }),
   };
-  return flooded || slowed || question.isHeld ? question : undefined;
+  return flooded || slowed || question.isHeld || question.shortage ? question : undefined;
+}
+
+/** The shortage behind a wait. Messages that wait for their key or for no consumer have none. */
+function shortageIn(waits: readonly Pick<Reason, 'cause' | 'facts'>[]): Shortage | undefined {
+  if (waits.some(({ cause }) => cause === 'rate_limited')) {
+    return 'rate';
+  }
+  const areBusy = waits.some(
+    ({ cause, facts }) => cause === 'falling_behind' && facts.consumers !== 0 && !facts.blocks,
+  );
+  return areBusy ? 'workers' : undefined;
 }
 
 export const asksForRuns = ({ runTimeRoseAt, isHeld }: WaitQuestion): boolean =>

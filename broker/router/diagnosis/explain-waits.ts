@@ -9,6 +9,7 @@ import { mergeWorkers } from '../../core/diagnosis/merge-workers.ts';
 import type { LastEnd } from '../../core/diagnosis/stuck-workers.ts';
 import {
   asksForRuns,
+  emptyQuestion,
   questionOf,
   type WaitQuestion,
   type WaitSample,
@@ -28,10 +29,15 @@ export async function explainWaits(
 ): Promise<readonly Reason[]> {
   const { catalog, runtime } = survey.directory;
   const waits = reasons.filter(isWait);
-  const question = questionOf(waits, ruleIn(reasons));
-  if (question === undefined || catalog.featureLevel < waitSampleFeatureLevel) {
+  if (waits.length === 0 || catalog.featureLevel < waitSampleFeatureLevel) {
     return reasons;
   }
+
+  const question = questionOf(waits, ruleIn(reasons), await usesPriorities(survey, record));
+  if (question === undefined) {
+    return reasons;
+  }
+
   const samples = await gatherSamples(survey, record, question);
   const lastEnds = asksForRuns(question) ? await gatherLastEnds(survey, record) : [];
   if (survey.missing.size > 0) {
@@ -41,6 +47,19 @@ export async function explainWaits(
   return reasons.map((reason) =>
     reason === waits[0] && findings.length > 0 ? { ...reason, findings } : reason,
   );
+}
+
+/** Asks whether any partition has a message with a priority. That reads no message. */
+async function usesPriorities(survey: LeaderSurvey, record: GroupRecord): Promise<boolean> {
+  const query = {
+    type: 'waitSample',
+    group: record.id,
+    share: 0,
+    question: emptyQuestion,
+  } as const;
+  const ports = survey.directory.ports.ofRecord(record);
+  const samples = await Promise.all(ports.map((port) => askIfDefined(survey, port, query)));
+  return samples.some((sample) => sample?.usesPriorities);
 }
 
 /** Asks when each worker last ended a job. A sample of finished jobs could miss that one. */

@@ -64,10 +64,8 @@ export class MessageSampler {
       const { message, timestamp } = entry;
       const belongs = message && (isOwn(offset) || belongsTo(this.#source, this.#group, message));
       const traits = belongs ? await this.#source.pace.finish(traitsOf(message)) : undefined;
-      messages.set(
-        offset,
-        traits && { ...traits, sentAt: timestamp ?? 0, dueAt: message?.dueAt ?? 0 },
-      );
+      const times = { sentAt: timestamp ?? 0, dueAt: message?.dueAt ?? 0 };
+      messages.set(offset, traits && { ...traits, ...times, priority: message?.lane ?? 0 });
       this.#lengthLeft -= traits ? traits.terms.length + traits.unread.join().length : 0;
       if (this.#lengthLeft <= 0) {
         break;

@@ -42,15 +42,17 @@ export async function sampleWaits(
   query: QueryOf<'waitSample'>,
 ): Promise<WaitSample> {
   const { question, share } = query;
-  const sets = new WaitSets(source, groupIn(source, query.group), share);
-  const { arrivals } = question;
-  const needsRuns = asksForRuns(question);
+  const group = groupIn(source, query.group);
+  const sets = new WaitSets(source, group, share);
+  const { arrivals, shortage } = question;
+  const needsRuns = asksForRuns(question) || shortage !== undefined;
   // The leases change fastest, so they are taken first.
   const running = needsRuns ? await sets.running() : nothing;
   return {
+    usesPriorities: Boolean(group.index?.order.byPriority.count),
     running,
     finished: needsRuns ? await sets.finished(question) : [],
-    ready: arrivals ? await sets.ready() : nothing,
+    ready: arrivals || shortage ? await sets.ready() : nothing,
     earlier: arrivals ? await sets.sent(earlierFrom(arrivals), arrivals.roseAt) : nothing,
     arrived: arrivals
       ? mergeSets([

@@ -173,6 +173,8 @@ export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = st
   isHarmless?(facts: Shown<Found, Visible>): boolean;
   /** The allowance within which the finding is no trouble. */
   allowance?(facts: Found): Allowance | undefined;
+  /** Whether the finding concerns only some keys, while a backlog waits for another reason. */
+  isAside?(health: Health): boolean;
   /** The fact that counts the messages which the cause concerns. */
   readonly countedBy?: keyof Found & string;
   sentence(facts: Shown<Found, Visible>, queue: Figures): string;

@@ -6,27 +6,15 @@ import type { Filler } from '../quotas.ts';
 import { sumOf } from '../sum.ts';
 import type { Changes } from './changes.ts';
 import { type Contact, mergeContacts, mergeWaiting, type Waiting } from './lateness.ts';
+import { type LimitSymptoms, mergeLimits } from './limits-reached.ts';
 import type { Sickness } from './node-problems.ts';
 import type { Tries } from './tries.ts';
-
-/**
- * The limit that keeps ready messages back (`broker/core/dispatch/delivery-limits.ts`). It is
- * `workers` if delivery would serve a further consumer.
- */
-export type Limit =
-  | 'pause'
-  | 'hold'
-  | 'rate'
-  | 'maxLeased'
-  | 'maxLeasedPerKey'
-  | 'keyOrder'
-  | 'workers';
 
 /**
  * Signs of trouble that the counts do not show. Each comes from one partition. Times are ms
  * since 1970.
  */
-export interface Symptoms {
+export interface Symptoms extends LimitSymptoms {
   /** `elected` is a node that is up, but cannot begin to lead before enough copies answer. */
   noLeader?: { readonly partition: number; readonly elected?: string };
   lacksCopies?: { readonly partition: number; readonly since: number };
@@ -58,33 +46,14 @@ export interface Symptoms {
   /** Messages are leased, and no consumer waits for more. Releases before 0.7.0 omit it. */
   areConsumersBusy?: true;
   /**
-   * The workers that hold messages, by id. They stand apart, because an older node shows `held` to
-   * every caller.
+   * The workers that have leased messages, by id. They stand apart, because an older node shows
+   * `held` to every caller.
    */
   holders?: Readonly<Record<string, string>>;
   /** A ready message whose end a caller waits for. */
   awaited?: { readonly message: string };
   /** The number of ready jobs that wait for their own cancelled runs. */
   awaitingCancelled?: number;
-  /** A failed message that holds back `blocks` later messages of its key. */
-  blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
-  /**
-   * A leased message whose key has reached `maxLeasedPerKey`, while more messages of that key are
-   * ready.
-   */
-  fullKey?: {
-    readonly message: string;
-    readonly max: number;
-    readonly cancelled?: number;
-    readonly hasIdleConsumers?: boolean;
-  };
-  /** The message that holds back the most messages of its key, while consumers wait for work. */
-  hotKey?: { readonly message: string; readonly blocks: number } | undefined;
-  /**
-   * The keys of the messages that symptoms name, by id. They stand apart, because an older node shows
-   * `blocked` to every caller.
-   */
-  keys?: Readonly<Record<string, string>>;
   /** The attempts in each partition. */
   tries?: readonly Tries[];
   /**
@@ -102,22 +71,6 @@ export interface Symptoms {
   lastLoss?: { readonly since: number };
   /** The next expiry of a message that has its own time to live. `since` lies in the future. */
   nextExpiry?: { readonly since: number };
-  rateUsedUp?: true;
-  /** A hold that `worker` has asked for. It began with the nack of `message`. */
-  hold?:
-    | {
-        readonly since: number;
-        readonly until: number;
-        readonly worker: string;
-        readonly message: string;
-        /** The number of held keys. Absent if all delivery is held. */
-        readonly keys?: number;
-        /** The number of retrying messages whose nacks have asked for a hold. */
-        readonly retrying: number;
-        /** Whether more workers would not help: all messages are held, or workers are idle. */
-        readonly explainsWait: boolean;
-      }
-    | undefined;
   postponeRule?: RulePart & {
     readonly search: string;
     readonly or?: readonly string[];
@@ -290,13 +243,12 @@ export function healthOf(
         : new Set(reports.flatMap((one) => one.consumers)).size,
     paused: options.paused,
     oldestAt: oldestAt < Infinity ? oldestAt : undefined,
-    symptoms: mergeSymptoms(
-      reports.map((report) => report.symptoms ?? guessSymptoms(options, report)),
-    ),
+    symptoms: mergeSymptoms(options, reports),
   };
 }
 
-function mergeSymptoms(all: readonly Symptoms[]): Symptoms {
+function mergeSymptoms(options: Settings, reports: readonly HealthReport[]): Symptoms {
+  const all = reports.map((report) => report.symptoms ?? guessSymptoms(options, report));
   if (all.length === 1) {
     return all[0]!;
   }
@@ -311,6 +263,7 @@ function mergeSymptoms(all: readonly Symptoms[]): Symptoms {
   for (const name of ['tries', 'lateAcks', 'deadErrors', 'moved', 'lost'] as const) {
     Object.assign(symptoms, { [name]: all.flatMap((one): readonly unknown[] => one[name] ?? []) });
   }
+  symptoms.limit = mergeLimits(reports);
   symptoms.hotKey = all.find((one) => one.hotKey)?.hotKey;
   symptoms.waiting = mergeWaiting(all.flatMap((one) => one.waiting ?? []));
   symptoms.contact = mergeContacts(all.flatMap((one) => one.contact ?? []));
@@ -359,8 +312,10 @@ export function overdueMs({ symptoms: { held, contact }, now }: Health): number 
  */
 export const consumerGraceMs = 5_000;
 
-export const hasConsumers = ({ consumers, symptoms: { lastAck }, now }: Health): boolean =>
-  consumers > 0 || (lastAck !== undefined && now - lastAck.since < consumerGraceMs);
+export function hasConsumers({ consumers, symptoms: { lastAck, isPolled }, now }: Health): boolean {
+  const hasJustAcked = lastAck !== undefined && now - lastAck.since < consumerGraceMs;
+  return consumers > 0 || hasJustAcked || isPolled === true;
+}
 
 export const isConsumed = (health: Health): boolean =>
   hasConsumers(health) || health.options.webhook !== undefined;

@@ -7,28 +7,32 @@ import { changeLines } from './change-lines.ts';
 import { changeFacts, changesIn } from './changes.ts';
 import { isLosing } from './failed-attempts.ts';
 import { type Health, hasConsumers, isConsumed, overdueMs } from './health.ts';
+import { limitOf } from './limits-reached.ts';
 import { checkNodes, sicknessRowOf } from './sick-nodes.ts';
 import { adviseOnWait, freeSlotsOf } from './wait-advice.ts';
 import {
   hasBacklog,
-  isBlocked,
   lateness,
   unserved,
   unservedWait,
   waitingFacts,
   waitingText,
+  waitsForJobs,
 } from './waiting-messages.ts';
 import { ageWords, countWords, rateWords } from './words.ts';
 
 const sendingMs = 5_000;
 
-/** Names the options that limit delivery, because more consumers would then not help. */
-function limitNote(options: Health['options']): string {
-  const set = [
-    options.rate,
-    options.maxLeased && `${countWords(options.maxLeased)} at once`,
-  ].filter(Boolean);
-  return set.length === 0 ? '' : `, limited to ${set.join(' and ')}`;
+/** The facts about the limit of a backlog. */
+function limitFacts(health: Health) {
+  const limit = health.counts.ready > 0 ? limitOf(health) : undefined;
+  return { limit, maxLeased: limit === 'maxLeased' ? health.symptoms.maxLeased : undefined };
+}
+
+/** The rate of the acks, with `maxLeased` if that limits it. */
+function outWords(outPerSecond: number, maxLeased: number | undefined): string {
+  const note = maxLeased ? `, limited to ${countWords(maxLeased)} at once by --max-leased` : '';
+  return `out ${rateWords(outPerSecond)}${note}`;
 }
 
 /**
@@ -48,44 +52,34 @@ function isFallingBehind(health: Health): boolean {
   if (now - (symptoms.lastSend?.since ?? now) >= sendingMs) {
     return false;
   }
-  const heldBack = (symptoms.blocked?.blocks ?? 0) + (symptoms.awaitingCancelled ?? 0);
-  return hasBacklog(health, heldBack) && hasConsumers(health);
-}
-
-/**
- * Whether another finding names the reason for the wait: no consumers, a pause, a rate, a hold, a key
- * or a webhook that cannot push.
- */
-function isExplained(health: Health): boolean {
-  const { rateUsedUp, hold, fullKey, webhookDown, webhookStopped } = health.symptoms;
-  const isLimited = rateUsedUp || hold?.explainsWait || fullKey?.hasIdleConsumers;
-  if (health.paused || isLimited || webhookDown || webhookStopped) {
-    return true;
-  }
-
-  // Programs that set `lateAfterMs` rely on this finding even if there are no consumers.
-  return isBlocked(health) || (!isConsumed(health) && health.options.lateAfterMs === undefined);
+  const keptBack = (symptoms.blocked?.blocks ?? 0) + (symptoms.awaitingCancelled ?? 0);
+  return hasBacklog(health, keptBack) && hasConsumers(health);
 }
 
 export const fallingBehind = queueRow({
   cause: 'falling_behind',
   meaning:
-    'The queue [is late](../why.md#find-out-why-jobs-are-late), and has the fact `lateAfterMs`. Or it is an early warning: messages arrive faster than they are acked, and the consumers need over 5 s for the ready ones. `consumers` is 0 if there are none, and absent otherwise. `oldestJobMs` is set if a job has run far longer than recent ones.',
+    'The queue [is late](../why.md#find-out-why-jobs-are-late), and has the fact `lateAfterMs`. Or it is an early warning: messages arrive faster than they are acked, and the consumers need over 5 s for the ready ones. `limit` is `workers`, `maxLeased` or `keyOrder`. `consumers` is 0 if there are none, and absent otherwise. `oldestJobMs` is set if a job has run far longer than recent ones.',
   since: 'the oldest ready message',
   find(health) {
-    const { rates, symptoms, featureLevel } = health;
+    const { rates, symptoms, options, featureLevel } = health;
     const late = lateness(health);
-    if ((!late && !isFallingBehind(health)) || isExplained(health)) {
+    // Programs that set `lateAfterMs` rely on this finding even if there are no consumers.
+    const isWanted = isConsumed(health) || options.lateAfterMs !== undefined;
+    if (!isWanted || !waitsForJobs(health) || (!late && !isFallingBehind(health))) {
       return undefined;
     }
-    const { hotKey, keys, changes } = symptoms;
+
+    const limited = limitFacts(health);
+    const { keys, changes } = symptoms;
+    const hotKey = limited.limit === 'keyOrder' ? symptoms.hotKey : undefined;
     const key = hotKey && { ...hotKey, key: keys?.[hotKey.message] || undefined };
     const nobody = isConsumed(health) ? undefined : { consumers: 0 };
     const oldestJobMs = overdueMs(health);
     const facts = { ...unserved(health), ...rates, ...late, ...nobody, ...changes, ...key };
     return {
       since: unservedWait(health)?.since ?? health.oldestAt,
-      facts: { ...facts, oldestJobMs, freeSlots: freeSlotsOf(health), featureLevel },
+      facts: { ...facts, ...limited, oldestJobMs, freeSlots: freeSlotsOf(health), featureLevel },
     };
   },
   facts: {
@@ -95,6 +89,8 @@ export const fallingBehind = queueRow({
     lateAfterMs: 'public',
     waitedMs: 'public',
     newWaitMs: 'public',
+    limit: 'public',
+    maxLeased: 'public',
     consumers: 'public',
     oldestJobMs: 'public',
     freeSlots: 'public',
@@ -108,9 +104,9 @@ export const fallingBehind = queueRow({
   allowance: ({ consumers }) =>
     consumers === 0 ? undefined : { ...allowedWait, covers: () => false },
   countedBy: 'ready',
-  sentence(facts, { options }) {
+  sentence(facts) {
     const { inPerSecond, outPerSecond, lateAfterMs, waitedMs = 0, newWaitMs = 0 } = facts;
-    const out = `out ${rateWords(outPerSecond)}${limitNote(options)}`;
+    const out = outWords(outPerSecond, facts.maxLeased);
     if (lateAfterMs === undefined) {
       return `Falling behind: in ${rateWords(inPerSecond)}, ${out}.`;
     }
@@ -126,7 +122,7 @@ export const fallingBehind = queueRow({
     const isUnknown = changesIn(facts) === undefined && facts.consumers !== 0;
     return [
       blocks &&
-        `Workers are idle, while ${countWords(blocks)} messages of ${whose} wait their turn.`,
+        `The order of keys limits delivery: ${countWords(blocks)} messages of ${whose} wait their turn.`,
       ...changeLines(facts, now, oldestJobMs !== undefined),
       lateAfterMs &&
         isUnknown &&
@@ -172,18 +168,27 @@ export const waitsForNode = queueRow({
 /** The finding about a queue or subscription that has no problem. */
 export const keepingUp = queueRow({
   cause: 'keeping_up',
-  meaning: 'The queue is healthy. It may be draining a backlog.',
-  find: ({ counts: { ready }, rates }) => ({ facts: { ready, ...rates } }),
-  facts: { ready: 'public', inPerSecond: 'public', outPerSecond: 'public' },
+  meaning: 'The queue is healthy. It may be draining a backlog, and then has its `limit`.',
+  find(health) {
+    const limited = hasBacklog(health) ? limitFacts(health) : undefined;
+    return { facts: { ready: health.counts.ready, ...health.rates, ...limited } };
+  },
+  facts: {
+    ready: 'public',
+    inPerSecond: 'public',
+    outPerSecond: 'public',
+    limit: 'public',
+    maxLeased: 'public',
+  },
   isHarmless: () => true,
-  sentence({ ready, outPerSecond }, queue) {
+  sentence({ ready, outPerSecond, maxLeased }, queue) {
     if (queue.paused) {
       return 'Paused, nothing waiting.';
     }
     if (!hasBacklog(queue)) {
       return 'Keeps up.';
     }
-    return `Catching up: ${countWords(ready)} waiting, out ${rateWords(outPerSecond)}${limitNote(queue.options)}.`;
+    return `Catching up: ${countWords(ready)} waiting, ${outWords(outPerSecond, maxLeased)}.`;
   },
   title: 'Keeps up',
   advise: () => ({ text: '' }),

@@ -1,11 +1,13 @@
 // The warnings about a queue or subscription: messages wait, or a limit is reached. The worst comes
-// first. cause-row.ts explains a row.
+// first, and the limit of the whole backlog stands before the waits of single keys. cause-row.ts
+// explains a row.
 
 import { allowedWait, chosenWait } from './allowances.ts';
 import { type Advice, queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts } from './changes.ts';
 import { isConsumed } from './health.ts';
+import { isStopped, limitOf } from './limits-reached.ts';
 import { expiringRow } from './lost-messages.ts';
 import type { Sickness } from './node-problems.ts';
 import { withPostponeOffer } from './postpone-offer.ts';
@@ -17,6 +19,7 @@ import {
   waitingCount,
   waitingFacts,
   waitingText,
+  waitsForJobs,
 } from './waiting-messages.ts';
 import { ageWords, countWords, runTimeWords } from './words.ts';
 import { onHoldRow } from './worker-holds.ts';
@@ -110,7 +113,7 @@ export const warningRows = [
     since: 'the oldest message',
     find(health) {
       const { counts, oldestAt, symptoms, now } = health;
-      if (symptoms.holdsDeadLetters || symptoms.hold?.explainsWait) {
+      if (symptoms.holdsDeadLetters || limitOf(health) === 'hold') {
         return undefined;
       }
       const waiting = unserved(health);
@@ -145,8 +148,10 @@ export const warningRows = [
     meaning:
       'A sender waits for a ready message, while others are leased and none was acked for 5 s. The workers are slow, or their [jobs wait for other jobs](../results.md#flows).',
     since: 'the oldest delivery',
-    find({ symptoms: { awaited, held, lastAck, rateUsedUp, hold }, paused, now }) {
-      if (!awaited || !held || paused || rateUsedUp || hold?.explainsWait) {
+    find(health) {
+      const { symptoms, now } = health;
+      const { awaited, held, lastAck } = symptoms;
+      if (!awaited || !held || isStopped(health) || limitOf(health) === 'rate') {
         return undefined;
       }
       if (now - Math.max(held.since, lastAck?.since ?? 0) < deadlockMs) {
@@ -223,31 +228,13 @@ export const warningRows = [
     example: 'leased',
     mayFollowFrom: hangs,
   }),
-  onHoldRow,
-  queueRow({
-    cause: 'blocked_key',
-    meaning: 'A failed message blocks its key.',
-    find: ({ symptoms: { blocked, keys } }) =>
-      blocked && { facts: { ...blocked, key: keys?.[blocked.message] || undefined } },
-    facts: { message: 'public', attempts: 'public', blocks: 'public', key: 'private' },
-    countedBy: 'blocks',
-    allowance: () => allowedWait,
-    sentence: ({ message, blocks, key }) =>
-      `Blocked key${key ? ` "${key}"` : ''}: ${message} failed and is retried, ${countWords(blocks)} waiting behind it.`,
-    title: 'A failed message blocks its key',
-    advise: ({ facts: { message }, own }) => ({
-      look: own('browse', '--state', 'blocking'),
-      text: 'Delete the message, or fix its failure.',
-      repair: { command: own('retry', message), isSafe: false },
-      key: ['retry', 'retries it'],
-    }),
-    example: 'blocking',
-  }),
   queueRow({
     cause: 'key_at_limit',
-    meaning: 'A key has reached `--max-leased-per-key`, and has more ready messages.',
-    find({ symptoms: { fullKey, keys, changes, hold }, paused }) {
-      if (!fullKey || paused || (hold && !hold.keys)) {
+    meaning:
+      '`--max-leased-per-key` is [the limit](#the-limit). `key` has the most messages beyond it.',
+    find(health) {
+      const { fullKey, keys, changes } = health.symptoms;
+      if (!fullKey || limitOf(health) !== 'maxLeasedPerKey') {
         return undefined;
       }
       const { message, max, cancelled } = fullKey;
@@ -283,11 +270,14 @@ export const warningRows = [
   }),
   queueRow({
     cause: 'rate_limited',
-    meaning: 'Messages are ready, but `--rate` is reached.',
-    find: ({ symptoms, counts: { ready }, paused, options: { rate = '' }, featureLevel }) =>
-      symptoms.rateUsedUp && ready > 0 && !paused
-        ? { facts: { ready, rate, ...symptoms.changes, featureLevel } }
-        : undefined,
+    meaning: '`--rate` is [the limit](#the-limit), and messages are ready.',
+    find(health) {
+      const { symptoms, counts, options, featureLevel } = health;
+      const { ready } = counts;
+      return limitOf(health) === 'rate' && ready > 0
+        ? { facts: { ready, rate: options.rate ?? '', ...symptoms.changes, featureLevel } }
+        : undefined;
+    },
     facts: { ready: 'public', rate: 'public', ...changeFacts, featureLevel: 'public' },
     countedBy: 'ready',
     allowance: () => allowedWait,
@@ -304,6 +294,27 @@ export const warningRows = [
     },
   }),
   fallingBehind,
+  onHoldRow,
+  queueRow({
+    cause: 'blocked_key',
+    meaning: 'A failed message blocks its key.',
+    find: ({ symptoms: { blocked, keys } }) =>
+      blocked && { facts: { ...blocked, key: keys?.[blocked.message] || undefined } },
+    facts: { message: 'public', attempts: 'public', blocks: 'public', key: 'private' },
+    countedBy: 'blocks',
+    allowance: () => allowedWait,
+    isAside: waitsForJobs,
+    sentence: ({ message, blocks, key }) =>
+      `Blocked key${key ? ` "${key}"` : ''}: ${message} failed and is retried, ${countWords(blocks)} waiting behind it.`,
+    title: 'A failed message blocks its key',
+    advise: ({ facts: { message }, own }) => ({
+      look: own('browse', '--state', 'blocking'),
+      text: 'Delete the message, or fix its failure.',
+      repair: { command: own('retry', message), isSafe: false },
+      key: ['retry', 'retries it'],
+    }),
+    example: 'blocking',
+  }),
   expiringRow,
   queueRow({
     cause: 'dedup_full',

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Health, Symptoms } from './health.ts';
+import { mergeLimits } from './limits-reached.ts';
 import { messagesOf, verdict } from './verdict.ts';
 
 /**
@@ -19,11 +20,34 @@ function causesWith(symptoms: Symptoms): string[] {
 
 test('a backlog that more consumers would not shrink does not count as falling behind', () => {
   const blocking = (blocks: number) => ({ blocked: { message: '1-1', attempts: 1, blocks } });
-  assert.equal(causesWith(blocking(5)), ['blocked_key', 'falling_behind']);
+  assert.equal(causesWith(blocking(5)), ['falling_behind', 'blocked_key']);
   assert.equal(causesWith(blocking(197)), ['blocked_key']);
   assert.equal(causesWith({ webhookDown: { host: 'shop.example', error: 'HTTP 503', since: 0 } }), [
     'webhook_down',
   ]);
+});
+
+test('the signs of a leader before release 0.8.0 still name its limit', () => {
+  const fullKey = { message: '1-1', max: 1 };
+  const hold = { since: 0, until: 9_000, worker: 'web-1', message: '1-1', retrying: 1 };
+
+  assert.equal(causesWith({ rateUsedUp: true }), ['rate_limited']);
+  assert.equal(causesWith({ hold: { ...hold, explainsWait: true } }), ['on_hold']);
+  assert.equal(causesWith({ fullKey: { ...fullKey, hasIdleConsumers: true } }), ['key_at_limit']);
+  assert.equal(causesWith({ fullKey: { ...fullKey, hasIdleConsumers: false } }), [
+    'falling_behind',
+  ]);
+});
+
+test('a hot key limits a subscription only while no other partition has a backlog', () => {
+  const beside = (ready: number) =>
+    mergeLimits([
+      { counts: { ready }, symptoms: { limit: 'workers' } },
+      { counts: { ready: 4_000 }, symptoms: { limit: 'keyOrder' } },
+    ]);
+
+  assert.is(beside(2), 'keyOrder');
+  assert.is(beside(100), 'workers');
 });
 
 test('a sick node replaces the findings that may follow from it, and leaves the others', () => {

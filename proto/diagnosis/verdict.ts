@@ -42,9 +42,9 @@ export const rowOf = (cause: string): QueueRow | undefined => queueRows[causes.i
 export function verdict(health: Health, mayRead: boolean): Reason[] {
   const findings = problemRows.flatMap((row) => findingOf(row, health) ?? []);
   const troubles = findings.filter(isTrouble);
-  const waits = findings.filter(
-    (one) => !isTrouble(one) && one.allowance?.flag === allowedWait.flag,
-  );
+  const waits = findings
+    .filter((one) => !isTrouble(one) && one.allowance?.flag === allowedWait.flag)
+    .filter(({ row }) => !row.isAside?.(health));
 
   // The reason for an allowed wait says more than "Keeps up".
   const main = [...troubles, ...waits];

@@ -3,6 +3,7 @@
 // A hung job keeps its worker's slot even after its lease has ended. So a take-back or a rule of
 // postponement lets other jobs through only while some slot still works.
 
+import { limits } from '../limits.ts';
 import type { Advice, Asked } from './cause-row.ts';
 import { changesIn, isRunTimeUsual } from './changes.ts';
 import type { Health } from './health.ts';
@@ -91,6 +92,9 @@ function adviseOnChanges({ facts, reason, verdict, own }: Asked): Advice {
       'The messages of one key run one at a time. Spread them over more keys, or make their jobs faster.';
     return { look: own('browse', '--state', 'blocking'), text };
   }
+  if (facts.maxLeased !== undefined) {
+    return adviseOnMaxLeased(Number(facts.maxLeased), own);
+  }
   if (changes?.workersFellAt) {
     return {
       look: own('consumers'),
@@ -111,8 +115,22 @@ function adviseOnChanges({ facts, reason, verdict, own }: Asked): Advice {
   const add = isUsual
     ? 'Add consumers.'
     : 'Check that the jobs take no longer than usual, and then add consumers.';
+  // A leader before release 0.8.0 does not name its limit.
+  const doubt = facts.limit ? '' : ' If an option limits delivery, raise that limit instead.';
+  return { look: own('consumers'), text: `${add}${doubt}` };
+}
+
+function adviseOnMaxLeased(maxLeased: number, own: Asked['own']): Advice {
+  const look = own('consumers');
+  if (maxLeased >= limits.leasedMax) {
+    return { look, text: 'No queue can lease more. Spread the jobs over several queues.' };
+  }
+
+  const doubled = Math.min(2 * maxLeased, limits.leasedMax);
   return {
-    look: own('consumers'),
-    text: `${add} If an option limits delivery, raise that limit instead.`,
+    look,
+    text: 'More consumers would not help. Check that more jobs may run at once.',
+    repair: { command: own('update', '--max-leased', String(doubled)), isSafe: false },
+    key: ['options', 'raises the limit'],
   };
 }

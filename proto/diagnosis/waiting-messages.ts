@@ -3,6 +3,7 @@
 
 import { consumerGraceMs, type Health, isConsumed } from './health.ts';
 import { isBacklog, type Lateness, latenessOf, mergeWaiting, type Waiting } from './lateness.ts';
+import { isStopped, limitOf } from './limits-reached.ts';
 import { countWords } from './words.ts';
 
 type WaitingFacts = { readonly ready: number; readonly runnable?: number | undefined };
@@ -23,31 +24,57 @@ export function unserved(health: Health): WaitingFacts {
   return isServed ? { ready: counts.ready } : deliverable(health);
 }
 
-/** The wait of the unserved messages. A runnable one has waited since it was last served. */
+/** The wait of the unserved messages, and of those whose nacks have asked for a hold. */
 export function unservedWait(health: Health): Waiting | undefined {
-  const { waiting, oldestRunnable, contact } = health.symptoms;
+  const { waiting, hold } = health.symptoms;
+  const others = [runnableSince(health), hold?.nackedSince]
+    .filter((since) => since !== undefined)
+    .map((since) => ({ since, isArriving: false, isDraining: false }));
+  return mergeWaiting(waiting ? [waiting, ...others] : others);
+}
+
+/** An unserved runnable message has waited since the group was last served. */
+function runnableSince(health: Health): number | undefined {
+  const { oldestRunnable, contact, lastAck } = health.symptoms;
   if (oldestRunnable === undefined || !unserved(health).runnable) {
-    return waiting;
+    return undefined;
   }
 
-  const servedAt = health.paused ? health.symptoms.lastAck?.since : contact?.since;
-  const since = Math.max(oldestRunnable.since, servedAt ?? 0);
-  const ofRunnable = { since, isArriving: false, isDraining: false };
-  return waiting ? mergeWaiting([waiting, ofRunnable]) : ofRunnable;
+  const servedAt = health.paused ? lastAck?.since : contact?.since;
+  return Math.max(oldestRunnable.since, servedAt ?? 0);
 }
 
 export const hasBacklog = ({ counts, rates }: Pick<Health, 'counts' | 'rates'>, blocked = 0) =>
   isBacklog(counts.ready - blocked, rates.outPerSecond);
 
 /** Whether the backlog waits behind a failed message, and not for a free worker. */
-export function isBlocked(health: Health): boolean {
-  const { blocked, hotKey } = health.symptoms;
-  return blocked !== undefined && (hotKey !== undefined || !hasBacklog(health, blocked.blocks));
+function isBlocked(health: Health): boolean {
+  const { blocked } = health.symptoms;
+  if (blocked === undefined) {
+    return false;
+  }
+  return limitOf(health) === 'keyOrder' || !hasBacklog(health, blocked.blocks);
 }
 
 /** Whether workers can take the waiting messages. */
 export const isMoving = (health: Health): boolean =>
-  isConsumed(health) && !health.paused && !isBlocked(health);
+  isConsumed(health) && !isStopped(health) && !isBlocked(health);
+
+/**
+ * Whether the pace of the jobs decides how long messages wait: their run time, and how many the
+ * workers, `maxLeased` or the order of keys let run at once.
+ */
+export function waitsForJobs(health: Health): boolean {
+  const { hold, webhookDown, webhookStopped } = health.symptoms;
+  const limit = limitOf(health) ?? 'workers';
+  const isPaced = limit === 'workers' || limit === 'maxLeased' || limit === 'keyOrder';
+  if (!isPaced || webhookDown || webhookStopped) {
+    return false;
+  }
+
+  const areOnlyHeldWaiting = hold && isConsumed(health) && !hasBacklog(health, hold.ready);
+  return !areOnlyHeldWaiting && !isBlocked(health);
+}
 
 /** Whether a queue or subscription is late, whatever the reason. */
 export function lateness(health: Health): Lateness | undefined {

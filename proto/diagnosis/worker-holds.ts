@@ -2,41 +2,47 @@
 
 import { allowedWait } from './allowances.ts';
 import { queueRow } from './cause-row.ts';
+import { waitsForJobs } from './waiting-messages.ts';
 import { ageWords, countWords, instantOf, msOf } from './words.ts';
 
 export const onHoldRow = queueRow({
   cause: 'on_hold',
   meaning:
-    'A worker has [put delivery on hold](workers.md#holds). If only keys are held, `keys` counts them, and the other facts describe the hold that ends last.',
+    'A worker has [put delivery on hold](workers.md#holds). `held` counts the messages on hold. If only keys are held, `keys` counts them, and the other facts describe the hold that ends last.',
   since: 'the start of the hold',
   find({ symptoms, counts: { ready }, paused }) {
     if (!symptoms.hold || paused) {
       return undefined;
     }
 
-    const { since, until, worker, message, keys } = symptoms.hold;
+    const { since, until, worker, message, keys, retrying } = symptoms.hold;
     const key = keys ? symptoms.keys?.[message] : undefined;
-    return { since, facts: { ready, until: instantOf(until), message, worker, keys, key } };
+    const readyHeld = keys ? symptoms.hold.ready : ready;
+    const held = readyHeld === undefined ? undefined : readyHeld + retrying;
+    return { since, facts: { ready, held, until: instantOf(until), message, worker, keys, key } };
   },
   facts: {
     ready: 'public',
+    held: 'public',
     until: 'public',
     message: 'public',
     worker: 'private',
     keys: 'public',
     key: 'private',
   },
-  countedBy: 'ready',
+  countedBy: 'held',
   allowance: () => allowedWait,
-  sentence({ ready, until, worker = 'a worker', keys, key }, { now }) {
+  isAside: waitsForJobs,
+  sentence({ ready, held = ready, until, worker = 'a worker', keys, key }, { now }) {
     const left = ageWords(Math.max(1_000, msOf(until) - now));
     if (keys === undefined) {
-      return `On hold: ${worker} holds delivery for another ${left}, ${countWords(ready)} waiting.`;
+      return `On hold: ${worker} holds delivery for another ${left}, ${countWords(held)} waiting.`;
     }
 
     const all = keys > 1 ? ` ${countWords(keys)} keys are held.` : '';
     return `On hold: ${worker} holds ${key ? `key "${key}"` : 'a key'} for another ${left}.${all}`;
   },
+  details: ({ held, keys }) => (held && keys ? [`Messages on hold: ${countWords(held)}.`] : []),
   title: 'On hold',
   advise: ({ own }) => ({
     look: own('browse', '--state', 'retrying'),

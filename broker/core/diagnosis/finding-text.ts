@@ -116,7 +116,7 @@ export function slowText(
     commoner: `${take} ${asBefore} have become much more common.`,
   }[change];
   const count = `${countWords(leased.having)} of ${amountText(leased)} worker slot${leased.of === 1 ? '' : 's'}`;
-  const slots = leased.having === 0 ? '' : ` They hold ${count}.`;
+  const slots = leased.having === 0 ? '' : ` They use ${count}.`;
   return `${what}${slots}${twinsText(twins)} ${othersText(others)}`;
 }
 
@@ -149,7 +149,7 @@ export function stuckText(stuck: StuckWorkers, isAll: boolean): string {
   const held = isAll ? count : `at least ${count}`;
   const areIdentified = jobs.some(({ worker }) => isIdentified(worker));
   const verbs =
-    names.length === 1 && areIdentified ? `holds ${held}, and has` : `hold ${held}, and have`;
+    names.length === 1 && areIdentified ? `runs ${held}, and has` : `run ${held}, and have`;
   const fact = `${areIdentified ? who : capitalized(who)} ${verbs} finished none for ${ageWords(forMs)}.`;
   if (shared === undefined) {
     return fact;

@@ -1,8 +1,9 @@
 // The limits that can keep a group's ready messages from its consumers. This is their only list:
 // delivery asks it how many messages may go, and `limit-watch.ts` asks it which limit is in the way.
-import type { Limit } from '../../../proto/diagnosis/health.ts';
+import type { Limit } from '../../../proto/diagnosis/limits-reached.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
+import { firstOf } from '../first-of.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
 import type { DispatchContext } from './dispatch-step.ts';
@@ -34,6 +35,9 @@ interface KeyLimit {
   /** The number of ready messages that the limit keeps back. */
   keptBack(limited: Limited, context: LimitContext): number;
 }
+
+/** A count of the messages beyond `maxLeasedPerKey` looks at this many keys. */
+const countedKeysMax = 1_000;
 
 const unlimited = Number.POSITIVE_INFINITY;
 
@@ -72,11 +76,7 @@ const deliveryLimits: readonly (GroupLimit | KeyLimit)[] = [
   {
     name: 'maxLeasedPerKey',
     roomOfKey: ({ leases }, _, key) => leases.roomUnderKeyLimit(key),
-    keptBack(limited, context) {
-      const { group, leases } = limited;
-      const full = leases.fullKeys().filter(({ key }) => !isHeld(limited, context, key));
-      return sumOf(full, ({ key }) => group.index!.order.main.countOfKey(key));
-    },
+    keptBack: (limited, context) => sumOf(keysOverLimit(limited, context), ({ excess }) => excess),
   },
   {
     // The group's `DeliveryOrder` offers only the first message of each key.
@@ -120,6 +120,19 @@ export const maxLeasedOf = ({ definition }: DeliveryGroup): number =>
 
 const isHeld = ({ group }: Limited, { rateLimits, now }: LimitContext, key: number): boolean =>
   rateLimits.holds.has(group.id, key, now);
+
+/** The keys that have more ready messages than `maxLeasedPerKey` allows now, apart from held keys. */
+export function keysOverLimit(limited: Limited, context: LimitContext) {
+  const { group, leases } = limited;
+  if (group.definition.maxLeasedPerKey === undefined || group.index === undefined) {
+    return [];
+  }
+
+  const lane = group.index.order.main;
+  return firstOf(lane.keys(), countedKeysMax)
+    .map((key) => ({ key, excess: lane.countOfKey(key) - leases.roomUnderKeyLimit(key) }))
+    .filter(({ key, excess }) => excess > 0 && !isHeld(limited, context, key));
+}
 
 /** The number of ready messages that workers have put on hold. */
 export function heldCount(limited: Limited, context: LimitContext): number {

@@ -149,27 +149,12 @@ export class LeaseTable extends BusyMap<number, Lease> {
     return this.roomUnderKeyLimit(key) > 0 && this.roomInKeyOrder(key) > 0;
   }
 
-  /**
-   * The keys that are at their `maxLeasedPerKey` while more of their messages are ready. Each has
-   * the offset of one of its running jobs, and the number of those that are cancelled.
-   */
-  fullKeys(): { key: number; offset: number; cancelled: number }[] {
-    const { definition, index } = this.#group;
-    if (definition.maxLeasedPerKey === undefined) {
-      return [];
-    }
-
-    const jobOfKey = new Map<number, number>();
-    for (const { key, lease } of this.#cancelled?.places() ?? []) {
-      jobOfKey.set(key, jobOfKey.get(key) ?? lease.offset);
-    }
-    for (const [key, offsets] of this.#counted()) {
-      jobOfKey.set(key, jobOfKey.get(key) ?? offsets.values().next().value!);
-    }
-
-    return [...jobOfKey]
-      .filter(([key]) => this.roomUnderKeyLimit(key) <= 0 && index?.order.main.hasDeliverable(key))
-      .map(([key, offset]) => ({ key, offset, cancelled: this.#cancelledOf(key) }));
+  /** The offset of one of a key's running jobs, and the number of those that are cancelled. */
+  runningOf(key: number): { offset: number; cancelled: number } | undefined {
+    const place = [...(this.#cancelled?.places() ?? [])].find((one) => one.key === key);
+    const [leased] = this.#counted().get(key) ?? [];
+    const offset = place?.lease.offset ?? leased;
+    return offset === undefined ? undefined : { offset, cancelled: this.#cancelledOf(key) };
   }
 
   #cancelledOf(key: number): number {

@@ -6,7 +6,7 @@
 // limits that consumers have run into. A limit is in the way if it has just turned a poll away, if
 // consumers have lately waited for it for a tenth of the time, or if it allows nothing now. The first
 // such limit of `delivery-limits.ts` is named. Without one, the messages wait for workers.
-import type { Limit } from '../../../proto/diagnosis/health.ts';
+import type { Limit } from '../../../proto/diagnosis/limits-reached.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/delivery-lane.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
@@ -59,6 +59,11 @@ export class LimitWatch {
     if (obstacle !== undefined) {
       this.#open(limited.group).turnedAwayAt.set(obstacle, context.now);
     }
+  }
+
+  /** Forgets what a group's consumers have met, because a limit has ended. */
+  forget(group: DeliveryGroup): void {
+    this.#met.delete(group);
   }
 
   /** Whether a limit has just turned a poll away. Between its calls, nothing else shows a poller. */

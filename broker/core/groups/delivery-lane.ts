@@ -242,9 +242,15 @@ export class DeliveryLane {
     return false;
   }
 
-  /** Whether a message of this key waits for its turn. It needs round robin among keys. */
-  hasDeliverable(key: number): boolean {
-    return [...this.#deliverable.values()].some((table) => table.first([key])?.[0] === key);
+  /** The keys whose messages wait for their turn, each once. It needs round robin among keys. */
+  *keys(): Generator<number> {
+    const tables = [...this.#deliverable.values()];
+    const keyFrom = (from: number) =>
+      Math.min(...tables.map((table) => table.first([from])?.[0] ?? Number.POSITIVE_INFINITY));
+
+    for (let key = keyFrom(0); Number.isFinite(key); key = keyFrom(key + 1)) {
+      yield key;
+    }
   }
 
   /** The offsets of a key's oldest `max` messages of each priority. It needs round robin too. */

@@ -119,6 +119,9 @@ export class Holding extends PartitionPart {
         this.#due.bringForward(id, group.scheduled.get(offset)!);
       }
     }
+    if (group !== undefined) {
+      this.leader.limitWatch.forget(group);
+    }
     this.leader.pumpAt(id, this.leader.now);
   }
 

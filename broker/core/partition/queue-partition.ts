@@ -34,6 +34,7 @@ import { HandOver } from './handing-over.ts';
 import { Holding } from './holding.ts';
 import { InboxOperations } from './inbox-operations.ts';
 import { LeaderState, type PartitionSizes } from './leader-state.ts';
+import { type LimitReport, reportLimits } from './limit-report.ts';
 import { Overflow } from './overflow.ts';
 import type { InputOf, PartitionEffect, PartitionInput, PlannedChange } from './partition-input.ts';
 import type { PartitionPart } from './partition-part.ts';
@@ -278,6 +279,10 @@ export class QueuePartition {
   /** The planned leader changes of this node for which deliveries are paused. */
   changesOf(node: string): PlannedChange[] {
     return this.#parts.handOver.changesOf(node);
+  }
+
+  limitsOf(group: DeliveryGroup, now: number): LimitReport {
+    return reportLimits(this.#leader, group, now);
   }
 
   get rateLimits(): RateLimits {

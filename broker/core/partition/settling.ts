@@ -378,7 +378,7 @@ function nackTemporarily(
   { delayMs, error, hold }: ActionOf<'nack'>,
   failed: FailedLease[],
 ): SettleOutcome {
-  const times = leader.lastEnds.add(lease, 'temporaryNack');
+  const times = leader.lastEnds.add(lease, 'temporaryNack', leader.now);
   const pauseMs =
     times === 1 ? 0 : backoffMs(temporaryNackPauseMs, times - 2, temporaryNackPauseMsMax);
   const longerMs = Math.max(pauseMs, delayMs);
@@ -522,7 +522,7 @@ function expire(leader: LeaderState, dispatcher: GroupDispatcher, leases: readon
     lease.settling = { action: 'expire', entryOffset: leader.log.logEnd };
     // The lease is remembered for a late ack, outside the memory budget.
     lease.progress &&= undefined;
-    leader.lastEnds.add(lease, 'lost', { lease, at: leader.log.logEnd });
+    leader.lastEnds.add(lease, 'lost', leader.now, { lease, at: leader.log.logEnd });
     const error = expiryErrorOf(lease.consumer);
     failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error });
   }

@@ -209,14 +209,14 @@ scenario('the record of hung workers asks for no restart after their end', {}, a
   await q.work(3);
   assert.match(await q.answer({ recorded: true }), 'Late: ');
   assert.not.match(await q.advice({ recorded: true }), 'restart');
-  assert.not.match(await q.answer({ recorded: true }), /"web-1[^"]* hold 8 jobs/);
+  assert.not.match(await q.answer({ recorded: true }), /"web-1[^"]* run 8 jobs/);
 });
 
 // A new leader knows only the user of a lease that it takes over.
 scenario("a user's name is not given as the name of a worker", {}, async (q) => {
   await hangAll(q, { consumer: ann.user });
   assert.match(await q.answer(), 'A worker of user ann has held');
-  assert.match(await q.answer(), 'Unidentified workers of user ann hold 8 jobs, and have');
+  assert.match(await q.answer(), 'Unidentified workers of user ann run 8 jobs, and have');
 });
 
 scenario("the advice never shortens the queue's lease", { leaseMs: 60_000 }, async (q) => {

@@ -189,7 +189,7 @@ test('jobs that are held too long are named by their input', () =>
     const [{ search = '', sentence = '' } = {}, ...more] = await q.findings();
     assert.is(
       sentence,
-      'Jobs with project 7 have run for 90s instead of 1s. They hold 6 of 6 worker slots. The other jobs are as before.',
+      'Jobs with project 7 have run for 90s instead of 1s. They use 6 of 6 worker slots. The other jobs are as before.',
     );
     assert.equal([await q.found(search, 'leased'), more], [6, []]);
   }));
@@ -216,7 +216,7 @@ test('workers that hold jobs and finish none are named, and the others are not',
       late!.findings!.map(({ sentence, workers }) => [sentence, workers]),
       [
         [
-          'web-2, web-3 and web-4 hold 6 jobs, and have finished none for 1m.',
+          'web-2, web-3 and web-4 run 6 jobs, and have finished none for 1m.',
           ['web-2', 'web-3', 'web-4'],
         ],
       ],

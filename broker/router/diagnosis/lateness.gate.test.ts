@@ -252,7 +252,7 @@ scenario(
     await rig.send(1, { key: 'acme' });
     assert.match(
       await rig.why(),
-      'Workers are idle, while 25 messages of the key "acme" wait their turn.',
+      'The order of keys limits delivery: 25 messages of the key "acme" wait their turn.',
     );
     stop.abort();
     await waiting;

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { HoldScope } from '../../../proto/holds.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
-import { ann, buildsOf, watcher } from '../test/troubled-queue.ts';
+import { ann, buildsOf, metricsOf, watcher } from '../test/troubled-queue.ts';
 
 const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
@@ -28,7 +28,7 @@ async function holdBuilds(rig: RuntimeRig, hold: HoldScope, signal: AbortSignal)
 }
 
 for (const [hold, options, says] of [
-  ['queue', {}, 'delivery for another 8m, 82 waiting'],
+  ['queue', {}, 'delivery for another 8m, 102 waiting'],
   ['key', { fairBy: 'key' }, 'key "acme" for another 8m'],
   ['key', { ordered: 'key' }, 'key "acme" for another 8m'],
 ] as const) {
@@ -49,6 +49,45 @@ for (const [hold, options, says] of [
       await builds.pass(10);
       assert.not.match(await builds.judgedAfter(10), /on_hold|failing/);
       polls.abort();
+    }));
+}
+
+/** Lets `web-1` answer all ready builds with a hold, again and again. */
+async function throttle(rig: RuntimeRig, hold: HoldScope, delayMs: number, seconds: number) {
+  const { queues } = rig.router;
+  const request = { max: 100, waitMs: 0, leaseMs: undefined, consumer: 'web-1' };
+  const failure = { delayMs, error: 'HTTP 429', temporary: true, hold } as const;
+
+  for (let second = 0; second < seconds; second++) {
+    await buildsOf(rig).pass(1_000);
+    const builds = await queues.receive(ann, 'q', request, new AbortController().signal);
+    const nack = builds.map(({ lease }) => ({ lease, ...failure }));
+    if (nack.length > 0) {
+      await queues.settle(ann, 'q', { ...nothing, nack });
+    }
+  }
+}
+
+for (const [hold, options, lateAfterSeconds] of [
+  ['queue', { lateAfterMs: 10_000 }, 10],
+  ['queue', {}, 60],
+  ['key', { lateAfterMs: 10_000, fairBy: 'key' }, 10],
+] as const) {
+  test(`jobs that one short hold after another keeps back are late: ${JSON.stringify(options)}`, () =>
+    withRuntime(async (rig) => {
+      await rig.router.createQueue(ann, 'q', { ...options, maxHoldMs: 600_000 });
+      const builds = buildsOf(rig, 'queue', 'q', { queue: 'q', key: 'acme' });
+      const judged = async () =>
+        (await builds.why()).map(({ cause, severity, facts }) => [cause, severity, facts.held]);
+      await builds.send(30);
+
+      const delayMs = 500 * lateAfterSeconds;
+      await throttle(rig, hold, delayMs, 8);
+      assert.equal(await judged(), [['on_hold', 'fine', 30]]);
+
+      await throttle(rig, hold, delayMs, lateAfterSeconds + 1);
+      assert.equal(await judged(), [['on_hold', 'warning', 30]]);
+      assert.is((await metricsOf(rig)).isLate, true);
     }));
 }
 

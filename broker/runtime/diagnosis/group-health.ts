@@ -1,20 +1,19 @@
 // The data that a partition's leader supplies for health verdicts.
 
-import { firstLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { fullness, type Symptoms } from '../../../proto/diagnosis/health.ts';
 import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
 import { isNamed, workerName } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../../core/dispatch/lease.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { needsDeadTo } from '../../core/groups/moved-letters.ts';
-import { isScheduled, postponedAt } from '../../core/groups/postponed-messages.ts';
+import { isScheduled } from '../../core/groups/postponed-messages.ts';
 import type { Meters } from '../../core/partition/activity.ts';
-import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
+import { formatMessageId } from '../../core/routing/message-id.ts';
 import { endWaitsOf } from '../messages/message-ends.ts';
-import { type QuerySource, readEntries } from '../queries/query-source.ts';
+import type { QuerySource } from '../queries/query-source.ts';
 import { deadCountOf, deadSymptoms, loadDead } from './dead-symptoms.ts';
 import { failureSymptoms, hasRecentFailures, loadErrors } from './failure-symptoms.ts';
-import { holdSymptom } from './hold-symptom.ts';
+import { limitSymptoms, loadKeys } from './limit-symptoms.ts';
 import { healthReadsMax, isOldestMoved, loadOldest } from './oldest-messages.ts';
 import { runnableSymptom } from './runnable-wait.ts';
 import { loadWaits, timingSymptoms } from './waiting-times.ts';
@@ -34,59 +33,6 @@ export async function loadHealth(
     await loadErrors(source, groups);
     await loadKeys(source, groups);
   });
-}
-
-/**
- * Caches the keys of each group's blocking message and of a message whose key is full, by message
- * id.
- */
-const keysCache = new WeakMap<DeliveryGroup, NonNullable<Symptoms['keys']>>();
-
-async function loadKeys(source: QuerySource, groups: readonly DeliveryGroup[]): Promise<void> {
-  for (const group of groups) {
-    if (group.index === undefined) {
-      continue;
-    }
-    const named = [
-      blockedKey(source, group),
-      holdSymptom(source, group),
-      fullKey(source, group),
-      hotKey(source, group),
-    ];
-    const ids = named.flatMap((one) => one?.message ?? []);
-    if (ids.every((id) => keysCache.get(group)?.[id] !== undefined)) {
-      continue;
-    }
-    const offsets = ids.map((id) => parseMessageId(id).offset);
-    const keys: Record<string, string> = {};
-    for await (const { offset, entry } of readEntries(source, offsets)) {
-      keys[formatMessageId(source.partition, offset)] = firstLine(entry.message?.key ?? '');
-    }
-    keysCache.set(group, keys);
-  }
-}
-
-function keysSymptom(group: DeliveryGroup): Symptoms {
-  const keys = keysCache.get(group);
-  return keys ? { keys } : {};
-}
-
-function fullKey(
-  { leader, partition }: QuerySource,
-  { id, definition }: DeliveryGroup,
-): Symptoms['fullKey'] {
-  const dispatcher = leader?.dispatcher(id);
-  const full = dispatcher?.leases.fullKeys()[0];
-  if (full === undefined) {
-    return undefined;
-  }
-  const hasIdleConsumers = leader!.waitingFor(id).length > 0;
-  return {
-    message: formatMessageId(partition, full.offset),
-    max: definition.maxLeasedPerKey!,
-    ...(full.cancelled > 0 && { cancelled: full.cancelled }),
-    hasIdleConsumers,
-  };
 }
 
 /** Whether a group is plainly healthy: it is empty, and its partition lacks no replicas or disk. */
@@ -123,7 +69,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   const meters = leader.activity.meters.get(group.id);
   const symptoms: Symptoms = {
     ...partitionSymptoms(source),
-    ...keysSymptom(group),
+    ...limitSymptoms(source, group),
     ...failureSymptoms(source, group),
     ...lastUses(meters),
   };
@@ -150,27 +96,15 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (cut && cut.until > source.now) {
     symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };
   }
-  const blocked = blockedKey(source, group);
-  if (blocked) {
-    symptoms.blocked = blocked;
-  }
-  const atLimit = fullKey(source, group);
-  if (atLimit) {
-    symptoms.fullKey = atLimit;
-  }
   Object.assign(
     symptoms,
     timingSymptoms(source, group),
-    { hotKey: hotKey(source, group), hold: holdSymptom(source, group) },
     ruleSymptom(group),
     cancelledSymptom(source, group),
     runnableSymptom(source, group),
     lossSymptom(source, group),
     keptIdsSymptom(source, group),
   );
-  if (leader.rateLimits.leftOfRate(group, now) === 0) {
-    symptoms.rateUsedUp = true;
-  }
   if (lease) {
     Object.assign(symptoms, heldSymptom(source, lease), awaitedSymptom(source, group));
   }
@@ -247,52 +181,4 @@ function lastUses(meters: Meters | undefined): Symptoms {
     ...(sent && { lastSend: { since: sent } }),
     ...(acked && { lastAck: { since: acked } }),
   };
-}
-
-/**
- * A health check examines at most this many of the oldest messages that hold back others with the
- * same key.
- */
-const blockingExamined = 100;
-
-/**
- * Finds the oldest message that has failed and now blocks later messages with the same key. A
- * message on its first attempt blocks them too, but that is normal and is not reported.
- */
-function blockedKey({ leader, partition }: QuerySource, group: DeliveryGroup): Symptoms['blocked'] {
-  const order = group.index?.order;
-  const hasFailed = (offset: number) => {
-    const hasAttempt = group.scheduled.has(offset) || group.attemptsOfLive(offset)! > 0;
-    const isHolding = leader?.rateLimits.holds.isAskedBy(group, offset);
-    return hasAttempt && !isHolding && postponedAt(group, offset) === undefined;
-  };
-  const offset = order?.blockingFrom(0, blockingExamined).find(hasFailed);
-  if (order === undefined || offset === undefined) {
-    return undefined;
-  }
-  const message = formatMessageId(partition, offset);
-  return { message, attempts: group.attemptsOfLive(offset)!, blocks: order.countBlockedBy(offset) };
-}
-
-/**
- * Finds the key that holds back the most messages, if the order of keys leaves consumers without
- * work.
- */
-function hotKey(
-  { leader, partition }: QuerySource,
-  { id, index, definition }: DeliveryGroup,
-): Symptoms['hotKey'] {
-  const dispatcher = leader?.dispatcher(id);
-  if (index === undefined || !dispatcher?.waiters.size || dispatcher.isReading) {
-    return undefined;
-  }
-  if (dispatcher.leases.running >= (definition.maxLeased ?? Number.POSITIVE_INFINITY)) {
-    return undefined;
-  }
-  const { order } = index;
-  const heads = order
-    .blockingFrom(0, blockingExamined)
-    .map((offset) => ({ offset, blocks: order.countBlockedBy(offset) }));
-  const [hottest] = heads.sort((a, b) => b.blocks - a.blocks);
-  return hottest && { message: formatMessageId(partition, hottest.offset), blocks: hottest.blocks };
 }

@@ -37,6 +37,7 @@ export interface QuerySource {
         | 'attempts'
         | 'dispatcher'
         | 'isInUse'
+        | 'limitsOf'
         | 'waitingFor'
         | 'rateLimits'
         | 'postponeProgress'

@@ -150,7 +150,7 @@ const oneNameSlow: Incident = {
     const stopSending = await keepSending(scene, 'deploys', jobOf, 600);
     updateMs = 3_000;
     const sentence =
-      'Jobs with the job name UpdateEnvironment take \\S+ instead of \\d+ms\\. They hold \\d of \\d worker slots\\. .*';
+      'Jobs with the job name UpdateEnvironment take \\S+ instead of \\d+ms\\. They use \\d of \\d worker slots\\. .*';
     return {
       causes: [finding('Late: 1 queue', sentence, 'name:UpdateEnvironment')],
       async repair(why) {
@@ -184,7 +184,7 @@ const hangingInput: Incident = {
       jobOf(n, { file: { format: formatOf(n) } }),
     );
     const sentence =
-      'Jobs with file\\.format heic have run for .* They hold 8 of \\d+ worker slots\\. .*';
+      'Jobs with file\\.format heic have run for .* They use 8 of \\d+ worker slots\\. .*';
     return {
       causes: [
         finding('A worker holds a message too long: 1 queue', sentence, 'json.file.format:heic'),

@@ -29,6 +29,8 @@ interface HeldMessage {
   readonly expiry: NodeJS.Timeout;
 }
 
+const limitCauses = ['rate_limited', 'key_at_limit', 'on_hold'];
+
 function whyNothingCame({ name, counts, paused, options, why }: Queue | Subscription): string {
   if (counts.ready === 0) {
     return `No message is ready in ${name}.`;
@@ -38,7 +40,9 @@ function whyNothingCame({ name, counts, paused, options, why }: Queue | Subscrip
   if (paused) {
     return `${ready} it is paused. Z resumes.`;
   }
-  if (why?.some(({ cause }) => cause === 'on_hold')) {
+  // The limit of the backlog comes before a hold of single keys.
+  const limit = why?.find(({ cause, facts }) => limitCauses.includes(cause) || facts.maxLeased);
+  if (limit?.cause === 'on_hold') {
     return `${ready} a worker has put delivery on hold. Z resumes.`;
   }
   if (maxLeased && counts.leased >= maxLeased) {

@@ -151,7 +151,14 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     says: `On hold: ${secret} holds delivery for another 25s, 50 waiting.`,
   },
   key_at_limit: {
-    health: { counts, symptoms: { fullKey: { message: '1-1', max: 2 }, keys: { '1-1': secret } } },
+    health: {
+      counts,
+      symptoms: {
+        limit: 'maxLeasedPerKey',
+        fullKey: { message: '1-1', max: 2 },
+        keys: { '1-1': secret },
+      },
+    },
     says: `Key "${secret}" is at its limit of 2 leased. Its other messages wait.`,
   },
   rate_limited: {

@@ -1,0 +1,147 @@
+// The symptoms of the limit that keeps a group's ready messages back, and of holds and failed
+// messages that keep back some of them.
+
+import { firstLine } from '../../../proto/diagnosis/error-pattern.ts';
+import type { Symptoms } from '../../../proto/diagnosis/health.ts';
+import { maxLeasedOf } from '../../core/dispatch/delivery-limits.ts';
+import { endOf, wholeGroup } from '../../core/dispatch/holds.ts';
+import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { postponedAt } from '../../core/groups/postponed-messages.ts';
+import type { LimitReport } from '../../core/partition/limit-report.ts';
+import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
+import { type QuerySource, readEntries } from '../queries/query-source.ts';
+
+/** A health check examines at most this many of the oldest messages that block their keys. */
+const blockingExamined = 100;
+
+/** Caches the keys of the messages that each group's symptoms name, by message id. */
+const keysCache = new WeakMap<DeliveryGroup, NonNullable<Symptoms['keys']>>();
+
+export async function loadKeys(
+  source: QuerySource,
+  groups: readonly DeliveryGroup[],
+): Promise<void> {
+  for (const group of groups.filter(({ index }) => index !== undefined)) {
+    const { blocked, hold, fullKey, hotKey, keys: known } = limitSymptoms(source, group);
+    const ids = [blocked, hold, fullKey, hotKey].flatMap((one) => one?.message ?? []);
+    if (ids.every((id) => known?.[id] !== undefined)) {
+      continue;
+    }
+
+    const offsets = ids.map((id) => parseMessageId(id).offset);
+    const keys: Record<string, string> = {};
+    for await (const { offset, entry } of readEntries(source, offsets)) {
+      keys[formatMessageId(source.partition, offset)] = firstLine(entry.message?.key ?? '');
+    }
+    keysCache.set(group, keys);
+  }
+}
+
+export function limitSymptoms(source: QuerySource, group: DeliveryGroup): Symptoms {
+  const report = source.leader?.limitsOf(group, source.now);
+  if (report === undefined) {
+    return {};
+  }
+
+  const keys = keysCache.get(group);
+  return {
+    limit: report.limit,
+    ...(report.isPolled && { isPolled: true }),
+    ...(keys && { keys }),
+    ...detailsOf(source, group, report),
+    ...holdSymptom(source, group, report),
+    ...blockedSymptom(source, group),
+  };
+}
+
+/** Describes the limit that is in the way. */
+function detailsOf(source: QuerySource, group: DeliveryGroup, report: LimitReport): Symptoms {
+  switch (report.limit) {
+    case 'rate':
+      return { rateUsedUp: true };
+    case 'maxLeased':
+      return { maxLeased: maxLeasedOf(group) };
+    case 'maxLeasedPerKey':
+      return fullKeySymptom(source, group, report.fullKey!);
+    case 'keyOrder':
+      return hotKeySymptom(source, group);
+    default:
+      return {};
+  }
+}
+
+function fullKeySymptom(source: QuerySource, group: DeliveryGroup, key: number): Symptoms {
+  const running = source.leader!.dispatcher(group.id)?.leases.runningOf(key);
+  const offset = running?.offset ?? group.index!.order.firstOfKey(key, 1)[0]!;
+
+  return {
+    fullKey: {
+      message: formatMessageId(source.partition, offset),
+      max: group.definition.maxLeasedPerKey!,
+      ...(running?.cancelled && { cancelled: running.cancelled }),
+      hasIdleConsumers: true,
+    },
+  };
+}
+
+/** Finds the message that blocks the most messages of its key. */
+function hotKeySymptom({ partition }: QuerySource, { index }: DeliveryGroup): Symptoms {
+  const { order } = index!;
+  const heads = order.blockingFrom(0, blockingExamined).map((offset) => ({
+    message: formatMessageId(partition, offset),
+    blocks: order.countBlockedBy(offset),
+  }));
+
+  const [hotKey] = heads.sort((a, b) => b.blocks - a.blocks);
+  return hotKey ? { hotKey } : {};
+}
+
+/** Describes the hold of a whole group, or else the hold of a key that ends last. */
+function holdSymptom(
+  { leader, partition }: QuerySource,
+  group: DeliveryGroup,
+  { limit, held }: LimitReport,
+): Symptoms {
+  const byKey = leader!.rateLimits.holds.byGroup.get(group.id);
+  if (byKey === undefined) {
+    return {};
+  }
+
+  const holds = [...byKey.values()].sort((a, b) => endOf(b) - endOf(a));
+  const shown = byKey.get(wholeGroup) ?? holds[0]!;
+  const [firstNacked] = shown.nacked;
+
+  return {
+    hold: {
+      since: shown.since,
+      until: endOf(shown),
+      worker: shown.worker,
+      message: formatMessageId(partition, firstNacked!),
+      ...held,
+      explainsWait: limit === 'hold',
+      ...(shown.key !== wholeGroup && { keys: holds.length }),
+    },
+  };
+}
+
+/**
+ * Finds the oldest message that has failed and now blocks later messages with the same key. A
+ * message on its first attempt blocks them too, but that is normal and is not reported.
+ */
+function blockedSymptom({ leader, partition }: QuerySource, group: DeliveryGroup): Symptoms {
+  const order = group.index?.order;
+  const hasFailed = (offset: number) => {
+    const hasAttempt = group.scheduled.has(offset) || group.attemptsOfLive(offset)! > 0;
+    const isHolding = leader!.rateLimits.holds.isAskedBy(group, offset);
+    return hasAttempt && !isHolding && postponedAt(group, offset) === undefined;
+  };
+
+  const offset = order?.blockingFrom(0, blockingExamined).find(hasFailed);
+  if (order === undefined || offset === undefined) {
+    return {};
+  }
+
+  const message = formatMessageId(partition, offset);
+  const attempts = group.attemptsOfLive(offset)!;
+  return { blocked: { message, attempts, blocks: order.countBlockedBy(offset) } };
+}

@@ -128,7 +128,7 @@ export const errorCatalogue = {
     6,
     'This needs a higher feature level than the cluster has; upgrade all its nodes first.',
   ),
-  queue_not_empty: kind(409, 6, 'The queue still holds messages.'),
+  queue_not_empty: kind(409, 6, 'The queue still has messages.'),
   user_in_use: kind(409, 6, 'The user still owns something; hand it over or delete it first.'),
   user_exists: kind(409, 6, 'A user of this name exists already.'),
   stale_lease: kind(
@@ -136,7 +136,7 @@ export const errorCatalogue = {
     6,
     'The lease is no longer valid: it has expired, or the message was settled or delivered again.',
   ),
-  not_leased: kind(409, 6, 'No consumer holds the message, or not in this attempt.'),
+  not_leased: kind(409, 6, 'No consumer has leased the message, or not in this attempt.'),
   not_dead: kind(409, 6, 'The message is not a dead letter.'),
   not_acked: kind(
     409,

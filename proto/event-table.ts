@@ -42,7 +42,7 @@ export const eventTable = {
   },
   copies_set_aside: {
     level: 'warn',
-    text: 'Partitions recovered without this node: {partitions}. Its old replicas may hold messages that the cluster lacks, and are kept as {file}.',
+    text: 'Partitions recovered without this node: {partitions}. Its old replicas may contain messages that the cluster lacks, and are kept as {file}.',
   },
   replica_deleted: {
     level: 'info',

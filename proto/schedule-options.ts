@@ -68,7 +68,7 @@ const skipTexts: Readonly<Record<string, string>> = {
   queue_not_found: 'its queue was deleted',
   queue_full: 'the queue is full',
   quota_exceeded: "the quota of the queue's owner is full",
-  limit_reached: 'the queue holds too many delayed, expiring or prioritised messages',
+  limit_reached: 'the queue has too many delayed, expiring or prioritised messages',
   payload_too_large: 'the message is larger than the maxBytes of the queue',
   expires_before_due: 'the message would expire before its delay ends',
 };

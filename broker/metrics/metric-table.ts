@@ -300,7 +300,7 @@ export const queueMetricTable = {
   },
   chasqui_queue_consumers: {
     type: 'gauge',
-    help: 'Consumers waiting for messages or holding leases. A subscription may have the same consumer on several nodes.',
+    help: 'Consumers that wait for messages or have leases. A subscription may have the same consumer on several nodes.',
     labels: groupLabels,
   },
   chasqui_queue_messages_accepted_total: {

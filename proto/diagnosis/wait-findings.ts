@@ -7,9 +7,9 @@ export interface WaitFinding {
    * - `priority`: the jobs from `priority` upwards starve the others, which `search` selects.
    * - `flood`: arrivals rose, and the messages that `search` selects explain most of the rise.
    * - `slow`: the jobs that `search` selects take more of the workers' time than before, or are
-   *   held too long.
+   *   leased for too long.
    * - `worker`: the slow jobs are those of one worker or host, whatever their messages are. Or
-   *   the `workers` hold jobs and finish none, and `search` selects what those jobs share.
+   *   the `workers` have jobs and finish none, and `search` selects what those jobs share.
    * - `alike`: no kind of message explains the change, so none is named.
    * - `uncompared`: there was nothing to compare with. `search`, if present, selects the
    *   messages that the sentence describes. They are not accused.
@@ -40,7 +40,7 @@ export interface WaitFinding {
   readonly slots?: number;
   /** For slow jobs: the time that one of them takes, in ms. */
   readonly runMs?: number;
-  /** The names of the workers that hold jobs and finish none, at most ten. */
+  /** The names of the workers that have jobs and finish none, at most ten. */
   readonly workers?: readonly string[];
   /** For a flood: the user who sent most of it. */
   readonly sender?: string;

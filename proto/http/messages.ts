@@ -79,7 +79,7 @@ export const CorrectResult = component('CorrectResult', {
   offset: Counter,
   copies: Counter,
   withoutId: optionalBoolean({
-    description: 'true: the job runs without its dedup id, because another job holds that',
+    description: 'true: the job runs without its dedup id, because another job has that',
   }),
 });
 export type CorrectResult = Static<typeof CorrectResult>;
@@ -164,7 +164,7 @@ export const Copied = component('Copied', {
   ...Receipt.properties,
   withoutId: optionalBoolean({
     description:
-      'true: a unique job has returned to its queue without its dedup id, because another job holds or keeps that',
+      'true: a unique job has returned to its queue without its dedup id, because another job has or keeps that',
   }),
 });
 export type Copied = Static<typeof Copied>;
@@ -347,7 +347,7 @@ export const SettleRefused = component('SettleRefused', {
   }),
   acked: optionalBoolean({
     description:
-      'With `stale_lease`, only for an extension. true: the message is acked. If you still held the lease and it had not expired, that ack was made with it, so its job may go on',
+      'With `stale_lease`, only for an extension. true: the message is acked. If you still had the lease and it had not expired, that ack was made with it, so its job may go on',
   }),
 });
 export type SettleRefused = {
@@ -377,7 +377,7 @@ const keyOrder = {
   }),
   idHeldBy: optionalString({
     description:
-      'With unique jobs: the other job that holds the dedup id. A repair of this message would not get the id',
+      'With unique jobs: the other job that has the dedup id. A repair of this message would not get the id',
   }),
   idKeptBy: optionalString({
     description:
@@ -397,7 +397,7 @@ export const BrowseQuery = exact({
   state: Type.Optional(
     oneOf(
       [...browseStates, 'blocking', 'retrying', 'postponed'],
-      'blocking: holds back others of its key; retrying and postponed: the parts of scheduled that have failed, or that a rule has postponed',
+      'blocking: blocks others of its key; retrying and postponed: the parts of scheduled that have failed, or that a rule has postponed',
     ),
   ),
   search: Type.Optional(SearchQuery),
@@ -434,7 +434,7 @@ export const RedriveResult = component('RedriveResult', {
   withoutId: optionalInteger({
     minimum: 1,
     description:
-      'The unique jobs among them that run without their dedup id, because another job holds it',
+      'The unique jobs among them that run without their dedup id, because another job has it',
   }),
 });
 export type RedriveResult = Static<typeof RedriveResult>;
@@ -457,7 +457,7 @@ export const TakeBackRequest = component('TakeBackRequest', {
 });
 export const TakeBackResult = component('TakeBackResult', {
   consumer: Type.String({
-    description: 'The consumer that held the message. It may still finish its work',
+    description: 'The consumer that had the message. It may still finish its work',
   }),
   attempt: Type.Integer({ minimum: 1, description: 'The attempt that counts as failed' }),
   state: oneOf(
@@ -530,7 +530,7 @@ export const MessageStatus = component('MessageStatus', {
         description: 'When the waiting message expires',
       }),
       leaseUntil: Type.Optional(Instant),
-      consumer: optionalString({ description: 'The consumer that holds the lease' }),
+      consumer: optionalString({ description: 'The consumer that has the lease' }),
       lastAttempt: optionalBoolean({
         description: 'If this lease fails, the message becomes a dead letter',
       }),

@@ -247,7 +247,7 @@ export const WorkerInfo = component('WorkerInfo', {
   ...attemptCounts,
   lastAt: { ...Instant, description: 'The end of the last attempt, or now if there was none' },
   hasLeft: Type.Boolean({
-    description: 'The worker does not wait, holds no lease, and has ended no attempt for 5 s',
+    description: 'The worker does not wait, has no lease, and has ended no attempt for 5 s',
   }),
 });
 export type WorkerInfo = Static<typeof WorkerInfo>;

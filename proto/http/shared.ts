@@ -95,7 +95,7 @@ export const QueueName = Type.String({
 export const TopicName = Type.String({
   pattern: limits.topicPattern,
   description:
-    '1 to 128 of A-Z a-z 0-9 . _ -, or @mqtt, which holds the MQTT topic names that begin otherwise',
+    '1 to 128 of A-Z a-z 0-9 . _ -, or @mqtt, which contains the MQTT topic names that begin otherwise',
   examples: ['orders'],
 });
 export const Instant = Type.String({ format: 'date-time', description: 'RFC 3339, UTC' });

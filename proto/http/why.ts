@@ -92,7 +92,7 @@ const WaitFinding = exact({
   }),
   runMs: Type.Optional({ ...Counter, description: 'The time that one of the slow jobs takes' }),
   workers: Type.Optional(
-    Type.Array(Type.String(), { description: 'Up to ten workers that hold jobs and finish none' }),
+    Type.Array(Type.String(), { description: 'Up to ten workers that have jobs and finish none' }),
   ),
   sender: optionalString({ description: 'The user who sent most of a flood' }),
   sentence: Type.String(),

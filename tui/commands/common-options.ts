@@ -17,7 +17,7 @@ export const connectionOptions = {
   ),
   ca: text(
     'file',
-    'CA certificate of the nodes, for a private CA (CHASQUI_CA, which may also hold PEM text)',
+    'CA certificate of the nodes, for a private CA (CHASQUI_CA, which may also contain PEM text)',
   ),
   token: text('token', 'Access token, instead of the context (CHASQUI_TOKEN)'),
   context: text('name', 'Saved connection to use (CHASQUI_CONTEXT)', { names: 'context' }),
@@ -39,10 +39,10 @@ export const namesOptions = {
 /** The --search option of the commands that list messages. */
 export const searchOption = text(
   'search',
-  'Only messages that match every term: words, "two words", json.customer.id:4711, json.total:>1000, !json.note:* (missing), exact.json.id:4711 (not "4711"), exact.json.total:100..200, size:>64KiB, name:resize, dedup:remind-42, error:timeout, key:order-*, header.NAME:value, address:orders/#, sender:ana, after:2h, before:2030-01-31; a leading ! negates a term. JSON in base64, such as a Celery task, is searched too. Given twice, both must hold',
+  'Only messages that match every term: words, "two words", json.customer.id:4711, json.total:>1000, !json.note:* (missing), exact.json.id:4711 (not "4711"), exact.json.total:100..200, size:>64KiB, name:resize, dedup:remind-42, error:timeout, key:order-*, header.NAME:value, address:orders/#, sender:ana, after:2h, before:2030-01-31; a leading ! negates a term. JSON in base64, such as a Celery task, is searched too. Given twice, both must match',
   { join: bothSearches },
 );
 
-/** The --search option of the commands that list names. Given twice, both must hold. */
+/** The --search option of the commands that list names. Given twice, both must match. */
 export const wordsOption = (describe: string) =>
   text('words', describe, { join: (earlier, later) => `${earlier} ${later}` });

@@ -230,7 +230,7 @@ function* suspectsOf(jobs: Jobs): Steps<Suspect[]> {
     const suspects =
       quick.length > 0 ? yield* suspectTraits(slow, quick, { countMin: jobsMin, isStrong }) : [];
     const proven = suspects.filter((suspect) => isBeyondChance(suspect, slow, quick));
-    // If a worker explains the slow jobs, the traits of the messages that it happens to hold are
+    // If a worker explains the slow jobs, the traits of the messages that it happens to have are
     // not accused.
     const workers = proven.filter(({ term, share }) => isWorker(term) && share >= proven[0]!.share);
     if (proven.length > 0) {

@@ -22,7 +22,7 @@ export interface WaitQuestion {
   /** The searches of a rule that postpones new messages. */
   readonly postponed?: readonly string[];
   readonly runTimeRoseAt?: number | undefined;
-  /** Whether a job is held too long. */
+  /** Whether a job is leased for too long. */
   readonly isHeld: boolean;
   /** Set if some of the queue's present messages have a priority. */
   readonly usesPriorities?: boolean;
@@ -79,8 +79,8 @@ export const setLengthMax = 300;
 const storingMs = 2_000;
 
 /**
- * The reasons in which workers may hold on to jobs. A webhook's request that hangs ends by its
- * timeout, so it is never held too long.
+ * The reasons in which workers may keep their jobs. A webhook's request that hangs ends by its
+ * timeout, so it is never leased for too long.
  */
 const heldCauses = ['held_too_long', 'no_consumers', 'webhook_down'];
 

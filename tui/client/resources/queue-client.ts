@@ -36,7 +36,7 @@ export interface QueueDependencies extends GroupDependencies<Queue> {
 
 /**
  * A handle for one queue. Send with `queue.send()`, and consume with `queue.work()` or
- * `queue.receive()`. A handle holds no resources. `Input` is the type of the payloads that it
+ * `queue.receive()`. A handle owns no resources. `Input` is the type of the payloads that it
  * sends, and `Output` of those that it receives. They differ only if a schema converts values.
  */
 export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Queue, Output> {

@@ -33,7 +33,7 @@ const usage: Usage<RedriveOptions> = {
 export interface RedriveStep {
   readonly redriven: number;
   /**
-   * The unique jobs among them that run without their dedup id, because another job holds it.
+   * The unique jobs among them that run without their dedup id, because another job has it.
    * Absent if none does.
    */
   readonly withoutId?: number;

@@ -19,7 +19,7 @@ export interface SubscriptionDependencies extends GroupDependencies<Subscription
 
 /**
  * A handle for one subscription. Consume with `subscription.work()` or `subscription.receive()`, as
- * from a queue. A handle holds no resources.
+ * from a queue. A handle owns no resources.
  */
 export class SubscriptionClient<Input = unknown, Output = Input> extends GroupClient<
   Subscription,

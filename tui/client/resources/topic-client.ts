@@ -49,7 +49,7 @@ const readUsage: Usage<ReadOptions> = {
   takes: { from: true, filter: true, search: true, ...callOptions },
 };
 
-/** A handle for one topic. It holds no resources. */
+/** A handle for one topic. It owns no resources. */
 export class TopicClient<Payload = unknown> {
   /** The name of the topic. */
   readonly name: string;

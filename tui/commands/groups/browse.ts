@@ -23,7 +23,7 @@ export const browse = (kind: GroupKind) =>
       state: choice(
         'state',
         ['ready', 'leased', 'scheduled', 'retrying', 'postponed', 'dead', 'blocking', 'finished'],
-        'State of the messages; default ready. A retrying message is scheduled after a failure, and a postponed one by a rule. A blocking message holds back others of its key. Finished messages are acked, expired or dropped, and the newest come first',
+        'State of the messages; default ready. A retrying message is scheduled after a failure, and a postponed one by a rule. A blocking message delays the others of its key. Finished messages are acked, expired or dropped, and the newest come first',
       ),
       search: searchOption,
       count: integer(`Maximum number to list; default ${countDefault}`),

@@ -103,7 +103,7 @@ export const resend = (kind: GroupKind) =>
       "Payload, key, headers and content type stay unless you give them. --header '' removes all headers.",
       kind.noun === 'sub'
         ? 'The message is published again: every matching subscription gets it. Repeating the command within five minutes creates no duplicate.'
-        : 'Both happen in one step, so repeating the command creates no duplicate. A unique job keeps its dedup id, unless another job holds that.',
+        : 'Both happen in one step, so repeating the command creates no duplicate. A unique job keeps its dedup id, unless another job has that.',
     ].join('\n'),
     arguments: {
       name: kind.argument,

@@ -37,7 +37,7 @@ export const queueKind: GroupKind & Creatable = {
   ls: groupList('queue'),
   completed: (view, context) => withRuleSearch(queueKind, view, context),
   update: { table: groupOptions },
-  rm: { options: { ifEmpty: flag('Refuse while it holds messages', { shellOnly: true }) } },
+  rm: { options: { ifEmpty: flag('Refuse while it has messages', { shellOnly: true }) } },
   calls: (client) => client.queues,
   group: (client, name) => client.queue(name),
   table: groupTable('There are no queues.', []),

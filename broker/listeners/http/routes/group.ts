@@ -288,7 +288,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
 
     route(`GET /v1/${tag}/:name/consumers`, `list${Noun}Consumers`, {
       summary: `List the consumers of a ${noun}`,
-      answers: { 200: { description: 'Consumers that wait or hold leases', schema: ConsumerList } },
+      answers: { 200: { description: 'Consumers that wait or have leases', schema: ConsumerList } },
       handle: async ({ router }, { identity, params }) => ({
         consumers: (await router[tag].consumers(identity, params.name)).map(withInstants),
       }),

@@ -126,7 +126,7 @@ export const sendRoutes = [
   route('POST /v1/queues/:name/messages/:id/correct', 'correctQueueMessage', {
     summary: 'Replace a waiting message or a dead letter with a corrected one',
     description:
-      'Stores the new message and drops the original in one step, or does nothing. A full queue refuses it instead of dropping another message. Without `ttlMs`, it expires when a waiting original would have. A unique job keeps its dedup id unless another job holds that, and its sender may still replace and cancel it.',
+      'Stores the new message and drops the original in one step, or does nothing. A full queue refuses it instead of dropping another message. Without `ttlMs`, it expires when a waiting original would have. A unique job keeps its dedup id unless another job has that, and its sender may still replace and cancel it.',
     permission: 'the owner of the queue or an admin, with permission to send',
     params: exact({ name: QueueName, id: MessageId }),
     headers: Type.Pick(SendHeaders, ['idempotency-key']),

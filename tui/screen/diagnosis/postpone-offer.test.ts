@@ -5,7 +5,7 @@ import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { Groups } from '../../client/resources/groups.ts';
-import { withScreen } from '../test/with-screen.ts';
+import { detailsOf, withScreen } from '../test/with-screen.ts';
 import { calmQueue, queueCases } from './test/cause-cases.ts';
 
 const search = 'json.project:88213';
@@ -27,28 +27,31 @@ const slow: WaitFinding = {
 
 test.after.each(() => mock.restoreAll());
 
+/** Creates a queue that is falling behind, with these findings. */
+const lateWith = (findings: WaitFinding[]) => async (client: Chasqui) => {
+  await client.queues.create({ name: 'builds' });
+  await client
+    .queue('builds')
+    .send([88213, 88213, 88213, 7].map((project) => ({ payload: { project } })));
+  mock.method(LeaderSurvey.prototype, 'health', () => ({
+    ...calmQueue,
+    ...queueCases.falling_behind!.health,
+  }));
+  const { why } = Groups.prototype;
+  mock.method(
+    Groups.prototype,
+    'why',
+    async function (this: Groups<unknown>, ...asked: Parameters<typeof why>) {
+      return (await why.apply(this, asked)).map((reason) => ({
+        ...reason,
+        findings,
+      }));
+    },
+  );
+};
+
 test('on home, P postpones all culprits, and shows the counts and the undo', () => {
-  const given = async (client: Chasqui) => {
-    await client.queues.create({ name: 'builds' });
-    await client
-      .queue('builds')
-      .send([88213, 88213, 88213, 7].map((project) => ({ payload: { project } })));
-    mock.method(LeaderSurvey.prototype, 'health', () => ({
-      ...calmQueue,
-      ...queueCases.falling_behind!.health,
-    }));
-    const { why } = Groups.prototype;
-    mock.method(
-      Groups.prototype,
-      'why',
-      async function (this: Groups<unknown>, ...asked: Parameters<typeof why>) {
-        return (await why.apply(this, asked)).map((reason) => ({
-          ...reason,
-          findings: [flood, slow],
-        }));
-      },
-    );
-  };
+  const given = lateWith([flood, slow]);
   return withScreen({ given }, async (ui, client) => {
     await ui.resize(80, 24);
     await ui.until(/A flood.*P postpone/s);
@@ -64,6 +67,20 @@ test('on home, P postpones all culprits, and shows the counts and the undo', () 
     await ui.press('A');
     await ui.until(/ready now/);
     assert.equal(await client.queue('builds').postponement(), { postponed: 0, ready: 4 });
+  });
+});
+
+test('on home, a starving priority is named, and P offers nothing', () => {
+  const starvation: WaitFinding = {
+    ...flood,
+    kind: 'priority',
+    search: 'priority:0',
+    sentence: 'Urgent jobs.',
+  };
+  return withScreen({ given: lateWith([starvation, flood]) }, async (ui) => {
+    await ui.resize(200, 40);
+    await ui.until(/Urgent jobs.*own\s+queue/s);
+    assert.not.match(detailsOf(ui), /P postpone/);
   });
 });
 

@@ -146,10 +146,10 @@ export function stuckText(stuck: StuckWorkers, isAll: boolean): string {
     unnamed > 1 ? [...names.slice(0, namesMax), `${countWords(unnamed)} more`] : names,
   );
   const count = `${countWords(jobs.length)} job${jobs.length === 1 ? '' : 's'}`;
-  const held = isAll ? count : `at least ${count}`;
+  const leased = isAll ? count : `at least ${count}`;
   const areIdentified = jobs.some(({ worker }) => isIdentified(worker));
   const verbs =
-    names.length === 1 && areIdentified ? `runs ${held}, and has` : `run ${held}, and have`;
+    names.length === 1 && areIdentified ? `runs ${leased}, and has` : `run ${leased}, and have`;
   const fact = `${areIdentified ? who : capitalized(who)} ${verbs} finished none for ${ageWords(forMs)}.`;
   if (shared === undefined) {
     return fact;

@@ -119,7 +119,8 @@ function shortageIn(waits: readonly Pick<Reason, 'cause' | 'facts'>[]): Shortage
     return 'rate';
   }
   const areBusy = waits.some(
-    ({ cause, facts }) => cause === 'falling_behind' && facts.consumers !== 0 && !facts.blocks,
+    ({ cause, facts }) =>
+      cause === 'falling_behind' && facts.consumers !== 0 && facts.limit !== 'keyOrder',
   );
   return areBusy ? 'workers' : undefined;
 }

@@ -8,8 +8,11 @@ export const postponedShare = 0.5;
 /** The share of its remaining life that a message may wait for a turn. */
 const turnShare = 0.9;
 
-/** When a message that expires at `deadline` has spent half of its remaining life. */
-export const halfLifeAt = (deadline: number, now: number): number =>
+/**
+ * The middle between now and a message's expiry. Unlike the half life (`dispatch/holds.ts`), it
+ * counts from now, so an old message can still wait.
+ */
+export const halfwayToExpiry = (deadline: number, now: number): number =>
   Math.floor(now + (deadline - now) * postponedShare);
 
 /** Whether a message that expires at `deadline` can wait for a turn. */
@@ -23,7 +26,7 @@ export function dueTimeUnder(
   now: number,
 ): number | undefined {
   const end = hasConditions(rule) ? undatedAt : rule.until;
-  return deadline > now ? Math.min(halfLifeAt(deadline, now), end) : undefined;
+  return deadline > now ? Math.min(halfwayToExpiry(deadline, now), end) : undefined;
 }
 
 /** Hands out the due times of a rule of the kind `turns`. */

@@ -162,7 +162,7 @@ test('below level 9, a match that would expire stays ready and is counted, and s
   assert.equal(work(leader), ['flood', 'flood', 'other']);
 });
 
-test('a message that arrives behind a postponed one and would expire frees its key at its half life', () => {
+test('a message that arrives behind a postponed one and would expire frees its key halfway to its expiry', () => {
   const leader = new OneQueueLeader({ ordered: 'key' });
   leader.send({ ...flood, key: 'a' }, { ...flood, key: 'a' }, { ...flood, key: 'b' });
   postpone(leader);
@@ -275,7 +275,7 @@ test('a delayed message that joins a postponed key does not expire by the time t
   }
 });
 
-test('a new leader frees a blocked key at the half life of a message behind it', () => {
+test('a new leader frees a blocked key halfway to the expiry of a message behind it', () => {
   const leader = new OneQueueLeader({ ordered: 'key' });
   leader.send({ ...flood, key: 'a' });
   postpone(leader);

@@ -22,7 +22,7 @@ const timedA = { search: 'sender:a', forMs: 24 * hour };
 const slowB = { search: 'sender:b', rate: '5/s' };
 const runNow = (leader: OneQueueLeader) => sendersOf(drain(leader)).join('');
 
-test('a timed rule frees no job by an estimate, and all at their half life', () => {
+test('a timed rule frees no job by an estimate, and all halfway to their expiry', () => {
   for (const [forMs, postponedMs] of [
     [10 * minute, 10 * minute],
     [2 * hour, 30 * minute],

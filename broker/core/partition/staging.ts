@@ -6,7 +6,7 @@ import type { Exception } from '../groups/exception-set.ts';
 import { followsTtl } from '../groups/postpone-rule.ts';
 import { postponedAt, ruleById, waitingUnder } from '../groups/postponed-messages.ts';
 import type { DueMessages } from './due-messages.ts';
-import { canAwaitTurn, halfLifeAt } from './due-times.ts';
+import { canAwaitTurn, halfwayToExpiry } from './due-times.ts';
 import type { LeaderState } from './leader-state.ts';
 import { overdueMatches } from './overdue-matches.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -112,7 +112,7 @@ export class Staging extends PartitionPart {
 
   /**
    * Frees a postponed message in time for one that it blocks, which expires at `deadline`. A timed
-   * rule lasts until that one's half life. Any other rule gives way at once.
+   * rule lasts until halfway to that time. Any other rule gives way at once.
    */
   hurry(group: DeliveryGroup, message: Exception, deadline: number): void {
     const { now } = this.leader;
@@ -125,7 +125,7 @@ export class Staging extends PartitionPart {
     }
 
     const { hurried } = this.#watched.get(group.id)!;
-    const latest = halfLifeAt(deadline, now);
+    const latest = halfwayToExpiry(deadline, now);
     const known = hurried.get(message.offset);
     if (latest < (known?.ruleId === rule.id ? known.at : message.at)) {
       hurried.set(message.offset, { at: rule.kind === 'timed' ? latest : 0, ruleId: rule.id });

@@ -16,7 +16,7 @@ export const postponingMutants: readonly Mutant[] = [
   },
   {
     name: 'postponing: a match waits until it has expired',
-    find: 'Math.min(halfLifeAt(deadline, now), end)',
+    find: 'Math.min(halfwayToExpiry(deadline, now), end)',
     replace: 'end',
     killer: { test: 'rule-conditions.gate' },
   },

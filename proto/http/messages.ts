@@ -287,7 +287,7 @@ export const SettleRequest = exact(
         hold: Type.Optional(
           oneOf(
             holdScopes,
-            "With temporary: also stop delivery from the queue or subscription, or of the message's key, for delayMs. The option maxHoldMs allows and limits that",
+            "With temporary: also stop delivery from the queue or subscription, or of the message's key, for delayMs. The option maxHoldMs allows and limits that. A message that has used half of its time to live passes the hold",
           ),
         ),
       }),
@@ -327,7 +327,8 @@ export const Settled = component('Settled', {
   leaseUntil: Type.Optional(Instant),
   delayMs: optionalInteger({
     minimum: 1,
-    description: 'After a temporary nack: the delay before the next delivery',
+    description:
+      'After a temporary nack: the delay before the next delivery. With hold, it may end early so that the message does not expire',
   }),
   heldMs: optionalInteger({
     minimum: 1,

@@ -1,5 +1,5 @@
-// A leader's memory of how long messages wait and run. It begins again with each leader, and
-// delivery never uses it.
+// A leader's memory of how long messages wait and run. It begins again with each leader.
+// Delivery uses it only to free waiting messages before they expire.
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import { ReturnTimes } from './return-times.ts';
 import { type GroupState, type RunningJob, WorkLog } from './work-log.ts';
@@ -31,6 +31,10 @@ const meanWeight = 1 / 32;
 /** Arrivals with a shorter pause are one burst. */
 const burstMs = 1_000;
 
+/** The mean run time after one more job. `count` includes that job. */
+const nextMean = (mean: number, runMs: number, count: number): number =>
+  mean + (runMs - mean) * Math.max(meanWeight, 1 / count);
+
 /** The timings of one queue or subscription. Times are ms since 1970. */
 export class GroupTimings {
   /** When a consumer last polled, settled or extended. */
@@ -42,12 +46,15 @@ export class GroupTimings {
   arrivalGapMs = 0;
   /** The mean run time of the last few dozen jobs. Undefined until one has ended. */
   meanRunMs: number | undefined;
+  /** Like `meanRunMs`, of the jobs that were acked. */
+  meanAckedRunMs: number | undefined;
   returns: ReturnTimes | undefined;
   /** Undefined if the partition has no room for it. */
   log: WorkLog | undefined;
   /** The messages that arrived at the time `arrivedAt`. */
   #batch = 0;
   #ended = 0;
+  #acked = 0;
   #longestMs = 0;
   #longestBeforeMs = 0;
   #generationAt = 0;
@@ -112,9 +119,10 @@ export class GroupTimings {
     const runMs = Math.max(0, now - grantedAt);
     this.workedAt = now;
     this.#ended += 1;
-    const mean = this.meanRunMs ?? 0;
-    this.meanRunMs = mean + (runMs - mean) * Math.max(meanWeight, 1 / this.#ended);
+    this.meanRunMs = nextMean(this.meanRunMs ?? 0, runMs, this.#ended);
     if (isAcked) {
+      this.#acked += 1;
+      this.meanAckedRunMs = nextMean(this.meanAckedRunMs ?? 0, runMs, this.#acked);
       this.#addToGeneration(runMs, now);
     }
     if (this.log === undefined) {

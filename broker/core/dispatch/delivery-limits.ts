@@ -97,19 +97,28 @@ const deliveryLimits: readonly (GroupLimit | KeyLimit)[] = [
 export const groupLimits = deliveryLimits.filter((limit) => 'room' in limit);
 export const keyLimits = deliveryLimits.filter((limit) => 'roomOfKey' in limit);
 
+// A message that passes the holds (`passing-pick.ts`) obeys all other limits.
+const groupLimitsOfPassing = groupLimits.filter(({ name }) => name !== 'hold');
+const keyLimitsOfPassing = keyLimits.filter(({ name }) => name !== 'hold');
+
 /** The number of messages that the limits of a group allow now. */
-export function roomOfGroup(limited: Limited, context: LimitContext): number {
+export function roomOfGroup(limited: Limited, context: LimitContext, passesHolds = false): number {
   let room = unlimited;
-  for (const limit of groupLimits) {
+  for (const limit of passesHolds ? groupLimitsOfPassing : groupLimits) {
     room = Math.min(room, limit.room(limited, context));
   }
   return Math.max(0, room);
 }
 
 /** The number of messages that the limits of a key allow now. */
-export function roomOfKey(limited: Limited, context: LimitContext, key: number): number {
+export function roomOfKey(
+  limited: Limited,
+  context: LimitContext,
+  key: number,
+  passesHolds = false,
+): number {
   let room = unlimited;
-  for (const limit of keyLimits) {
+  for (const limit of passesHolds ? keyLimitsOfPassing : keyLimits) {
     room = Math.min(room, limit.roomOfKey(limited, context, key));
   }
   return Math.max(0, room);

@@ -330,7 +330,9 @@ export class GroupDispatcher {
 
     const byKey = Map.groupBy(taken, ({ candidate }) => candidate.turn?.key ?? 0);
     const excess = new Set(
-      [...byKey].flatMap(([key, own]) => own.slice(roomOfKey(this, context, key))),
+      [...byKey].flatMap(([key, own]) =>
+        own.slice(roomOfKey(this, context, key, own.every(passesHolds))),
+      ),
     );
 
     for (const { candidate } of excess) {
@@ -342,7 +344,7 @@ export class GroupDispatcher {
   /** Shares the messages among the waiting consumers, and returns how many were delivered. */
   #share(taken: readonly Taken[], context: DispatchContext): number {
     const { now } = context;
-    const allowed = taken.slice(0, roomOfGroup(this, context));
+    const allowed = taken.slice(0, roomOfGroup(this, context, taken.every(passesHolds)));
     const sizes = allowed.map(({ message }) => messageSize(message));
 
     const given = this.rooms.share(this.#picker.receivers(now), sizes, now, (waiter, from, to) => {
@@ -440,6 +442,8 @@ export class GroupDispatcher {
     return taken.filter(({ candidate }) => !this.ending.has(candidate.offset));
   }
 }
+
+const passesHolds = ({ candidate }: Taken): boolean => candidate.passesHolds === true;
 
 /** Whether these messages were picked by key or priority, so that their offsets need not ascend. */
 const isReordered = (picked: readonly Choice[]): boolean => picked[0]?.turn !== undefined;

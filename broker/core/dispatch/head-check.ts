@@ -1,7 +1,5 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { isScheduled } from '../groups/postponed-messages.ts';
 import type { BacklogReader } from './backlog-reader.ts';
-import { halfLifeOf } from './holds.ts';
 import type { Candidate } from './offset-window.ts';
 
 /** How many of a group's oldest messages are read at a time to check them for expiry. */
@@ -19,8 +17,6 @@ export class HeadCheck {
   backlog: BacklogReader;
   /** When the first of the remaining messages expires. */
   deadline = Number.POSITIVE_INFINITY;
-  /** The half life of the oldest ready message. */
-  halfLifeAt = Number.POSITIVE_INFINITY;
   readonly #group: DeliveryGroup;
   #at: 'scheduled' | 'returned' | 'order' = 'scheduled';
   /** The offset from which the scheduled messages are not checked yet. */
@@ -81,9 +77,6 @@ export class HeadCheck {
   /** Notes the first message of a read that has not expired. Returns whether the check is over. */
   endsAt(offset: number, publishedAt: number): boolean {
     this.deadline = Math.min(this.deadline, this.#group.deadlineOf(offset, publishedAt));
-    if (!isScheduled(this.#group, offset)) {
-      this.halfLifeAt = Math.min(this.halfLifeAt, halfLifeOf(this.#group, offset, publishedAt));
-    }
 
     if (this.#at === 'order') {
       return true;

@@ -3,35 +3,60 @@ import type { HoldResult, HoldScope } from '../../../proto/holds.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Lease } from './lease.ts';
+import type { Candidate } from './offset-window.ts';
 
 /** Stands for a whole group in place of the hash of a key. */
 export const wholeGroup = -1;
 
 const never = Number.POSITIVE_INFINITY;
 
+/** A message that passes a hold from the time `passesAt` on. */
+export interface PassingMessage extends Candidate {
+  /** The hash of the message's key, or 0. */
+  readonly key: number;
+  readonly passesAt: number;
+}
+
+/** A nack that has begun or joined a hold. */
+export interface HoldingNack {
+  readonly lease: Lease;
+  readonly at: number;
+  readonly delayMs: number;
+}
+
 /** A stop of delivery that a worker has asked for. Times are ms since 1970. */
 export interface Hold {
   /** The hash of the held key, or `wholeGroup`. */
   readonly key: number;
-  /** The offsets of the messages whose nacks have asked for the hold. */
+  /** The offsets in `nacks`, after that of the message whose nack has begun the hold. */
   readonly nacked: Set<number>;
+  /** The nacks for this hold, by offset. A later failure of the message removes its nack. */
+  readonly nacks: Map<number, HoldingNack>;
   /** The worker that has asked for the latest end. */
   worker: string;
   /** The option `maxHoldMs`, as it was last seen. */
   maxMs: number;
   since: number;
   askedUntil: number;
-  /** The earliest known half life of a held message. */
+  /** The most jobs that were running at one of the nacks. */
+  slots: number;
+  /** The earliest known half life of a held message. Each nack forgets one that has passed. */
   halfLifeAt: number;
-  /** When the held messages are next searched for an earlier half life. */
+  /** The messages that pass now or before the next search, in the order of delivery. */
+  passing: readonly PassingMessage[];
+  /** Whether `passing` cannot list all such messages. The hold then ends at `halfLifeAt`. */
+  isOverrun: boolean;
+  /** When the held messages are next searched for passing ones. */
   searchAt: number;
-  /** The publish times that the last search has read, by offset. */
-  publishedAt?: ReadonlyMap<number, number>;
 }
 
-export const endOf = (hold: Hold): number => Math.min(hold.askedUntil, hold.halfLifeAt);
+export const endOf = ({ askedUntil, isOverrun, halfLifeAt }: Hold): number =>
+  isOverrun ? Math.min(askedUntil, halfLifeAt) : askedUntil;
 
-/** When a message has used up half of its time to live. Infinity if it never expires. */
+/**
+ * When a message has used up half of its time to live. Infinity if it never expires. The time counts
+ * from the send or redrive, so neither repeated holds nor a new leader can move it.
+ */
 export function halfLifeOf(group: DeliveryGroup, offset: number, publishedAt: number): number {
   const start = group.expiries.restartOf(offset) ?? publishedAt;
   return Math.floor((start + group.deadlineOf(offset, publishedAt)) / 2);
@@ -43,25 +68,37 @@ export class Holds {
   readonly byGroup = new Map<number, Map<number, Hold>>();
   /** No hold ends or needs a search before this time. */
   next = never;
+  /** The holds that were overrun a moment ago, as `group/key` → when they may begin again. */
+  readonly #barred = new Map<string, number>();
 
   has(group: number, key: number, now: number): boolean {
     const hold = this.byGroup.get(group)?.get(key);
     return hold !== undefined && now < endOf(hold);
   }
 
-  /** Whether a message's nack has asked for a present hold. The diagnosis calls that no failure. */
-  isAskedBy(group: DeliveryGroup, offset: number): boolean {
+  /** The holds that cover a message: that of its group, and that of its key. */
+  over(group: DeliveryGroup, offset: number): Hold[] {
     const holds = this.byGroup.get(group.id);
     const keys = holds ? [wholeGroup, group.index?.get(offset)?.key ?? 0] : [];
-    return keys.some((key) => holds!.get(key)?.nacked.has(offset));
+    return keys.flatMap((key) => holds!.get(key) ?? []);
   }
 
-  /** Begins or prolongs a hold for the nack of a valid lease. */
+  /** Whether a message's nack has asked for a present hold. The diagnosis calls that no failure. */
+  isAskedBy(group: DeliveryGroup, offset: number): boolean {
+    return this.over(group, offset).some(({ nacks }) => nacks.has(offset));
+  }
+
+  /** Whether a lease began before the delay of its message's holding nack was over. */
+  isEarly(group: DeliveryGroup, { offset, grantedAt = never }: Lease): boolean {
+    const nacks = this.over(group, offset).flatMap((hold) => hold.nacks.get(offset) ?? []);
+    return nacks.some(({ at, delayMs }) => grantedAt < at + delayMs);
+  }
+
+  /** Begins or prolongs a hold for the nack of a valid lease. `running` counts all leases. */
   add(
     group: DeliveryGroup,
     lease: Lease,
-    scope: HoldScope,
-    delayMs: number,
+    { scope, delayMs, running }: { scope: HoldScope; delayMs: number; running: number },
     now: number,
   ): HoldResult {
     const maxMs = group.definition.maxHoldMs;
@@ -83,27 +120,23 @@ export class Holds {
       return { notHeld: 'too_many_keys' };
     }
 
-    const ownHalfLife = halfLifeOf(group, lease.offset, lease.publishedAt ?? now);
-    const halfLifeAt = Math.min(ownHalfLife, known?.halfLifeAt ?? never);
-    if (halfLifeAt <= now) {
+    const isBarred = now < (this.#barred.get(`${group.id}/${key}`) ?? 0);
+    if (isBarred || (known?.isOverrun && known.halfLifeAt <= now)) {
       return { notHeld: 'half_life' };
     }
 
-    const asked = { worker: workerName(lease), askedUntil: now + Math.min(delayMs, maxMs) };
-    const hold = known ?? {
-      ...asked,
-      key,
-      nacked: new Set<number>(),
-      maxMs,
-      since: now,
-      halfLifeAt,
-      searchAt: now,
-    };
-    if (asked.askedUntil > hold.askedUntil) {
-      Object.assign(hold, asked);
+    const hold = known ?? newHold(key, maxMs, now);
+    const askedUntil = now + Math.min(delayMs, maxMs);
+    if (askedUntil > hold.askedUntil) {
+      hold.askedUntil = askedUntil;
+      hold.worker = workerName(lease);
     }
-    hold.halfLifeAt = halfLifeAt;
+
+    const ownHalfLife = halfLifeOf(group, lease.offset, lease.publishedAt ?? now);
+    hold.halfLifeAt = Math.min(ownHalfLife, hold.halfLifeAt > now ? hold.halfLifeAt : never);
+    hold.slots = Math.max(hold.slots, running);
     hold.nacked.add(lease.offset);
+    hold.nacks.set(lease.offset, { lease, at: now, delayMs });
 
     holds.set(key, hold);
     this.byGroup.set(group.id, holds);
@@ -111,24 +144,55 @@ export class Holds {
     return { heldMs: Math.max(1, Math.round(endOf(hold) - now)) };
   }
 
-  /** Makes a hold end no later than the half life of one of its messages. */
-  endBy(group: number, key: number, halfLifeAt: number): void {
-    const hold = this.byGroup.get(group)?.get(key);
-    if (hold !== undefined && halfLifeAt < hold.halfLifeAt) {
-      hold.halfLifeAt = halfLifeAt;
-      this.next = Math.min(this.next, halfLifeAt);
+  /** Forgets the nacks of a message's earlier leases, because this lease has failed. */
+  forgetEarlierNacks(group: DeliveryGroup, lease: Lease): void {
+    for (const { nacks } of this.over(group, lease.offset)) {
+      if (nacks.get(lease.offset)?.lease !== lease) {
+        nacks.delete(lease.offset);
+      }
     }
+  }
+
+  /** Refuses new holds of a key or whole group for a while. */
+  bar(group: number, key: number, forMs: number, now: number): void {
+    for (const [name, until] of this.#barred) {
+      if (until <= now) {
+        this.#barred.delete(name);
+      }
+    }
+    this.#barred.set(`${group}/${key}`, now + forMs);
   }
 
   /** Shifts the holds after a clock jump, so that they keep their length. A half life is a date. */
   clockSet(byMs: number, now: number): void {
+    this.#barred.clear();
     for (const holds of this.byGroup.values()) {
       for (const hold of holds.values()) {
         hold.since += byMs;
         hold.askedUntil += byMs;
         hold.searchAt += byMs;
+        for (const [offset, nack] of hold.nacks) {
+          hold.nacks.set(offset, { ...nack, at: nack.at + byMs });
+        }
       }
       this.next = now;
     }
   }
+}
+
+function newHold(key: number, maxMs: number, now: number): Hold {
+  return {
+    key,
+    nacked: new Set(),
+    nacks: new Map(),
+    worker: '',
+    maxMs,
+    since: now,
+    askedUntil: now,
+    slots: 0,
+    halfLifeAt: never,
+    passing: [],
+    isOverrun: false,
+    searchAt: now,
+  };
 }

@@ -11,8 +11,10 @@ import { BacklogReader } from './backlog-reader.ts';
 import { type Limited, roomOfGroup, roomOfKey } from './delivery-limits.ts';
 import type { Act, DispatchContext } from './dispatch-step.ts';
 import type { Taken } from './grant-lease.ts';
+import { wholeGroup } from './holds.ts';
 import type { Waiter } from './lease.ts';
 import type { Candidate } from './offset-window.ts';
+import { PassingPick } from './passing-pick.ts';
 import type { StagedGate } from './staged-gate.ts';
 import type { WaiterRooms } from './waiter-rooms.ts';
 
@@ -30,6 +32,9 @@ export type Picked =
   | { readonly type: 'scan'; readonly backlog: BacklogReader };
 
 type PassesOver = (offset: number) => boolean;
+
+const inAnyOrder = (choices: Choice[]): Picked | undefined =>
+  choices.length > 0 ? { type: 'messages', choices, inOrder: false } : undefined;
 
 /**
  * Picks the messages of a group that its waiting consumers get next. Each pick narrows the choice
@@ -109,12 +114,19 @@ export class MessagePicker {
 
   /** Picks as many messages as the consumers want and the limits allow. */
   pick(context: DispatchContext): Picked | undefined {
-    const wanted = Math.min(this.#demand(context.now), roomOfGroup(this.#served, context));
+    const isHeld = context.rateLimits.holds.has(this.#group.id, wholeGroup, context.now);
+    const wanted = Math.min(this.#demand(context.now), roomOfGroup(this.#served, context, isHeld));
     if (wanted === 0) {
       return undefined;
     }
 
     this.#gate = undefined;
+    if (isHeld) {
+      return this.#pickAsWished(context, (passesOver) =>
+        inAnyOrder(this.#passingPick(wanted, context, passesOver).ofWholeGroup()),
+      );
+    }
+
     const gate = context.gates.get(this.#group.id);
     return gate?.rules.length
       ? this.#pickUnderRules(gate, wanted, context)
@@ -130,6 +142,11 @@ export class MessagePicker {
       demand += waiter.max;
     }
     return Math.min(demand, limits.receiveMax);
+  }
+
+  #passingPick(wanted: number, context: DispatchContext, passesOver?: PassesOver): PassingPick {
+    const skips = (offset: number) => this.#isWithheld(offset) || Boolean(passesOver?.(offset));
+    return new PassingPick(this.#served, context, wanted, skips);
   }
 
   #pickReady(wanted: number, context: DispatchContext): Picked | undefined {
@@ -297,11 +314,13 @@ export class MessagePicker {
       return { type: 'scan', backlog: this.#backlog };
     }
 
+    const hasHolds = context.rateLimits.holds.byGroup.has(this.#group.id);
+    const passing = hasHolds ? this.#passingPick(wanted, context, passesOver) : undefined;
     const choices = order.main.choose(wanted, {
       below: seek?.next ?? Number.POSITIVE_INFINITY,
       isTaken: (offset) => this.#isWithheld(offset),
       passesOver,
-      roomOf: (key) => roomOfKey(this.#served, context, key),
+      roomOf: (key) => passing?.roomOf(key) ?? roomOfKey(this.#served, context, key),
       hasPlain: () => plain.length > 0,
       takePlain: () => {
         const next = plain.pop()!;
@@ -313,7 +332,7 @@ export class MessagePicker {
     for (const candidate of plain) {
       this.#backlog.putBack(candidate);
     }
-    return choices.length > 0 ? { type: 'messages', choices, inOrder: false } : undefined;
+    return inAnyOrder(passing?.fillTurns(choices) ?? choices);
   }
 
   /** Leaves out the messages that the present audience may not read. */

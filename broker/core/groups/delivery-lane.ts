@@ -92,6 +92,8 @@ function nextPriority(
 /** A message chosen for delivery. */
 export interface Choice extends Pick<OrderedMessage, 'offset' | 'from'> {
   readonly turn?: Turn;
+  /** Whether the message may be delivered although a worker holds its group or key. */
+  readonly passesHolds?: boolean;
 }
 
 /**
@@ -251,6 +253,22 @@ export class DeliveryLane {
     for (let key = keyFrom(0); Number.isFinite(key); key = keyFrom(key + 1)) {
       yield key;
     }
+  }
+
+  /** Picks one message out of turn, as `choose` would. Undefined if the lane does not have it. */
+  chooseOne(message: OrderedMessage): Choice | undefined {
+    if (!this.remove(message)) {
+      return undefined;
+    }
+
+    const { offset, from, priority, key } = message;
+    this.#chosen.add(offset);
+    return { offset, from, turn: { priority, key, share: this.#share } };
+  }
+
+  /** The hash of the key that was served last at this priority. */
+  lastKeyOf(priority: number): number {
+    return this.#lastKeys[priority]!;
   }
 
   /** The offsets of a key's oldest `max` messages of each priority. It needs round robin too. */

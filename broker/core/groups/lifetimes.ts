@@ -63,6 +63,11 @@ export class Lifetimes {
     return this.#sets.ttlStarts?.deadlineOf(offset);
   }
 
+  /** No restart of a time to live is earlier than this. */
+  get earliestRestart(): number {
+    return this.#sets.ttlStarts?.nextAt ?? never;
+  }
+
   /** The offsets of the oldest `max` messages with each kind of time. */
   oldest(max: number): number[] {
     return kinds.flatMap((kind) => this.#sets[kind]?.oldest(max) ?? []);

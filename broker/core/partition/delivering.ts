@@ -4,7 +4,6 @@ import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { DispatchAction } from '../dispatch/dispatch-step.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { HeadCheck } from '../dispatch/head-check.ts';
-import { wholeGroup } from '../dispatch/holds.ts';
 import type { Grant, Waiter } from '../dispatch/lease.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
@@ -146,7 +145,6 @@ function forgetPhantom(leader: LeaderState, dispatcher: GroupDispatcher, offset:
 
 function headChecked(leader: LeaderState, dispatcher: GroupDispatcher, check: HeadCheck): void {
   const { group } = dispatcher;
-  leader.rateLimits.holds.endBy(group.id, wholeGroup, check.halfLifeAt);
   if (Number.isFinite(check.deadline)) {
     leader.checkHeadAt(group, check.deadline);
   }

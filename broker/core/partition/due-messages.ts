@@ -54,6 +54,11 @@ class DueTimers {
     this.#moved.set(offset, { at, dueAt });
   }
 
+  /** Forgets the correction of a message's earlier pause, which may have had the same date. */
+  forgetMove(offset: number): void {
+    this.#moved.delete(offset);
+  }
+
   /**
    * Sets all timers anew. `correct` returns the correction of a message's due time, if it needs
    * one.
@@ -110,6 +115,8 @@ export class DueMessages extends PartitionPart {
    */
   addReturned(dueAt: number, group: number, offset: number): void {
     const { now, pauseStart, fold } = this.leader;
+    this.#groups.get(group)?.forgetMove(offset);
+
     const message = now === pauseStart ? undefined : fold.groups.get(group)?.scheduled.get(offset);
     if (message === undefined || !this.#isPause(group, message)) {
       this.add(dueAt, group, offset);
@@ -121,6 +128,13 @@ export class DueMessages extends PartitionPart {
   /** Makes a scheduled message due now. */
   bringForward(group: number, message: Exception): void {
     this.#move(group, message, this.leader.now);
+  }
+
+  /** Makes a scheduled message due at `dueAt`, unless it is due sooner. */
+  makeDueBy(group: number, message: Exception, dueAt: number): void {
+    if (dueAt < this.#timersOf(group).dueAtOf(message)) {
+      this.#move(group, message, dueAt);
+    }
   }
 
   #move(group: number, message: Exception, dueAt: number): void {

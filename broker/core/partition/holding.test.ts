@@ -2,39 +2,18 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { HoldScope } from '../../../proto/holds.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { Grant } from '../dispatch/lease.ts';
 import type { GroupOptions } from '../groups/group-options.ts';
-import { OneQueueLeader } from './test/one-queue-leader.ts';
-
-const usual = { maxHoldMs: 60_000, leaseMs: 600_000 };
-const fair = { fairBy: 'key' } as const;
-const ordered = { ordered: 'key' } as const;
-
-/** A queue with one message for each letter of `keys`. */
-function queueOf(keys: string, options: Partial<GroupOptions> = {}) {
-  const leader = new OneQueueLeader({ ...usual, ...options });
-  leader.send(...[...keys].map((key) => ({ key })));
-  return leader;
-}
-
-function nack(leader: OneQueueLeader, hold: HoldScope, delayMs: number, grants?: readonly Grant[]) {
-  const action = { kind: 'nack', temporary: true, error: '', delayMs, hold } as const;
-  const answer = leader.settle(grants ?? leader.receive(1), action);
-  leader.pass(0);
-  return Object(answer.type === 'settled' && answer.outcomes.at(-1));
-}
-
-const keysOf = (grants: readonly Grant[]) => grants.map(({ message }) => message.key).join('');
-
-/** Fails unless a consumer that waits from now on gets its first message after `ms`. */
-function expectWait(leader: OneQueueLeader, ms: number): void {
-  const wanted = { max: 1, waitMs: ms + 1_000, leaseMs: undefined, consumer: 'c', user: 'u' };
-  const id = leader.request({ type: 'receive', group: 1, ...wanted });
-  leader.pass(ms - 1);
-  assert.is(leader.answers[id], undefined, 'a message came early');
-  leader.pass(10);
-  assert.is(Object(leader.answers[id]).grants?.length, 1, 'no message came');
-}
+import {
+  expectWait,
+  fair,
+  holdKinds,
+  keysOf,
+  nack,
+  ordered,
+  queueOf,
+  usual,
+} from './test/hold-rig.ts';
+import type { OneQueueLeader } from './test/one-queue-leader.ts';
 
 test('a nack holds the queue for its delay, and costs no attempt', () => {
   const leader = queueOf('ab');
@@ -127,13 +106,7 @@ test('the number of held keys is limited, and the queue can still be held', () =
   assert.equal([nackNew('a', 'key'), nackNew('b', 'queue')], ['too_many_keys', undefined]);
 });
 
-for (const [scope, options] of [
-  ['queue', {}],
-  ['queue', fair],
-  ['key', fair],
-  ['key', ordered],
-] as const) {
-  const hold = `a hold of a ${scope} (${Object.keys(options)[0] ?? 'plain'})`;
+for (const { scope, options, hold } of holdKinds) {
   const define = (leader: OneQueueLeader, changes: Partial<GroupOptions>) =>
     leader.define({ ...usual, ...options, ...changes });
 
@@ -161,17 +134,16 @@ for (const [scope, options] of [
     }
   });
 
-  test(`${hold} that is repeated ends at the half life, also under a new leader`, () => {
+  test(`a message passes ${hold} that is repeated, also under a new leader`, () => {
     const leader = queueOf('aaa', { ...options, ttlMs: 100_000 });
     nack(leader, scope, 30_000);
     leader.pass(30_000);
     leader.restart();
-    assert.is(nack(leader, scope, 30_000).heldMs, 20_000);
+    assert.is(nack(leader, scope, 30_000).heldMs, 30_000);
     expectWait(leader, 20_000);
-    assert.is(nack(leader, scope, 30_000, leader.leased.slice(-1)).notHeld, 'half_life');
   });
 
-  test(`${hold} ends at the half life of a message deep in the backlog`, () => {
+  test(`a message deep in the backlog passes ${hold}`, () => {
     const leader = queueOf('a'.repeat(2_000), options);
     leader.send({ key: 'a', ttlMs: 100_000 }, { key: 'a', ttlMs: 60_000 });
     leader.pass(25_000);
@@ -180,7 +152,7 @@ for (const [scope, options] of [
     expectWait(leader, 5_000);
   });
 
-  test(`${hold} ends at the half life of a message that arrives or comes due`, () => {
+  test(`a message that arrives or comes due passes ${hold}`, () => {
     for (const [delayMs, ttlMs] of [
       [0, 600],
       [2_000, 10_000],
@@ -203,7 +175,7 @@ for (const [scope, options] of [
     continue;
   }
 
-  test(`${hold} ends at the half life of a message that the nacked one has overtaken`, () => {
+  test(`a message that the nacked one has overtaken passes ${hold}`, () => {
     const leader = queueOf('a', { ...options, ttlMs: 100_000 });
     leader.pass(45_000);
     leader.send({ key: 'a', priority: 5 });
@@ -230,7 +202,7 @@ for (const [scope, options] of [
   });
 }
 
-test('a running job and the message of another key do not end the hold of a key', () => {
+test('a running job and the message of another key let nothing pass the hold of a key', () => {
   const leader = queueOf('', fair);
   leader.send({ key: 'a', ttlMs: 10_000 }, { key: 'a' }, { key: 'a' });
   nack(leader, 'key', 60_000, leader.receive(2).slice(1));

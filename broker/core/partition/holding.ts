@@ -1,30 +1,38 @@
-// Ends the holds that workers have asked for (`dispatch/holds.ts`).
+// Lets messages pass the holds that workers have asked for (`dispatch/holds.ts`), and ends these.
 //
-// A hold must end at the first half life among its messages. That time counts from the send, so
-// neither repeated holds nor a new leader can move it. But only the log has the publish times. So a
-// search reads the few messages that can be the first: the oldest, and each one that expires before
-// all older ones. The head check finds the oldest message of a whole group.
+// A hold must not make a message expire. Every second, a search lists the messages that pass it
+// (`passing-search.ts`), and delivery picks from that list (`dispatch/passing-pick.ts`). A message
+// passes at its half life. Half of a life may be too short for a large backlog. So once one message
+// has reached its half life, any other passes as soon as its remaining life is shorter than the
+// workers need for the backlog. The others can wait for the hold's end, in any order of delivery.
+// The list has a limit. A hold that needs more is *overrun*, and ends at the first half life.
 import type { IReturnedMessage } from '../../../proto/log/log-messages.ts';
-import { endOf, type Hold, halfLifeOf, wholeGroup } from '../dispatch/holds.ts';
+import { scanLimit } from '../dispatch/backlog-reader.ts';
+import { endOf, type Hold, halfLifeOf } from '../dispatch/holds.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { isScheduled } from '../groups/postponed-messages.ts';
-import { checkHead } from './delivering.ts';
+import type { OffsetRun } from '../groups/known-offsets.ts';
 import type { DueMessages } from './due-messages.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
+import { type HeldMessage, PassingSearch, searchEveryMs } from './passing-search.ts';
 
-/** The time between two searches of a hold. Delayed and released messages join it meanwhile. */
-const searchEveryMs = 1_000;
-/** The searches of a group share this number of messages with times of their own. */
-const searchedMax = 10_000;
-/** The most publish times that one search reads. */
-const readMax = 100;
+/** The time until the next search, after a message has joined a hold. */
+const searchSoonMs = 100;
+/** The holds of a group share this number of passing messages. */
+const passingMax = 10_000;
+/** The shortest delay of a message that has passed a hold, and whose nack asks for one again. */
+const retryMsMin = 1_000;
+/** Such a message is tried again at these shares of its second half life, rather than expire. */
+const lastChances = [0.5, 0.8];
 
 const never = Number.POSITIVE_INFINITY;
 
 export class Holding extends PartitionPart {
   readonly #due: DueMessages;
+  #searches = new WeakMap<Hold, PassingSearch>();
+  /** The receivers of the running scans, by group id. */
+  readonly #scans = new Map<number, (run: OffsetRun | undefined) => void>();
 
   constructor(leader: LeaderState, due: DueMessages) {
     super(leader);
@@ -37,6 +45,11 @@ export class Holding extends PartitionPart {
 
   override get next(): number {
     return this.#holds.next;
+  }
+
+  /** Starts all searches anew, because they assume that newer messages have later publish times. */
+  override clockSet(): void {
+    this.#searches = new WeakMap();
   }
 
   /** Ends all holds of a group, and answers with their number. */
@@ -60,11 +73,32 @@ export class Holding extends PartitionPart {
 
   /** Notes the half life of a new message that is ready. */
   sent(group: DeliveryGroup, offset: number, publishedAt: number): void {
-    if (this.#holds.byGroup.has(group.id)) {
-      const halfLifeAt = halfLifeOf(group, offset, publishedAt);
-      this.#holds.endBy(group.id, wholeGroup, halfLifeAt);
-      this.#holds.endBy(group.id, group.index?.get(offset)?.key ?? 0, halfLifeAt);
+    if (!this.#holds.byGroup.has(group.id)) {
+      return;
     }
+
+    const halfLifeAt = halfLifeOf(group, offset, publishedAt);
+    for (const hold of this.#holds.over(group, offset)) {
+      hold.halfLifeAt = Math.min(hold.halfLifeAt, halfLifeAt);
+      this.#holds.next = Math.min(this.#holds.next, endOf(hold));
+      if (halfLifeAt < this.leader.now + searchEveryMs) {
+        this.#searchSoon(hold);
+      }
+    }
+  }
+
+  /** Notes a message that has failed or come due. */
+  returned(id: number, offset: number): void {
+    const group = this.#holds.byGroup.has(id) ? this.leader.liveGroup(id) : undefined;
+    for (const hold of group ? this.#holds.over(group, offset) : []) {
+      this.#searchSoon(hold);
+    }
+  }
+
+  scanned({ group, run }: InputOf<'scanned'>): void {
+    const receive = this.#scans.get(group)!;
+    this.#scans.delete(group);
+    receive(run);
   }
 
   /** Leaves out the returned messages whose nacks have begun or joined a hold. */
@@ -81,7 +115,7 @@ export class Holding extends PartitionPart {
     this.#holds.next = never;
     for (const [id, holds] of this.#holds.byGroup) {
       for (const hold of holds.values()) {
-        this.#check(id, hold, Math.ceil(searchedMax / holds.size));
+        this.#check(id, hold, Math.ceil(passingMax / holds.size));
       }
     }
   }
@@ -90,22 +124,29 @@ export class Holding extends PartitionPart {
     return [...(this.#holds.byGroup.get(group)?.values() ?? [])];
   }
 
-  #check(id: number, hold: Hold, searched: number): void {
+  #check(id: number, hold: Hold, max: number): void {
     const { now } = this.leader;
     const group = this.leader.liveGroup(id);
-    if (group === undefined || endOf(hold) <= now) {
+    if (group === undefined || hold.askedUntil <= now) {
+      this.#end(id, hold, false);
+      return;
+    }
+
+    if (endOf(hold) <= now) {
       // If the half life had passed before the hold, its jobs would fail again without any pause.
-      this.#end(id, hold, hold.since < hold.halfLifeAt && hold.halfLifeAt < hold.askedUntil);
+      this.#end(id, hold, hold.since < hold.halfLifeAt);
+      // Otherwise each nack would start another search through all of these messages.
+      this.#holds.bar(id, hold.key, searchEveryMs, now);
       return;
     }
 
     if (hold.searchAt <= now) {
-      this.#search(group, hold, searched);
+      this.#search(group, hold, max);
     }
     this.#holds.next = Math.min(this.#holds.next, hold.searchAt, endOf(hold));
   }
 
-  /** Ends a hold. If it `isCutShort`, the pauses of its nacked messages end too. */
+  /** Ends a hold. If it `isCutShort`, the delays of its nacked messages end too. */
   #end(id: number, hold: Hold, isCutShort: boolean): void {
     const holds = this.#holds.byGroup.get(id)!;
     holds.delete(hold.key);
@@ -114,7 +155,7 @@ export class Holding extends PartitionPart {
     }
 
     const group = this.leader.liveGroup(id);
-    for (const offset of isCutShort ? hold.nacked : []) {
+    for (const offset of isCutShort ? hold.nacks.keys() : []) {
       if (group?.retrying.has(offset)) {
         this.#due.bringForward(id, group.scheduled.get(offset)!);
       }
@@ -125,65 +166,92 @@ export class Holding extends PartitionPart {
     this.leader.pumpAt(id, this.leader.now);
   }
 
-  #search(group: DeliveryGroup, hold: Hold, searched: number): void {
-    const { leader } = this;
-    const known = hold.publishedAt;
-    if (!known && hold.key === wholeGroup && group.definition.ttlMs > 0 && !group.seek) {
-      checkHead(leader, leader.dispatcherOf(group));
-    }
+  #searchAt(hold: Hold, at: number): void {
+    hold.searchAt = at;
+    this.#holds.next = Math.min(this.#holds.next, at);
+  }
 
-    const done = (found: ReadonlyMap<number, number>) => {
-      for (const [offset, publishedAt] of found) {
-        if (group.attemptsOfLive(offset) !== undefined) {
-          this.#holds.endBy(group.id, hold.key, halfLifeOf(group, offset, publishedAt));
-        }
-      }
-      hold.publishedAt = found;
-      // The searches of all holds share one tick.
-      hold.searchAt = (Math.floor(leader.now / searchEveryMs) + 1) * searchEveryMs;
-      this.#holds.next = Math.min(this.#holds.next, hold.searchAt);
-    };
-
-    const offsets = mostUrgent(group, this.#expiringUnder(group, hold, searched));
-    if (offsets.every((offset) => known?.has(offset))) {
-      done(known ?? new Map());
-    } else {
-      hold.searchAt = never;
-      leader.rowReads.read(group.id, { offsets, pick: ({ timestamp }) => timestamp ?? 0, done });
+  /** Brings the next search forward, unless a running read will start it. */
+  #searchSoon(hold: Hold): void {
+    if (hold.searchAt !== never) {
+      this.#searchAt(hold, Math.min(hold.searchAt, this.leader.now + searchSoonMs));
     }
   }
 
-  /** The offsets of the oldest messages that wait under a hold and may expire, ascending. */
-  #expiringUnder(group: DeliveryGroup, { key, nacked }: Hold, searched: number): number[] {
-    const { definition, expiries, index } = group;
-    if (definition.ttlMs === 0 && expiries.isEmpty) {
-      return [];
+  /** Lists the passing messages as far as they are known, and reads what the search still lacks. */
+  #search(group: DeliveryGroup, hold: Hold, max: number): void {
+    const { leader } = this;
+    forgetEndedNacks(group, hold);
+
+    const known = this.#searches.get(hold);
+    const search = known?.isCurrent ? known : new PassingSearch(leader, group, hold);
+    this.#searches.set(hold, search);
+
+    const { messages = [], unread = [], needsScan } = search.run(max);
+    for (const message of messages) {
+      this.#shortenDelay(group, hold, message);
+    }
+    for (const { passesAt } of hold.passing) {
+      leader.pumpAt(group.id, Math.max(passesAt, leader.now));
     }
 
-    const dispatcher = this.leader.dispatchers.get(group.id);
-    const oldest =
-      key === wholeGroup ? expiries.oldest(searched) : index!.order.firstOfKey(key, searched);
-    const ready = oldest.filter((one) => !isScheduled(group, one) && !dispatcher?.isTaken(one));
-    const live = [...nacked].filter((one) => group.attemptsOfLive(one) !== undefined);
-    return [...new Set([...live, ...ready])].sort((a, b) => a - b);
+    if (unread.length > 0) {
+      hold.searchAt = never;
+      leader.rowReads.read(group.id, {
+        offsets: unread,
+        pick: ({ timestamp }) => timestamp ?? 0,
+        done: (found) => {
+          search.rowsRead(unread, found);
+          this.#searchAt(hold, leader.now);
+        },
+      });
+    } else if (needsScan && !this.#scans.has(group.id)) {
+      hold.searchAt = never;
+      leader.scan(group.id, search.backlog.beginScan(), scanLimit, 'holds');
+      this.#scans.set(group.id, (run) => {
+        search.backlog.scanned(run);
+        this.#searchAt(hold, leader.now);
+      });
+    } else {
+      // The searches of all holds share one tick.
+      hold.searchAt = (Math.floor(leader.now / searchEveryMs) + 1) * searchEveryMs;
+    }
+  }
+
+  /**
+   * Ends the delay of a holding nack when its message passes, or one behind it in its key. If that
+   * one has passed before, only a delay that it would not survive is shortened.
+   */
+  #shortenDelay(group: DeliveryGroup, hold: Hold, message: HeldMessage): void {
+    const offset = message.blocker ?? message.offset;
+    const nack = hold.nacks.get(offset);
+    if (nack === undefined || !group.retrying.has(offset)) {
+      return;
+    }
+
+    const retry = group.scheduled.get(offset)!;
+    const { passesAt, halfLifeAt, deadline } = message;
+    const shares = retry.at < deadline ? [] : lastChances;
+    const lastTimes = shares.map(
+      (share) => halfLifeAt + Math.floor(share * (deadline - halfLifeAt)),
+    );
+    const nextAt = [passesAt, halfLifeAt, ...lastTimes].find((at) => at > nack.at) ?? never;
+
+    const hasPassed = halfLifeAt <= nack.at || (nack.lease.grantedAt ?? 0) > hold.since;
+    const dueAt = Math.max(nextAt, nack.at + (hasPassed ? retryMsMin : 0));
+    this.#due.makeDueBy(group.id, retry, dueAt);
   }
 }
 
-/** Leaves out the messages whose half life cannot come before that of an older one. */
-function mostUrgent(group: DeliveryGroup, offsets: readonly number[]): number[] {
-  const urgent: number[] = [];
-  // A message whose time to live began anew is younger than its offset says.
-  const earliest: { sent?: number; restarted?: number } = {};
-
-  for (const offset of offsets) {
-    const kind = group.expiries.restartOf(offset) === undefined ? 'sent' : 'restarted';
-    const deadline = group.storedDeadlineOf(offset) ?? never;
-    if (earliest[kind] === undefined || deadline < earliest[kind]) {
-      earliest[kind] = deadline;
-      urgent.push(offset);
+/** Forgets the nacks of ended messages, because passing messages can prolong a hold without end. */
+function forgetEndedNacks(group: DeliveryGroup, { nacked, nacks }: Hold): void {
+  const [first] = nacked;
+  for (const offset of nacked) {
+    if (group.attemptsOfLive(offset) === undefined) {
+      nacks.delete(offset);
+    }
+    if (!nacks.has(offset) && offset !== first) {
+      nacked.delete(offset);
     }
   }
-
-  // Among too many, the oldest and the first to expire stay.
-  return urgent.toSpliced(readMax / 2, Math.max(0, urgent.length - readMax));
 }

@@ -7,7 +7,7 @@
 import { undatedAt } from '../../../proto/postponement.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { parseRate } from '../../../proto/text/typed-rate.ts';
-import type { LeaseTable } from '../dispatch/lease-table.ts';
+import type { Lease } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/delivery-lane.ts';
 import { hasConditions } from '../groups/postpone-rule.ts';
@@ -17,7 +17,7 @@ import type { LeaderState } from './leader-state.ts';
 /** The run time that is assumed until a job has ended. */
 const assumedRunMs = 1_000;
 /** The workers may be slower than measured by this factor. */
-const safety = 1.2;
+export const safety = 1.2;
 /** The workers get overdue messages for this time at once. Their pace is then measured again. */
 const supplyMs = 2_000;
 /** The least share of the deliveries that ready matches are assumed to get. */
@@ -104,7 +104,8 @@ function paceOf(leader: LeaderState, group: DeliveryGroup, expiring: number): Pa
   const leased = leases?.size ?? 0;
   const offered = Math.max(1, leased + leader.waitingFor(group.id).length);
   const slots = Math.min(offered, group.definition.maxLeased ?? offered);
-  const runMs = Math.max(meanRunMs, pace.matchRunMs.value, meanAgeOfMatches(leases, now), 1);
+  const matches = Array.from(leases?.matches.keys() ?? [], (offset) => leases!.get(offset)!);
+  const runMs = Math.max(meanRunMs, pace.matchRunMs.value, meanAgeOf(matches, now), 1);
   const jobMs = Math.max(runMs / slots, pace.askMs);
 
   const overtakingPerMs = pace.overtaking.rate(now) / 1_000;
@@ -166,9 +167,8 @@ function longestLine(group: DeliveryGroup, expiring: number): number {
   return Math.max(0, ...lengths);
 }
 
-/** The mean time for which the leased matches have run. 0 if there is none. */
-function meanAgeOfMatches(leases: LeaseTable | undefined, now: number): number {
-  const offsets = [...(leases?.matches.keys() ?? [])];
-  const totalMs = sumOf(offsets, (offset) => now - (leases!.get(offset)!.grantedAt ?? now));
-  return totalMs / Math.max(1, offsets.length);
+/** The mean time for which these jobs have run. 0 if there is none. */
+export function meanAgeOf(leases: readonly Lease[], now: number): number {
+  const totalMs = sumOf(leases, ({ grantedAt = now }) => now - grantedAt);
+  return totalMs / Math.max(1, leases.length);
 }

@@ -176,7 +176,14 @@ export type UnleasedState = 'ready' | 'scheduled' | 'retrying' | 'postponed' | '
 export type Located = Readonly<Record<'offset' | 'from' | 'size', number>>;
 
 /** The component that requested a read, and gets its result. */
-export type Reader = 'dispatcher' | 'overflow' | 'seek' | 'tokens' | 'postpone' | 'leader';
+export type Reader =
+  | 'dispatcher'
+  | 'overflow'
+  | 'seek'
+  | 'tokens'
+  | 'postpone'
+  | 'holds'
+  | 'leader';
 
 /** Turns `{ a: Fields }` into the union of `{ type: 'a' } & Fields & Common`. */
 type Variants<ByType, Common = unknown> = {

@@ -351,7 +351,8 @@ export class QueuePartition {
     seek: (input) => this.#parts.operations.operate(input),
     changeInboxes: (input) => this.#parts.inboxes.change(input),
     pollInboxes: (input) => this.#parts.inboxes.poll(input),
-    scanned: (input) => this.#read(input),
+    scanned: (input) =>
+      input.reader === 'holds' ? this.#parts.holding.scanned(input) : this.#read(input),
     rowsRead: (input) => (input.reader === 'leader' ? this.#ownRowsRead(input) : this.#read(input)),
     logRead: (input) => {
       const isSeeking = this.#leader.seeking.has(input.group);
@@ -608,6 +609,7 @@ export class QueuePartition {
     for (const { offset, dueAt } of messages ?? []) {
       if (dueAt) {
         this.#parts.dueMessages.addReturned(dueAt, group ?? 0, offset ?? 0);
+        this.#parts.holding.returned(group ?? 0, offset ?? 0);
       } else {
         ready.push(offset ?? 0);
       }
@@ -624,6 +626,7 @@ export class QueuePartition {
     this.#offer(group.id, offsets ?? []);
     this.#parts.timekeeping.returned(group, offsets ?? []);
     for (const offset of offsets ?? []) {
+      this.#parts.holding.returned(group.id, offset);
       this.#parts.postponing.ready(group, offset);
     }
   }

@@ -175,7 +175,7 @@ function act(
   // Marked before the entry is appended, so that a second mention in the same request sees it.
   lease.settling = { action: action.kind, entryOffset: leader.log.logEnd };
   if (action.kind === 'nack' && action.temporary) {
-    return nackTemporarily(leader, dispatcher.group, lease, action, failed);
+    return nackTemporarily(leader, dispatcher, lease, action, failed);
   }
 
   leader.lastEnds.forget(lease);
@@ -373,19 +373,24 @@ function stateAfterFailure(
  */
 function nackTemporarily(
   leader: LeaderState,
-  group: DeliveryGroup,
+  { group, leases }: GroupDispatcher,
   lease: Lease,
   { delayMs, error, hold }: ActionOf<'nack'>,
   failed: FailedLease[],
 ): SettleOutcome {
-  const times = leader.lastEnds.add(lease, 'temporaryNack', leader.now);
+  const { holds } = leader.rateLimits;
+  // An attempt before the time that the worker has asked for must not double the next pause.
+  const times = holds.isEarly(group, lease)
+    ? 1
+    : leader.lastEnds.add(lease, 'temporaryNack', leader.now);
   const pauseMs =
     times === 1 ? 0 : backoffMs(temporaryNackPauseMs, times - 2, temporaryNackPauseMsMax);
   const longerMs = Math.max(pauseMs, delayMs);
   const dueAt = longerMs > 0 ? leader.pauseStart + longerMs : 0;
 
   failed.push({ lease, dueAt, reason: 'nacked', error, isFree: true });
-  const held = hold && leader.rateLimits.holds.add(group, lease, hold, delayMs, leader.now);
+  const request = hold && { scope: hold, delayMs, running: leases.size };
+  const held = request && holds.add(group, lease, request, leader.now);
   return { outcome: 'returned', ...(longerMs > 0 && { delayMs: longerMs }), ...held };
 }
 
@@ -445,6 +450,7 @@ function appendEndings(
 
   for (const item of failed) {
     const { lease, error, reason } = item;
+    leader.rateLimits.holds.forgetEarlierNacks(group, lease);
     const isHolding = leader.rateLimits.holds.isAskedBy(group, lease.offset);
     if (!isHolding && isFailedTry({ reason, error, attempts: lease.attempt })) {
       leader.attempts.addFailure(lease, error || reason, leader.now, isDead(item, group));

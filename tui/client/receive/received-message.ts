@@ -29,7 +29,8 @@ export interface NackOptions {
   readonly temporary?: boolean | undefined;
   /**
    * With `temporary`: also stops delivery from the queue or subscription, or of this message's key,
-   * for `delayMs`. The queue's option `maxHoldMs` allows and limits that.
+   * for `delayMs`. The queue's option `maxHoldMs` allows and limits that. A message that has used
+   * half of its time to live passes the hold.
    */
   readonly hold?: 'queue' | 'key' | undefined;
 }

@@ -1,0 +1,130 @@
+import { firstOf } from '../first-of.ts';
+import type { Choice } from '../groups/delivery-lane.ts';
+import { isScheduled } from '../groups/postponed-messages.ts';
+import { type LimitContext, type Limited, roomOfKey } from './delivery-limits.ts';
+import type { Hold, PassingMessage } from './holds.ts';
+import type { Candidate } from './offset-window.ts';
+
+/**
+ * One pick among the messages that pass the holds of a group. They obey all other limits. In an
+ * ordered group, the first message of a key is picked in place of a passing one behind it.
+ */
+export class PassingPick {
+  readonly #limited: Limited;
+  readonly #context: LimitContext;
+  readonly #wanted: number;
+  readonly #skips: (offset: number) => boolean;
+  /** The deliverable messages of the held keys that were asked for. */
+  readonly #ofKeys = new Map<number, Candidate[]>();
+
+  /** Begins a pick of up to `wanted` messages. `skips` leaves out some, such as leased ones. */
+  constructor(
+    limited: Limited,
+    context: LimitContext,
+    wanted: number,
+    skips: (offset: number) => boolean,
+  ) {
+    this.#limited = limited;
+    this.#context = context;
+    this.#wanted = wanted;
+    this.#skips = skips;
+  }
+
+  get #holds(): ReadonlyMap<number, Hold> {
+    return this.#context.rateLimits.holds.byGroup.get(this.#limited.group.id)!;
+  }
+
+  /** Picks the messages for a group that is held as a whole, in ascending order. */
+  ofWholeGroup(): Choice[] {
+    const candidates = firstOf(this.#deliverable(this.#holds.values()), this.#wanted);
+    const choices = candidates.flatMap((candidate) => this.#choose(candidate) ?? []);
+    return choices.sort((a, b) => a.offset - b.offset);
+  }
+
+  /** The number of messages that a key may get now. A held key gets only passing ones. */
+  roomOf(key: number): number {
+    const hold = this.#holds.get(key);
+    if (hold === undefined) {
+      return roomOfKey(this.#limited, this.#context, key);
+    }
+
+    if (!this.#ofKeys.has(key)) {
+      this.#ofKeys.set(key, firstOf(this.#deliverable([hold]), this.#wanted));
+    }
+    return this.#ofKeys.get(key)!.length;
+  }
+
+  /** Gives the turns of held keys to their passing messages. `roomOf` must have limited the turns. */
+  fillTurns(choices: readonly Choice[]): Choice[] {
+    const passingOf = ({ turn }: Choice) => this.#ofKeys.get(turn!.key);
+    for (const { offset } of choices.filter(passingOf)) {
+      this.#limited.group.index!.order.putBack(offset);
+    }
+
+    return choices.flatMap((choice) => {
+      const passing = passingOf(choice);
+      if (passing === undefined) {
+        return choice;
+      }
+      const chosen = this.#choose(passing.shift()!);
+      return chosen ? { ...chosen, turn: choice.turn! } : [];
+    });
+  }
+
+  /** Yields the messages that can be delivered through these holds, as far as their keys have room. */
+  *#deliverable(holds: Iterable<Hold>): Generator<Candidate> {
+    const isOrdered = this.#limited.group.definition.ordered === 'key';
+    const roomLeft = new Map<number, number>();
+    const yielded = new Set<number>();
+
+    for (const message of this.#passingNow(holds)) {
+      const { key } = message;
+      const room = roomLeft.get(key) ?? roomOfKey(this.#limited, this.#context, key, true);
+      roomLeft.set(key, room);
+      if (room === 0 || !this.#isReady(message)) {
+        continue;
+      }
+
+      const first = this.#firstInLine(message);
+      if (this.#isReady(first) && !this.#skips(first.offset) && !yielded.has(first.offset)) {
+        yielded.add(first.offset);
+        roomLeft.set(key, room - 1);
+        yield first;
+      }
+      if (isOrdered && key !== 0) {
+        roomLeft.set(key, 0);
+      }
+    }
+  }
+
+  *#passingNow(holds: Iterable<Hold>): Generator<PassingMessage> {
+    for (const { passing } of holds) {
+      for (const message of passing) {
+        if (message.passesAt <= this.#context.now) {
+          yield message;
+        }
+      }
+    }
+  }
+
+  /** Whether a message is ready or leased. A running seek may still find one that comes first. */
+  #isReady({ offset }: Candidate): boolean {
+    const { group } = this.#limited;
+    return !group.seek && group.attemptsOfLive(offset) !== undefined && !isScheduled(group, offset);
+  }
+
+  #firstInLine(message: PassingMessage): Candidate {
+    const { index } = this.#limited.group;
+    const indexed = message.key === 0 ? undefined : index?.get(message.offset);
+    const blocker = indexed && index!.order.blockerOf(indexed);
+    return blocker === undefined ? message : index!.get(blocker)!;
+  }
+
+  #choose({ offset, from }: Candidate): Choice | undefined {
+    const { index, returned } = this.#limited.group;
+    const choice = index?.orders(offset)
+      ? index.order.main.chooseOne(index.get(offset)!)
+      : { offset, from: returned.has(offset) ? offset : from };
+    return choice && { ...choice, passesHolds: true };
+  }
+}

@@ -1,4 +1,10 @@
 // The rules that decide when failed attempts are a problem, and which error the dead letters have.
+//
+// A queue fails while its share of failures is too high, and a failed message waits or an attempt
+// failed within a minute. Both halves are needed. The share fades only with further attempts, so
+// alone it would keep one burst in a quiet queue for ever. Waiting messages alone would come and go
+// with every retry that succeeds. An attempt that makes a dead letter counts in the share, but it
+// begins no such minute, because dead letters are a cause of their own.
 import { sumOf } from '../sum.ts';
 import { causeIdOf, groupByCause } from './error-pattern.ts';
 import type { Health, Symptoms } from './health.ts';
@@ -8,7 +14,7 @@ import { expiryErrorOf, sqsConsumerPrefix } from './sqs-workers.ts';
 export const recentDeadMs = 3_600_000;
 /** Fewer failures are normal: this share of the recent attempts, and so many of them. */
 export const failingMin = { failures: 5, percent: 10 };
-/** Dead letters have stopped coming after this pause. */
+/** Failures, dead letters and losses have stopped coming after this pause. */
 export const dyingMs = 60_000;
 /** A single late ack may follow from a pause of its worker. */
 const lateAcksMin = 2;
@@ -46,10 +52,15 @@ export function failedOrLostPercent(symptoms: Symptoms, atRisk: number): number 
 
 /**
  * Whether there are enough failures to judge by their share. In a quiet queue, a few count if they
- * outnumber the acks. A single one counts only if no message was ever acked.
+ * outnumber the acks. A single one counts only if no message was ever acked, or if an earlier leader
+ * has seen enough.
  */
 function areEnough(failures: number, symptoms: Symptoms): boolean {
-  if (failures >= failingMin.failures || !symptoms.tries?.some(({ hasAcked }) => hasAcked)) {
+  const { tries = [] } = symptoms;
+  if (failures >= failingMin.failures || !tries.some(({ hasAcked }) => hasAcked)) {
+    return true;
+  }
+  if (failures > 0 && tries.some(({ wasFailing }) => wasFailing)) {
     return true;
   }
   return failures > 1 && failures > Math.round(recentCount(symptoms, 'acked'));
@@ -80,18 +91,27 @@ export function areFailuresAllowed(health: Health, atRisk = 0): boolean {
   return percent <= allowed || !areEnough(Math.round(failedOrLost(symptoms, atRisk)), symptoms);
 }
 
-/** Whether failed messages wait, and enough attempts fail to mention it. */
+/** The messages that wait for a retry, except those whose nacks have asked for a hold. */
+const failedRetrying = ({ retrying = 0, symptoms }: Health): number =>
+  retrying - (symptoms.hold?.retrying ?? 0);
+
+/** Whether a failed message waits, or an attempt failed within a minute. */
+export function hasRetries(health: Health): boolean {
+  const { symptoms } = health;
+  const isReturned = (symptoms.tries ?? []).some((one) => one.isReturned);
+  return failedRetrying(health) > 0 || (isReturned && failedPercent(symptoms) >= 0);
+}
+
+/** Whether a queue has retries, and enough attempts fail to mention it. */
 export function hasFailures(health: Health): boolean {
   const { symptoms, options } = health;
-  const { tries = [], hold } = symptoms;
-  const retrying = (health.retrying ?? 0) - (hold?.retrying ?? 0);
-  const percent = failedPercent(symptoms);
   const percentMin = Math.min(failingMin.percent, options.allowFailuresPercent || 100);
-  const isWaiting = retrying > 0 || (percent >= 0 && tries.some(({ isReturned }) => isReturned));
-  if (!isWaiting || percent < percentMin) {
+  if (!hasRetries(health) || failedPercent(symptoms) < percentMin) {
     return false;
   }
-  return areEnough(Math.max(retrying, Math.round(recentCount(symptoms, 'failed'))), symptoms);
+
+  const failed = Math.round(recentCount(symptoms, 'failed'));
+  return areEnough(Math.max(failedRetrying(health), failed), symptoms);
 }
 
 export const isFailing = (health: Health): boolean =>
@@ -123,6 +143,17 @@ export function lateAcksOf({ symptoms }: Health) {
     other.runMs > one.runMs ? other : one,
   );
   return { lateAcks: count, runMs: Math.round(runMs), leaseMs: Math.round(leaseMs) };
+}
+
+/** The age of the latest late ack, if it is over a minute old and the queue has no retries. */
+export function lateAcksEndedMs(health: Health): number | undefined {
+  const times = (health.symptoms.tries ?? []).flatMap(({ lateAckAt }) => lateAckAt ?? []);
+  if (times.length === 0 || hasRetries(health)) {
+    return undefined;
+  }
+
+  const ageMs = health.now - Math.max(...times);
+  return ageMs >= dyingMs ? ageMs : undefined;
 }
 
 /** The dead letters that have left by `deadTo`. */

@@ -1,5 +1,5 @@
 // The advice for messages that have failed. A retry or a redrive costs each message an attempt, and
-// may crash a worker again. So it is the next step only with evidence that it will work now.
+// may crash a worker again. It is the next step only with evidence that it will work now.
 // Otherwise the advice names what to mend first.
 
 import { deadHeaderPrefix } from '../options.ts';
@@ -29,8 +29,7 @@ const errorOf = ({ facts, failure }: Asked): string => failure?.error ?? String(
 export function adviseOnFailures(state: State, asked: Asked): Advice {
   const { facts, failure, own } = asked;
   const { verb, again, key } = states[state];
-  // A failed message without a retry delay is ready again at once. Then none can be shown or
-  // retried.
+  // The failed messages may be ready again, or acked. Then none can be shown or retried.
   if ((failure?.count ?? facts[state]) === 0) {
     return { look: own('consumers', '--workers'), text: toMend(asked) };
   }

@@ -12,6 +12,7 @@ import {
   failedPercent,
   hasFailures,
   isExpiry,
+  lateAcksEndedMs,
   lateAcksOf,
   movedCount,
   recentDeadMs,
@@ -217,12 +218,20 @@ export const failureRows = [
   queueRow({
     cause: 'lease_too_short',
     meaning:
-      'Leases expire before their acks or SQS deletes arrive. `runMs` is the slowest of these jobs.',
+      'Leases expire before their acks or SQS deletes arrive. `runMs` is the slowest of these jobs. A minute after the last late ack and the last retry, this is no failure and is listed last.',
     find(health) {
       const facts = lateAcksOf(health);
-      return facts && { facts: { ...facts, queueLeaseMs: health.options.leaseMs } };
+      const notes = { queueLeaseMs: health.options.leaseMs, ageMs: lateAcksEndedMs(health) };
+      return facts && { facts: { ...facts, ...notes } };
     },
-    facts: { lateAcks: 'public', runMs: 'public', leaseMs: 'public', queueLeaseMs: 'public' },
+    facts: {
+      lateAcks: 'public',
+      runMs: 'public',
+      leaseMs: 'public',
+      queueLeaseMs: 'public',
+      ageMs: 'public',
+    },
+    isHarmless: ({ ageMs }) => ageMs !== undefined,
     allowance: () => allowedFailures(),
     sentence({ lateAcks, runMs, leaseMs }) {
       const times = `they take up to ${secondsWords(runMs)}, and it ends after ${secondsWords(leaseMs)}`;
@@ -249,7 +258,7 @@ export const failureRows = [
   queueRow({
     cause: 'failing',
     meaning:
-      'Failed messages wait, and 10 % of the [recent attempts](#samples-and-counts) failed, or more than `--allow-failures`. `error` is the most common of 20 messages.',
+      '10 % of the [recent attempts](#samples-and-counts) failed, or more than `--allow-failures`. Also, a failed message waits, or one was returned for a retry within a minute. `error` is the most common of 20 messages.',
     find(health) {
       if (!hasFailures(health)) {
         return undefined;

@@ -9,9 +9,14 @@ export interface Tries {
   readonly hasAcked?: boolean;
   /** The number of all acks. Releases before 0.7.0 omit it. */
   readonly ackedEver?: number;
-  /** The time of the latest failed attempt. Releases up to 0.7.0 omit it. */
-  readonly failedAt?: number | undefined;
-  /** Whether a failed message is ready again. */
+  /**
+   * Whether a failed message is ready again, or one was returned for a retry within the last
+   * minute. Releases up to 0.7.0 report only the former.
+   */
   readonly isReturned: boolean;
+  /** Set while an incident of failures lasts that an earlier leader has begun. */
+  readonly wasFailing?: true;
+  /** The time of the latest late ack. Releases up to 0.7.0 omit it. */
+  readonly lateAckAt?: number;
   readonly errors: readonly string[];
 }

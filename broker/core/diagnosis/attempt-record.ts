@@ -103,6 +103,11 @@ export class AttemptRecord {
     }
   }
 
+  /** The causes of a group's failures. The one that occurred last comes last. */
+  causesOf(group: number): readonly Readonly<RecordedCause>[] {
+    return [...(this.#groups.get(group)?.causes.values() ?? [])];
+  }
+
   /** The late acks of a group, if the last one is recent. */
   lateAcksOf(group: number, now: number): LateAcks | undefined {
     const late = this.#groups.get(group)?.failed?.lateAcks;

@@ -181,7 +181,9 @@ function isLearning(open: OpenIncident, { health, leaderSince }: Observation): b
   const isNew = now - leaderSince < learningMs;
   const waiting = waitingCount(unserved(health));
   if (open.kind === 'failing') {
-    return isNew && waiting + retrying > 0 && symptoms.lastAck === undefined;
+    // An attempt may have failed just before the takeover. Dead letters are stored, and show anyway.
+    const isUntried = waiting + retrying > 0 && symptoms.lastAck === undefined;
+    return isNew && (open.inheritedCause !== 'dead_letters' || isUntried);
   }
 
   // The leader counts the wait of delayed and retried messages from its own start.

@@ -77,7 +77,10 @@ export function withCauses(
     if (reason.cause === 'dead_letters') {
       return { ...reason, causes: causesOf('dead').map((cause) => withTarget(cause, reason)) };
     }
-    return reason.cause === 'failing' ? { ...reason, causes: retrying } : reason;
+    if (reason.cause === 'failing') {
+      return { ...reason, causes: retrying.length > 0 ? retrying : unlistedError(reason, listed) };
+    }
+    return reason;
   });
   const worst = retrying.find(isFailing);
   if (worst === undefined || reasons.some(({ cause }) => cause === 'failing')) {
@@ -94,6 +97,17 @@ export function withCauses(
   return [failing, ...all.filter(({ cause }) => cause !== 'keeping_up')].sort(
     (a, b) => rankOf(a) - rankOf(b),
   );
+}
+
+/** The error of a failure whose messages are all gone, so that its record can name it. */
+function unlistedError({ facts }: Reason, listed: readonly FailureCause[]): FailureCause[] {
+  const { error, retrying } = facts;
+  if (typeof error !== 'string' || retrying !== 0) {
+    return [];
+  }
+
+  const unlisted = { id: causeIdOf(error), error, workers: [] };
+  return listed.some((cause) => explains(unlisted, cause)) ? [] : [causeWithoutMessages(unlisted)];
 }
 
 const causeWithoutMessages = ({ id, error, workers }: Sickness): FailureCause => ({

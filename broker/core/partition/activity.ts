@@ -41,7 +41,8 @@ export interface Meters {
   /** Counts failed deliveries. Absent until the first one. */
   failed?: RateMeter;
   share?: FailureShare;
-  lastError?: string;
+  /** The latest failed attempt whose message was returned for a retry. */
+  lastRetry?: { readonly at: number; readonly error: string };
   lost?: RecentLoss;
   /** When a waiting message last expired or was dropped. */
   lostAt?: number;
@@ -52,6 +53,9 @@ export interface Meters {
    */
   isActive?: boolean;
 }
+
+const lastUseOf = (meters: Meters): number =>
+  Math.max(meters.in.lastAt, meters.out.lastAt, meters.lostAt ?? 0, meters.lastRetry?.at ?? 0);
 
 /**
  * A partition leader's traffic statistics, for rates, health reports and events. Delivery never
@@ -145,15 +149,24 @@ export class Activity {
     return lost && now - lost.lastAt < lossRememberedMs ? lost : undefined;
   }
 
+  /** Counts the failures of messages that were returned for a retry. */
+  addReturned(id: number, messages: readonly Failure[], now: number): void {
+    this.addFailures(id, messages, now);
+
+    const { error, reason } = messages.findLast(isFailedTry) ?? {};
+    if (reason) {
+      this.of(id).lastRetry = { at: now, error: error || reason };
+    }
+  }
+
   addFailures(id: number, messages: readonly Failure[], now: number): void {
     this.addUndelivered(id, messages.filter(({ reason }) => reason === 'expired').length, now);
 
     const failures = failedTries(messages);
-    const { error, reason } = failures.at(-1) ?? {};
-    if (!reason) {
+    if (failures.length === 0) {
       return;
     }
-    const meters = Object.assign(this.of(id), { lastError: error || reason });
+    const meters = this.of(id);
     meters.failed ??= new RateMeter();
     meters.failed.add(failures.length, now);
     this.#shareOf(id, now).add(failures.length, 0, now);
@@ -190,8 +203,7 @@ export class Activity {
     for (const id of this.#active) {
       const meters = this.meters.get(id);
       const group = groups.get(id);
-      const usedAt = meters && Math.max(meters.in.lastAt, meters.out.lastAt, meters.lostAt ?? 0);
-      const hasTraffic = usedAt !== undefined && now - usedAt < idleMs;
+      const hasTraffic = meters !== undefined && now - lastUseOf(meters) < idleMs;
       if (hasTraffic || (group !== undefined && group.live + group.dead.count > 0)) {
         continue;
       }

@@ -603,7 +603,7 @@ export class QueuePartition {
 
   #returnedCommitted({ group, messages }: IReturned): void {
     const failures = this.#parts.holding.withoutHolding(group ?? 0, messages ?? []);
-    this.activity.addFailures(group ?? 0, failures, this.#leader.now);
+    this.activity.addReturned(group ?? 0, failures, this.#leader.now);
 
     const ready: number[] = [];
     for (const { offset, dueAt } of messages ?? []) {

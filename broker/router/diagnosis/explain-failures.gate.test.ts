@@ -288,14 +288,14 @@ test('a sick worker is a cause even if the others have finished its messages', (
     const reasons = await why();
     assert.equal(
       reasons.map(({ sentence }) => sentence),
-      ['Failing: EROFS.'],
+      ['Failing: EROFS. 24% of recent attempts failed.'],
     );
     const { sentence } = reasons[0]!.causes![0]!.workers[0]!;
     assert.match(
       sentence,
       'All 19 failures were on web-3:7. The other 3 workers had none in 57 jobs.',
     );
-    rig.clock.tick(5_000);
+    rig.clock.tick(60_000);
     assert.equal(
       (await why()).map(({ cause }) => cause),
       ['keeping_up'],
@@ -314,8 +314,8 @@ test('a sick worker is still named, but is no trouble, if the owner allows its f
     await rig.router.createQueue(ann, 'q', { allowFailuresPercent: 50 });
     await send(60);
     await workWithSickWorker();
-    const [reason] = await why();
-    assert.equal([reason!.sentence, reason!.severity], ['Failing: EROFS.', 'fine']);
+    const { severity, causes } = (await why()).find(({ cause }) => cause === 'failing')!;
+    assert.equal([causes![0]!.workers[0]!.name, severity], ['web-3:7', 'fine']);
   }));
 
 test('an SQS worker that gives a first attempt back may be stopping, so that is no failure', () =>

@@ -14,6 +14,9 @@ interface GroupError extends Pick<ErrorCount, 'id' | 'error'> {
   readonly effect: Effect;
 }
 
+/** Whether a count stands for a recent error, whose messages are ready again or acked. */
+const isWithoutMessages = ({ retrying, dead }: ErrorCount): boolean => retrying + dead === 0;
+
 /**
  * Merges the errors that a group's partitions have counted. Empty if a leader is too old to count
  * them.
@@ -23,7 +26,11 @@ export function errorsOfGroup(
   reasons: readonly Reason[],
   now: number,
 ): GroupError[] {
-  const counts = parts.flatMap(({ errors }) => errors?.counts ?? []);
+  // An error without messages matters only while its group fails.
+  const hasFailures = reasons.some(({ cause }) => cause === 'failing');
+  const counts = parts
+    .flatMap(({ errors }) => errors?.counts ?? [])
+    .filter((count) => hasFailures || !isWithoutMessages(count));
   if (counts.length === 0 || parts.some(({ errors }) => errors === undefined)) {
     return [];
   }
@@ -47,8 +54,9 @@ export function errorsOfGroup(
         Math.round(sumOf(same, (count) => count[field]));
       const retrying = sum('retrying');
       const dead = sum('dead');
-      const isFailing = dead === 0 || (retrying > 0 && ofRetries !== 'fine');
       const ofDead = same.some(hasRecentDead) ? severityOfCause('dead_letters') : ofOldDead;
+      const isRetried = retrying > 0 || (ofDead === 'fine' && same.some(isWithoutMessages));
+      const isFailing = dead === 0 || (isRetried && ofRetries !== 'fine');
       const effect: Effect = {
         problem: isFailing ? 'failing' : 'dead_letters',
         severity: isFailing ? ofRetries : ofDead,

@@ -1,4 +1,5 @@
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { hasRetries } from '../../../proto/diagnosis/failed-attempts.ts';
 import { blamedFor } from '../../../proto/diagnosis/node-causes.ts';
 import { messagesOf, type Reason, rowOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
@@ -64,7 +65,7 @@ export async function listCauses(
     isShownTo(catalog, actor),
   );
   const [parts, earlier, ofDevices] = await Promise.all([
-    askLeaders(survey, records),
+    gatherParts(survey, records),
     describeCluster(),
     clients.causes(actor),
   ]);
@@ -120,12 +121,29 @@ function selectCauses(
 }
 
 /**
- * Asks each partition about its queues and subscriptions. Returns the answers by id. Calm ones have
- * none.
+ * Gathers the reports of the leaders, by id. A calm group has none. A subscription with retries
+ * also gets the reports of its calm partitions, because their attempts belong to its share.
  */
+async function gatherParts(survey: LeaderSurvey, records: readonly GroupRecord[]) {
+  const { ports } = survey.directory;
+  const parts = await askLeaders(survey, records);
+
+  const partial = records.filter((record) => {
+    const own = parts.get(record.id);
+    const isPartial = own !== undefined && own.length < ports.ofRecord(record).length;
+    return isPartial && !survey.missingOf(record) && hasRetries(survey.health(record, own));
+  });
+  if (partial.length === 0) {
+    return parts;
+  }
+  return new Map([...parts, ...(await askLeaders(survey, partial, { withCalm: true }))]);
+}
+
+/** Asks each partition about its queues and subscriptions. Returns the answers by id. */
 async function askLeaders(
   survey: LeaderSurvey,
   records: readonly GroupRecord[],
+  wanted: { readonly withCalm?: true } = {},
 ): Promise<Map<number, GroupPart[]>> {
   const { ports } = survey.directory;
   const ids = new Map<PartitionPort, number[]>(ports.all.map((port) => [port, []]));
@@ -136,7 +154,7 @@ async function askLeaders(
   }
   const answers: Promise<readonly GroupPart[] | undefined>[] = [];
   for (const [port, own] of ids) {
-    const answer = survey.ask(port, troubledGroupsQuery(own));
+    const answer = survey.ask(port, { ...troubledGroupsQuery(own), ...wanted });
     // A rejection is handled below, after the other partitions were asked.
     answer.catch(() => {});
     answers.push(answer);
@@ -192,7 +210,7 @@ class ProblemSorter {
       !isFailing &&
       !isDelayed &&
       !record.options.allowFailuresPercent &&
-      parts.some(({ retrying }) => retrying);
+      hasRetries(survey.health(record, parts));
     if (isSuspect && mayCompare(survey.directory.catalog, this.#actor, record)) {
       const tries = parts.flatMap(({ symptoms }) => symptoms?.tries ?? []);
       this.#suspects.push({

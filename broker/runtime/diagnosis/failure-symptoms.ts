@@ -1,11 +1,14 @@
 // What a partition's leader reports about the failed attempts of a group.
 
-import { errorLine } from '../../../proto/diagnosis/error-pattern.ts';
+import { causeIdOf, errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { dyingMs } from '../../../proto/diagnosis/failed-attempts.ts';
+import { listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
+import type { Tries } from '../../../proto/diagnosis/tries.ts';
 import { limits } from '../../../proto/limits.ts';
 import { FailureShare } from '../../core/diagnosis/failure-share.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { openIncident } from '../../core/groups/incident-records.ts';
 import { hasReadyRetry } from '../../core/groups/postponed-messages.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 
@@ -55,23 +58,67 @@ export async function loadErrors(
   }
 }
 
-export function failureSymptoms({ leader, now }: QuerySource, group: DeliveryGroup): Symptoms {
+export function failureSymptoms(source: QuerySource, group: DeliveryGroup): Symptoms {
+  const { leader, now } = source;
   const meters = leader?.activity.meters.get(group.id);
-  const errors = (group.retrying.count > 0 && errorsCache.get(group)?.errors) || [];
   const failed = meters?.failed?.rate(now) ?? 0;
   const acked = meters?.out.rate(now) ?? 0;
-  // A message without a retry delay is ready again at once.
-  const isReturned = hasReadyRetry(group);
-  const latest = errors.length === 0 ? [errorLine(meters?.lastError ?? '')] : errors;
   const share = meters?.share ?? new FailureShare(meters?.out.total ?? 0, acked, now);
-  const recent = { failed: share.failed, acked: share.acked, lost: share.lost };
-  const ever = { hasAcked: group.acked > 0, ackedEver: group.acked };
-  const tries = { failed, acked, recent, ...ever, isReturned, errors: latest };
+  const sampled = (group.retrying.count > 0 && errorsCache.get(group)?.errors) || [];
+  const lateAcks = leader?.attempts.lateAcksOf(group.id, now);
+
+  const tries: Tries = {
+    failed,
+    acked,
+    recent: { failed: share.failed, acked: share.acked, lost: share.lost },
+    hasAcked: group.acked > 0,
+    ackedEver: group.acked,
+    isReturned: isReturned(source, group),
+    ...(hasInheritedFailure(source, group) && { wasFailing: true }),
+    ...(lateAcks && { lateAckAt: lateAcks.lastAt }),
+    errors: sampled.length > 0 ? sampled : [errorLine(meters?.lastRetry?.error ?? '')],
+  };
   return { tries: [tries] };
 }
 
-/** Whether a group needs a verdict although it may be empty: it has had losses or late acks. */
-export function hasRecentFailures({ leader, now }: QuerySource, { id }: DeliveryGroup): boolean {
-  const lostAt = leader?.activity.meters.get(id)?.lostAt ?? Number.NEGATIVE_INFINITY;
-  return now - lostAt < dyingMs || leader?.attempts.lateAcksOf(id, now) !== undefined;
+/** Whether a time lies within the last minute. The clock may have been set back since. */
+const isRecent = (at: number | undefined, now: number): boolean =>
+  at !== undefined && Math.abs(now - at) < dyingMs;
+
+/** Whether a failed message is ready again, or one was returned for a retry within a minute. */
+function isReturned({ leader, now }: QuerySource, group: DeliveryGroup): boolean {
+  const lastRetry = leader?.activity.meters.get(group.id)?.lastRetry;
+  return isRecent(lastRetry?.at, now) || hasReadyRetry(group);
+}
+
+function hasInheritedFailure({ leader }: QuerySource, { incidents }: DeliveryGroup): boolean {
+  const incident = openIncident(incidents, 'failing');
+  return incident !== undefined && incident.since < (leader?.activity.since ?? 0);
+}
+
+/**
+ * The errors of the last minute, for the failed messages that are ready again or acked. Their own
+ * errors cannot be read any more.
+ */
+export function recentErrors(source: QuerySource, group: DeliveryGroup) {
+  const { leader, now } = source;
+  const lastRetry = leader?.activity.meters.get(group.id)?.lastRetry;
+  if (!leader || !lastRetry || !isReturned(source, group)) {
+    return [];
+  }
+
+  // The record of attempts forgets a group when it lacks room.
+  const latest = { id: causeIdOf(lastRetry.error), error: errorLine(lastRetry.error) };
+  const others = leader.attempts
+    .causesOf(group.id)
+    .filter(({ id, lastAt }) => id !== latest.id && isRecent(lastAt, now));
+  return [...others, latest].slice(-listedCausesMax);
+}
+
+/** Whether a group needs a verdict even if it is empty: it had retries, losses or late acks. */
+export function hasRecentFailures(source: QuerySource, group: DeliveryGroup): boolean {
+  const { leader, now } = source;
+  const lostAt = leader?.activity.meters.get(group.id)?.lostAt;
+  const hasLateAcks = leader?.attempts.lateAcksOf(group.id, now) !== undefined;
+  return isReturned(source, group) || isRecent(lostAt, now) || hasLateAcks;
 }

@@ -79,7 +79,7 @@ export function failedCountText(
   movedTo?: string,
 ): string {
   if (retrying + dead === 0) {
-    return 'Recent attempts failed, none waiting for a retry.';
+    return 'Recent attempts failed. No message is waiting for a retry.';
   }
   const amounts = [
     retrying > 0 && `${countWords(retrying)} waiting for a retry`,

@@ -213,7 +213,7 @@ function summaryText(cause: BrokerCause, needsScope: boolean): string {
         ];
   const counts =
     amounts.filter(Boolean).join(', ') ||
-    (cause.kind === 'error' && 'recent attempts failed, none waiting for a retry');
+    (cause.kind === 'error' && 'recent attempts failed, but no message is waiting for a retry');
   const scope = isMany ? groupsText(queues, subscriptions) : worst.name;
   const text = [needsScope && scope, counts].filter(Boolean).join(': ');
   return text && `${withCapital(text)}.`;

@@ -2,7 +2,7 @@
 import * as assert from 'uvu/assert';
 import { Random } from '../simulation/random.ts';
 import { Crew, type Fault, jobs } from './crew.ts';
-import { expectParagraphs, expectWhy, type Incident } from './incident.ts';
+import { expectParagraphs, expectWhy, type Incident, whyAfterRepair } from './incident.ts';
 import type { Printed } from './on-call.ts';
 import type { Scene } from './scene.ts';
 
@@ -174,7 +174,7 @@ const manyQueues: Incident = {
         const retried = await why.paragraph(/421/).follow('cause retry');
         retried.says(/1,440 messages in 120 queues\. 120 are on their last attempt/);
         await Promise.all([...queues, 'reminders'].map((queue) => deliverMail(scene, queue)));
-        await (await expectWhy([other])).follow('queue retry');
+        await (await expectWhy([other], false, whyAfterRepair)).follow('queue retry');
         await deliverMail(scene, 'reminders');
       },
     };

@@ -50,10 +50,14 @@ export function expectParagraphs(printed: Printed, wanted: readonly RegExp[]): v
  * one. A cluster gets time to settle, because its passing troubles are real: an election, or a node
  * that stalls on a busy machine.
  */
-export async function expectWhy(wanted: readonly RegExp[], isCluster = false): Promise<Printed> {
+export async function expectWhy(
+  wanted: readonly RegExp[],
+  isCluster = false,
+  ask = () => type('why'),
+): Promise<Printed> {
   let why = new Printed('');
   const namesAll = async () => {
-    why = await type('why');
+    why = await ask();
     if (isCluster) {
       expectParagraphs(why, wanted);
     }
@@ -63,6 +67,16 @@ export async function expectWhy(wanted: readonly RegExp[], isCluster = false): P
   await waitUntil(`chasqui why says ${wanted.join(' and ')}`, namesAll, options);
   expectParagraphs(why, wanted);
   return why;
+}
+
+/** The paragraph of an error that has no message left. It stays for a minute after a repair. */
+const fadingError = /^.*: [\d,]+ queues? \(cause \w+\)\n +queue \S+: Recent attempts failed\./;
+
+/** The text of `chasqui why` without its fading errors. That saves each row a minute of waiting. */
+export async function whyAfterRepair(): Promise<Printed> {
+  const { paragraphs } = await type('why');
+  const lasting = paragraphs.map(({ text }) => text).filter((text) => !fadingError.test(text));
+  return new Printed(lasting.join('\n') || 'No problem found.');
 }
 
 /**
@@ -92,7 +106,7 @@ export async function checkIncident(
   await scene.sendThroughBystander();
   for (const node of scene.place.nodes) {
     askAt(node);
-    await expectWhy([noProblem], isCluster);
+    await expectWhy([noProblem], isCluster, whyAfterRepair);
   }
   for (const { name } of (await scene.client.queues.list({ limit: 500 })).queues) {
     await scene.allDone(name);

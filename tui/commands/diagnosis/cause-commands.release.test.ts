@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
+import { listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';
@@ -315,7 +316,9 @@ test('pause stops a slow queue whose last job died more than two minutes ago', (
 test('the undo of a pause counts the queues that have left the cause, and names the command for them', () =>
   withBroker(async (run, client) => {
     await stageMail(client);
-    await fail(client, 'mail-5', ['socket hang up']);
+    // Newer errors displace the first one from the queue's recent errors.
+    const newer = Array.from({ length: listedCausesMax }, (_, n) => `no ${'x'.repeat(n + 1)}`);
+    await fail(client, 'mail-5', newer);
     await run(`cause pause ${smtp} -y`);
     await client.queue('mail-5').retry();
     const { err } = await run(`cause resume ${smtp} -y`);

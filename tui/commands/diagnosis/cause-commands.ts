@@ -267,7 +267,7 @@ async function planResume(id: string | undefined, context: CommandContext): Prom
 
 /**
  * Counts the queues that stay paused. Once its retries are due, a paused queue belongs only to its
- * latest error.
+ * latest errors.
  */
 async function noteStillPaused(resumed: readonly Group[], context: CommandContext): Promise<void> {
   const names = new Set(resumed.map(nameOf));

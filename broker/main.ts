@@ -16,7 +16,7 @@ import type { TlsFiles } from './listeners/listener.ts';
 import { NodeMetrics } from './metrics/node-metrics.ts';
 import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
 import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
-import { subjectOfDevices } from './router/diagnosis/device-causes.ts';
+import { subjectOfClients } from './router/diagnosis/client-causes.ts';
 import { NodeRouter } from './router/node-router.ts';
 import { keepCharts } from './runtime/charts/keep-charts.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
@@ -590,7 +590,7 @@ function connectExaminer(router: NodeRouter, { log, metrics }: NodeParts): void 
       router.causes(actor, query),
       router.clients.causes(actor),
     ]);
-    return { causes: [...causes, ...findings.map((found) => subjectOfDevices(found, actor))] };
+    return { causes: [...causes, ...findings.map((found) => subjectOfClients(found, actor))] };
   };
   metrics.examiner = examiner;
 }

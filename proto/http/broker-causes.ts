@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { deviceRows } from '../diagnosis/device-causes.ts';
+import { clientRows } from '../diagnosis/client-causes.ts';
 import { nodeRows } from '../diagnosis/node-causes.ts';
 import { limits } from '../limits.ts';
 import {
@@ -64,7 +64,7 @@ export const BrokerCause = component('BrokerCause', {
       'The same on every node and at any time. `cause:ID` finds the messages of an error',
   }),
   kind: Type.String({
-    description: `error, ${[...nodeRows, ...deviceRows].map(({ cause }) => cause).join(', ')}, or a \`cause\` of a verdict. More may be added`,
+    description: `error, ${[...nodeRows, ...clientRows].map(({ cause }) => cause).join(', ')}, or a \`cause\` of a verdict. More may be added`,
   }),
   severity: Severity,
   title: Type.String({ description: 'The cause in a few words, without counts' }),

@@ -6,7 +6,7 @@
 
 import { adviceOf, findingsOf, type Named } from '../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../proto/diagnosis/cause-row.ts';
-import { deviceRowOf } from '../../proto/diagnosis/device-causes.ts';
+import { clientRowOf } from '../../proto/diagnosis/client-causes.ts';
 import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.ts';
 import { nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
 import { messagesOf } from '../../proto/diagnosis/verdict.ts';
@@ -36,7 +36,7 @@ export const groupNameOf = ({ kind, name }: Pick<AffectedGroup, 'kind' | 'name'>
  * verdicts then advise.
  */
 export const adviceOfBroker = ({ kind, facts }: BrokerCause): Advice | undefined =>
-  (nodeRowOf(kind) ?? deviceRowOf(kind))?.advise(facts);
+  (nodeRowOf(kind) ?? clientRowOf(kind))?.advise(facts);
 
 /** Finds a cause in the verdict of one of its groups. Undefined if the verdict does not have it. */
 export function examine(

@@ -1,6 +1,6 @@
 import { generalAdvice } from '../../proto/diagnosis/advice.ts';
 import type { NodeRow, QueueRow } from '../../proto/diagnosis/cause-row.ts';
-import { deviceFactsText, deviceRows } from '../../proto/diagnosis/device-causes.ts';
+import { clientFactsText, clientRows } from '../../proto/diagnosis/client-causes.ts';
 import { nodeRows } from '../../proto/diagnosis/node-causes.ts';
 import { failureRows } from '../../proto/diagnosis/queue-failures.ts';
 import { queueRows } from '../../proto/diagnosis/verdict.ts';
@@ -27,7 +27,7 @@ export function causesSection(): string {
     factsCell(row),
     prose(row.advise({}).text),
   ]);
-  const ofDevices = deviceRows.map((row) => [
+  const ofClients = clientRows.map((row) => [
     code(row.cause),
     row.meaning,
     prose(row.advise({}).text),
@@ -37,7 +37,7 @@ export function causesSection(): string {
     table(['`cause`', 'meaning', '`since`', '`facts`', 'usual advice'], ofQueues),
     '`chasqui why` and `GET /v1/why` also list the causes that lie in the broker. Failed messages are listed there by their error, with the kind `error`.',
     table(['`kind`', 'meaning', '`facts`', 'usual advice'], ofBroker),
-    `The causes of MQTT clients are warnings. ${deviceFactsText}`,
-    table(['`kind`', 'meaning', 'usual advice'], ofDevices),
+    `The causes of MQTT clients are warnings. ${clientFactsText}`,
+    table(['`kind`', 'meaning', 'usual advice'], ofClients),
   );
 }

@@ -1,4 +1,4 @@
-import { ackPatienceMs } from '../../../proto/diagnosis/device-causes.ts';
+import { ackPatienceMs } from '../../../proto/diagnosis/client-causes.ts';
 import type { MqttConnection } from './connection.ts';
 import type { Outbox } from './outbox.ts';
 

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type DeviceSymptom, takeoversMin } from '../../../proto/diagnosis/device-causes.ts';
+import { type ClientSymptom, takeoversMin } from '../../../proto/diagnosis/client-causes.ts';
 import { ageWords } from '../../../proto/diagnosis/words.ts';
 import { networkOf, Throttle } from '../../auth/throttle.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/mqtt/client-types.ts';
@@ -93,7 +93,7 @@ export class MqttService implements ClientHost, LocalConnections {
     return this.#connected(user, id)?.facts;
   }
 
-  notAcking(): DeviceSymptom[] {
+  notAcking(): ClientSymptom[] {
     return this.#notAcking.map(({ actor, id, outbox, ackWatch }) => ({
       cause: 'subscriber_not_acking',
       user: actor.user,

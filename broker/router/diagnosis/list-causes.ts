@@ -24,7 +24,7 @@ import { reasonsOf } from '../lists/views.ts';
 import type { RoutedClients } from '../mqtt/routed-clients.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { CauseList, type Subject, withWorst } from './cause-list.ts';
-import { subjectOfDevices } from './device-causes.ts';
+import { subjectOfClients } from './client-causes.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
 import { isReasonOf } from './explain-group.ts';
 import { type Effect, errorsOfGroup } from './group-errors.ts';
@@ -64,7 +64,7 @@ export async function listCauses(
   const records = [...catalog.queues.values(), ...catalog.subscriptions.values()].filter(
     isShownTo(catalog, actor),
   );
-  const [parts, earlier, ofDevices] = await Promise.all([
+  const [parts, earlier, ofClients] = await Promise.all([
     gatherParts(survey, records),
     describeCluster(),
     clients.causes(actor),
@@ -83,8 +83,8 @@ export async function listCauses(
     await survey.pace.giveWay();
   }
   await sorter.addSuspects();
-  for (const finding of ofDevices) {
-    sorter.list.add(subjectOfDevices(finding, actor));
+  for (const finding of ofClients) {
+    sorter.list.add(subjectOfClients(finding, actor));
   }
   return {
     ...selectCauses(sorter.list, query),

@@ -1,4 +1,4 @@
-import type { DeviceSymptom } from '../../../proto/diagnosis/device-causes.ts';
+import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../lists/list-types.ts';
 
@@ -44,7 +44,7 @@ export interface LocalConnections {
   list(): Iterable<ConnectionFacts>;
   get(user: string, client: string): ConnectionFacts | undefined;
   /** Lists the subscribers whose acks are overdue. */
-  notAcking(): DeviceSymptom[];
+  notAcking(): ClientSymptom[];
   /** Closes a connection. Returns false if there is none. */
   disconnect(user: string, client: string): boolean;
 }

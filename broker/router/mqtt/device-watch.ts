@@ -1,7 +1,7 @@
 import { sumOf } from '../../../proto/sum.ts';
+import { RecentSymptoms } from '../diagnosis/recent-symptoms.ts';
 import type { Directory } from '../directory.ts';
 import { type Device, KnownDevices } from './known-devices.ts';
-import { RecentSymptoms } from './recent-symptoms.ts';
 
 const lifetimes = {
   logins: { minMs: 60_000, maxMs: 3_600_000 },

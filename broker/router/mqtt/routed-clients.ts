@@ -1,10 +1,10 @@
 import {
-  type DeviceFinding,
-  type DeviceSymptom,
-  deviceSentence,
-  findDeviceCauses,
+  type ClientFinding,
+  type ClientSymptom,
+  clientSentence,
+  findClientCauses,
   symptomsMax,
-} from '../../../proto/diagnosis/device-causes.ts';
+} from '../../../proto/diagnosis/client-causes.ts';
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { trafficSecondsMax } from '../../../proto/text/list-search.ts';
 import type { ClientsQuestion } from '../../cluster/peer-network.ts';
@@ -182,7 +182,7 @@ export class RoutedClients implements ClientCalls {
       throw notFound(downNodes);
     }
     const shared = await dropsOfShares(this.#directory, view);
-    const causes = findings.map((found) => `${deviceSentence(found)} ${found.row.advise({}).text}`);
+    const causes = findings.map((found) => `${clientSentence(found)} ${found.row.advise({}).text}`);
     const why = [
       ...view.why,
       ...causes,
@@ -223,7 +223,7 @@ export class RoutedClients implements ClientCalls {
    * Finds the causes that lie in the clients that the actor may see, on all nodes. A token for all
    * names gets those of its user, so that monitoring can report them.
    */
-  async causes({ scope, user, admin }: Actor): Promise<DeviceFinding[]> {
+  async causes({ scope, user, admin }: Actor): Promise<ClientFinding[]> {
     if (scope !== undefined && scope.pattern !== '*') {
       return [];
     }
@@ -231,9 +231,9 @@ export class RoutedClients implements ClientCalls {
   }
 
   /** Lists the symptoms in this node's memory: of all clients, of one user's, or of one client. */
-  symptoms(user?: string, client?: string): DeviceSymptom[] {
+  symptoms(user?: string, client?: string): ClientSymptom[] {
     const recent = this.#sessions.devices.all.map((symptoms) => symptoms.list(user));
-    const isWanted = (one: DeviceSymptom) =>
+    const isWanted = (one: ClientSymptom) =>
       one.user === (user ?? one.user) && one.client === (client ?? one.client);
 
     return [...recent, this.local?.notAcking() ?? []].flatMap((ofCause) => {
@@ -300,7 +300,7 @@ export class RoutedClients implements ClientCalls {
    */
   answer(
     question: ClientsQuestion,
-  ): readonly (string | ConnectionFacts | Deliveries | DeviceSymptom)[] {
+  ): readonly (string | ConnectionFacts | Deliveries | ClientSymptom)[] {
     const { local } = this;
     if (local === undefined) {
       return [];
@@ -336,10 +336,10 @@ export class RoutedClients implements ClientCalls {
     return question.names.flatMap((name) => local.get(...splitName(name)) ?? []);
   }
 
-  async #findCauses(user: string | undefined, client?: string): Promise<DeviceFinding[]> {
+  async #findCauses(user: string | undefined, client?: string): Promise<ClientFinding[]> {
     const question: ClientsQuestion = { what: 'symptoms', user, client, names: [] };
-    const { answers } = await this.#askNodes<DeviceSymptom>(question);
-    return findDeviceCauses([...answers.values()].flat());
+    const { answers } = await this.#askNodes<ClientSymptom>(question);
+    return findClientCauses([...answers.values()].flat());
   }
 
   #isWanted(

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { deviceRows } from '../../../proto/diagnosis/device-causes.ts';
+import { clientRows } from '../../../proto/diagnosis/client-causes.ts';
 import { nodeRows } from '../../../proto/diagnosis/node-causes.ts';
 import { queueRows } from '../../../proto/diagnosis/verdict.ts';
 import { readEnvironmentFile } from './read-unit.ts';
@@ -61,7 +61,7 @@ test('each alert names its rows or says why it has none, and each row of trouble
     }
   }
 
-  const rows = [...queueRows, ...nodeRows, ...deviceRows].map(({ cause }) => cause);
+  const rows = [...queueRows, ...nodeRows, ...clientRows].map(({ cause }) => cause);
   assert.equal([...named].sort(), [...new Set(rows)].sort());
 });
 

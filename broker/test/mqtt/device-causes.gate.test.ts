@@ -3,10 +3,10 @@ import { mock } from 'node:test';
 import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { deviceRowOf } from '../../../proto/diagnosis/device-causes.ts';
+import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import { connect } from '../../../tui/client/client.ts';
+import { trackedMax } from '../../router/diagnosis/recent-symptoms.ts';
 import { rememberedMax } from '../../router/mqtt/known-devices.ts';
-import { trackedMax } from '../../router/mqtt/recent-symptoms.ts';
 import { machineClock } from '../../runtime/time/clock.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { grantPath } from '../rights/people.ts';
@@ -24,7 +24,7 @@ const scenario = (title: string, body: (node: MqttNode) => Promise<void>) =>
 
 /** The causes of devices. The moved clock may also look like a pause of the node. */
 const causesOf = async (node: MqttNode, actor = admin) =>
-  (await node.router.causes(actor, {})).causes.filter(({ kind }) => deviceRowOf(kind));
+  (await node.router.causes(actor, {})).causes.filter(({ kind }) => clientRowOf(kind));
 
 /** The kinds of the causes, each with its number of clients. */
 const troubleOf = async (node: MqttNode, actor = admin) =>

@@ -6,7 +6,7 @@ import { replace } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
 import { adminToken } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { deviceRows } from '../../../proto/diagnosis/device-causes.ts';
+import { clientRows } from '../../../proto/diagnosis/client-causes.ts';
 import { type CommandRig, password, withCommands } from '../test/with-commands.ts';
 
 const settings = { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] };
@@ -130,7 +130,7 @@ test('a user who is no admin can run each command that why advises for devices',
   withCommands(async (rig) => {
     await connect(rig, 'ana', 'lamp');
     using _symptoms = replace(RoutedClients.prototype, 'symptoms', () =>
-      deviceRows.map(({ cause }) => ({
+      clientRows.map(({ cause }) => ({
         cause,
         user: 'ana',
         client: 'lamp',
@@ -143,7 +143,7 @@ test('a user who is no admin can run each command that why advises for devices',
     const { rows } = await rig.run('why');
     assert.equal(
       rows.map(({ kind }) => kind),
-      deviceRows.map(({ cause }) => cause),
+      clientRows.map(({ cause }) => cause),
     );
     for (const command of rows.flatMap(({ commands }) => commands)) {
       assert.is((await rig.run(command.replace('chasqui ', ''))).exitCode, 0, command);

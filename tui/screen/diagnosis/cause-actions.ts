@@ -1,6 +1,6 @@
 // The keys of a cause. Each acts on the cause's own messages and queues.
 
-import { deviceRowOf } from '../../../proto/diagnosis/device-causes.ts';
+import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import type { BrokerCause } from '../../client/client.ts';
 import {
@@ -119,7 +119,7 @@ export function openAction(screen: Screen, cause: BrokerCause): Action {
   if (kind === 'quota_full') {
     return open('see the quota', () => screen.show('users', String(facts.user)));
   }
-  if (deviceRowOf(kind) !== undefined) {
+  if (clientRowOf(kind) !== undefined) {
     return open('see the clients', () => screen.show('clients'));
   }
   if (isOfCluster(cause) || affected.length === 0) {

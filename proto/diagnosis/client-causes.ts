@@ -7,15 +7,15 @@ import { sumOf } from '../sum.ts';
 import type { Advice, Command, Reason } from './cause-row.ts';
 import { countWords } from './words.ts';
 
-export type DeviceCause =
+export type ClientCause =
   | 'device_logins_fail'
   | 'dropped_publishes'
   | 'subscriber_not_acking'
   | 'client_id_shared';
 
 /** One problem of one MQTT client. It is plain data, because it travels between nodes. */
-export interface DeviceSymptom {
-  readonly cause: DeviceCause;
+export interface ClientSymptom {
+  readonly cause: ClientCause;
   readonly user: string;
   /** The client id. Empty if a refused client gave none. */
   readonly client: string;
@@ -28,12 +28,12 @@ export interface DeviceSymptom {
 }
 
 /** A cause that lies in MQTT clients. Only their user and admins see it. */
-export interface DeviceRow {
-  readonly cause: DeviceCause;
+export interface ClientRow {
+  readonly cause: ClientCause;
   /** The rule in words, for the reference page. It is Markdown. */
   readonly meaning: string;
   /** The rule. It returns the symptoms of one user that are trouble. Default: all of them. */
-  find?(symptoms: readonly DeviceSymptom[]): readonly DeviceSymptom[];
+  find?(symptoms: readonly ClientSymptom[]): readonly ClientSymptom[];
   readonly title: string;
   /** The name of the things that a symptom counts. */
   readonly counted: string;
@@ -41,9 +41,9 @@ export interface DeviceRow {
 }
 
 /** A row with the clients to which it applies, the latest symptom first. */
-export interface DeviceFinding {
-  readonly row: DeviceRow;
-  readonly symptoms: readonly DeviceSymptom[];
+export interface ClientFinding {
+  readonly row: ClientRow;
+  readonly symptoms: readonly ClientSymptom[];
 }
 
 const failedLoginsMin = 3;
@@ -56,7 +56,7 @@ export const symptomsMax = 500;
 /** The most users, and the most clients of each, that the details name. */
 const namedMax = 3;
 
-const totalOf = (symptoms: readonly DeviceSymptom[]): number =>
+const totalOf = (symptoms: readonly ClientSymptom[]): number =>
   sumOf(symptoms, ({ count }) => count);
 
 function clientList({ clientUser }: Reason['facts']): Command {
@@ -67,7 +67,7 @@ function clientInfo({ client, clientUser }: Reason['facts']): Command {
   return clientUser ? ['client', 'info', `${client}`, '--user', `${clientUser}`] : clientList({});
 }
 
-export const deviceRows: readonly DeviceRow[] = [
+export const clientRows: readonly ClientRow[] = [
   {
     cause: 'device_logins_fail',
     meaning: `The [known devices](mqtt.md#devices-in-trouble) of a user were refused ${failedLoginsMin} times, and have not logged in since.`,
@@ -111,14 +111,14 @@ export const deviceRows: readonly DeviceRow[] = [
   },
 ];
 
-export const deviceRowOf = (cause: string): DeviceRow | undefined =>
-  deviceRows.find((row) => row.cause === cause);
+export const clientRowOf = (cause: string): ClientRow | undefined =>
+  clientRows.find((row) => row.cause === cause);
 
 /** Judges the symptoms that one or more nodes have reported. */
-export function findDeviceCauses(reported: readonly DeviceSymptom[]): DeviceFinding[] {
+export function findClientCauses(reported: readonly ClientSymptom[]): ClientFinding[] {
   const latestFirst = reported.toSorted((a, b) => a.ageMs - b.ageMs);
 
-  return deviceRows.flatMap((row) => {
+  return clientRows.flatMap((row) => {
     const own = latestFirst.filter(({ cause }) => cause === row.cause);
     const ofUsers = groupedBy(own, 'user').map(sumByClient);
     const symptoms = ofUsers.flatMap((ofUser) => row.find?.(ofUser) ?? ofUser);
@@ -126,18 +126,18 @@ export function findDeviceCauses(reported: readonly DeviceSymptom[]): DeviceFind
   });
 }
 
-function groupedBy(symptoms: readonly DeviceSymptom[], field: 'user' | 'client') {
+function groupedBy(symptoms: readonly ClientSymptom[], field: 'user' | 'client') {
   return [...Map.groupBy(symptoms, (symptom) => symptom[field]).values()];
 }
 
-function sumByClient(symptoms: readonly DeviceSymptom[]): DeviceSymptom[] {
+function sumByClient(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
   return groupedBy(symptoms, 'client').map((same) => ({ ...same[0]!, count: totalOf(same) }));
 }
 
 /** The facts that every row has, for the reference page. */
-export const deviceFactsText = `Their facts are the numbers \`clients\` and \`count\`, one \`client\` with its \`clientUser\`, and \`user\` if all clients share it. A node reports at most ${symptomsMax} clients per cause.`;
+export const clientFactsText = `Their facts are the numbers \`clients\` and \`count\`, one \`client\` with its \`clientUser\`, and \`user\` if all clients share it. A node reports at most ${symptomsMax} clients per cause.`;
 
-export function deviceFacts({ symptoms }: DeviceFinding): Reason['facts'] {
+export function clientFacts({ symptoms }: ClientFinding): Reason['facts'] {
   const { user, client } = symptoms[0]!;
   const hasOneUser = symptoms.every((symptom) => symptom.user === user);
 
@@ -151,18 +151,18 @@ export function deviceFacts({ symptoms }: DeviceFinding): Reason['facts'] {
 }
 
 /** Counts the symptoms of a finding, and describes the latest. */
-export function deviceSentence({ row, symptoms }: DeviceFinding): string {
+export function clientSentence({ row, symptoms }: ClientFinding): string {
   return `${row.counted}: ${countWords(totalOf(symptoms))}. ${symptoms[0]!.problem}`;
 }
 
 /** The lines below a cause's title: one for each user. */
-export function deviceDetails({ row, symptoms: all }: DeviceFinding): string[] {
+export function clientDetails({ row, symptoms: all }: ClientFinding): string[] {
   const ofUsers = groupedBy(all, 'user').sort(
     (a, b) => b.length - a.length || (a[0]!.user < b[0]!.user ? -1 : 1),
   );
   const lines = ofUsers
     .slice(0, namedMax)
-    .map((symptoms) => `${clientsText(symptoms)} ${deviceSentence({ row, symptoms })}`);
+    .map((symptoms) => `${clientsText(symptoms)} ${clientSentence({ row, symptoms })}`);
 
   if (ofUsers.length > namedMax) {
     lines.push(`Further users: ${countWords(ofUsers.length - namedMax)}.`);
@@ -174,7 +174,7 @@ export function deviceDetails({ row, symptoms: all }: DeviceFinding): string[] {
 }
 
 /** Names the clients of one user. */
-function clientsText(symptoms: readonly DeviceSymptom[]): string {
+function clientsText(symptoms: readonly ClientSymptom[]): string {
   const { user } = symptoms[0]!;
   const ids = symptoms.map(({ client }) => client || '(no id)').sort();
   if (ids.length === 1) {

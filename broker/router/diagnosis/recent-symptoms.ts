@@ -1,4 +1,4 @@
-import type { DeviceCause, DeviceSymptom } from '../../../proto/diagnosis/device-causes.ts';
+import type { ClientCause, ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
 
 /** The most clients with one symptom. Beyond it, each user still has room for a few. */
 export const trackedMax = { clients: 10_000, ofEachUser: 3 };
@@ -22,13 +22,13 @@ interface Entry {
  * overdue, so it ends soon for a busy device, and does not come and go for a slow one.
  */
 export class RecentSymptoms {
-  readonly #cause: DeviceCause;
+  readonly #cause: ClientCause;
   readonly #clock: { readonly steadyNow: number };
   readonly #lifetime: Lifetime;
   readonly #byUser = new Map<string, Map<string, Entry>>();
   #size = 0;
 
-  constructor(cause: DeviceCause, clock: { readonly steadyNow: number }, lifetime: Lifetime) {
+  constructor(cause: ClientCause, clock: { readonly steadyNow: number }, lifetime: Lifetime) {
     this.#cause = cause;
     this.#clock = clock;
     this.#lifetime = lifetime;
@@ -63,7 +63,7 @@ export class RecentSymptoms {
   }
 
   /** The symptom of a client, unless it has ended. */
-  get(user: string, client: string, now = this.#clock.steadyNow): DeviceSymptom | undefined {
+  get(user: string, client: string, now = this.#clock.steadyNow): ClientSymptom | undefined {
     const entry = this.#byUser.get(user)?.get(client);
     if (entry === undefined || entry.endsAt <= now || entry.isCured?.()) {
       return undefined;
@@ -74,7 +74,7 @@ export class RecentSymptoms {
   }
 
   /** Lists the symptoms of one user's clients, or with `undefined` of all clients. */
-  list(only: string | undefined): DeviceSymptom[] {
+  list(only: string | undefined): ClientSymptom[] {
     const now = this.#clock.steadyNow;
     const users = only === undefined ? [...this.#byUser.keys()] : [only];
 

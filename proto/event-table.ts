@@ -155,6 +155,7 @@ export const eventTable = {
     level: 'warn',
     text: 'This node drops publishes of the MQTT client {client} of {user}. {problem}',
   },
+  program_refused: { level: 'warn', text: 'This node keeps refusing {user}. {problem}' },
   dead_letters: { level: 'warn', text: '{count} new dead letters in the {kind} {name}.' },
   moved_letters_wait: {
     level: 'warn',
@@ -300,6 +301,9 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
 export function eventHelp(code: string): string | undefined {
   if (code === 'signing_key_replaced') {
     return 'secrets.md#replace-the-signing-key';
+  }
+  if (code === 'program_refused') {
+    return 'access.md#find-a-refused-program';
   }
   if (code === 'moved_letters_wait') {
     return 'queues.md#moved-dead-letters-after-a-restore';

@@ -43,6 +43,7 @@ import {
   type CatalogWriter,
   randomText,
 } from './auth-environment.ts';
+import { Claimants } from './claimants.ts';
 import { affectedOf, dependingOn } from './dependent-definitions.ts';
 import { DeviceLogIns } from './device-log-ins.ts';
 import { FeedTickets } from './feed-tickets.ts';
@@ -112,6 +113,7 @@ export class NodeAuth implements Auth {
   readonly grants: Grants;
   readonly serviceTokens: ServiceTokens;
   readonly accessKeys: AccessKeys;
+  readonly claimants: Claimants;
   readonly feedTickets: FeedTickets;
   readonly devices: DeviceLogIns;
   readonly #neededTokens: NeededTokens;
@@ -144,6 +146,7 @@ export class NodeAuth implements Auth {
     this.#neededTokens = new NeededTokens(catalog);
     this.grants = new Grants(env);
     this.accessKeys = new AccessKeys(env, (claims) => this.#identifyIfLive(claims));
+    this.claimants = new Claimants(env, this.#tokens);
     this.feedTickets = new FeedTickets(env, (claims) => this.#identifyIfLive(claims));
     const hasher = new PasswordHasher(random, derive, tools.hashCost);
     this.#accounts = new Accounts({ env, hasher, steadyClock, perUser });

@@ -60,11 +60,18 @@ export type ClientsQuestion =
       readonly names: [];
       readonly span: TrafficSpan;
     }
-  /** Asks for the symptoms of devices. An older node answers nothing here too. */
+  /** Asks for the symptoms of clients. An older node answers nothing here too. */
   | {
       readonly what: 'symptoms';
       readonly user: string | undefined;
       readonly client: string | undefined;
+      readonly names: [];
+    }
+  /** Asks for the refused programs of one queue or subscription. An older node answers nothing. */
+  | {
+      readonly what: 'refusals';
+      readonly user: string | undefined;
+      readonly target: { readonly kind: 'queue' | 'subscription'; readonly name: string };
       readonly names: [];
     }
   | { readonly what: 'facts' | 'disconnect'; readonly names: readonly string[] };

@@ -18,6 +18,7 @@ import type { ClusterView } from './cluster/cluster-view.ts';
 import { clusterView } from './cluster/cluster-view.ts';
 import { Examiner } from './diagnosis/examiner.ts';
 import { listCauses } from './diagnosis/list-causes.ts';
+import { ProgramWatch } from './diagnosis/program-watch.ts';
 import { Directory, type Kind } from './directory.ts';
 import type { EventsView } from './events/gather-events.ts';
 import { type EventSources, gatherEvents } from './events/gather-events.ts';
@@ -82,6 +83,7 @@ export class NodeRouter implements Router {
   readonly #automatic: AutomaticTopics;
   readonly mqttTopics: MqttTopics;
   readonly clients: RoutedClients;
+  readonly programs: ProgramWatch;
   readonly sessions: ClientSessions;
   readonly shareGroups: ShareGroups;
   readonly sharedSubscriptions: SharedSubscriptions;
@@ -117,7 +119,8 @@ export class NodeRouter implements Router {
     this.#automatic = new AutomaticTopics(this.#directory);
     this.mqttTopics = new MqttTopics(this.#directory, this.#automatic);
     this.sessions = new ClientSessions(this.#directory, this.mqttTopics);
-    this.clients = new RoutedClients(this.#directory, this.sessions);
+    this.programs = new ProgramWatch(this.#directory);
+    this.clients = new RoutedClients(this.#directory, this.sessions, this.programs);
     this.queues = new RoutedGroups(this.#directory, 'queue');
     this.queueDefinitions = new QueueDefinitions(this.#directory);
     this.sqsDeliveries = new SqsDeliveries(this.#directory);
@@ -132,14 +135,19 @@ export class NodeRouter implements Router {
     );
     this.topics = new RoutedTopics(this.#directory);
     this.schedules = new RoutedSchedules(this.#directory);
-    this.overview = new Overview(this.#directory, (actor, cursor) => this.events(actor, cursor));
+    this.overview = new Overview(this.#directory, this.clients, (actor, cursor) =>
+      this.events(actor, cursor),
+    );
     this.quotas = new UserQuotas(this.#directory, this.clients, this.shareGroups);
     this.examiner = new Examiner(this.#directory);
     runtime.addHooks({
       answerFeed: ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal),
       answerClients: (question) => this.clients.answer(question),
       takeOver: (connections) => this.sessions.takenOver(connections),
-      tickSessions: () => this.sessions.tick(),
+      tickSessions: () => {
+        this.sessions.tick();
+        this.programs.tick();
+      },
       tickQuotas: () => this.quotas.tick(),
       tickIncidents: () => this.examiner.tick(),
       moveDeadLetters: (runner) => moveDeadLetters(this.#directory, runner),

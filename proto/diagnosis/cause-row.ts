@@ -45,6 +45,22 @@ export interface Reason {
   readonly examinedAt?: string;
   /** Only in the first reason of a `why` call: the latest incident that has ended. */
   readonly lastIncident?: Incident;
+  /**
+   * Only in the first reason of a `why` call: the refused programs of the caller, or for an admin
+   * of all users. They are no part of the verdict, and change no severity.
+   */
+  readonly refusals?: readonly Refusals[];
+}
+
+/** The programs that are refused for one cause. The fields are those of a cause of the broker. */
+export interface Refusals {
+  /** `program_logins_fail` or `permission_refused`. Newer nodes may know more. */
+  readonly kind: string;
+  readonly title: string;
+  /** A sentence about each of the first few programs. */
+  readonly details: readonly string[];
+  readonly advice: string;
+  readonly facts: Readonly<Record<string, string | number>>;
 }
 
 /** The reason why a comparison has no result. A node sends only `incomplete`. */

@@ -71,7 +71,7 @@ export const BrokerCause = component('BrokerCause', {
   details: Type.Optional(
     Type.Array(Type.String(), {
       description:
-        'For a node or a link: what was measured, and the missing replicas. For devices: the clients',
+        'For a node or a link: what was measured, and the missing replicas. For devices and programs: the clients',
     }),
   ),
   advice: Type.String({ description: 'Human-readable advice' }),

@@ -133,6 +133,22 @@ export const incidentFields = {
   }),
 };
 
+const refusals = Type.Array(
+  exact({
+    kind: Type.String({
+      description: 'program_logins_fail, permission_refused. More may be added',
+    }),
+    title: Type.String(),
+    details: Type.Array(Type.String(), { description: 'The first few programs' }),
+    advice: Type.String(),
+    facts: Verdict.items.properties.facts,
+  }),
+  {
+    description:
+      'Only in the first item: your programs that are refused here, or for an admin those of all users. They change no severity',
+  },
+);
+
 export const ComparedVerdict = {
   ...Verdict,
   items: exact({
@@ -153,5 +169,6 @@ export const ComparedVerdict = {
         description: 'Only in the first item: the latest incident that has ended',
       }),
     ),
+    refusals: Type.Optional(refusals),
   }),
 };

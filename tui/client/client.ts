@@ -4,6 +4,7 @@ import { ChasquiError } from './chasqui-error.ts';
 import { connect } from './connect.ts';
 import { Reject } from './receive/worker.ts';
 
+export type { Refusals } from '../../proto/diagnosis/cause-row.ts';
 export type {
   FailureCause,
   SharedValue,

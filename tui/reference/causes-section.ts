@@ -37,7 +37,7 @@ export function causesSection(): string {
     table(['`cause`', 'meaning', '`since`', '`facts`', 'usual advice'], ofQueues),
     '`chasqui why` and `GET /v1/why` also list the causes that lie in the broker. Failed messages are listed there by their error, with the kind `error`.',
     table(['`kind`', 'meaning', '`facts`', 'usual advice'], ofBroker),
-    `The causes of MQTT clients are warnings. ${clientFactsText}`,
+    `The causes of MQTT devices and of refused programs are warnings about their user. ${clientFactsText}`,
     table(['`kind`', 'meaning', 'usual advice'], ofClients),
   );
 }

@@ -114,6 +114,16 @@ export interface SessionRecord {
   readonly form?: string;
 }
 
+/** The user whose credential was refused. It is for diagnosis, and must give no access. */
+export interface Claimant {
+  readonly user: string;
+  /** The id of the token or session. Absent for a password. */
+  readonly id?: string;
+  /** Set if the credential is known to be a service token. */
+  readonly token?: SessionRecord['token'];
+  readonly fault: 'is wrong' | 'has expired' | 'was revoked';
+}
+
 /**
  * Whether a replacement of the signing key removes this session. A short token does not depend on
  * the key.

@@ -184,13 +184,26 @@ export class GrantRecords extends IndexedRecords<GrantRecord> {
   }
 }
 
+type EndedToken = Pick<SessionRecord, 'id' | 'offset' | 'user' | 'token' | 'expiresAt'>;
+
+/** The most removed tokens that a node remembers. */
+export const endedTokensMax = { all: 10_000, ofEachUser: 100 };
+
 /** The users' login sessions, by id and by user, oldest first. */
 export class SessionRecords {
   readonly #byId = new Map<string, SessionRecord>();
   readonly #byUser = new RecordIndex<SessionRecord>();
+  /** A cache of the service tokens that were removed last, oldest first. Not stored. */
+  readonly #ended = new Map<string, EndedToken>();
+  readonly #endedByUser = new RecordIndex<EndedToken>();
 
   get(id: string): SessionRecord | undefined {
     return this.#byId.get(id);
+  }
+
+  /** Finds a service token that was removed recently, to tell whose program still uses it. */
+  endedToken(id: string): EndedToken | undefined {
+    return this.#ended.get(id);
   }
 
   values(): IterableIterator<SessionRecord> {
@@ -213,10 +226,27 @@ export class SessionRecords {
   delete(session: SessionRecord): void {
     this.#byId.delete(session.id);
     this.#byUser.remove(session.user, session);
+    if (session.token !== undefined) {
+      this.#rememberEnded(session);
+    }
   }
 
   clear(): void {
     this.#byId.clear();
     this.#byUser.clear();
+  }
+
+  #rememberEnded({ id, offset, user, token, expiresAt }: SessionRecord): void {
+    const ended = { id, offset, user, token, expiresAt };
+    this.#ended.set(id, ended);
+    this.#endedByUser.add(user, ended);
+
+    const own = this.#endedByUser.get(user)!;
+    const hasTooMany = own.size > endedTokensMax.ofEachUser;
+    if (hasTooMany || this.#ended.size > endedTokensMax.all) {
+      const [oldest] = (hasTooMany ? own : this.#ended).values();
+      this.#ended.delete(oldest!.id);
+      this.#endedByUser.remove(oldest!.user, oldest!);
+    }
   }
 }

@@ -163,8 +163,16 @@ export function reportFailure(
   return failure;
 }
 
-/** Turns all errors into responses. Call it before routes are added. */
-export function handleErrors(app: FastifyInstance, log: Log, metrics: Metrics): void {
+/**
+ * Turns all errors into responses. Call it before routes are added. `afterFailure` follows the
+ * response, whose timing must not tell what the node knows about a user.
+ */
+export function handleErrors(
+  app: FastifyInstance,
+  log: Log,
+  metrics: Metrics,
+  afterFailure: (request: FastifyRequest, code: ErrorCode) => void,
+): void {
   app.setErrorHandler<FastifyError>((thrown, request, reply) => {
     const error =
       thrown.validation === undefined
@@ -172,7 +180,11 @@ export function handleErrors(app: FastifyInstance, log: Log, metrics: Metrics): 
         : new RefusedCall(validationFailure(thrown, request));
     const call = { requestId: request.id, method: request.method, url: request.routeOptions.url };
     const counted = countFailed(request.identity?.uncounted, error);
-    return sendFailure(reply, reportFailure(counted, call, log, metrics));
+    const failure = reportFailure(counted, call, log, metrics);
+
+    sendFailure(reply, failure);
+    afterFailure(request, failure.code);
+    return reply;
   });
 }
 

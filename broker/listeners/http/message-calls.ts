@@ -4,6 +4,7 @@
 
 import type * as schemas from '../../../proto/http/messages.ts';
 import type { Identity } from '../../auth/auth.ts';
+import type { CallOrigin } from '../../router/diagnosis/program-watch.ts';
 import { GroupConsumer, leasesOf } from '../../router/groups/group-consumer.ts';
 import { checkSendIdentity, checkSettle } from '../../router/input-checks.ts';
 import type {
@@ -33,6 +34,7 @@ interface CallWithBody<Body> {
 }
 
 export interface SendCall extends CallWithBody<schemas.SendMessages> {
+  readonly origin: CallOrigin;
   readonly target: BatchTarget;
   readonly idempotencyKey: string | undefined;
   readonly trace: NonNullable<BatchContext['trace']>;
@@ -90,6 +92,9 @@ export async function send(
   const refusals = sent.filter((result) => 'error' in result);
   for (const { error } of refusals) {
     metrics.refusedItems(error.code, 1);
+  }
+  if (refusals.length > 0) {
+    router.programs.noteSend(identity, call.origin, messages, sent);
   }
   if (refusals.length === sent.length) {
     throw new RefusedCall({ ...refusals[0]!.error, results });

@@ -13,6 +13,7 @@ import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { CallOrigin } from '../../router/diagnosis/program-watch.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { GroupParams } from './describe-route.ts';
 import { checkPart, reportFailure, toProblem } from './error-responses.ts';
@@ -20,6 +21,7 @@ import { countFailed } from './heartbeats.ts';
 import { HeldAcks } from './held-acks.ts';
 import { type CallResult, type ReceiveCall, receive, send, settle } from './message-calls.ts';
 import { readPackedBatch } from './packed-body.ts';
+import { noteFailure } from './refused-calls.ts';
 import { readAny, readBody, readMessages, type Validate } from './request-body.ts';
 import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-handling.ts';
 import { SendHeaders } from './routes/send.ts';
@@ -55,13 +57,11 @@ interface OpenCall {
   readonly requestId: string | undefined;
   /** The REST route that the call stands for, for metrics and the log. Empty if there is none. */
   readonly route: string;
+  /** The name of the call's queue or subscription. */
+  readonly name: string | undefined;
   readonly begunAt: number;
-  /**
-   * The user for whom the answer counts. It is the one who opened the socket, until the call's
-   * token is checked.
-   */
-  user: string;
-  uncounted: Identity['uncounted'];
+  /** The caller. Null until the call's token is accepted. */
+  identity: Identity | null;
   receive: ReceiveCall | undefined;
   room: Reservation | undefined;
 }
@@ -82,7 +82,9 @@ export class SocketCalls {
   /** The latest answered calls that leased messages. A cancellation may have crossed the answer. */
   readonly #cancellable = new BusyMap<number, OpenCall>();
   readonly #unsent: UnsentAnswers;
+  /** The user who opened the socket. The answer to a call without a caller counts for them. */
   readonly #user: string;
+  readonly #origin: CallOrigin;
   readonly #acks = new HeldAcks();
   readonly #usage: { open: number; endedAt: number };
   #callsLeft: number = limits.requestsPerConnectionMax;
@@ -95,6 +97,7 @@ export class SocketCalls {
     this.#schemas = schemas;
     this.#token = bearerToken(headers.authorization!);
     this.#user = upgrade.identity!.user;
+    this.#origin = { protocol: 'socket', ip: upgrade.ip };
     this.#unsent = UnsentAnswers.of(edge.router.memory.answers, socket);
     this.#usage = edge.programs.keep(upgrade, socket);
 
@@ -157,9 +160,9 @@ export class SocketCalls {
       id,
       requestId: head.requestId,
       route,
+      name: head.queue ?? head.subscription,
       begunAt: performance.now(),
-      user: this.#user,
-      uncounted: undefined,
+      identity: null,
       receive: undefined,
       room: undefined,
     };
@@ -201,8 +204,7 @@ export class SocketCalls {
    */
   #run(call: OpenCall, frame: Frame, identity: Identity): void {
     const { kind, head, body: bytes } = frame;
-    call.user = identity.user;
-    call.uncounted = identity.uncounted;
+    call.identity = identity;
 
     if (kind === frameKinds.send || kind === frameKinds.sendJson) {
       const countBytes = () => waitingCallBytes + bytes.length;
@@ -255,6 +257,7 @@ export class SocketCalls {
 
     return send(this.#edge, {
       identity,
+      origin: this.#origin,
       body,
       target: undefined,
       idempotencyKey,
@@ -273,12 +276,16 @@ export class SocketCalls {
   #refuse(call: OpenCall, error: unknown): void {
     const { log, metrics } = this.#edge;
     const about = { requestId: requestIdOf(call.requestId), method: 'POST', url: call.route };
-    const counted = countFailed(call.uncounted, error as BrokerError);
+    const counted = countFailed(call.identity?.uncounted, error as BrokerError);
     const failure = reportFailure(counted, about, log, metrics);
     const problem = toProblem(failure, about.requestId);
 
     call.receive = undefined;
     this.#answer(call, { status: problem.status, body: problem });
+
+    const { route, name, identity } = call;
+    const failed = { origin: this.#origin, route, name, token: this.#token, identity };
+    noteFailure(this.#edge, failed, failure.code);
   }
 
   /** Writes an answer, in parts if it is large. */
@@ -286,7 +293,8 @@ export class SocketCalls {
     const { partBytes } = callSocket;
     const pieces = piecesOf(body);
     const bytes = sumOf(pieces, ({ length }) => length);
-    const room = call.room ?? this.#edge.router.memory.answers.open(call.user);
+    const room =
+      call.room ?? this.#edge.router.memory.answers.open(call.identity?.user ?? this.#user);
     this.#unsent.add(room, bytes);
 
     if (call.receive?.onLeave) {

@@ -129,6 +129,10 @@ export class MqttService implements ClientHost, LocalConnections {
     this.context.counts.connections -= 1;
     this.context.router.quotas.removeConnection(client.actor.user);
     this.#forget(client.connection, error);
+    if (error?.reason === 'keepAliveTimeout') {
+      const { keepAlives } = this.context.router.sessions.devices;
+      keepAlives.note(client.actor.user, client.id, error.message);
+    }
     void client.ended.then(() => this.#clients.delete(keyOf(client.actor.user, client.id)));
   }
 

@@ -294,7 +294,12 @@ export class Subscriptions {
     if (reason === undefined) {
       throw error;
     }
-    this.#client.counts.noteProblem(`The filter ${filter} was refused: ${error.message}`);
+
+    const { context, actor, id, counts } = this.#client;
+    counts.noteProblem(`The filter ${filter} was refused: ${error.message}`);
+    if (error.reason === 'notAuthorized') {
+      context.router.programs.noteFilterRefused(actor.user, id, filter);
+    }
     return new MqttError(reason, error.message);
   }
 

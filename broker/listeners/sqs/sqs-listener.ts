@@ -5,6 +5,7 @@ import type { SecureContextOptions } from 'node:tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { sqsConsumerPrefix } from '../../../proto/diagnosis/sqs-workers.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import type { FoundKey } from '../../auth/access-keys.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { NodeContext } from '../../plugins/session.ts';
@@ -21,6 +22,7 @@ import { encodeError, encodeResult, type Result } from './encode-answer.ts';
 import { attributeNames } from './queue-attributes.ts';
 import { changingOperations, readingOperations } from './queue-operations.ts';
 import { receiveOperations } from './receive-operations.ts';
+import { hasSmallBody, noteForbidden, noteKeyRefused } from './refused-calls.ts';
 import { sendOperations } from './send-operations.ts';
 import { checkSignature, readSignature } from './signature.ts';
 import { kindIn, nameIn, type SqsCall } from './sqs-call.ts';
@@ -95,6 +97,9 @@ class Exchange {
   readonly #target: string | undefined;
   readonly #startedAt = performance.now();
   #identify!: (body: Buffer) => Identity;
+  #accessKeyId = '';
+  /** The call, once its key and signature are accepted. */
+  #call: SqsCall | undefined;
   #region = '';
   #operation = '';
   #audit: object | undefined;
@@ -109,14 +114,21 @@ class Exchange {
 
   /** Makes the checks that need no body. */
   async admit(): Promise<void> {
-    const { auth, sqsAnonymousUser, now = Date.now, earliest = now } = this.#context;
+    const { sqsAnonymousUser, now = Date.now, earliest = now } = this.#context;
     const { raw } = this.#request;
     this.#waiting.mustTakeWork();
     const signature = readSignature(raw, now(), earliest());
     if (raw.method !== 'POST') {
       throw new SqsError('InvalidAction', 'Send the request by POST.');
     }
-    const key = await this.#holding(() => auth.accessKeys.find(signature.accessKeyId), true);
+    this.#accessKeyId = signature.accessKeyId;
+    const key = await this.#findKey();
+    if (key instanceof BrokerError) {
+      this.#identify = () => {
+        throw key;
+      };
+      return;
+    }
     if (key === undefined && sqsAnonymousUser === undefined) {
       throw new SqsError(
         'InvalidClientTokenId',
@@ -133,6 +145,23 @@ class Exchange {
     };
   }
 
+  /**
+   * Finds the request's key. The refusal of a key that was once valid is returned instead of thrown.
+   * It then follows the body, which names the queue that has lost its worker.
+   */
+  async #findKey(): Promise<FoundKey | BrokerError | undefined> {
+    const { accessKeys, claimants } = this.#context.auth;
+    try {
+      return await this.#holding(() => accessKeys.find(this.#accessKeyId), true);
+    } catch (error) {
+      const wasValid = claimants.ofAccessKey(this.#accessKeyId) !== undefined;
+      if (error instanceof BrokerError && wasValid && hasSmallBody(this.#request)) {
+        return error;
+      }
+      throw error;
+    }
+  }
+
   async answer(): Promise<string> {
     const body = (this.#request.body as Buffer | undefined) ?? Buffer.alloc(0);
     const identity = this.#identify(body);
@@ -144,6 +173,7 @@ class Exchange {
     this.#operation = name;
     using room = this.#context.router.memory.answers.open(identity.user);
     const call = this.#callOf(identity, fields, room);
+    this.#call = call;
     if (name in changingOperations) {
       this.#audit = auditOf(name, call);
     }
@@ -173,6 +203,12 @@ class Exchange {
     // SDKs take the code from this header, also in the JSON protocol.
     this.#reply.header('x-amzn-query-error', `${error.code};${error.fault}`);
     this.#reply.send(encodeError(this.#target !== undefined, error, requestId));
+
+    if (this.#call !== undefined) {
+      noteForbidden(this.#call, this.#operation, error, this.#request.ip);
+    } else {
+      noteKeyRefused(this.#context, this.#request, this.#accessKeyId, error);
+    }
   }
 
   #finish(status: number): void {

@@ -1,4 +1,8 @@
-import type { ClientCause, ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
+import type {
+  ClientCause,
+  ClientSymptom,
+  RefusedProgram,
+} from '../../../proto/diagnosis/client-causes.ts';
 
 /** The most clients with one symptom. Beyond it, each user still has room for a few. */
 export const trackedMax = { clients: 10_000, ofEachUser: 3 };
@@ -6,8 +10,13 @@ const problemLengthMax = 300;
 /** A symptom lasts for so many of its intervals. That covers a retry delay that doubles. */
 const intervalsLasted = 2.5;
 
-/** The least and the most time for which a symptom lasts after its latest event. */
-type Lifetime = Readonly<Record<'minMs' | 'maxMs', number>>;
+interface Lifetime {
+  /** The least time for which a symptom lasts after its latest event. */
+  readonly minMs: number;
+  readonly maxMs: number;
+  /** A symptom that ends with this count or more starts again at 1. One event cannot revive it. */
+  readonly restartsFrom?: number;
+}
 
 interface Entry {
   readonly count: number;
@@ -15,11 +24,12 @@ interface Entry {
   readonly endsAt: number;
   readonly problem: string;
   readonly isCured: (() => boolean) | undefined;
+  readonly program: RefusedProgram | undefined;
 }
 
 /**
- * Counts one kind of event for each MQTT client of this node. A symptom ends when its next event is
- * overdue, so it ends soon for a busy device, and does not come and go for a slow one.
+ * Counts one kind of event for each client of this node. A symptom ends when its next event is
+ * overdue, so it ends soon for a busy client, and does not come and go for a slow one.
  */
 export class RecentSymptoms {
   readonly #cause: ClientCause;
@@ -35,10 +45,15 @@ export class RecentSymptoms {
   }
 
   /** Counts an event. `isCured` can end the symptom early. */
-  note(user: string, client: string, text: string, isCured?: () => boolean): void {
+  note(
+    user: string,
+    client: string,
+    text: string,
+    isCured?: () => boolean,
+    program?: RefusedProgram,
+  ): void {
     const entries = this.#byUser.get(user) ?? new Map<string, Entry>();
-    const earlier = entries.get(client);
-    if (earlier === undefined) {
+    if (!entries.has(client)) {
       if (this.#size >= trackedMax.clients && entries.size >= trackedMax.ofEachUser) {
         return;
       }
@@ -46,7 +61,10 @@ export class RecentSymptoms {
     }
 
     const at = this.#clock.steadyNow;
-    const { minMs, maxMs } = this.#lifetime;
+    const { minMs, maxMs, restartsFrom = Number.POSITIVE_INFINITY } = this.#lifetime;
+    const kept = entries.get(client);
+    const earlier = kept && kept.count >= restartsFrom && kept.endsAt <= at ? undefined : kept;
+
     const intervalMs = at - (earlier?.at ?? at);
     const lastsMs = Math.min(Math.max(intervalMs * intervalsLasted, minMs), maxMs);
     // A device that wakes up rarely may try several times in a row.
@@ -54,7 +72,8 @@ export class RecentSymptoms {
 
     // A slice alone would keep the whole text in memory.
     const problem = Buffer.from(text.slice(0, problemLengthMax)).toString();
-    entries.set(client, { count: (earlier?.count ?? 0) + 1, at, endsAt, problem, isCured });
+    const count = (earlier?.count ?? 0) + 1;
+    entries.set(client, { count, at, endsAt, problem, isCured, program });
     this.#byUser.set(user, entries);
   }
 
@@ -69,8 +88,16 @@ export class RecentSymptoms {
       return undefined;
     }
 
-    const { count, at, problem } = entry;
-    return { cause: this.#cause, user, client, count, ageMs: now - at, problem };
+    const { count, at, problem, program } = entry;
+    return {
+      cause: this.#cause,
+      user,
+      client,
+      count,
+      ageMs: now - at,
+      problem,
+      ...(program && { program }),
+    };
   }
 
   /** Lists the symptoms of one user's clients, or with `undefined` of all clients. */

@@ -13,11 +13,13 @@ import { isAllowed, mayShare } from '../../core/catalog/resource-access.ts';
 import { incidentView } from '../../core/diagnosis/incident-view.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
 import { chartCall, type ReadEvents } from '../charts/gather-charts.ts';
+import { refusalsOfGroup } from '../diagnosis/client-causes.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
 import { explainGroup } from '../diagnosis/explain-group.ts';
 import { askForRecords, listBrokerIncidents, listIncidents } from '../diagnosis/list-incidents.ts';
 import type { Directory, Kind } from '../directory.ts';
 import { invalidField } from '../input-checks.ts';
+import type { RoutedClients } from '../mqtt/routed-clients.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
 import { listPage } from './listing.ts';
@@ -27,10 +29,12 @@ import { askGroups, groupView, reasonsOf } from './views.ts';
 
 export class Overview implements OverviewCalls {
   readonly #directory: Directory;
+  readonly #clients: Pick<RoutedClients, 'refusedAt'>;
   readonly history: OverviewCalls['history'];
 
-  constructor(directory: Directory, events: ReadEvents) {
+  constructor(directory: Directory, clients: Pick<RoutedClients, 'refusedAt'>, events: ReadEvents) {
     this.#directory = directory;
+    this.#clients = clients;
     this.history = chartCall(directory, events);
   }
 
@@ -45,9 +49,10 @@ export class Overview implements OverviewCalls {
     return directory.retryIfOutdated(async (isCaughtUp) => {
       const survey = new LeaderSurvey(directory, undefined, signal);
       const record = directory.find(actor, 'see', kind, name);
-      const [[byId], incidents] = await Promise.all([
+      const [[byId], incidents, refused] = await Promise.all([
         askGroups(directory.ports, [record], false, survey, { symptoms: true }),
         askForRecords(survey, record),
+        this.#clients.refusedAt(actor, record),
       ]);
       const parts = byId.get(record.id) ?? [];
       // A queue that was deleted through another node looks pending.
@@ -65,7 +70,13 @@ export class Overview implements OverviewCalls {
           : reasons;
 
       const [last] = incidents.filter((one) => !isOpen(one)).sort((a, b) => b.until - a.until);
-      return [{ ...worst!, ...(last && { lastIncident: incidentView(last, mayRead) }) }, ...others];
+      const refusals = refusalsOfGroup(directory.catalog, actor, { record, reasons }, refused);
+      const first = {
+        ...worst!,
+        ...(last && { lastIncident: incidentView(last, mayRead) }),
+        ...(refusals.length > 0 && { refusals }),
+      };
+      return [first, ...others];
     });
   }
 

@@ -165,7 +165,7 @@ function whyForbidden(
     : whyRefused(actor, 'send', record, address);
 }
 
-const addressOf = ({ name, path }: { name: string; path: string }) =>
+export const addressOf = ({ name, path }: { name: string; path: string }) =>
   path === '' ? name : `${name}/${path}`;
 
 /**

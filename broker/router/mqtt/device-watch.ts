@@ -1,3 +1,4 @@
+import { missedKeepAlivesMin } from '../../../proto/diagnosis/client-causes.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { RecentSymptoms } from '../diagnosis/recent-symptoms.ts';
 import type { Directory } from '../directory.ts';
@@ -7,6 +8,7 @@ const lifetimes = {
   logins: { minMs: 60_000, maxMs: 3_600_000 },
   drops: { minMs: 300_000, maxMs: 300_000 },
   takeovers: { minMs: 15_000, maxMs: 60_000 },
+  keepAlives: { minMs: 60_000, maxMs: 600_000, restartsFrom: missedKeepAlivesMin },
 };
 export const dropReportsMax = 100;
 
@@ -22,6 +24,8 @@ export class DeviceWatch {
   readonly drops: RecentSymptoms;
   /** The takeovers in which the old connection was still alive. */
   readonly takeovers: RecentSymptoms;
+  /** The connections that the node has closed because they were silent. */
+  readonly keepAlives: RecentSymptoms;
   readonly #directory: Directory;
 
   constructor(directory: Directory) {
@@ -31,10 +35,11 @@ export class DeviceWatch {
     this.logins = new RecentSymptoms('device_logins_fail', runtime, lifetimes.logins);
     this.drops = new RecentSymptoms('dropped_publishes', runtime, lifetimes.drops);
     this.takeovers = new RecentSymptoms('client_id_shared', runtime, lifetimes.takeovers);
+    this.keepAlives = new RecentSymptoms('keep_alive_missed', runtime, lifetimes.keepAlives);
   }
 
   get all(): RecentSymptoms[] {
-    return [this.logins, this.drops, this.takeovers];
+    return [this.logins, this.drops, this.takeovers, this.keepAlives];
   }
 
   /** Notes a successful login at any node of the cluster. */

@@ -3,18 +3,22 @@ import {
   type ClientSymptom,
   clientSentence,
   findClientCauses,
+  refusalsMin,
   symptomsMax,
+  usersInTurn,
 } from '../../../proto/diagnosis/client-causes.ts';
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { trafficSecondsMax } from '../../../proto/text/list-search.ts';
 import type { ClientsQuestion } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may, mustBeAllowed } from '../../core/catalog/may.ts';
 import { NamedRecords } from '../../core/catalog/named-records.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client-record.ts';
 import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
+import type { ProgramWatch } from '../diagnosis/program-watch.ts';
 import type { Directory } from '../directory.ts';
 import { mayCountReceivers } from '../lists/hidden-records.ts';
 import type { StatsView } from '../lists/list-types.ts';
@@ -74,6 +78,7 @@ const answerMs = {
   disconnect: 3_000,
   symptoms: 2_000,
   deliveries: 500,
+  refusals: 500,
 };
 /** The session expiry interval that means "never". */
 const neverMs = 0xffff_ffff * 1000;
@@ -95,13 +100,15 @@ interface Deliveries {
 export class RoutedClients implements ClientCalls {
   readonly #directory: Directory;
   readonly #sessions: ClientSessions;
+  readonly #programs: ProgramWatch;
   readonly #meters = new Map<string, DeliveryMeter>();
   /** This node's own MQTT connections. Undefined if it has no MQTT listener. */
   local: LocalConnections | undefined;
 
-  constructor(directory: Directory, sessions: ClientSessions) {
+  constructor(directory: Directory, sessions: ClientSessions, programs: ProgramWatch) {
     this.#directory = directory;
     this.#sessions = sessions;
+    this.#programs = programs;
   }
 
   async list(actor: Actor, given: ListClients): Promise<ClientPage> {
@@ -230,16 +237,28 @@ export class RoutedClients implements ClientCalls {
     return this.#findCauses(may({ user, admin }, 'manageClients') ? undefined : user);
   }
 
+  /** Asks all nodes for the refused programs that the actor may see, and that may concern a group. */
+  async refusedAt(actor: Actor, { kind, name }: GroupRecord): Promise<ClientSymptom[]> {
+    if (!may(actor, 'manageOwnClients')) {
+      return [];
+    }
+
+    const user = may(actor, 'manageClients') ? undefined : actor.user;
+    const question: ClientsQuestion = { what: 'refusals', user, target: { kind, name }, names: [] };
+    const { answers } = await this.#askNodes<ClientSymptom>(question);
+    return [...answers.values()].flat();
+  }
+
   /** Lists the symptoms in this node's memory: of all clients, of one user's, or of one client. */
   symptoms(user?: string, client?: string): ClientSymptom[] {
-    const recent = this.#sessions.devices.all.map((symptoms) => symptoms.list(user));
+    const records = [...this.#sessions.devices.all, ...this.#programs.all];
+    const recent = records.map((symptoms) => symptoms.list(user));
     const isWanted = (one: ClientSymptom) =>
       one.user === (user ?? one.user) && one.client === (client ?? one.client);
 
-    return [...recent, this.local?.notAcking() ?? []].flatMap((ofCause) => {
-      const worstFirst = ofCause.filter(isWanted).sort((a, b) => b.count - a.count);
-      return worstFirst.slice(0, symptomsMax);
-    });
+    return [...recent, this.local?.notAcking() ?? []].flatMap((ofCause) =>
+      worstOf(ofCause.filter(isWanted)),
+    );
   }
 
   /** Lists the names of the connected clients of one user or of all, for each node that answers. */
@@ -301,6 +320,13 @@ export class RoutedClients implements ClientCalls {
   answer(
     question: ClientsQuestion,
   ): readonly (string | ConnectionFacts | Deliveries | ClientSymptom)[] {
+    if (question.what === 'symptoms') {
+      return this.symptoms(question.user, question.client);
+    }
+    if (question.what === 'refusals') {
+      return worstOf(this.#programs.about(question.target, question.user));
+    }
+
     const { local } = this;
     if (local === undefined) {
       return [];
@@ -320,9 +346,6 @@ export class RoutedClients implements ClientCalls {
           .dropReports(user)
           .map((dropped) => ({ perSecond: 0, counts: [], dropped })),
       ];
-    }
-    if (question.what === 'symptoms') {
-      return this.symptoms(question.user, question.client);
     }
     if (question.what === 'names') {
       const own = [...local.list()].filter((one) =>
@@ -425,6 +448,14 @@ export class RoutedClients implements ClientCalls {
     });
     return { views, downNodes };
   }
+}
+
+/** Chooses the symptoms that fit into a report. The users take turns with their repeated ones. */
+function worstOf(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
+  const worstFirst = symptoms.toSorted((a, b) => b.count - a.count);
+  const repeated = worstFirst.filter(({ count }) => count >= refusalsMin);
+  const rare = worstFirst.slice(repeated.length);
+  return [...usersInTurn(repeated), ...rare].slice(0, symptomsMax);
 }
 
 /** Describes a client without a connection by its stored session. */

@@ -51,6 +51,7 @@ const maxByCode: Partial<Record<EventCode, number>> = {
   postponed_retried: 50,
   topic_created: 20,
   publish_dropped: 20,
+  program_refused: 20,
   token_expires: 50,
   quota_full: 50,
   quota_has_room: 50,

@@ -216,6 +216,51 @@ scenario(
   },
 );
 
+scenario(
+  'devices that keep missing their keep-alive are a cause, until they stay',
+  async (node) => {
+    const miss = async (clientIds: readonly string[]) => {
+      const silent = await Promise.all(
+        clientIds.map((clientId) => node.connect({ clientId, keepalive: 10 })),
+      );
+      aheadMs += 18_000;
+      await Promise.all(silent.map((client) => client.closed()));
+    };
+    await miss([...numbers(6), 'switched-off']);
+    await miss(numbers(6));
+    assert.equal(await troubleOf(node), []);
+
+    await miss(numbers(6));
+    await node.connect({ clientId: '0', keepalive: 0 });
+    assert.equal(await troubleOf(node, { user: 'ana', admin: false }), ['keep_alive_missed 6']);
+    assert.equal(await troubleOf(node, { user: 'bob', admin: false }), []);
+    assert.match(
+      (await node.router.clients.get(admin, 'ana', '0')).why.join(),
+      'Missed keep-alives: 3. The client sent nothing for 15 s.',
+    );
+
+    aheadMs += 60_000;
+    await miss(['1']);
+    assert.equal(await troubleOf(node), []);
+  },
+);
+
+scenario('a client whose subscription is refused again and again is a cause', async (node) => {
+  await node.call('POST', '/topics', { name: 'vault', private: true });
+  const lamp = await node.connect({ clientId: 'lamp' });
+  for (const _ of numbers(3)) {
+    assert.equal(await troubleOf(node), []);
+    aheadMs += 3_000;
+    await lamp.subscribe('vault/#');
+  }
+
+  assert.equal(await troubleOf(node), ['permission_refused 1']);
+  assert.match(
+    (await node.router.clients.get(admin, 'ana', 'lamp')).why.join(),
+    'lamp of ana lacks the consume permission on vault/#.',
+  );
+});
+
 scenario('a login at another node makes a device known, and ends its failures', async (node) => {
   const announce = () =>
     node.router.sessions.takenOver([{ name: 'ana/meter', from: '127.0.0.1:1', at: 0 }]);

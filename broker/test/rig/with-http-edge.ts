@@ -44,6 +44,8 @@ const unscripted = (name: string) => () => {
   throw new Error(`${name} is not part of this test`);
 };
 
+const ignore = () => undefined;
+
 function scripted<T extends object>(methods: Partial<T>): T {
   return new Proxy(methods, {
     get: (target, name) => Reflect.get(target, name) ?? unscripted(String(name)),
@@ -57,6 +59,12 @@ export function scriptedRouter(script: RouterScript = {}): Router {
     notReadyReason: () => undefined,
     warning: () => undefined,
     contact,
+    programs: {
+      noteLoginRefused: ignore,
+      noteLogin: ignore,
+      noteForbidden: ignore,
+      noteSend: ignore,
+    },
     memory: new NodeMemory(),
     lines: new CallLines(),
   };
@@ -83,6 +91,8 @@ function verify(token: string): Identity {
 
 const verifyAnew = async (token: string) => verify(token);
 
+const claimants = { ofToken: ignore, ofAccessKey: ignore };
+
 /** Runs the HTTP app without a socket, over a scripted router and auth. */
 export async function withHttpEdge(
   script: EdgeScript,
@@ -96,7 +106,7 @@ export async function withHttpEdge(
   };
   const parts = {
     router: scriptedRouter(script.router),
-    auth: scripted<Auth>({ verify, verifyAnew, onSessionEnd, ...script.auth }),
+    auth: scripted<Auth>({ claimants, verify, verifyAnew, onSessionEnd, ...script.auth }),
     log: recordingLog(logged),
     now: script.now ?? Date.now,
     idleMs: script.idleMs,

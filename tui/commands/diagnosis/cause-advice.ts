@@ -1,6 +1,8 @@
 // The findings of `queue why` with their advice, as JSON and as text.
 
 import { adviceOf, findingsOf, type Named } from '../../../proto/diagnosis/advice.ts';
+import type { Refusals } from '../../../proto/diagnosis/cause-row.ts';
+import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { sumOf } from '../../../proto/sum.ts';
@@ -20,8 +22,12 @@ import {
  * `repair` is the advice of an error whose messages must not be tried again before it was followed.
  */
 type AdvisedCause = FailureCause & PrintedAdvice & { readonly repair?: string };
-export type AdvisedReason = Omit<Reason, 'causes'> &
-  PrintedAdvice & { readonly causes?: readonly AdvisedCause[] };
+type AdvisedRefusals = Refusals & PrintedAdvice;
+export type AdvisedReason = Omit<Reason, 'causes' | 'refusals'> &
+  PrintedAdvice & {
+    readonly causes?: readonly AdvisedCause[];
+    readonly refusals?: readonly AdvisedRefusals[];
+  };
 
 /**
  * Adds the advice to a reason and to each of its errors. The reason gets the advice of its
@@ -36,7 +42,7 @@ export function withAdvice(
 ): AdvisedReason {
   const advise = (failure?: FailureCause) =>
     printedAdvice(adviceOf(reason, group, failure, verdict), context, reader);
-  const { causes: failures, ...plain } = reason;
+  const { causes: failures, refusals: refused, ...plain } = reason;
   const causes = failures?.map((failure) => {
     const { allow: _ofReason, ...printed } = advise(failure);
     return {
@@ -45,14 +51,28 @@ export function withAdvice(
       ...(!printed.next && { repair: printed.advice.replace(/\.$/, '') }),
     };
   });
-  return { ...plain, ...(causes && { causes }), ...advise(failures?.[0]) };
+  const refusals = refused?.map((one) => {
+    const advice = clientRowOf(one.kind)?.advise(one.facts) ?? { text: one.advice };
+    return { ...one, ...printedAdvice(advice, context, reader) };
+  });
+  return {
+    ...plain,
+    ...(causes && { causes }),
+    ...(refusals && { refusals }),
+    ...advise(failures?.[0]),
+  };
 }
 
-/** The lines of a reason on a terminal. The last incident follows the first reason. */
+/** The lines of a reason on a terminal. The last incident and refused programs follow the first. */
 export function reasonText(reason: AdvisedReason): string {
-  const { cause, lastIncident } = reason;
+  const { cause, lastIncident, refusals = [] } = reason;
   const past = lastIncident && lastIncidentText(lastIncident, cause === 'keeping_up');
-  return past ? `${presentText(reason)}\n  ${safeText(past)}` : presentText(reason);
+  const own = past ? `${presentText(reason)}\n  ${safeText(past)}` : presentText(reason);
+
+  const warnings = refusals.map((one) =>
+    block(`Warning: ${one.title}.`, [...one.details, ...adviceLines(one)]),
+  );
+  return [own, ...warnings].join('\n');
 }
 
 /** The findings and the advice of a reason. Each error has its own lines. */

@@ -155,4 +155,33 @@ test('a user who is no admin can run each command that why advises for devices',
     }
   }, settings));
 
+test('queue why warns of a refused program below the verdict, and its command can be run', () =>
+  withCommands(async (rig) => {
+    await rig.run('queue create orders');
+    const target = { kind: 'queue', name: 'orders' };
+    using _refused = replace(RoutedClients.prototype, 'refusedAt', async () => [
+      {
+        cause: 'permission_refused',
+        user: 'ana',
+        client: 'key',
+        count: 9,
+        ageMs: 0,
+        problem: 'Odd \x1b[2J.',
+        program: { protocol: 'REST', target, permission: 'consume' },
+      },
+    ]);
+
+    const { out, exitCode } = await rig.run('queue why orders', terminal);
+    assert.match(
+      out,
+      /^Keeps up\.\nWarning: Programs lack a permission\.\n {2}Odd ␛.* Attempts: 9/,
+    );
+    assert.is(exitCode, 0);
+
+    const [{ severity, refusals }, ...others] = (await rig.run('queue why orders')).rows;
+    assert.equal([severity, others], ['fine', []]);
+    const { rows } = await rig.run(refusals[0].command.replace('chasqui ', ''));
+    assert.is(rows[0].name, 'orders');
+  }));
+
 test.run();

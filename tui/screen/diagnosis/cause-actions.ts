@@ -119,6 +119,9 @@ export function openAction(screen: Screen, cause: BrokerCause): Action {
   if (kind === 'quota_full') {
     return open('see the quota', () => screen.show('users', String(facts.user)));
   }
+  if (clientRowOf(kind)?.isOfPrograms) {
+    return open('see the user', () => screen.show('users', facts.clientUser?.toString()));
+  }
   if (clientRowOf(kind) !== undefined) {
     return open('see the clients', () => screen.show('clients'));
   }

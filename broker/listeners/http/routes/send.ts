@@ -19,6 +19,7 @@ import { invalidField } from '../../../router/input-checks.ts';
 import { MessageId, routesOf } from '../describe-route.ts';
 import { isPacked, send } from '../message-calls.ts';
 import { type BatchTarget, type BodyMessage, toOutgoing } from '../outgoing-messages.ts';
+import { restOrigin } from '../refused-calls.ts';
 import type { HttpEdge } from '../request-handling.ts';
 
 const route = routesOf('messages');
@@ -49,6 +50,7 @@ export const SendHeaders = Type.Object({
 
 interface SendRequest {
   readonly identity: Identity;
+  readonly ip: string;
   readonly body: SendMessages;
   readonly headers: Static<typeof SendHeaders>;
 }
@@ -180,6 +182,7 @@ async function sendByRest(
   const { identity, body, headers } = request;
   const answer = await send(edge, {
     identity,
+    origin: restOrigin(request),
     body,
     target,
     idempotencyKey: headers['idempotency-key'],

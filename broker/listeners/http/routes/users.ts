@@ -3,6 +3,7 @@ import type { IssuedTokens } from '../../../auth/auth.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
+import { restOrigin } from '../refused-calls.ts';
 import { bearerToken } from '../request-handling.ts';
 
 const route = routesOf('users');
@@ -48,8 +49,11 @@ export const userRoutes = [
     answers: { 201: { description: 'A session', schema: schemas.Tokens } },
     errors: ['invalid_credentials'],
     options: smallBody,
-    handle: async ({ auth }, { body, ip }) =>
-      toTokensJson(await auth.logIn(body.username, body.password, ip)),
+    async handle({ auth, router }, { body, ip }) {
+      const tokens = await auth.logIn(body.username, body.password, ip);
+      router.programs.noteLogin(body.username, restOrigin({ ip }));
+      return toTokensJson(tokens);
+    },
   }),
 
   route('POST /v1/sessions/refresh', 'refresh', {

@@ -20,6 +20,7 @@ import {
 import { optionDetails } from '../../../text/option-text.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/incidents.ts';
+import { refusalLines } from '../../diagnosis/refusals.ts';
 import {
   allowLines,
   countToken,
@@ -407,7 +408,12 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
   const advice = why.map((reason) => adviceOf(reason, named));
   const past = lastIncidentLines(screen, named, troublesIn(why).length === 0, width);
   return {
-    verdict: [...present, ...allowLines(advice, width), ...past],
+    verdict: [
+      ...present,
+      ...refusalLines(screen, named, why, width),
+      ...allowLines(advice, width),
+      ...past,
+    ],
     counts: Object.entries(states).map(([state, count]) => [
       state,
       knownText(group, thousandsText(count)),

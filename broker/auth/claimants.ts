@@ -1,0 +1,64 @@
+import { tokenIdIn } from '../../proto/text/access-key-id.ts';
+import type { Claimant } from '../core/catalog/catalog-record.ts';
+import { type AccessClaims, type AccessTokens, claimedTokenId } from './access-tokens.ts';
+import type { AuthEnvironment } from './auth-environment.ts';
+
+/**
+ * Finds the user of a refused token by its id or its signature. Neither can be guessed. The answers
+ * are for diagnosis, and must give no access.
+ */
+export class Claimants {
+  readonly #env: AuthEnvironment;
+  readonly #tokens: AccessTokens;
+
+  constructor(env: AuthEnvironment, tokens: AccessTokens) {
+    this.#env = env;
+    this.#tokens = tokens;
+  }
+
+  ofToken(text: string): Claimant | undefined {
+    const claimant = this.#ofServiceToken(claimedTokenId(text));
+    if (claimant !== undefined) {
+      return claimant;
+    }
+
+    const claims = this.#signedClaims(text);
+    return (
+      claims && {
+        user: claims.user,
+        id: claims.sessionId,
+        fault: this.#hasExpired(claims) ? 'has expired' : 'was revoked',
+      }
+    );
+  }
+
+  ofAccessKey(accessKeyId: string): Claimant | undefined {
+    return this.#ofServiceToken(tokenIdIn(accessKeyId));
+  }
+
+  #ofServiceToken(id = ''): Claimant | undefined {
+    const { fold } = this.#env.catalog;
+    const live = fold.sessions.get(id);
+    const known = live ?? fold.sessions.endedToken(id);
+    // The name of a deleted user may have passed to another person.
+    if (known?.token === undefined || known.offset < (fold.user(known.user)?.id ?? 0)) {
+      return undefined;
+    }
+
+    const unexpired = live ? 'is wrong' : 'was revoked';
+    const fault = this.#hasExpired(known) ? 'has expired' : unexpired;
+    return { user: known.user, id: known.id, token: known.token, fault };
+  }
+
+  #signedClaims(text: string): AccessClaims | undefined {
+    try {
+      return this.#tokens.signedClaims(text);
+    } catch {
+      return undefined;
+    }
+  }
+
+  #hasExpired({ expiresAt }: { readonly expiresAt: number }): boolean {
+    return expiresAt <= this.#env.clock.now();
+  }
+}

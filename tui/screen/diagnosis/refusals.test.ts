@@ -1,0 +1,38 @@
+import { mock } from 'node:test';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { ProgramWatch } from '../../../broker/router/diagnosis/program-watch.ts';
+import { RoutedClients } from '../../../broker/router/mqtt/routed-clients.ts';
+import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
+import type { Chasqui } from '../../client/client.ts';
+import { withScreen } from '../test/with-screen.ts';
+
+const refused: ClientSymptom = {
+  cause: 'permission_refused',
+  user: 'ana',
+  client: 'key',
+  count: 9,
+  ageMs: 0,
+  problem: 'It is refused \u001b[2J.',
+  program: { protocol: 'REST', target: { kind: 'queue', name: 'orders' }, permission: 'consume' },
+};
+
+async function given(client: Chasqui): Promise<void> {
+  await client.queues.create({ name: 'orders' });
+  await client.queue('orders').send({ payload: 1 });
+  await client.queues.pause('orders');
+  mock.method(RoutedClients.prototype, 'symptoms', () => [refused]);
+  mock.method(ProgramWatch.prototype, 'about', () => [refused]);
+}
+
+test.after.each(() => mock.restoreAll());
+
+test("a refused program is on the home screen, and below its queue's verdict", () =>
+  withScreen({ given }, async (ui) => {
+    await ui.resize(80, 24);
+    assert.match(await ui.press('<end>'), /Programs lack.*refused ␛\[2J\. Attempts: 9.*grant add/s);
+    assert.match(await ui.press('<enter>'), '[5 users]');
+    assert.match(await ui.press('1'), /Paused.*! It is refused/s);
+  }));
+
+test.run();

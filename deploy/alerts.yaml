@@ -152,20 +152,20 @@ groups:
           causes: webhook_stopped dead_not_moved dead_letters_wait held_too_long dedup_full kept_ids_cut
           runbook: docs/rules/why.md#causes
       - alert: ChasquiBrokerNeedsAttention
-        expr: max by (cause, node) (max_over_time(chasqui_broker_trouble{cause=~"node_overloaded|memory_used_up|replica_stalled|zone_risk|zone_missing|coordinator_zone_risk"}[1m]))
+        expr: max by (cause, node) (max_over_time(chasqui_broker_trouble{cause=~"node_overloaded|memory_used_up|replica_stalled|zone_risk|zone_missing|coordinator_zone_risk|program_logins_fail|permission_refused"}[1m]))
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: '{{ or $labels.node "The broker" }} has the problem {{ $labels.cause }}. chasqui why gives advice.'
-          causes: node_overloaded memory_used_up replica_stalled zone_risk zone_missing coordinator_zone_risk
+          causes: node_overloaded memory_used_up replica_stalled zone_risk zone_missing coordinator_zone_risk program_logins_fail permission_refused
           runbook: docs/rules/why.md#causes
       - alert: ChasquiDevicesAreInTrouble
-        expr: max by (cause) (max_over_time(chasqui_broker_trouble{cause=~"device_logins_fail|dropped_publishes|subscriber_not_acking|client_id_shared"}[1m]))
+        expr: max by (cause) (max_over_time(chasqui_broker_trouble{cause=~"device_logins_fail|dropped_publishes|subscriber_not_acking|client_id_shared|keep_alive_missed"}[1m]))
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: 'MQTT devices have the problem {{ $labels.cause }}. chasqui why names them to their user and to admins.'
-          causes: device_logins_fail dropped_publishes subscriber_not_acking client_id_shared
+          causes: device_logins_fail dropped_publishes subscriber_not_acking client_id_shared keep_alive_missed
           runbook: docs/troubleshooting.md#devices-are-in-trouble
       - alert: ChasquiHealthIsUnknown
         expr: chasqui_examiner_survey_age_seconds > 180 and chasqui_ready == 1

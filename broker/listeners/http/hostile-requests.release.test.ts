@@ -130,7 +130,10 @@ const easyRouter: EdgeScript['router'] = {
   listQueues: async () => ({ items: [queue], cursor: undefined }),
   updateQueue: async () => queue,
   deleteQueue: async () => {},
-  definition: async () => ({ ...queue, partitions: [queue.partition] }),
+  definition: async (_actor, kind) => {
+    const { name, id, owner, options } = kind === 'topic' ? topic : queue;
+    return { name, id, owner, options, partitions: [1] };
+  },
   previewChange: async () => ({}),
   overview: {
     incidents: async () => [],
@@ -220,6 +223,8 @@ const easyRouter: EdgeScript['router'] = {
       copies: 1,
       duplicate: false,
     })),
+  copy: async () => [],
+  correct: async () => ({ id: '1-1', partition: 1, offset: 1, copies: 1 }),
   findJob: async () => undefined,
   jobsByPrefix: {
     count: async () => ({ count: 0, leased: 0, examples: [], below: 0 }),

@@ -25,17 +25,6 @@ interface FailedCall {
 
 const kinds = { queues: 'queue', subscriptions: 'subscription', topics: 'topic' } as const;
 
-/**
- * The routes of a queue or subscription that a worker needs, by their last part. The SDK's workers begin with `definition`.
- * Other routes do not count, because the terminal UI tries them for users who may not use them.
- */
-const workerActions = {
-  definition: 'receive',
-  receive: 'receive',
-  events: 'receive',
-  settle: 'settle',
-} as const;
-
 export const restOrigin = ({ ip = '' }: Pick<FastifyRequest, 'ip'>): CallOrigin => ({
   protocol: 'REST',
   ip,
@@ -62,8 +51,8 @@ export function noteFailure({ router, auth }: Services, call: FailedCall, code: 
   const origin: CallOrigin = isStream ? { ...call.origin, protocol: 'SSE' } : call.origin;
 
   if (code === 'forbidden') {
-    const action = workerActions[last as keyof typeof workerActions];
-    if (identity && target && action && kind !== 'topic') {
+    const action = identity && target && actionOf(last, target, identity);
+    if (action) {
       router.programs.noteForbidden(identity, origin, action, target);
     }
   } else if (code === 'invalid_credentials' && route === userPaths.sessions) {
@@ -73,5 +62,27 @@ export function noteFailure({ router, auth }: Services, call: FailedCall, code: 
     if (claimant) {
       router.programs.noteLoginRefused(claimant, origin, target);
     }
+  }
+}
+
+/**
+ * The action that a program needs at a route, by the route's last part. Other routes do not count,
+ * because the terminal UI tries them for users who may not use them.
+ */
+function actionOf(last: string, { kind }: CallTarget, { token }: Identity) {
+  switch (last) {
+    // The SDK asks for the definition before it consumes a queue, or publishes to a topic.
+    case 'definition':
+      return kind === 'topic' ? 'send' : 'receive';
+    case 'receive':
+    case 'events':
+      return 'receive';
+    case 'settle':
+      return 'settle';
+    // A program that creates its queue with `ifNotExists` is refused here first.
+    case '':
+      return token && 'see';
+    default:
+      return undefined;
   }
 }

@@ -145,20 +145,28 @@ scenario('a missing permission is seen on the socket, on streams and on SQS', as
   assert.equal(await scene.queueWarnings(), ['SQS', 'SSE', 'socket'].map(lacksConsume));
 });
 
-scenario('a worker of the SDK that is restarted after each refusal is seen', async (scene) => {
-  const { address: nodes, token } = scene.rig.node;
+scenario('programs of the SDK that are restarted after each refusal are seen', async (scene) => {
+  const nodes = scene.rig.node.address;
+  const { token } = await scene.createToken({ rights: ['consume', 'publish', 'admin'] });
+  await scene.asAdmin('POST', '/topics', { name: 'news', private: true });
   await scene.removeGrant();
   await keepTrying(
     async () => {
       await using client = await connect({ nodes, token });
       await errorOf(client.queue('orders').work(() => {}));
+      await errorOf(client.topic('news').publish('today', { payload: 1, key: 'a' }));
+      await errorOf(client.queues.create({ name: 'orders' }, { ifNotExists: true }));
     },
     3,
     200_000,
   );
 
   aheadMs += 200_000;
-  assert.equal(await scene.warnings(), [lacksConsume('REST')]);
+  assert.equal(await scene.warnings(), [
+    'A program of ana (REST) has no permission on the queue orders. Attempts: 3.',
+    lacksConsume('REST'),
+    'A program of ana (REST) lacks the publish permission on the topic news. Attempts: 3.',
+  ]);
 });
 
 scenario(

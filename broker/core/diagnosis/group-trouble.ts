@@ -132,12 +132,19 @@ function incidentAfter(
   }
 
   const since = open?.since ?? Math.min(health.now, Math.max(before.at, beginOf(kind, health)));
-  const problem = causes.find((cause) => problems[kind].includes(cause as Cause)) ?? '';
+  const problem = problemAmong(causes, kind);
   const problemMs = { ...open?.problemMs };
   problemMs[problem] = (problemMs[problem] ?? 0) + health.now - Math.max(since, before.at);
 
   const changes = kind === 'failing' ? undefined : health.symptoms.changes;
   return { kind, since, worst: Math.max(open?.worst ?? 0, figure), problemMs, changes };
+}
+
+/** The first cause that says more than the kind. One that follows a backlog concerns single keys. */
+function problemAmong(causes: readonly string[], kind: IncidentKind): string {
+  const isProblem = (cause: string) => problems[kind].includes(cause as Cause);
+  const first = causes.find((cause) => isProblem(cause) || cause === 'falling_behind') ?? '';
+  return isProblem(first) ? first : '';
 }
 
 /**

@@ -207,6 +207,19 @@ scenario(
 );
 
 scenario(
+  'the record of an incident does not blame a held key for the backlog of the others',
+  'waiting',
+  { options: byKey, workers: 2, held: 'one key' },
+  async (q, rig) => {
+    await q.work(12_000);
+
+    const [incident] = await rig.router.overview.incidents(ann, 'queue', 'q');
+    assert.match(incident!.sentence, /^Late/);
+    assert.not.match(incident!.sentence, 'hold');
+  },
+);
+
+scenario(
   'within the allowed wait, the limit of a backlog still comes before a held key',
   'waiting',
   { options: { ...byKey, maxLeased: 2, lateAfterMs: 3_600_000 }, held: 'one key' },

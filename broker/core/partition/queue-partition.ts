@@ -43,7 +43,7 @@ import { Publishing } from './publishing.ts';
 import { Receiving } from './receiving.ts';
 import { Recording } from './recording.ts';
 import { Seeking } from './seeking.ts';
-import { endLeases, LeaseExpiry, settle, takeBack } from './settling.ts';
+import { endLeases, LeaseExpiry, leaseHoldersOf, settle, takeBack } from './settling.ts';
 import { Staging } from './staging.ts';
 import { Timekeeping } from './timekeeping.ts';
 import { TopicOperations } from './topic-operations.ts';
@@ -169,15 +169,8 @@ export class QueuePartition {
     }
   }
 
-  /** The distinct users and service tokens that hold leases, for each group. */
   get holders(): readonly LeaseHolder[] {
-    const holders = new Map<string, LeaseHolder>();
-    for (const { leases } of this.#leader.dispatchers.values()) {
-      for (const { group, user, token } of leases.values()) {
-        holders.set(`${group} ${user} ${token ?? ''}`, { group, user, token });
-      }
-    }
-    return [...holders.values()];
+    return leaseHoldersOf(this.#leader);
   }
 
   /** When the partition's next timer is due, so that it needs a `tick` input, in ms since 1970. */

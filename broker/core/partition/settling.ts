@@ -5,7 +5,7 @@ import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { shownDueTime } from '../../../proto/postponement.ts';
 import { backoffMs } from '../backoff.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { Lease } from '../dispatch/lease.ts';
+import type { Lease, LeaseHolder } from '../dispatch/lease.ts';
 import { isSameLease } from '../dispatch/lease-nonce.ts';
 import { retryPauseMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -213,6 +213,17 @@ function release(leader: LeaderState, lease: Lease, dispatcher: GroupDispatcher)
   leader.limited.putBack(lease);
   leader.dropIfReplaced(dispatcher, lease.offset);
   leader.checkHeadAt(dispatcher.group, leader.now);
+}
+
+/** The distinct users and service tokens that have leases, for each group. */
+export function leaseHoldersOf({ dispatchers }: LeaderState): LeaseHolder[] {
+  const holders = new Map<string, LeaseHolder>();
+  for (const { leases } of dispatchers.values()) {
+    for (const { group, user, token } of leases.values()) {
+      holders.set(`${group} ${user} ${token ?? ''}`, { group, user, token });
+    }
+  }
+  return [...holders.values()];
 }
 
 /**

@@ -19,6 +19,8 @@ import { type HeldMessage, PassingSearch, searchEveryMs } from './passing-search
 
 /** The time until the next search, after a message has joined a hold. */
 const searchSoonMs = 100;
+/** That time grows by this much with each passing message, because a long search costs more. */
+const searchSoonMsPerMessage = 0.1;
 /** The holds of a group share this number of passing messages. */
 const passingMax = 10_000;
 /** The shortest delay of a message that has passed a hold, and whose nack asks for one again. */
@@ -174,7 +176,8 @@ export class Holding extends PartitionPart {
   /** Brings the next search forward, unless a running read will start it. */
   #searchSoon(hold: Hold): void {
     if (hold.searchAt !== never) {
-      this.#searchAt(hold, Math.min(hold.searchAt, this.leader.now + searchSoonMs));
+      const waitMs = searchSoonMs + Math.floor(searchSoonMsPerMessage * hold.passing.length);
+      this.#searchAt(hold, Math.min(hold.searchAt, this.leader.now + waitMs));
     }
   }
 

@@ -4,6 +4,7 @@ import type { HoldScope } from '../../../proto/holds.ts';
 import type { Grant } from '../dispatch/lease.ts';
 import { expectWait, fair, holdKinds, keysOf, nack, ordered, queueOf } from './test/hold-rig.ts';
 import { type OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
+import { postpone } from './test/rule-rig.ts';
 
 const longHolds = { maxHoldMs: 3_600_000 };
 const ack = (leader: OneQueueLeader, grants: readonly Grant[]) =>
@@ -163,6 +164,30 @@ test('a message passes the hold of its queue and that of its key at once', () =>
   assert.equal(refuseFor(leader, 'key', 6_000), [5]);
 });
 
+test('a postponed message passes a hold when its rule frees it', () => {
+  const leader = queueOf('a');
+  nack(leader, 'queue', 60_000);
+  leader.send({ key: 'b', ttlMs: 20_000, user: 'flood' }, { key: 'c' });
+  leader.pass(8_000);
+  postpone(leader, {});
+
+  assert.equal(refuseFor(leader, 'queue', 6_500), [6.1]);
+});
+
+test('redriven messages pass at their own half life, and older ones behind them at theirs', () => {
+  const leader = queueOf('ab', { ttlMs: 100_000 });
+  leader.reject(leader.receive(2));
+  leader.send({ key: 'c' });
+  leader.pass(20_000);
+  leader.redrive();
+  nack(leader, 'queue', 60_000);
+
+  expectWait(leader, 30_000);
+  assert.is(keysOf([...leader.leased.slice(3), ...leader.receive(9)]), 'c');
+  leader.pass(20_000);
+  assert.is(keysOf(leader.receive(9)), 'ab');
+});
+
 test('among passing messages, the highest priority goes first', () => {
   const leader = queueOf('a');
   nack(leader, 'queue', 60_000);
@@ -199,14 +224,26 @@ test('a passing message that fails without a hold counts as failed, and keeps it
   assert.equal(refuseFor(leader, 'queue', 10_000), []);
 });
 
+test('a message is tried three times, although each nack names the same date', () => {
+  const leader = queueOf('a', { ttlMs: 100_000 });
+  const backAt = leader.now + 200_000;
+  nack(leader, 'queue', 200_000);
+
+  for (const waitMs of [50_000, 24_991, 14_991]) {
+    expectWait(leader, waitMs);
+    nack(leader, 'queue', backAt - leader.now, leader.leased.slice(-1));
+  }
+});
+
 test('early attempts do not prolong the pause after the time that a service has named', () => {
   const leader = queueOf('a', ordered);
   const backAt = leader.now + 50_000;
   nack(leader, 'key', 50_000);
   for (const _ of many(8)) {
     leader.send({ key: 'a', ttlMs: 4_000 });
-    leader.pass(6_000);
-    nack(leader, 'key', backAt - leader.now);
+    leader.pass(3_700);
+    assert.ok(nack(leader, 'key', backAt - leader.now).heldMs);
+    leader.pass(2_300);
   }
 
   leader.pass(backAt - leader.now);

@@ -2,8 +2,8 @@ import { workerName } from '../../../proto/diagnosis/worker-name.ts';
 import type { HoldResult, HoldScope } from '../../../proto/holds.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import type { Choice } from '../groups/delivery-lane.ts';
 import type { Lease } from './lease.ts';
-import type { Candidate } from './offset-window.ts';
 
 /** Stands for a whole group in place of the hash of a key. */
 export const wholeGroup = -1;
@@ -11,7 +11,7 @@ export const wholeGroup = -1;
 const never = Number.POSITIVE_INFINITY;
 
 /** A message that passes a hold from the time `passesAt` on. */
-export interface PassingMessage extends Candidate {
+export interface PassingMessage extends Choice {
   /** The hash of the message's key, or 0. */
   readonly key: number;
   readonly passesAt: number;

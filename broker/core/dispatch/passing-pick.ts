@@ -3,7 +3,6 @@ import type { Choice } from '../groups/delivery-lane.ts';
 import { isScheduled } from '../groups/postponed-messages.ts';
 import { type LimitContext, type Limited, roomOfKey } from './delivery-limits.ts';
 import type { Hold, PassingMessage } from './holds.ts';
-import type { Candidate } from './offset-window.ts';
 
 /**
  * One pick among the messages that pass the holds of a group. They obey all other limits. In an
@@ -15,7 +14,7 @@ export class PassingPick {
   readonly #wanted: number;
   readonly #skips: (offset: number) => boolean;
   /** The deliverable messages of the held keys that were asked for. */
-  readonly #ofKeys = new Map<number, Candidate[]>();
+  readonly #ofKeys = new Map<number, Choice[]>();
 
   /** Begins a pick of up to `wanted` messages. `skips` leaves out some, such as leased ones. */
   constructor(
@@ -34,11 +33,14 @@ export class PassingPick {
     return this.#context.rateLimits.holds.byGroup.get(this.#limited.group.id)!;
   }
 
-  /** Picks the messages for a group that is held as a whole, in ascending order. */
+  /** Picks the messages for a group that is held as a whole. */
   ofWholeGroup(): Choice[] {
     const candidates = firstOf(this.#deliverable(this.#holds.values()), this.#wanted);
     const choices = candidates.flatMap((candidate) => this.#choose(candidate) ?? []);
-    return choices.sort((a, b) => a.offset - b.offset);
+
+    // Messages without turns are read in the order in which they are picked.
+    const haveTurns = choices.every(({ turn }) => turn !== undefined);
+    return haveTurns ? choices : choices.sort((a, b) => a.offset - b.offset);
   }
 
   /** The number of messages that a key may get now. A held key gets only passing ones. */
@@ -72,7 +74,7 @@ export class PassingPick {
   }
 
   /** Yields the messages that can be delivered through these holds, as far as their keys have room. */
-  *#deliverable(holds: Iterable<Hold>): Generator<Candidate> {
+  *#deliverable(holds: Iterable<Hold>): Generator<Choice> {
     const isOrdered = this.#limited.group.definition.ordered === 'key';
     const roomLeft = new Map<number, number>();
     const yielded = new Set<number>();
@@ -108,23 +110,28 @@ export class PassingPick {
   }
 
   /** Whether a message is ready or leased. A running seek may still find one that comes first. */
-  #isReady({ offset }: Candidate): boolean {
+  #isReady({ offset }: Choice): boolean {
     const { group } = this.#limited;
     return !group.seek && group.attemptsOfLive(offset) !== undefined && !isScheduled(group, offset);
   }
 
-  #firstInLine(message: PassingMessage): Candidate {
+  #firstInLine(message: PassingMessage): Choice {
     const { index } = this.#limited.group;
     const indexed = message.key === 0 ? undefined : index?.get(message.offset);
     const blocker = indexed && index!.order.blockerOf(indexed);
-    return blocker === undefined ? message : index!.get(blocker)!;
+    return { ...message, offset: blocker ?? message.offset };
   }
 
-  #choose({ offset, from }: Candidate): Choice | undefined {
+  /** Takes a message out of its lane, if it has one. Undefined if it is chosen already. */
+  #choose(choice: Choice): Choice | undefined {
     const { index, returned } = this.#limited.group;
-    const choice = index?.orders(offset)
-      ? index.order.main.chooseOne(index.get(offset)!)
-      : { offset, from: returned.has(offset) ? offset : from };
-    return choice && { ...choice, passesHolds: true };
+    const { offset } = choice;
+    if (!index?.orders(offset)) {
+      return { ...choice, from: returned.has(offset) ? offset : choice.from, passesHolds: true };
+    }
+
+    const message = index.get(offset)!;
+    const isChosen = index.order.main.chooseOne(message);
+    return isChosen ? { ...choice, from: message.from, passesHolds: true } : undefined;
   }
 }

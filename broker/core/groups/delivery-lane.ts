@@ -255,20 +255,46 @@ export class DeliveryLane {
     }
   }
 
-  /** Picks one message out of turn, as `choose` would. Undefined if the lane does not have it. */
-  chooseOne(message: OrderedMessage): Choice | undefined {
-    if (!this.remove(message)) {
-      return undefined;
+  /** Marks one message as chosen, out of turn. Returns false if the lane does not have it. */
+  chooseOne(message: OrderedMessage): boolean {
+    const isThere = this.remove(message);
+    if (isThere) {
+      this.#chosen.add(message.offset);
     }
-
-    const { offset, from, priority, key } = message;
-    this.#chosen.add(offset);
-    return { offset, from, turn: { priority, key, share: this.#share } };
+    return isThere;
   }
 
-  /** The hash of the key that was served last at this priority. */
-  lastKeyOf(priority: number): number {
-    return this.#lastKeys[priority]!;
+  /** Sorts ascending messages as `choose` would if there were no others, and gives each its turn. */
+  inTurn<M extends Pick<OrderedMessage, 'key' | 'priority'>>(
+    messages: readonly M[],
+  ): (M & { turn: Turn })[] {
+    const levels = Map.groupBy(messages, ({ priority }) => priority);
+    const waiting = [...levels.keys()].sort((a, b) => b - a);
+    const left = new Map(waiting.map((one) => [one, this.#byKeys(levels.get(one)!).reverse()]));
+
+    let share = this.#share;
+    return messages.map(() => {
+      const [priority, shareAfter] = nextPriority(waiting, share);
+      const message = left.get(priority)!.pop()!;
+      if (left.get(priority)!.length === 0) {
+        waiting.splice(waiting.indexOf(priority), 1);
+      }
+      share = shareAfter;
+      return { ...message, turn: { priority, key: message.key, share } };
+    });
+  }
+
+  /** Sorts ascending messages of one priority by the round robin among keys, if there is one. */
+  #byKeys<M extends Pick<OrderedMessage, 'key' | 'priority'>>(messages: M[]): M[] {
+    if (this.#options.fairBy !== 'key') {
+      return messages;
+    }
+
+    const lastKey = this.#lastKeys[messages[0]!.priority]!;
+    const placed = [...Map.groupBy(messages, ({ key }) => key)].flatMap(([key, line]) =>
+      line.map((message, place) => ({ message, key, round: place + Number(key <= lastKey) })),
+    );
+    return placed.sort((a, b) => a.round - b.round || a.key - b.key).map(({ message }) => message);
   }
 
   /** The offsets of a key's oldest `max` messages of each priority. It needs round robin too. */

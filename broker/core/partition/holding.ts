@@ -12,6 +12,7 @@ import { endOf, type Hold, halfLifeOf } from '../dispatch/holds.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetRun } from '../groups/known-offsets.ts';
 import type { DueMessages } from './due-messages.ts';
+import { halfwayToExpiry } from './due-times.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -25,8 +26,6 @@ const searchSoonMsPerMessage = 0.1;
 const passingMax = 10_000;
 /** The shortest delay of a message that has passed a hold, and whose nack asks for one again. */
 const retryMsMin = 1_000;
-/** Such a message is tried again at these shares of its second half life, rather than expire. */
-const lastChances = [0.5, 0.8];
 
 const never = Number.POSITIVE_INFINITY;
 
@@ -223,7 +222,7 @@ export class Holding extends PartitionPart {
 
   /**
    * Ends the delay of a holding nack when its message passes, or one behind it in its key. If that
-   * one has passed before, only a delay that it would not survive is shortened.
+   * one has passed before, and would expire during the delay, it gets one last chance.
    */
   #shortenDelay(group: DeliveryGroup, hold: Hold, message: HeldMessage): void {
     const offset = message.blocker ?? message.offset;
@@ -234,11 +233,8 @@ export class Holding extends PartitionPart {
 
     const retry = group.scheduled.get(offset)!;
     const { passesAt, halfLifeAt, deadline } = message;
-    const shares = retry.at < deadline ? [] : lastChances;
-    const lastTimes = shares.map(
-      (share) => halfLifeAt + Math.floor(share * (deadline - halfLifeAt)),
-    );
-    const nextAt = [passesAt, halfLifeAt, ...lastTimes].find((at) => at > nack.at) ?? never;
+    const lastChanceAt = retry.at < deadline ? never : halfwayToExpiry(deadline, halfLifeAt);
+    const nextAt = [passesAt, halfLifeAt, lastChanceAt].find((at) => at > nack.at) ?? never;
 
     const hasPassed = halfLifeAt <= nack.at || (nack.lease.grantedAt ?? 0) > hold.since;
     const dueAt = Math.max(nextAt, nack.at + (hasPassed ? retryMsMin : 0));

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { HoldScope } from '../../../proto/holds.ts';
+import { limits } from '../../../proto/limits.ts';
 import type { Grant } from '../dispatch/lease.ts';
 import { expectWait, fair, holdKinds, keysOf, nack, ordered, queueOf } from './test/hold-rig.ts';
 import { type OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
@@ -42,7 +43,7 @@ for (const { scope, options, hold } of holdKinds) {
       nack(leader, scope, 60_000);
       leader.send({ key: 'a', ttlMs: 30_000 });
 
-      assert.equal(refuseFor(leader, scope, 80_000), [15, 22.5, 27]);
+      assert.equal(refuseFor(leader, scope, 80_000), [15, 22.5]);
     });
   }
 
@@ -199,6 +200,17 @@ test('among passing messages, the highest priority goes first', () => {
   assert.is(keysOf(leader.leased), 'acb');
 });
 
+test('among passing messages, a low priority gets its share', () => {
+  const leader = queueOf('a');
+  nack(leader, 'queue', 60_000);
+  leader.send({ key: 'b', ttlMs: 60_000 });
+  leader.send(...many(30).map(() => ({ key: 'c', ttlMs: 60_000, priority: 1 })));
+  leader.pass(30_000);
+
+  workFor(leader, limits.lowPriorityEvery);
+  assert.match(keysOf(leader.leased), /^ac+b$/);
+});
+
 test('a passing message that is released passes again, and the others follow after the hold', () => {
   const leader = queueOf('ab');
   nack(leader, 'queue', 60_000);
@@ -224,12 +236,12 @@ test('a passing message that fails without a hold counts as failed, and keeps it
   assert.equal(refuseFor(leader, 'queue', 10_000), []);
 });
 
-test('a message is tried three times, although each nack names the same date', () => {
+test('a message gets its last chance, although each nack names the same date', () => {
   const leader = queueOf('a', { ttlMs: 100_000 });
   const backAt = leader.now + 200_000;
   nack(leader, 'queue', 200_000);
 
-  for (const waitMs of [50_000, 24_991, 14_991]) {
+  for (const waitMs of [50_000, 24_991]) {
     expectWait(leader, waitMs);
     nack(leader, 'queue', backAt - leader.now, leader.leased.slice(-1));
   }

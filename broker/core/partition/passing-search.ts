@@ -114,7 +114,7 @@ export class PassingSearch {
     const hasRoutes = this.#group.definition.routes !== undefined;
     const isOverrun = !isComplete || passing.length >= max || hasRoutes;
     this.#hold.isOverrun = isOverrun;
-    this.#hold.passing = isOverrun ? [] : inDeliveryOrder(this.#group, passing);
+    this.#hold.passing = isOverrun ? [] : this.#inDeliveryOrder(passing);
     return { messages, unread: this.#unread(times) };
   }
 
@@ -218,6 +218,16 @@ export class PassingSearch {
     };
   }
 
+  /** Sorts messages by their turns. Leased ones come last, in case they are released. */
+  #inDeliveryOrder(messages: readonly HeldMessage[]): HeldMessage[] {
+    const { id, index } = this.#group;
+    const leases = this.#leader.dispatchers.get(id)?.leases;
+    const { free = [], leased = [] } = Object.groupBy(messages, ({ offset }) =>
+      leases?.has(offset) ? 'leased' : 'free',
+    );
+    return [free, leased].flatMap((part) => index?.order.main.inTurn(part) ?? part);
+  }
+
   /** The offsets to read next: an even sample of the messages that may pass earlier than known. */
   #unread(times: readonly PublishedBetween[]): number[] {
     const unclear = times.filter(({ offset, earliest, latest }) => {
@@ -228,21 +238,4 @@ export class PassingSearch {
     const step = Math.ceil(unclear.length / readMax);
     return unclear.filter((_, index) => index % step === 0).map(({ offset }) => offset);
   }
-}
-
-/** Sorts ascending messages by priority, and in a fair group by the turns of their keys. */
-function inDeliveryOrder(group: DeliveryGroup, messages: readonly HeldMessage[]): HeldMessage[] {
-  if (group.definition.fairBy !== 'key') {
-    return messages.toSorted((a, b) => b.priority - a.priority);
-  }
-
-  const lines = Map.groupBy(messages, ({ priority, key }) => `${priority}/${key}`);
-  const placed = [...lines.values()].flatMap((line) => {
-    const { priority, key } = line[0]!;
-    const firstRound = key > group.index!.order.main.lastKeyOf(priority) ? 0 : 1;
-    return line.map((message, place) => ({ message, priority, round: firstRound + place, key }));
-  });
-
-  placed.sort((a, b) => b.priority - a.priority || a.round - b.round || a.key - b.key);
-  return placed.map(({ message }) => message);
 }

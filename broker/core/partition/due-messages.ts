@@ -11,7 +11,7 @@ import { PartitionPart } from './partition-part.ts';
  * The pause before trying again to make due messages ready while an uncommitted operation blocks
  * them.
  */
-const heldMs = 64;
+const blockedMs = 64;
 /** The pause before trying again to make scheduled messages ready after a failed write. */
 const retryMs = 1_000;
 /**
@@ -289,7 +289,7 @@ export class DueMessages extends PartitionPart {
     for (const { heap } of this.#groups.values()) {
       next = Math.min(next, heap.next);
     }
-    this.tickAt = this.leader.sliceBudget < budgetBefore ? next : Math.max(next, now + heldMs);
+    this.tickAt = this.leader.sliceBudget < budgetBefore ? next : Math.max(next, now + blockedMs);
   }
 
   /**
@@ -395,7 +395,7 @@ export class DueMessages extends PartitionPart {
       if (this.#mayBeEarly(id, timers, message)) {
         heap.add(message.at + this.leader.doubtMs, offset);
       } else if (dispatchers.get(id)?.ending.has(offset)) {
-        heap.add(now + heldMs, offset);
+        heap.add(now + blockedMs, offset);
       } else {
         offsets.add(offset);
       }

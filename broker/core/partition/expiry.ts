@@ -6,7 +6,7 @@ import { PartitionPart } from './partition-part.ts';
 /** The minimum time between two searches for expired messages. */
 const sweepMs = 1_000;
 /** The pause before trying again to expire messages that an uncommitted operation blocks. */
-const heldMs = 64;
+const blockedMs = 64;
 
 /**
  * Expires messages, whether or not a consumer asks for them. Messages with their own expiry time
@@ -77,7 +77,7 @@ export class Expiry extends PartitionPart {
     if (this.#behind.size === 0) {
       this.#nextSlice = Number.POSITIVE_INFINITY;
     } else {
-      this.#nextSlice = this.leader.sliceBudget < budgetBefore ? now : now + heldMs;
+      this.#nextSlice = this.leader.sliceBudget < budgetBefore ? now : now + blockedMs;
     }
   }
 

@@ -48,6 +48,8 @@ export interface LimitSymptoms {
     readonly ready?: number;
     /** When the retrying messages were first nacked. Earlier holds may have ended since. */
     readonly nackedSince?: number | undefined;
+    /** Set if no hold is left, but its nacked messages still wait. `until` is then their due time. */
+    readonly hasEnded?: boolean;
     /** Whether the hold is the limit. */
     readonly explainsWait: boolean;
   };

@@ -8,18 +8,19 @@ import { ageWords, countWords, instantOf, msOf } from './words.ts';
 export const onHoldRow = queueRow({
   cause: 'on_hold',
   meaning:
-    'A worker has [put delivery on hold](workers.md#holds). `held` counts the messages on hold. If only keys are held, `keys` counts them, and the other facts describe the hold that ends last.',
+    'A worker has [put delivery on hold](workers.md#holds). `held` counts the messages on hold. If only keys are held, `keys` counts them, and the other facts describe the hold that ends last. `ended` is 1 while only the delays of its nacks last.',
   since: 'the start of the hold',
   find({ symptoms, counts: { ready }, paused }) {
     if (!symptoms.hold || paused) {
       return undefined;
     }
 
-    const { since, until, worker, message, keys, retrying } = symptoms.hold;
+    const { since, until, worker, message, keys, retrying, hasEnded } = symptoms.hold;
     const key = keys ? symptoms.keys?.[message] : undefined;
-    const readyHeld = keys ? symptoms.hold.ready : ready;
+    const readyHeld = symptoms.hold.ready ?? (keys ? undefined : ready);
     const held = readyHeld === undefined ? undefined : readyHeld + retrying;
-    return { since, facts: { ready, held, until: instantOf(until), message, worker, keys, key } };
+    const facts = { ready, held, until: instantOf(until), message, worker, keys, key };
+    return { since, facts: { ...facts, ended: hasEnded ? 1 : undefined } };
   },
   facts: {
     ready: 'public',
@@ -29,12 +30,16 @@ export const onHoldRow = queueRow({
     worker: 'private',
     keys: 'public',
     key: 'private',
+    ended: 'public',
   },
   countedBy: 'held',
   allowance: () => allowedWait,
   isAside: waitsForJobs,
-  sentence({ ready, held = ready, until, worker = 'a worker', keys, key }, { now }) {
+  sentence({ ready, held = ready, until, worker = 'a worker', keys, key, ended }, { now }) {
     const left = ageWords(Math.max(1_000, msOf(until) - now));
+    if (ended) {
+      return `On hold: the nacks of ${worker} delay messages for another ${left}, ${countWords(held)} waiting.`;
+    }
     if (keys === undefined) {
       return `On hold: ${worker} holds delivery for another ${left}, ${countWords(held)} waiting.`;
     }
@@ -44,10 +49,10 @@ export const onHoldRow = queueRow({
   },
   details: ({ held, keys }) => (held && keys ? [`Messages on hold: ${countWords(held)}.`] : []),
   title: 'On hold',
-  advise: ({ own }) => ({
+  advise: ({ facts: { ended }, own }) => ({
     look: own('browse', '--state', 'retrying'),
     text: 'Wait, or check that the service takes calls again.',
-    repair: { command: own('resume'), isSafe: false },
-    key: ['resume', 'ends the hold'],
+    repair: { command: own(ended ? 'retry' : 'resume'), isSafe: false },
+    key: ended ? ['retry', 'retries them'] : ['resume', 'ends the hold'],
   }),
 });

@@ -17,7 +17,10 @@ export interface Limited {
   readonly isCheckingTokens?: boolean;
 }
 
-export type LimitContext = Pick<DispatchContext, 'now' | 'locks' | 'rateLimits'>;
+export interface LimitContext extends Pick<DispatchContext, 'now' | 'locks' | 'rateLimits'> {
+  /** The keys whose jobs are just being tried after a hold. The diagnosis counts them as held. */
+  readonly justHeld?: ReadonlySet<number>;
+}
 
 /** A limit on all messages of a group. */
 interface GroupLimit {
@@ -127,8 +130,10 @@ export function roomOfKey(
 export const maxLeasedOf = ({ definition }: DeliveryGroup): number =>
   definition.maxLeased ?? limits.leasedMax;
 
-const isHeld = ({ group }: Limited, { rateLimits, now }: LimitContext, key: number): boolean =>
-  rateLimits.holds.has(group.id, key, now);
+function isHeld({ group }: Limited, context: LimitContext, key: number): boolean {
+  const { rateLimits, justHeld, now } = context;
+  return rateLimits.holds.has(group.id, key, now) || justHeld?.has(key) === true;
+}
 
 /** The keys that have more ready messages than `maxLeasedPerKey` allows now, apart from held keys. */
 export function keysOverLimit(limited: Limited, context: LimitContext) {
@@ -150,8 +155,9 @@ export function heldCount(limited: Limited, context: LimitContext): number {
     return readyCount(group, leases);
   }
 
-  const keys = [...(context.rateLimits.holds.byGroup.get(group.id)?.keys() ?? [])];
-  const held = keys.filter((key) => isHeld(limited, context, key));
+  const present = context.rateLimits.holds.byGroup.get(group.id)?.keys() ?? [];
+  const keys = new Set([...present, ...(context.justHeld ?? [])]);
+  const held = [...keys].filter((key) => isHeld(limited, context, key));
   return sumOf(held, (key) => readyOfKey(group, key));
 }
 

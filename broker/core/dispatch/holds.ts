@@ -83,9 +83,9 @@ export class Holds {
     return keys.flatMap((key) => holds!.get(key) ?? []);
   }
 
-  /** Whether a message's nack has asked for a present hold. The diagnosis calls that no failure. */
-  isAskedBy(group: DeliveryGroup, offset: number): boolean {
-    return this.over(group, offset).some(({ nacks }) => nacks.has(offset));
+  /** The present hold that a message's nack has asked for. The diagnosis calls that no failure. */
+  askedBy(group: DeliveryGroup, offset: number): Hold | undefined {
+    return this.over(group, offset).find(({ nacks }) => nacks.has(offset));
   }
 
   /** Whether a lease began before the delay of its message's holding nack was over. */

@@ -76,7 +76,7 @@ export class LimitWatch {
   limitOf(limited: Limited, context: LimitContext): Limit {
     const { group, leases } = limited;
     if (readyCount(group, leases) === 0) {
-      return context.rateLimits.holds.byGroup.has(group.id) ? 'hold' : 'workers';
+      return 'workers';
     }
 
     // The acks that wait for their commit are about to make room.

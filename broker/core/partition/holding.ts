@@ -105,7 +105,7 @@ export class Holding extends PartitionPart {
   /** Leaves out the returned messages whose nacks have begun or joined a hold. */
   withoutHolding(id: number, messages: readonly IReturnedMessage[]): IReturnedMessage[] {
     const group = this.leader.fold.groups.get(id);
-    return messages.filter(({ offset }) => !group || !this.#holds.isAskedBy(group, offset ?? 0));
+    return messages.filter(({ offset }) => !group || !this.#holds.askedBy(group, offset ?? 0));
   }
 
   override tick(): void {
@@ -163,6 +163,7 @@ export class Holding extends PartitionPart {
     }
     if (group !== undefined) {
       this.leader.limitWatch.forget(group);
+      this.leader.heldJobs.forget(group, isCutShort ? hold.nacks.keys() : []);
     }
     this.leader.pumpAt(id, this.leader.now);
   }

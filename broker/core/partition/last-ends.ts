@@ -11,14 +11,6 @@ type Message = Pick<LeaseClaim, 'group' | 'offset'>;
 /** A lease that ran out, and the end of the log at that time. */
 type Expired = { readonly lease: Lease; readonly at: number };
 
-/** The failures of one kind in a row, and the time of the first. */
-interface Series {
-  readonly end: End;
-  readonly times: number;
-  readonly since: number;
-  expired: Expired | undefined;
-}
-
 /**
  * The most messages for which repeated lease expiries or temporary nacks are counted. The oldest is
  * evicted first.
@@ -30,17 +22,19 @@ const rememberedMax = 10_000;
  * late ack. Both are in the leader's memory only, so a new leader starts with nothing.
  */
 export class LastEnds {
-  readonly #ends = new Map<string, Series>();
+  readonly #ends = new Map<
+    string,
+    { readonly end: End; readonly times: number; expired: Expired | undefined }
+  >();
 
   /**
    * Counts a lease expiry or temporary nack of a message, and returns how many of that kind came in
    * a row.
    */
-  add(message: Message, end: End, now: number, expired?: Expired): number {
-    const earlier = this.#seriesOf(message, end);
-    const times = (earlier?.times ?? 0) + 1;
+  add(message: Message, end: End, expired?: Expired): number {
+    const times = this.#times(message, end) + 1;
     this.forget(message);
-    this.#ends.set(keyOf(message), { end, times, since: earlier?.since ?? now, expired });
+    this.#ends.set(keyOf(message), { end, times, expired });
     if (this.#ends.size > rememberedMax) {
       this.#ends.delete(this.#ends.keys().next().value!);
     }
@@ -78,17 +72,12 @@ export class LastEnds {
 
   /** Whether the message's last delivery ended with a temporary nack. */
   wasTemporaryNack(message: Message): boolean {
-    return this.#ends.size > 0 && this.nackedSince(message) !== undefined;
+    return this.#ends.size > 0 && this.#times(message, 'temporaryNack') > 0;
   }
 
-  /** The time since which all deliveries of a message have ended with temporary nacks. */
-  nackedSince(message: Message): number | undefined {
-    return this.#seriesOf(message, 'temporaryNack')?.since;
-  }
-
-  #seriesOf(message: Message, end: End): Series | undefined {
+  #times(message: Message, end: End): number {
     const last = this.#ends.get(keyOf(message));
-    return last?.end === end ? last : undefined;
+    return last?.end === end ? last.times : 0;
   }
 }
 

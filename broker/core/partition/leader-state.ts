@@ -10,6 +10,7 @@ import {
   Outcome,
 } from '../../../proto/log/log-messages.ts';
 import { AttemptRecord } from '../diagnosis/attempt-record.ts';
+import { HeldJobs } from '../diagnosis/held-jobs.ts';
 import { Timings } from '../diagnosis/timings.ts';
 import type { Place } from '../dispatch/cancelled-leases.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
@@ -117,6 +118,7 @@ export class LeaderState implements DispatchContext {
   readonly lastEnds = new LastEnds();
   readonly longestWaits = new LongestWaits();
   readonly attempts = new AttemptRecord();
+  readonly heldJobs = new HeldJobs();
   readonly timings = new Timings();
   readonly rateLimits = new RateLimits();
   readonly limitWatch = new LimitWatch();

@@ -1,8 +1,10 @@
 // What a leader tells the diagnosis about the limits of a group.
 import type { Limit } from '../../../proto/diagnosis/limits-reached.ts';
+import { type HeldJob, probeMs } from '../diagnosis/held-jobs.ts';
 import { heldCount, keysOverLimit } from '../dispatch/delivery-limits.ts';
 import { LeaseTable } from '../dispatch/lease-table.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import { readyCount } from '../groups/postponed-messages.ts';
 import type { LeaderState } from './leader-state.ts';
 
 export interface LimitReport {
@@ -11,35 +13,33 @@ export interface LimitReport {
   readonly isPolled: boolean;
   /** The hash of the key of which `maxLeasedPerKey` keeps back the most, if that is the limit. */
   readonly fullKey: number | undefined;
-  readonly held: {
-    /** The number of ready messages on hold. */
-    readonly ready: number;
-    /** The number of retrying messages whose nacks have asked for a hold. */
-    readonly retrying: number;
-    /** The time of the first of their temporary nacks in a row. It may precede the present holds. */
-    readonly nackedSince: number | undefined;
-  };
+  readonly heldJobs: readonly HeldJob[];
+  /** The number of ready messages on hold. */
+  readonly heldReady: number;
 }
 
 export function reportLimits(leader: LeaderState, group: DeliveryGroup, now: number): LimitReport {
-  const { limitWatch, locks, rateLimits, lastEnds } = leader;
+  const { limitWatch, locks, rateLimits } = leader;
   const limited = leader.dispatchers.get(group.id) ?? { group, leases: new LeaseTable(group) };
-  const context = { now, locks, rateLimits };
 
-  const limit = limitWatch.limitOf(limited, context);
+  const heldJobs = leader.heldJobs.waiting(group, now);
+  const justHeld = heldJobs.filter(
+    ({ heldUntil, dueAt }) => now - heldUntil < probeMs || dueAt <= now,
+  );
+  const context = { now, locks, rateLimits, justHeld: new Set(justHeld.map(({ key }) => key)) };
+
+  const isOnHold = heldJobs.length > 0 || rateLimits.holds.byGroup.has(group.id);
+  const waitsOnlyForHold = isOnHold && readyCount(group, limited.leases) === 0;
+  const limit = waitsOnlyForHold ? 'hold' : limitWatch.limitOf(limited, context);
+
   const overLimit = limit === 'maxLeasedPerKey' ? keysOverLimit(limited, context) : [];
   const [fullest] = overLimit.sort((a, b) => b.excess - a.excess);
-
-  const holds = [...(rateLimits.holds.byGroup.get(group.id)?.values() ?? [])];
-  const nacked = holds.flatMap((hold) => [...hold.nacked]);
-  const retrying = nacked.filter((offset) => group.retrying.has(offset));
-  const times = retrying.map((offset) => lastEnds.nackedSince({ group: group.id, offset }) ?? now);
-  const [nackedSince] = times.sort((a, b) => a - b);
 
   return {
     limit,
     isPolled: limitWatch.isPolled(group, now),
     fullKey: fullest?.key,
-    held: { ready: heldCount(limited, context), retrying: retrying.length, nackedSince },
+    heldJobs,
+    heldReady: heldCount(limited, context),
   };
 }

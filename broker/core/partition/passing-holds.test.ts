@@ -232,7 +232,7 @@ test('a passing message that fails without a hold counts as failed, and keeps it
   const [grant] = leader.receive(1);
   leader.settle([grant!], { kind: 'nack', delayMs: 60_000, error: 'bug' });
 
-  assert.not.ok(leader.partition.rateLimits.holds.isAskedBy(leader.group, grant!.lease.offset));
+  assert.not.ok(leader.partition.rateLimits.holds.askedBy(leader.group, grant!.lease.offset));
   assert.equal(refuseFor(leader, 'queue', 10_000), []);
 });
 

@@ -391,9 +391,7 @@ function nackTemporarily(
 ): SettleOutcome {
   const { holds } = leader.rateLimits;
   // An attempt before the time that the worker has asked for must not double the next pause.
-  const times = holds.isEarly(group, lease)
-    ? 1
-    : leader.lastEnds.add(lease, 'temporaryNack', leader.now);
+  const times = holds.isEarly(group, lease) ? 1 : leader.lastEnds.add(lease, 'temporaryNack');
   const pauseMs =
     times === 1 ? 0 : backoffMs(temporaryNackPauseMs, times - 2, temporaryNackPauseMsMax);
   const longerMs = Math.max(pauseMs, delayMs);
@@ -462,8 +460,9 @@ function appendEndings(
   for (const item of failed) {
     const { lease, error, reason } = item;
     leader.rateLimits.holds.forgetEarlierNacks(group, lease);
-    const isHolding = leader.rateLimits.holds.isAskedBy(group, lease.offset);
-    if (!isHolding && isFailedTry({ reason, error, attempts: lease.attempt })) {
+    const hold = leader.rateLimits.holds.askedBy(group, lease.offset);
+    leader.heldJobs.noteFailure(group, item, hold, leader.now);
+    if (hold === undefined && isFailedTry({ reason, error, attempts: lease.attempt })) {
       leader.attempts.addFailure(lease, error || reason, leader.now, isDead(item, group));
     }
   }
@@ -539,7 +538,7 @@ function expire(leader: LeaderState, dispatcher: GroupDispatcher, leases: readon
     lease.settling = { action: 'expire', entryOffset: leader.log.logEnd };
     // The lease is remembered for a late ack, outside the memory budget.
     lease.progress &&= undefined;
-    leader.lastEnds.add(lease, 'lost', leader.now, { lease, at: leader.log.logEnd });
+    leader.lastEnds.add(lease, 'lost', { lease, at: leader.log.logEnd });
     const error = expiryErrorOf(lease.consumer);
     failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error });
   }

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { adviceOf } from '../../../proto/diagnosis/advice.ts';
 import type { HoldScope } from '../../../proto/holds.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, buildsOf, metricsOf, watcher } from '../test/troubled-queue.ts';
@@ -52,43 +53,81 @@ for (const [hold, options, says] of [
     }));
 }
 
-/** Lets `web-1` answer all ready builds with a hold, again and again. */
-async function throttle(rig: RuntimeRig, hold: HoldScope, delayMs: number, seconds: number) {
+/** Lets `web-1` answer builds with a hold, again and again. Each call takes a second. */
+function throttled(rig: RuntimeRig, max: number, hold: HoldScope, delayMs: number) {
   const { queues } = rig.router;
-  const request = { max: 100, waitMs: 0, leaseMs: undefined, consumer: 'web-1' };
+  const builds = buildsOf(rig, 'queue', 'q', { queue: 'q', key: 'acme' });
+  const request = { max, waitMs: 0, leaseMs: undefined, consumer: 'web-1' };
   const failure = { delayMs, error: 'HTTP 429', temporary: true, hold } as const;
 
-  for (let second = 0; second < seconds; second++) {
-    await buildsOf(rig).pass(1_000);
-    const builds = await queues.receive(ann, 'q', request, new AbortController().signal);
-    const nack = builds.map(({ lease }) => ({ lease, ...failure }));
-    if (nack.length > 0) {
-      await queues.settle(ann, 'q', { ...nothing, nack });
+  /** Returns the different verdicts of these seconds. */
+  async function run(seconds: number): Promise<string[]> {
+    const verdicts = new Set<string>();
+    for (let second = 0; second < seconds; second++) {
+      const taken = await queues.receive(ann, 'q', request, new AbortController().signal);
+      await builds.pass(1_000);
+      const reasons = await builds.why({ compare: false });
+      verdicts.add(reasons.map(({ cause, severity }) => `${cause} ${severity}`).join(', '));
+
+      const nack = taken.map(({ lease }) => ({ lease, ...failure }));
+      if (nack.length > 0) {
+        await queues.settle(ann, 'q', { ...nothing, nack });
+      }
     }
+    return [...verdicts];
   }
+  return { ...builds, run };
 }
 
-for (const [hold, options, lateAfterSeconds] of [
-  ['queue', { lateAfterMs: 10_000 }, 10],
-  ['queue', {}, 60],
-  ['key', { lateAfterMs: 10_000, fairBy: 'key' }, 10],
+// Repeated nacks back off, so the delays of the jobs soon outlast a short hold.
+for (const [hold, max, delayMs, options] of [
+  ['queue', 30, 30_000, {}],
+  ['queue', 30, 1_000, { lateAfterMs: 10_000 }],
+  ['queue', 1, 1_000, { lateAfterMs: 10_000 }],
+  ['key', 30, 5_000, { lateAfterMs: 10_000, fairBy: 'key' }],
+  ['key', 1, 1_000, { lateAfterMs: 10_000, fairBy: 'key' }],
 ] as const) {
-  test(`jobs that one short hold after another keeps back are late: ${JSON.stringify(options)}`, () =>
+  const setting = `${max} at once, ${hold} held for ${delayMs} ms`;
+  test(`jobs that one hold after another keeps back are late, and never failing: ${setting}`, () =>
     withRuntime(async (rig) => {
       await rig.router.createQueue(ann, 'q', { ...options, maxHoldMs: 600_000 });
-      const builds = buildsOf(rig, 'queue', 'q', { queue: 'q', key: 'acme' });
-      const judged = async () =>
-        (await builds.why()).map(({ cause, severity, facts }) => [cause, severity, facts.held]);
+      const builds = throttled(rig, max, hold, delayMs);
       await builds.send(30);
 
-      const delayMs = 500 * lateAfterSeconds;
-      await throttle(rig, hold, delayMs, 8);
-      assert.equal(await judged(), [['on_hold', 'fine', 30]]);
+      await builds.run(1);
+      assert.equal(await builds.run(5), ['on_hold fine']);
 
-      await throttle(rig, hold, delayMs, lateAfterSeconds + 1);
-      assert.equal(await judged(), [['on_hold', 'warning', 30]]);
+      await builds.run('lateAfterMs' in options ? 10 : 60);
+      assert.equal(await builds.run(70), ['on_hold warning']);
       assert.is((await metricsOf(rig)).isLate, true);
     }));
 }
+
+test("a held job is on hold until its nack's delay ends, and no longer after another outcome", () =>
+  withRuntime(async (rig) => {
+    const { queues } = rig.router;
+    await rig.router.createQueue(ann, 'q', { maxHoldMs: 1_000 });
+    const builds = throttled(rig, 2, 'queue', 60_000);
+    await builds.send(2);
+    await builds.run(3);
+
+    const [held] = await builds.why();
+    assert.is(
+      held!.sentence,
+      'On hold: the nacks of web-1 delay messages for another 58s, 2 waiting.',
+    );
+    assert.equal(adviceOf(held!, { noun: 'queue', name: 'q' }).repair?.command, [
+      'queue',
+      'retry',
+      'q',
+    ]);
+
+    await builds.pass(60_000);
+    const request = { max: 2, waitMs: 1_000, leaseMs: undefined, consumer: 'web-1' };
+    const [first, second] = await queues.receive(ann, 'q', request, new AbortController().signal);
+    const nack = [{ lease: second!.lease, delayMs: 60_000, error: 'no licence' }];
+    await queues.settle(ann, 'q', { ...nothing, ack: [first!.lease], nack });
+    assert.not.match(JSON.stringify(await builds.why()), 'on_hold');
+  }));
 
 test.run();

@@ -96,32 +96,60 @@ function hotKeySymptom({ partition }: QuerySource, { index }: DeliveryGroup): Sy
   return hotKey ? { hotKey } : {};
 }
 
-/** Describes the hold of a whole group, or else the hold of a key that ends last. */
-function holdSymptom(
-  { leader, partition }: QuerySource,
-  group: DeliveryGroup,
-  { limit, held }: LimitReport,
-): Symptoms {
+/** Describes the present holds, or else the jobs that still wait because of ended ones. */
+function holdSymptom(source: QuerySource, group: DeliveryGroup, report: LimitReport): Symptoms {
+  const { limit, heldJobs, heldReady } = report;
+  const shown = presentHold(source, group) ?? endedHold(heldJobs);
+  if (shown === undefined) {
+    return {};
+  }
+
+  const { offset, ...hold } = shown;
+  const retrying = heldJobs.filter((job) => group.retrying.has(job.offset)).length;
+  const [nackedSince] = heldJobs.map(({ since }) => since).sort((a, b) => a - b);
+
+  return {
+    hold: {
+      ...hold,
+      message: formatMessageId(source.partition, offset),
+      retrying,
+      // A job that is just being tried again counts as ready.
+      ready: Math.max(heldReady, heldJobs.length - retrying),
+      nackedSince,
+      explainsWait: limit === 'hold',
+    },
+  };
+}
+
+/** The hold of a whole group, or else the hold of a key that ends last. */
+function presentHold({ leader }: QuerySource, group: DeliveryGroup) {
   const byKey = leader!.rateLimits.holds.byGroup.get(group.id);
   if (byKey === undefined) {
-    return {};
+    return undefined;
   }
 
   const holds = [...byKey.values()].sort((a, b) => endOf(b) - endOf(a));
   const shown = byKey.get(wholeGroup) ?? holds[0]!;
-  const [firstNacked] = shown.nacked;
-
+  const [offset] = shown.nacked;
+  const keys = shown.key !== wholeGroup && { keys: holds.length };
   return {
-    hold: {
-      since: shown.since,
-      until: endOf(shown),
-      worker: shown.worker,
-      message: formatMessageId(partition, firstNacked!),
-      ...held,
-      explainsWait: limit === 'hold',
-      ...(shown.key !== wholeGroup && { keys: holds.length }),
-    },
+    since: shown.since,
+    until: endOf(shown),
+    worker: shown.worker,
+    offset: offset!,
+    ...keys,
   };
+}
+
+/** The held job whose delay ends last. */
+function endedHold(heldJobs: LimitReport['heldJobs']) {
+  const [last] = heldJobs.toSorted((a, b) => b.dueAt - a.dueAt);
+  if (last === undefined) {
+    return undefined;
+  }
+
+  const { since, dueAt, worker, offset } = last;
+  return { since, until: dueAt, worker, offset, hasEnded: true };
 }
 
 /**
@@ -132,7 +160,7 @@ function blockedSymptom({ leader, partition }: QuerySource, group: DeliveryGroup
   const order = group.index?.order;
   const hasFailed = (offset: number) => {
     const hasAttempt = group.scheduled.has(offset) || group.attemptsOfLive(offset)! > 0;
-    const isHolding = leader!.rateLimits.holds.isAskedBy(group, offset);
+    const isHolding = leader!.rateLimits.holds.askedBy(group, offset) !== undefined;
     return hasAttempt && !isHolding && postponedAt(group, offset) === undefined;
   };
 

@@ -42,7 +42,7 @@ function whyNothingCame({ name, counts, paused, options, why }: Queue | Subscrip
   }
   // The limit of the backlog comes before a hold of single keys.
   const limit = why?.find(({ cause, facts }) => limitCauses.includes(cause) || facts.maxLeased);
-  if (limit?.cause === 'on_hold') {
+  if (limit?.cause === 'on_hold' && !limit.facts.ended) {
     return `${ready} a worker has put delivery on hold. Z resumes.`;
   }
   if (maxLeased && counts.leased >= maxLeased) {

@@ -259,7 +259,7 @@ function helpfulOption(group: ListedGroup): string | undefined {
 
 function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {
   const { name = '', paused, options } = group ?? {};
-  const isOnHold = group?.why?.some(({ cause }) => cause === 'on_hold');
+  const isOnHold = group?.why?.some(({ cause, facts }) => cause === 'on_hold' && !facts.ended);
   const refusal = group === undefined && `No ${words[noun]} is selected.`;
   const values = { name };
   const focus = group && helpfulOption(group);

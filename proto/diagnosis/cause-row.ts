@@ -1,6 +1,6 @@
 // The shape of a row in the tables of causes.
 //
-// A row holds all that Chasqui knows about one cause. A node runs its rule, removes the facts that
+// A row has all that Chasqui knows about one cause. A node runs its rule, removes the facts that
 // the caller may not see, and only then writes its words. So a private fact cannot reach a sentence
 // by mistake. Commands and screen call the row's advice with the facts that they got, so they all
 // give the same advice. The reference page is made from the rows too. The rows are in
@@ -279,7 +279,7 @@ export interface ClusterHealth {
     readonly inSync: readonly string[];
     readonly minInSync: number;
     readonly tooFewCopies?: boolean;
-    /** The nodes that will hold the replicas after the open move, if there is one. */
+    /** The nodes that will have the replicas after the open move, if there is one. */
     readonly target?: readonly string[] | undefined;
     readonly catchUps?: readonly ReplicaCatchUp[] | undefined;
   }[];

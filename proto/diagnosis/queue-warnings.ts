@@ -12,7 +12,7 @@ import { expiringRow } from './lost-messages.ts';
 import type { Sickness } from './node-problems.ts';
 import { withPostponeOffer } from './postpone-offer.ts';
 import { fallingBehind, waitsForNode } from './queue-pace.ts';
-import { adviseOnHeld, adviseOnNoConsumers, freeSlotsOf } from './wait-advice.ts';
+import { adviseOnLongLease, adviseOnNoConsumers, freeSlotsOf } from './wait-advice.ts';
 import {
   deliverable,
   unserved,
@@ -224,7 +224,7 @@ export const warningRows = [
       return [...usual, ...changeLines(facts, now, true)];
     },
     title: 'A worker holds a message too long',
-    advise: adviseOnHeld,
+    advise: adviseOnLongLease,
     example: 'leased',
     mayFollowFrom: hangs,
   }),

@@ -33,7 +33,7 @@ export function adviseOnNoConsumers({ facts, own }: Asked): Advice {
   return { look: own('browse', '--state', 'leased'), text };
 }
 
-export function adviseOnHeld({ facts, own }: Asked): Advice {
+export function adviseOnLongLease({ facts, own }: Asked): Advice {
   const message = String(facts.message);
   const advice = { look: ['message', 'status', message], text: restart };
   if (facts.freeSlots === 0) {

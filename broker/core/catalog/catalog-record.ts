@@ -46,7 +46,7 @@ export type SubscriptionRecord = GroupRecord & { readonly kind: 'subscription' }
 export interface TopicRecord extends DefinitionIdentity {
   readonly kind: 'topic';
   readonly options: TopicOptions;
-  /** Number of partitions that hold the topic's messages. It never changes. */
+  /** Number of partitions that store the topic's messages. It never changes. */
   readonly partitions: number;
   /**
    * The topic was created by its first use, and nobody has adopted it. Only a private one can have
@@ -165,7 +165,7 @@ export interface FeatureLevelRecord {
   readonly level: number;
 }
 
-/** The settings that hold for the whole cluster. */
+/** The settings that apply to the whole cluster. */
 export interface SharedSettings {
   /** New queues, topics and subscriptions are private, and creating one needs a grant. */
   readonly closed: boolean;
@@ -469,6 +469,6 @@ export function decodeRecord(part: number, state: Uint8Array): CatalogRecord {
   if (entry.featureLevelRaised) {
     return { kind: 'feature-level', id: part, level: entry.featureLevelRaised.level ?? 0 };
   }
-  assert(signingKeyDefined != null, `part ${part} of the catalog's checkpoint holds no definition`);
+  assert(signingKeyDefined != null, `part ${part} of the catalog's checkpoint has no definition`);
   return signingKeyOf(signingKeyDefined, part);
 }

@@ -37,7 +37,7 @@ export interface WorkerReport {
   };
 }
 
-/** The budget of a partition. It holds about five busy groups in full. */
+/** The budget of a partition. It covers about five busy groups in full. */
 export const attemptBytesMax = 2 * 2 ** 20;
 /** A full record is cut to this size, so that cuts are rare. */
 const bytesAfterCut = 0.75 * attemptBytesMax;
@@ -167,7 +167,7 @@ export class AttemptRecord {
   }
 
   /**
-   * Copies the record of a group. `connected` are the workers that wait or hold leases. They may
+   * Copies the record of a group. `connected` are the workers that wait or have leases. They may
    * have no attempt yet. `share` is the part of a full record's attempts that is wanted.
    */
   report(group: number, connected: Iterable<WorkerIdentity>, now: number, share = 1): WorkerReport {

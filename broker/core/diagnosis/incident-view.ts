@@ -71,7 +71,7 @@ function standstillWords(incident: StoredIncident, { findings = [] }: Findings) 
     return problemWords(incident);
   }
 
-  // A slow kind of job explains the workers that hold it.
+  // A slow kind of job explains the workers that run it.
   if (findings.some(({ kind }) => kind === 'slow')) {
     return undefined;
   }

@@ -82,7 +82,7 @@ const storingMs = 2_000;
  * The reasons in which workers may keep their jobs. A webhook's request that hangs ends by its
  * timeout, so it is never leased for too long.
  */
-const heldCauses = ['held_too_long', 'no_consumers', 'webhook_down'];
+const hungCauses = ['held_too_long', 'no_consumers', 'webhook_down'];
 
 /**
  * Turns the changes that the reasons name into a question. Undefined if there is nothing to ask.
@@ -107,7 +107,7 @@ export function questionOf(
     mayNotHaveRisen: flooded?.arrivalsRoseAt === undefined,
     postponed,
     runTimeRoseAt: slowed && msOf(slowed.runTimeRoseAt!),
-    isHeld: waits.some(({ cause, facts }) => heldCauses.includes(cause) || 'oldestJobMs' in facts),
+    isHeld: waits.some(({ cause, facts }) => hungCauses.includes(cause) || 'oldestJobMs' in facts),
     ...(usesPriorities && { usesPriorities, shortage: shortageIn(waits) }),
   };
   return flooded || slowed || question.isHeld || question.shortage ? question : undefined;

@@ -1,5 +1,5 @@
 // A store that goes back in time gives out its offsets again, and perhaps its epochs and group ids
-// too. So a lease's nonce also holds a stamp of the things that do not repeat: when the message was
+// too. So a lease's nonce also has a stamp of the things that do not repeat: when the message was
 // published, and its group created.
 //
 //   nonce = 2^52 + stamp × 2^20 + the leader's count of leases, modulo 2^20

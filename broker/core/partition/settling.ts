@@ -126,7 +126,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   });
 }
 
-/** Whether a group's order, limits or rules can hold a message back until an ack is committed. */
+/** Whether a group's order, limits or rules can keep a message back until an ack is committed. */
 function deliveryNeedsAcks({ gates }: LeaderState, { group, leases }: GroupDispatcher): boolean {
   const isLimited = group.definition.maxLeased !== undefined || leases.size >= limits.leasedMax / 2;
   return isLimited || group.index !== undefined || gates.has(group.id);
@@ -251,10 +251,10 @@ export function endLeases(
   }
 
   for (const lease of [...dispatcher.leases.values()]) {
-    const isHeld = lease.user === user && lease.token === token && lease.settling === undefined;
-    if (isHeld && hasOtherToken && lease.outlivesNode) {
+    const isTheirs = lease.user === user && lease.token === token && lease.settling === undefined;
+    if (isTheirs && hasOtherToken && lease.outlivesNode) {
       awaitOtherToken(leader, lease);
-    } else if (isHeld) {
+    } else if (isTheirs) {
       release(leader, lease, dispatcher);
     }
   }

@@ -258,7 +258,7 @@ const keyOf = ({ protocol }: CallOrigin, credential = 'password', target?: CallT
   `${protocol} ${credential} ${target?.kind} ${target?.name}`;
 
 function programText(user: string, { protocol, ip }: CallOrigin): string {
-  // A proxy's header may hold any text, and so may the zone of an IPv6 address.
+  // A proxy's header may contain any text, and so may the zone of an IPv6 address.
   const [address = ''] = ip.split('%');
   return `A program of ${user} (${protocol}${isIP(address) ? ` from ${address}` : ''})`;
 }

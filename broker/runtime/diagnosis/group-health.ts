@@ -106,7 +106,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     keptIdsSymptom(source, group),
   );
   if (lease) {
-    Object.assign(symptoms, heldSymptom(source, lease), awaitedSymptom(source, group));
+    Object.assign(symptoms, oldestLeaseSymptom(source, lease), awaitedSymptom(source, group));
   }
   return group.definition.webhook
     ? { ...symptoms, ...source.hooks.webhookSymptoms?.(group.id) }
@@ -150,7 +150,7 @@ function keptIdsSymptom(
   return { keptIdsCut: { partition, since: cut.at, keptMs: cut.keptMs, limit } };
 }
 
-function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms {
+function oldestLeaseSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms {
   const { consumer, offset, deadline } = lease;
   const since = Math.max(leader!.activity.since, lease.grantedAt ?? 0);
   const hidden = isSqsConsumer(consumer) && {

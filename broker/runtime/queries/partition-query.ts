@@ -366,7 +366,7 @@ export interface GroupPart {
   readonly inPerSecond: number;
   readonly outPerSecond: number;
   /**
-   * The distinct consumers that wait or hold leases, as `user/consumer`. Empty if they have been
+   * The distinct consumers that wait or have leases, as `user/consumer`. Empty if they have been
    * silent for long.
    */
   readonly consumers: readonly string[];
@@ -485,9 +485,9 @@ export interface DeliveryProgress {
 export interface KeyOrder {
   /** The number of messages with the same key that wait behind this one. */
   readonly blocks?: number | undefined;
-  /** The id of the message that holds this one back: the first with the same key. */
+  /** The id of the message that blocks this one: the first with the same key. */
   readonly blockedBy?: string | undefined;
-  /** The id of the other job that holds this message's unique id. */
+  /** The id of the other job that has this message's unique id. */
   readonly idHeldBy?: string | undefined;
   /** The id of the acked job that keeps this message's unique id. */
   readonly idKeptBy?: string | undefined;

@@ -9,13 +9,14 @@ export const onHoldRow = queueRow({
   cause: 'on_hold',
   meaning:
     'A worker has [put delivery on hold](workers.md#holds). `held` counts the messages on hold. If only keys are held, `keys` counts them, and the other facts describe the hold that ends last. `ended` is 1 while only the delays of its nacks last.',
-  since: 'the start of the hold',
+  since: 'the first of the holds in a row',
   find({ symptoms, counts: { ready }, paused }) {
     if (!symptoms.hold || paused) {
       return undefined;
     }
 
-    const { since, until, worker, message, keys, retrying, hasEnded } = symptoms.hold;
+    const { until, worker, message, keys, retrying, hasEnded } = symptoms.hold;
+    const since = Math.min(symptoms.hold.since, symptoms.hold.nackedSince ?? Infinity);
     const key = keys ? symptoms.keys?.[message] : undefined;
     const readyHeld = symptoms.hold.ready ?? (keys ? undefined : ready);
     const held = readyHeld === undefined ? undefined : readyHeld + retrying;

@@ -100,6 +100,9 @@ for (const [hold, max, delayMs, options] of [
       await builds.run('lateAfterMs' in options ? 10 : 60);
       assert.equal(await builds.run(70), ['on_hold warning']);
       assert.is((await metricsOf(rig)).isLate, true);
+
+      const [held] = await builds.why();
+      assert.ok(rig.clock.now() - Date.parse(held!.since!) > 70_000);
     }));
 }
 

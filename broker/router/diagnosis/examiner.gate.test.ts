@@ -92,7 +92,7 @@ test('after a restart, a recorded figure is as before only if the present one ag
       await q.pass(20_000);
       const reasons = await q.why();
       assert.not.match(JSON.stringify(reasons), /run time (is|and workers are) as before/i);
-      assert.match(JSON.stringify(reasons), 'web-2, web-3 and web-4 hold');
+      assert.match(JSON.stringify(reasons), 'web-2, web-3 and web-4 run');
       assert.ok(searchesOf(reasons).includes('json.project:wonka'));
     },
   ));

@@ -236,7 +236,7 @@ export class DeliveryLane {
           return true;
         }
 
-        // With round robin, all rows of a key stand together.
+        // The rows of a key are adjacent if keys take turns, so one step skips them all.
         const skipsKey = !hasRoom && turnKey !== 0;
         row = table.first(skipsKey ? [turnKey + 1] : [turnKey, offset + 1]);
       }

@@ -5,7 +5,7 @@
 // jobs. The simple answer refuses every unknown lease. Then each failover repeats all jobs that
 // were running, also those that ended well.
 //
-// So the worker keeps the lease for the broker. Its token has all that an ack needs: the
+// The worker therefore keeps the lease for the broker. Its token has all that an ack needs: the
 // partition, the group, the message's offset and size, the attempt, and the leader's epoch. A MAC
 // under the cluster's secret proves that a leader wrote it (`lease-token.ts`). A leader that gets a
 // token of an earlier epoch *adopts* it: it builds the lease from the token, and then handles the

@@ -1,4 +1,4 @@
-// What a leader tells the diagnosis about the limits of a group.
+// A leader's report on the limits and the held jobs of a group, for the diagnosis.
 import type { Limit } from '../../../proto/diagnosis/limits-reached.ts';
 import { type HeldJob, probeMs } from '../diagnosis/held-jobs.ts';
 import { heldCount, keysOverLimit } from '../dispatch/delivery-limits.ts';

@@ -110,7 +110,7 @@ export class PassingSearch {
       return this.run(max);
     }
 
-    // With routes, a consumer may not read every message, so no list fits all consumers.
+    // The members of a `$share` group with routes read different messages, so no list fits all.
     const hasRoutes = this.#group.definition.routes !== undefined;
     const isOverrun = !isComplete || passing.length >= max || hasRoutes;
     this.#hold.isOverrun = isOverrun;

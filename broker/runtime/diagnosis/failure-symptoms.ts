@@ -1,4 +1,4 @@
-// What a partition's leader reports about the failed attempts of a group.
+// The symptoms of a group's failed attempts, as its partition's leader reports them.
 
 import { causeIdOf, errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { dyingMs } from '../../../proto/diagnosis/failed-attempts.ts';

@@ -111,7 +111,7 @@ export type PartitionQuery =
       readonly skipIdle?: true;
       /** Set only by `troubledGroupsQuery`, in carried-queries.ts. */
       readonly errors?: true;
-      /** With `errors`: includes the groups that are plainly healthy. Release 0.7.0 ignores it. */
+      /** Whether a query for `errors` also returns healthy groups. Release 0.7.0 ignores it. */
       readonly withCalm?: true;
       readonly span?: TrafficSpan | undefined;
     }

@@ -1,5 +1,6 @@
 // Turns a finding into the lines and the advice that commands and screen show.
 
+import { allowedWait } from './allowances.ts';
 import type { Advice, Command, Reason } from './cause-row.ts';
 import { inLocalTime } from './change-lines.ts';
 import type { FailureCause } from './failure-causes.ts';
@@ -23,7 +24,9 @@ export function adviceOf(
 ): Advice {
   const own = (verb: string, ...rest: string[]): Command => [noun, verb, name, ...rest];
   const asked = { facts: reason.facts, reason, verdict, failure, own };
-  const allow = reason.allowWith && { allow: own('update', ...reason.allowWith.split(' ')) };
+  const option = reason.allowWith?.split(' ');
+  const hidesHang = option?.[0] === allowedWait.flag && verdict.some(showsHang);
+  const allow = option && !hidesHang && { allow: own('update', ...option) };
   const advice = { text: '', ...rowOf(reason.cause)?.advise(asked), ...allow };
 
   // The messages that a comparison has counted are the first thing to look at.
@@ -31,6 +34,12 @@ export function adviceOf(
     search === undefined ? [] : [own('browse', '--state', state, '--search', search)],
   );
   return look === undefined ? advice : { ...advice, look, ...(alsoLook && { alsoLook }) };
+}
+
+/** Whether a finding has evidence of a hung job. A long job alone is none: all may be as long. */
+function showsHang({ facts, findings = [] }: Reason): boolean {
+  const isOverdue = (facts.longestRunMs ?? facts.oldestJobMs ?? facts.silentMs) !== undefined;
+  return isOverdue || findings.some(({ workers }) => workers);
 }
 
 /** Stands in for the queue where the advice's commands are not shown. */
@@ -58,3 +67,18 @@ export function comparedLines(failure: FailureCause): string[] {
 /** Joins the advice with a step that must wait until the advice was followed. */
 export const followedBy = (text: string, step: string): string =>
   `${text.replace(/\.$/, '')}, then: ${step}`;
+
+/**
+ * One advice for all causes of an incident: that of the first cause, which explains the others. If
+ * it has no repair, the first one that has a repair follows it.
+ */
+export function joinedAdvice(all: readonly Advice[]): Advice {
+  const lead = all[0]!;
+  const repair = all.find((advice) => advice.repair ?? advice.key) ?? lead;
+  const text = repair.text.startsWith(lead.text) ? repair.text : `${lead.text} ${repair.text}`;
+  return { ...repair, text };
+}
+
+/** The advice for a reader who may not run its repair. */
+export const withoutPermission = ({ text }: Advice): string =>
+  `${text} Ask the owner or an admin for the repair.`.trim();

@@ -7,6 +7,7 @@
 // queue-failures.ts, queue-warnings.ts and node-causes.ts, or in the files that these import.
 
 import type { ReplicaCatchUp } from '../catch-up.ts';
+import type { Effect, Harm } from './effects.ts';
 import type { FailureCause } from './failure-causes.ts';
 import type { Health } from './health.ts';
 import type { Incident } from './incidents.ts';
@@ -116,8 +117,8 @@ export interface Advice {
   readonly repair?: Repair | undefined;
   /** The command that declares the state normal. */
   readonly allow?: Command | undefined;
-  /** The key that helps, and its effect. */
-  readonly key?: readonly [key: CauseKey, effect: string] | undefined;
+  /** The key that helps, its effect, and for `options` the field at which the form opens. */
+  readonly key?: readonly [key: CauseKey, effect: string, field?: string] | undefined;
 }
 
 /** A command that changes something. */
@@ -197,6 +198,19 @@ export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = st
   details?(facts: Shown<Found, Visible>, queue: Figures): string[];
   /** The cause in a few words, without counts. */
   readonly title: string;
+  /** The sentence for a place that already shows the title. Default: the whole sentence. */
+  short?(facts: Shown<Found, Visible>): string;
+  /** The cause in the row of an incident, after "Late:". Default: the title. */
+  summary?(facts: Partial<Found>): string | undefined;
+  readonly effect: Effect | ((facts: Partial<Found>) => Effect);
+  /**
+   * The finding's relation to others, for incident-grouping.ts:
+   * - `shared`: all queues with this heading are one incident.
+   * - `overflow`: any reason for a wait explains the finding.
+   * - `afterFailures`: in a queue that fails, the finding belongs to that incident.
+   * - `longJob`: the finding explains the leases that run out.
+   */
+  readonly role?: 'shared' | 'overflow' | 'afterFailures' | 'longJob';
   /** The heading, if it depends on the facts. */
   heading?(facts: Shown<Found, Visible>): Heading | undefined;
   advise(asked: Asked<Shown<Found, Visible>>): Advice;
@@ -291,6 +305,8 @@ export interface ClusterHealth {
 export interface NodeRow<Found = Facts, Visible = Visibility<Facts>> {
   readonly cause: string;
   readonly severity: Exclude<Severity, 'fine'>;
+  /** The rank of a warning among the incidents, while it lists no queue. Default: `risk`. */
+  readonly harm?: Harm;
   /** The rule in words, for the reference page. It is Markdown. */
   readonly meaning: string;
   /** The rule. It returns the facts of each place where the cause applies. */

@@ -7,6 +7,7 @@
 import type { Right } from '../access-table.ts';
 import { sumOf } from '../sum.ts';
 import type { Advice, Command, Reason } from './cause-row.ts';
+import type { Harm } from './effects.ts';
 import { countWords } from './words.ts';
 
 export type ClientCause =
@@ -47,6 +48,7 @@ export interface RefusedProgram {
 /** A cause that lies in clients. Only their user and admins see it. */
 export interface ClientRow {
   readonly cause: ClientCause;
+  readonly harm: Harm;
   /** The rule in words, for the reference page. It is Markdown. */
   readonly meaning: string;
   /** The rule. It returns the symptoms of one user that are trouble. Default: all of them. */
@@ -107,6 +109,7 @@ function accessCheck({ clientUser, permission, name }: Reason['facts']): Command
 export const clientRows: readonly ClientRow[] = [
   {
     cause: 'device_logins_fail',
+    harm: 'failed',
     meaning: `The [known devices](mqtt.md#devices-in-trouble) of a user were refused ${failedLoginsMin} times, and have not logged in since.`,
     // The clients count together, because many devices take a new id for each attempt.
     find: (symptoms) => (totalOf(symptoms) >= failedLoginsMin ? symptoms : []),
@@ -119,6 +122,7 @@ export const clientRows: readonly ClientRow[] = [
   },
   {
     cause: 'dropped_publishes',
+    harm: 'lost',
     meaning: 'A node has [refused a publish](mqtt.md#when-a-message-cannot-be-published).',
     title: 'Dropped MQTT publishes',
     counted: 'Dropped MQTT publishes',
@@ -130,6 +134,7 @@ export const clientRows: readonly ClientRow[] = [
   },
   {
     cause: 'subscriber_not_acking',
+    harm: 'late',
     meaning: `A connected subscriber has unacknowledged messages, and has acked none for ${ackPatienceMs / 1000} s and for twice its previous wait.`,
     title: 'MQTT subscribers do not ack',
     counted: 'Unacknowledged messages',
@@ -140,6 +145,7 @@ export const clientRows: readonly ClientRow[] = [
   },
   {
     cause: 'client_id_shared',
+    harm: 'failed',
     meaning: `Live connections with one client id replaced each other ${takeoversMin} times in a row.`,
     find: atLeast(takeoversMin),
     title: 'Devices share a client id',
@@ -148,6 +154,7 @@ export const clientRows: readonly ClientRow[] = [
   },
   {
     cause: 'keep_alive_missed',
+    harm: 'failed',
     meaning: `A node has closed ${missedKeepAlivesMin} connections of one MQTT client because it [was silent for too long](mqtt.md#devices-in-trouble).`,
     find: atLeast(missedKeepAlivesMin),
     title: 'Devices miss their keep-alive',
@@ -159,6 +166,7 @@ export const clientRows: readonly ClientRow[] = [
   },
   {
     cause: 'program_logins_fail',
+    harm: 'failed',
     meaning: `The password or a token of a user [was refused](access.md#refused-programs) ${refusalsMin} times over REST, the SDK's socket or SQS.`,
     find: atLeast(refusalsMin),
     title: 'Programs cannot log in',
@@ -171,6 +179,7 @@ export const clientRows: readonly ClientRow[] = [
   },
   {
     cause: 'permission_refused',
+    harm: 'lost',
     meaning: `A program [was refused](access.md#refused-programs) ${refusalsMin} times because it may not send or receive.`,
     find: atLeast(refusalsMin),
     title: 'Programs lack a permission',

@@ -42,7 +42,7 @@ export function adviseOnFailures(state: State, asked: Asked): Advice {
   if (isThrottling(errorOf(asked))) {
     const slowly = { command: [...command, '--rate', '1/s'], isSafe: false };
     const repair = state === 'dead' ? slowly : undefined;
-    return { look, text: toMend(asked), repair, key: ['options', 'sets the rate'] };
+    return { look, text: toMend(asked), repair, key: ['options', 'sets the rate', 'rate'] };
   }
   if (!failure?.succeedsAgain || sickWorkers(failure).length > 0) {
     return { look, text: toMend(asked), repair: { command, isSafe: false }, key };

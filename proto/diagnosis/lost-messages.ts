@@ -51,12 +51,18 @@ export const expiringRow = queueRow({
   sentence: (facts) =>
     `About to expire: ${waitingText(facts)}, the first expires in ${ageWords(facts.expiresInMs)}.`,
   title: 'About to expire',
+  short: (facts) => `${waitingText(facts)}, the first expires in ${ageWords(facts.expiresInMs)}.`,
+  summary: () => 'messages reach their time to live',
+  effect: 'expiring',
+  role: 'overflow',
   advise: ({ own }) => ({
     look: own('info'),
     text: 'Consume the messages, or raise the time to live.',
-    key: ['options', 'raises the time to live'],
+    key: ['options', 'raises the time to live', 'ttl'],
   }),
 });
+
+const isMostlyDropped = ({ expired = 0, dropped = 0 }): boolean => dropped > expired;
 
 export const lostMessagesRow = queueRow({
   cause: 'messages_lost',
@@ -84,12 +90,16 @@ export const lostMessagesRow = queueRow({
     return `Deleted: ${parts.filter(Boolean).join(' and ')}, the last ${ageWords(ageMs)} ago.`;
   },
   title: 'Messages expired or were dropped',
-  advise({ facts: { expired, dropped }, own }) {
-    const limit = dropped > expired ? 'size limit' : 'time to live';
+  summary: (facts) =>
+    isMostlyDropped(facts) ? 'at a size limit' : 'messages reach their time to live',
+  effect: (facts) => (isMostlyDropped(facts) ? 'dropping' : 'expiring'),
+  role: 'overflow',
+  advise({ facts, own }) {
+    const limit = isMostlyDropped(facts) ? 'size limit' : 'time to live';
     return {
       look: own('info'),
       text: `If messages must wait longer, as in an outage, raise the ${limit}. Raise it in your program's definitions too, or their next apply sets it back.`,
-      key: ['options', 'changes the options'],
+      key: ['options', 'changes the options', isMostlyDropped(facts) ? 'maxLength' : 'ttl'],
     };
   },
 });

@@ -191,6 +191,7 @@ export const nodeRows: readonly NodeRow[] = [
   ...sicknessRows,
   nodeRow({
     cause: 'node_overloaded',
+    harm: 'lost',
     severity: 'warning',
     meaning:
       'A node [refuses sends](../troubleshooting.md#a-node-is-overloaded) that have waited 3 s for its CPU.',
@@ -233,6 +234,7 @@ export const nodeRows: readonly NodeRow[] = [
   }),
   nodeRow({
     cause: 'memory_used_up',
+    harm: 'lost',
     severity: 'warning',
     meaning: 'A node refuses some calls from a user whose share of a memory budget is used up.',
     find: ({ nodes }) =>

@@ -133,6 +133,7 @@ export const postponedRow = queueRow({
     return `${count}${earlierText(earlier)}: matches of ${searches} ${fateText(rule)}. ${facts.by} set this rule. ${endText(rule)}`;
   },
   title: 'Postponed',
+  effect: 'none',
   advise: ({ facts, own }) => ({
     look: own('browse', '--state', knowsConditions(facts) ? 'postponed' : 'scheduled'),
     text: 'To undo this, check that the workers can take all of them.',

@@ -4,7 +4,7 @@
 import { limits } from '../limits.ts';
 import { fillerText } from '../quotas.ts';
 import { allowedFailures } from './allowances.ts';
-import { queueRow } from './cause-row.ts';
+import { type Facts, queueRow } from './cause-row.ts';
 import { changeFacts } from './changes.ts';
 import { commonestError, isThrottling } from './error-pattern.ts';
 import {
@@ -24,6 +24,7 @@ import { checkNodes } from './sick-nodes.ts';
 import { deliverable, waitingFacts, waitingText } from './waiting-messages.ts';
 import {
   ageWords,
+  capitalized,
   countWords,
   deadLetterWords,
   errorWords,
@@ -47,6 +48,37 @@ type Full = {
   facts: { limit: string; used?: number; max?: number; overflow?: string };
 };
 
+function leaderlessText({ partition, elected }: Facts): string {
+  return elected
+    ? `${elected} is elected, but partition ${partition} has too few replicas.`
+    : `partition ${partition} cannot accept or deliver messages.`;
+}
+
+function fullText({ limit, used = 0, max = 0, overflow }: Full['facts']): string {
+  if (limit === 'disk') {
+    return 'refuses new messages.';
+  }
+  const amount = `${countWords(used)} of ${countWords(max)}${limit === 'maxBytes' ? ' bytes' : ''}`;
+  return `${amount}, ${overflow === 'reject' ? 'refuses new messages' : 'drops the oldest messages'}.`;
+}
+
+function lateAcksText({
+  lateAcks,
+  runMs,
+  leaseMs,
+}: Record<'lateAcks' | 'runMs' | 'leaseMs', number>): string {
+  const times = `they take up to ${secondsWords(runMs)}, and it ends after ${secondsWords(leaseMs)}`;
+  return `${times}. ${countWords(lateAcks)} acks came late.`;
+}
+
+function failingText({ retrying, failedPercent, error }: Facts): string {
+  const amounts = [
+    failedPercent && `${failedPercent}% of recent attempts failed`,
+    retrying && `${countWords(Number(retrying))} waiting for a retry`,
+  ];
+  return `${error ? `${errorWords(String(error))}. ` : ''}${amounts.filter(Boolean).join(', ')}.`;
+}
+
 export const failureRows = [
   queueRow({
     cause: 'no_leader',
@@ -54,13 +86,10 @@ export const failureRows = [
       'No partition leader responds within 3 s. `elected` names a leader that waits for replicas.',
     find: ({ symptoms: { noLeader } }) => noLeader && { facts: { ...noLeader } },
     facts: { partition: 'public', elected: 'public' },
-    sentence({ partition, elected }) {
-      if (elected) {
-        return `No leader yet: ${elected} is elected, but partition ${partition} has too few replicas.`;
-      }
-      return `No leader: partition ${partition} cannot accept or deliver messages.`;
-    },
+    sentence: (facts) => `No leader${facts.elected ? ' yet' : ''}: ${leaderlessText(facts)}`,
     title: 'No leader',
+    short: (facts) => (facts.elected ? leaderlessText(facts) : capitalized(leaderlessText(facts))),
+    effect: 'unavailable',
     advise: () => noLeaderRow.advise({}),
     edge: 'in',
     lacks: () => 'copies',
@@ -75,6 +104,8 @@ export const failureRows = [
     sentence: ({ partition }) =>
       `Not enough replicas: partition ${partition} refuses new messages.`,
     title: 'Not enough replicas',
+    short: ({ partition }) => `Partition ${partition} refuses new messages.`,
+    effect: 'unavailable',
     advise: () => tooFewCopiesRow.advise({}),
     edge: 'in',
     lacks: () => 'copies',
@@ -96,14 +127,18 @@ export const failureRows = [
     },
     facts: { limit: 'public', used: 'public', max: 'public', overflow: 'public' },
     allowance: ({ overflow }) => (overflow === 'drop-oldest' ? allowedLosses : undefined),
-    sentence({ limit, used = 0, max = 0, overflow }) {
-      if (limit === 'disk') {
-        return 'Full disk: refuses new messages.';
-      }
-      const amount = `${countWords(used)} of ${countWords(max)}${limit === 'maxBytes' ? ' bytes' : ''}`;
-      return `Full: ${amount}, ${overflow === 'reject' ? 'refuses new messages' : 'drops the oldest messages'}.`;
-    },
+    sentence: (facts) => `Full${facts.limit === 'disk' ? ' disk' : ''}: ${fullText(facts)}`,
     title: 'Full',
+    short: (facts) => capitalized(fullText(facts)),
+    summary: ({ limit }) =>
+      limit && `at the limit of --max-${limit === 'maxBytes' ? 'bytes' : 'length'}`,
+    effect({ limit, overflow }) {
+      if (limit === 'disk') {
+        return 'unavailable';
+      }
+      return overflow === 'drop-oldest' ? 'dropping' : 'full';
+    },
+    role: 'overflow',
     heading: ({ limit }) =>
       limit === 'disk' ? { kind: 'disk_full', title: 'A disk is full' } : undefined,
     advise({ facts: { limit, used = 0, max = 0 }, own }) {
@@ -121,7 +156,7 @@ export const failureRows = [
         look: own('info'),
         text: 'Work off the backlog, or raise the limit.',
         repair: { command, isSafe: true, isForScripts: true },
-        key: ['options', 'raises the limit'],
+        key: ['options', 'raises the limit', isBytes ? 'maxBytes' : 'maxLength'],
       };
     },
     edge: 'in',
@@ -151,6 +186,11 @@ export const failureRows = [
     },
     sentence: ({ user, largest, dropped }) => fullQuotaText(user, largest, dropped),
     title: 'A quota is full',
+    short: ({ largest, dropped }) =>
+      dropped === undefined
+        ? `Takes no new messages. Largest part: ${largest}.`
+        : `No member of this group has room. It drops its oldest messages: ${dropped} so far.`,
+    effect: 'overQuota',
     heading: ({ user }) => ({ title: `The quota of ${user} is full`, names: { user } }),
     advise: ({ facts: { user } }) => ({
       look: ['user', 'info', user],
@@ -164,10 +204,12 @@ export const failureRows = [
     facts: { owner: 'public', setBy: 'public', endedToken: 'public' },
     sentence: (facts) => `Webhook stopped: ${webhookStopText(facts)}`,
     title: 'Webhook stopped',
+    short: (facts) => (facts.setBy ? webhookStopText(facts) : capitalized(webhookStopText(facts))),
+    effect: 'notPushed',
     advise: ({ own }) => ({
       look: own('info'),
       text: 'Restore the permission that the webhook needs, or set its URL again.',
-      key: ['options', 'sets the URL'],
+      key: ['options', 'sets the URL', 'webhook'],
     }),
   }),
   queueRow({
@@ -187,6 +229,9 @@ export const failureRows = [
     sentence: ({ host, error, ...facts }) =>
       `Webhook down: ${error}. ${waitingText(facts)} for ${host}.`,
     title: 'A webhook target is down',
+    short: (facts) => `${facts.error}. ${waitingText(facts)}.`,
+    effect: 'notPushed',
+    role: 'shared',
     heading: ({ host }) => ({ title: `The webhook target ${host} is down`, names: { host } }),
     advise: ({ facts: { error = '' }, own }) => ({
       look: own('info'),
@@ -203,6 +248,8 @@ export const failureRows = [
     sentence: ({ target, reason }) =>
       `Dead letters cannot move to ${target}: ${reason.replaceAll('_', ' ')}.`,
     title: 'Dead letters cannot move',
+    short: ({ target, reason }) => `Target ${target}: ${reason.replaceAll('_', ' ')}.`,
+    effect: 'failing',
     advise: ({ facts: { target, reason }, own }) => ({
       look: own('info'),
       text: 'Check that the target queue exists, has room and may be used.',
@@ -211,7 +258,7 @@ export const failureRows = [
         reason === 'setter_has_no_right'
           ? { command: own('update', '--dead-to', target), isSafe: false, isForScripts: true }
           : undefined,
-      key: ['options', 'sets the target'],
+      key: ['options', 'sets the target', 'deadTo'],
     }),
     edge: 'dead',
   }),
@@ -233,11 +280,11 @@ export const failureRows = [
     },
     isHarmless: ({ ageMs }) => ageMs !== undefined,
     allowance: () => allowedFailures(),
-    sentence({ lateAcks, runMs, leaseMs }) {
-      const times = `they take up to ${secondsWords(runMs)}, and it ends after ${secondsWords(leaseMs)}`;
-      return `Jobs outlast their lease: ${times}. ${countWords(lateAcks)} acks came late.`;
-    },
+    sentence: (facts) => `Jobs outlast their lease: ${lateAcksText(facts)}`,
     title: 'Jobs outlast their lease',
+    short: (facts) => capitalized(lateAcksText(facts)),
+    effect: 'failing',
+    role: 'longJob',
     advise({ facts: { runMs = 0, queueLeaseMs = 0 }, own }) {
       if (queueLeaseMs > runMs) {
         const text =
@@ -250,7 +297,7 @@ export const failureRows = [
         look: own('info'),
         text: 'Such jobs may run twice. Raise the lease or visibility timeout, also in workers that set their own.',
         repair: { command: own('update', '--lease', `${seconds}s`), isSafe: true },
-        key: ['options', 'raises the lease'],
+        key: ['options', 'raises the lease', 'lease'],
       };
     },
     mayFollowFrom: () => true,
@@ -282,14 +329,11 @@ export const failureRows = [
     facts: { retrying: 'public', failedPercent: 'public', error: 'private' },
     countedBy: 'retrying',
     allowance: () => allowedFailures(),
-    sentence({ retrying, failedPercent, error }) {
-      const amounts = [
-        failedPercent && `${failedPercent}% of recent attempts failed`,
-        retrying && `${countWords(retrying)} waiting for a retry`,
-      ];
-      return `Failing: ${error ? `${errorWords(error)}. ` : ''}${amounts.filter(Boolean).join(', ')}.`;
-    },
+    sentence: (facts) => `Failing: ${failingText(facts)}`,
     title: 'Failing',
+    short: (facts) => failingText(facts),
+    summary: () => undefined,
+    effect: 'failing',
     advise: (asked) => adviseOnFailures('retrying', asked),
     mayFollowFrom: (_, { error }) => isExpiry(error),
   }),
@@ -335,6 +379,7 @@ export const failureRows = [
       return `${error ? `${letters}${share}: ${errorWords(error)}` : letters}.${newest}`;
     },
     title: 'Dead letters',
+    effect: 'failing',
     advise: (asked) => adviseOnFailures('dead', asked),
     edge: 'dead',
     example: 'dead',

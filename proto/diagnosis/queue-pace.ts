@@ -19,7 +19,7 @@ import {
   waitingText,
   waitsForJobs,
 } from './waiting-messages.ts';
-import { ageWords, countWords, rateWords } from './words.ts';
+import { ageWords, capitalized, countWords, rateWords } from './words.ts';
 
 const sendingMs = 5_000;
 
@@ -33,6 +33,25 @@ function limitFacts(health: Health) {
 function outWords(outPerSecond: number, maxLeased: number | undefined): string {
   const note = maxLeased ? `, limited to ${countWords(maxLeased)} at once by --max-leased` : '';
   return `out ${rateWords(outPerSecond)}${note}`;
+}
+
+type Pace = Health['rates'] &
+  Parameters<typeof waitingText>[0] &
+  Partial<Record<'lateAfterMs' | 'waitedMs' | 'newWaitMs' | 'maxLeased', number | undefined>>;
+
+/** The rates of a queue that falls behind, or the wait in one that is late. */
+function paceText(facts: Pace): string {
+  const { inPerSecond, outPerSecond, lateAfterMs, waitedMs = 0, newWaitMs = 0 } = facts;
+  const out = outWords(outPerSecond, facts.maxLeased);
+  if (lateAfterMs === undefined) {
+    return `in ${rateWords(inPerSecond)}, ${out}.`;
+  }
+
+  const wait =
+    waitedMs > lateAfterMs
+      ? `the oldest message has waited ${ageWords(waitedMs)}`
+      : `a new message waits about ${ageWords(newWaitMs)}`;
+  return `${wait}. ${waitingText(facts)}, ${out}.`;
 }
 
 /**
@@ -104,18 +123,8 @@ export const fallingBehind = queueRow({
   allowance: ({ consumers }) =>
     consumers === 0 ? undefined : { ...allowedWait, covers: () => false },
   countedBy: 'ready',
-  sentence(facts) {
-    const { inPerSecond, outPerSecond, lateAfterMs, waitedMs = 0, newWaitMs = 0 } = facts;
-    const out = outWords(outPerSecond, facts.maxLeased);
-    if (lateAfterMs === undefined) {
-      return `Falling behind: in ${rateWords(inPerSecond)}, ${out}.`;
-    }
-    const wait =
-      waitedMs > lateAfterMs
-        ? `the oldest message has waited ${ageWords(waitedMs)}`
-        : `a new message waits about ${ageWords(newWaitMs)}`;
-    return `Late: ${wait}. ${waitingText(facts)}, ${out}.`;
-  },
+  sentence: (facts) =>
+    `${facts.lateAfterMs === undefined ? 'Falling behind' : 'Late'}: ${paceText(facts)}`,
   details(facts, { now }) {
     const { blocks, key, message, oldestJobMs, lateAfterMs } = facts;
     const whose = key ? `the key "${key}"` : `the key of ${message}`;
@@ -131,6 +140,15 @@ export const fallingBehind = queueRow({
     ].filter((line) => typeof line === 'string');
   },
   title: 'Falling behind',
+  short: (facts) => capitalized(paceText(facts)),
+  summary({ maxLeased, blocks, key }) {
+    if (blocks !== undefined) {
+      return `${key ? `key "${key}"` : 'a key'} runs one job at a time`;
+    }
+    return maxLeased ? 'limited by --max-leased' : undefined;
+  },
+  effect: ({ lateAfterMs }) => (lateAfterMs === undefined ? 'behind' : 'late'),
+  role: 'afterFailures',
   heading: ({ lateAfterMs }) =>
     lateAfterMs === undefined ? undefined : { title: 'Late', names: { state: 'late' } },
   advise: adviseOnWait,
@@ -159,6 +177,9 @@ export const waitsForNode = queueRow({
     return `${reason}, so sends and acks are delayed.${facts.ready ? ` ${countWords(facts.ready)} waiting.` : ''}`;
   },
   title: 'An unhealthy node delays sends and acks',
+  short: ({ node, ready }) =>
+    `Sends and acks wait for ${node}.${ready ? ` ${countWords(ready)} waiting.` : ''}`,
+  effect: 'unavailable',
   advise: ({ facts }) =>
     sicknessRowOf(facts.problem)?.advise(facts) ?? checkNodes('Repair the node.'),
   edge: 'in',
@@ -191,5 +212,6 @@ export const keepingUp = queueRow({
     return `Catching up: ${countWords(ready)} waiting, ${outWords(outPerSecond, maxLeased)}.`;
   },
   title: 'Keeps up',
+  effect: 'none',
   advise: () => ({ text: '' }),
 });

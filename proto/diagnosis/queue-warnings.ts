@@ -3,7 +3,7 @@
 // explains a row.
 
 import { allowedWait, chosenWait } from './allowances.ts';
-import { type Advice, queueRow } from './cause-row.ts';
+import { type Advice, type Facts, queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts } from './changes.ts';
 import { isConsumed } from './health.ts';
@@ -29,6 +29,15 @@ const deadlockMs = 5_000;
 /** Only a store that hangs can keep a worker waiting for longer than its lease. */
 const hangs = ({ kind }: Sickness): boolean => kind === 'store_hung';
 
+const keyWords = ({ key }: Facts): string => (key ? `Key "${key}"` : 'A key');
+
+function keyLimitText({ max, cancelled }: { max: number; cancelled?: number | undefined }): string {
+  const jobs = cancelled
+    ? `, with ${countWords(cancelled)} cancelled but not stopped yet`
+    : ' leased';
+  return `${countWords(max)}${jobs}. Its other messages wait.`;
+}
+
 export const warningRows = [
   waitsForNode,
   queueRow({
@@ -46,6 +55,9 @@ export const warningRows = [
     allowance: () => allowedWait,
     sentence: (facts) => `Paused, ${waitingText(facts)}.`,
     title: 'Paused',
+    short: (facts) => `${waitingText(facts)}.`,
+    effect: 'late',
+    role: 'afterFailures',
     advise: ({ own }) => ({
       look: own('info'),
       // A queue is often paused because its workers fail.
@@ -71,6 +83,10 @@ export const warningRows = [
     sentence: ({ node, max, ...facts }) =>
       `Webhook waits for a connection: all webhooks of ${node} share ${countWords(max)}. ${waitingText(facts)}.`,
     title: 'Webhooks wait for a connection',
+    short: (facts) =>
+      `All webhooks of ${facts.node} share ${countWords(facts.max)}. ${waitingText(facts)}.`,
+    effect: 'late',
+    role: 'shared',
     advise: ({ own }) => ({
       look: ['cluster', 'events'],
       alsoLook: own('info'),
@@ -101,6 +117,8 @@ export const warningRows = [
     countedBy: 'ready',
     sentence: (facts) => `Holds dead letters of other queues: ${waitingText(facts)}.`,
     title: 'Moved dead letters wait',
+    short: (facts) => `${waitingText(facts)}.`,
+    effect: 'parked',
     advise: ({ own }) => ({
       look: own('browse'),
       text: 'Their headers name the source and the error. Fix the cause before you move them back.',
@@ -140,6 +158,9 @@ export const warningRows = [
       ];
     },
     title: 'No consumers',
+    short: (facts) => `${waitingText(facts)}.`,
+    effect: 'late',
+    role: 'shared',
     advise: adviseOnNoConsumers,
     mayFollowFrom: (sickness, { leased }) => hangs(sickness) && leased !== undefined,
   }),
@@ -167,6 +188,9 @@ export const warningRows = [
     sentence: ({ awaited, message }, { ageMs }) =>
       `Possible deadlock: a caller waits for ${awaited}, while ${message} has run for ${ageWords(ageMs!)}.`,
     title: 'Possible deadlock',
+    short: ({ awaited, message }) => `A caller waits for ${awaited}, while ${message} still runs.`,
+    effect: 'late',
+    role: 'longJob',
     advise: ({ own }) => ({
       look: own('browse', '--state', 'leased'),
       text: 'If jobs wait for other jobs, use two queues.',
@@ -224,6 +248,10 @@ export const warningRows = [
       return [...usual, ...changeLines(facts, now, true)];
     },
     title: 'A worker holds a message too long',
+    summary: ({ worker, user, consumer }) =>
+      `${worker ?? (user || !consumer ? 'a worker' : consumer)} holds a message too long`,
+    effect: 'late',
+    role: 'longJob',
     advise: adviseOnLongLease,
     example: 'leased',
     mayFollowFrom: hangs,
@@ -248,14 +276,12 @@ export const warningRows = [
       ...changeFacts,
     },
     allowance: () => allowedWait,
-    sentence({ max, key, cancelled }) {
-      const jobs = cancelled
-        ? `, with ${countWords(cancelled)} cancelled but not stopped yet`
-        : ' leased';
-      return `${key ? `Key "${key}"` : 'A key'} is at its limit of ${countWords(max)}${jobs}. Its other messages wait.`;
-    },
+    sentence: (facts) => `${keyWords(facts)} is at its limit of ${keyLimitText(facts)}`,
     details: (facts, { now }) => changeLines(facts, now),
     title: 'A key is at its limit',
+    short: (facts) => `${keyWords(facts)} has ${keyLimitText(facts)}`,
+    summary: ({ key }) => `${key ? `key "${key}"` : 'a key'} is at its limit`,
+    effect: 'late',
     advise: ({ facts: { max }, own }) => ({
       look: own('browse', '--state', 'leased'),
       text: 'Wait, or check that more jobs of one key may run at once.',
@@ -264,7 +290,7 @@ export const warningRows = [
         isSafe: false,
         isForScripts: true,
       },
-      key: ['options', 'raises the limit'],
+      key: ['options', 'raises the limit', 'maxLeasedPerKey'],
     }),
     mayFollowFrom: hangs,
   }),
@@ -284,11 +310,13 @@ export const warningRows = [
     sentence: ({ ready, rate }) => `Rate limit ${rate} is used up, ${countWords(ready)} waiting.`,
     details: (facts, { now }) => changeLines(facts, now),
     title: 'Rate limit used up',
+    short: ({ ready, rate }) => `The rate is limited to ${rate}, ${countWords(ready)} waiting.`,
+    effect: 'late',
     advise(asked) {
       const advice: Advice = {
         look: asked.own('info'),
         text: 'Wait, or raise the rate.',
-        key: ['options', 'sets the rate'],
+        key: ['options', 'sets the rate', 'rate'],
       };
       return withPostponeOffer(advice, asked);
     },
@@ -307,6 +335,9 @@ export const warningRows = [
     sentence: ({ message, blocks, key }) =>
       `Blocked key${key ? ` "${key}"` : ''}: ${message} failed and is retried, ${countWords(blocks)} waiting behind it.`,
     title: 'A failed message blocks its key',
+    summary: ({ key }) => `a failed message blocks ${key ? `key "${key}"` : 'its key'}`,
+    effect: 'late',
+    role: 'afterFailures',
     advise: ({ facts: { message }, own }) => ({
       look: own('browse', '--state', 'blocking'),
       text: 'Delete the message, or fix its failure.',
@@ -325,10 +356,12 @@ export const warningRows = [
     facts: { partition: 'public', earlyMs: 'public' },
     sentence: ({ earlyMs }) => `Too many dedup ids: they are forgotten ${ageWords(earlyMs)} early.`,
     title: 'Too many dedup ids',
+    short: ({ earlyMs }) => `They are forgotten ${ageWords(earlyMs)} early.`,
+    effect: 'forgettingIds',
     advise: ({ own }) => ({
       look: own('info'),
       text: 'Shorten --dedup-window.',
-      key: ['options', 'sets the window'],
+      key: ['options', 'sets the window', 'dedupWindow'],
     }),
     edge: 'in',
   }),
@@ -354,6 +387,7 @@ export const warningRows = [
       `A job that is sent again then runs again. All queues and topics of partition ${partition} share the history.`,
     ],
     title: 'History too short',
+    effect: 'forgettingIds',
     advise: ({ facts: { limit }, own }) => ({
       look: own('info'),
       text:

@@ -131,6 +131,7 @@ export const sicknessRows: readonly NodeRow[] = [
   }),
   nodeRow({
     cause: 'store_slow',
+    harm: 'broker',
     severity: 'warning',
     meaning:
       "A node's [store](../troubleshooting.md#the-store-is-slow-or-away) is much slower than the others, stalls repeatedly, or has had write latency over 200 ms for 15 s.",

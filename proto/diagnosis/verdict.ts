@@ -11,6 +11,7 @@ import {
   type Severity,
   shownFacts,
 } from './cause-row.ts';
+import type { Effect } from './effects.ts';
 import { listedCausesMax } from './failure-causes.ts';
 import type { Health } from './health.ts';
 import { lostMessagesRow } from './lost-messages.ts';
@@ -145,6 +146,30 @@ export function messagesOf({ cause, facts }: Reason): number | undefined {
   const count = facts[rowOf(cause)?.countedBy ?? ''];
   return typeof count === 'number' ? count + Number(facts.runnable ?? 0) : undefined;
 }
+
+type Found = Pick<Reason, 'cause' | 'facts'>;
+
+/** The effect of a finding. A cause that only a newer node knows counts as a failure. */
+export function effectOf({ cause, facts }: Found): Effect {
+  const { effect = 'failing' } = rowOf(cause) ?? {};
+  return typeof effect === 'function' ? effect(facts) : effect;
+}
+
+/** The title of a cause as the part of a sentence. */
+export function titleWords(cause: string): string | undefined {
+  const title = rowOf(cause)?.title;
+  return title && title[0]!.toLowerCase() + title.slice(1);
+}
+
+/** A finding in a few words that fit after a colon. Undefined if its effect says all. */
+export function summaryOf({ cause, facts }: Found): string | undefined {
+  const row = rowOf(cause);
+  return row?.summary ? row.summary(facts) : titleWords(cause);
+}
+
+/** The sentence of a finding, without the words of its title. */
+export const shortOf = ({ cause, facts, sentence }: Reason): string =>
+  rowOf(cause)?.short?.(facts) ?? sentence;
 
 /** The severity of a finding. For a node before release 0.7.0, it follows from the row. */
 export const severityOf = ({ cause, facts, severity }: Reason): Severity =>

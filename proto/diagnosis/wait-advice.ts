@@ -131,6 +131,6 @@ function adviseOnMaxLeased(maxLeased: number, own: Asked['own']): Advice {
     look,
     text: 'More consumers would not help. Check that more jobs may run at once.',
     repair: { command: own('update', '--max-leased', String(doubled)), isSafe: false },
-    key: ['options', 'raises the limit'],
+    key: ['options', 'raises the limit', 'maxLeased'],
   };
 }

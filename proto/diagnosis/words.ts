@@ -87,3 +87,5 @@ export function failedCountText(
   ];
   return `${isSampled ? 'About ' : ''}${amounts.filter(Boolean).join(', ')}.`;
 }
+
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -50,6 +50,8 @@ export const onHoldRow = queueRow({
   },
   details: ({ held, keys }) => (held && keys ? [`Messages on hold: ${countWords(held)}.`] : []),
   title: 'On hold',
+  summary: ({ worker = 'a worker' }) => `${worker} asked for a hold`,
+  effect: 'late',
   advise: ({ facts: { ended }, own }) => ({
     look: own('browse', '--state', 'retrying'),
     text: 'Wait, or check that the service takes calls again.',

@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { clientRows } from '../diagnosis/client-causes.ts';
+import { type Harm, harms } from '../diagnosis/effects.ts';
 import { nodeRows } from '../diagnosis/node-causes.ts';
 import { limits } from '../limits.ts';
 import {
@@ -43,6 +44,9 @@ export const AffectedGroup = component('AffectedGroup', {
     description: 'The `cause` of the finding in its own verdict, such as `no_leader`',
   }),
   sentence: Type.String({ description: 'The effect of the cause on this queue or subscription' }),
+  short: optionalString({
+    description: 'In an incident: `sentence` without the words of the title',
+  }),
   paused: Type.Boolean(),
   mayChange: Type.Boolean({ description: 'You may retry, redrive, pause and resume it' }),
   movedTo: optionalString({
@@ -88,11 +92,39 @@ export const BrokerCause = component('BrokerCause', {
 });
 export type BrokerCause = Static<typeof BrokerCause>;
 
+export const CurrentIncident = component('CurrentIncident', {
+  id: Type.String({
+    description: 'The same on every node. It changes when incidents merge or split',
+  }),
+  harm: Type.Unsafe<Harm>({
+    type: 'string',
+    enum: [...harms],
+    description:
+      'The worst effect: the broker fails, messages are lost or refused, they are late, attempts fail, there is only a risk, `drop-oldest` drops messages, or none',
+  }),
+  title: Type.String({ description: 'The state of its queues, such as `Late`, or else its cause' }),
+  summary: optionalString({
+    description: 'The culprit in a few words. It has values and errors only if you may browse',
+  }),
+  since: Type.Optional({ ...Instant, description: 'The start, if it is known' }),
+  queues: count('All affected queues, listed or not'),
+  subscriptions: count('All affected subscriptions, listed or not'),
+  causes: Type.Array(Type.Unsafe<BrokerCause>(Type.Ref('BrokerCause')), {
+    description: "The causes, with this incident's queues only. The first explains the others",
+  }),
+});
+export type CurrentIncident = Static<typeof CurrentIncident>;
+
 export const BrokerCauses = component('BrokerCauses', {
   causes: Type.Array(Type.Unsafe<BrokerCause>(Type.Ref('BrokerCause')), {
     description: 'The worst first',
   }),
-  total: count('All causes, listed or not'),
+  incidents: Type.Optional(
+    Type.Array(Type.Unsafe<CurrentIncident>(Type.Ref('CurrentIncident')), {
+      description: 'With `byIncident`: the current incidents, the worst harm first',
+    }),
+  ),
+  total: count('All causes or incidents, listed or not'),
   sampled: count(
     'The queues and subscriptions with too many errors to read them all. A rare cause may be missing',
   ),
@@ -108,6 +140,9 @@ export const BrokerCausesQuery = exact({
     pattern: '^[0-9a-f]{8}$',
     description: `Lists only the cause with this id, with all its queues and subscriptions instead of the worst ${limits.affectedListed}`,
     examples: ['5f3a9c1e'],
+  }),
+  byIncident: optionalBoolean({
+    description: 'true: list `incidents`, and leave `causes` empty. Ignored with `cause`',
   }),
   nodesOnly: optionalBoolean({
     description:

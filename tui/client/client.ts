@@ -27,6 +27,7 @@ export type {
   BrokerCause,
   BrokerCauses,
   BrokerCausesQuery,
+  CurrentIncident,
 } from '../../proto/http/broker-causes.ts';
 export type { ListClientsQuery, MqttClient, MqttClientPage } from '../../proto/http/clients.ts';
 export type {

@@ -1,7 +1,13 @@
 // The sentences of a comparison. They say "all" only after a full count.
 
 import { runTimesAgree } from '../../../proto/diagnosis/changes.ts';
-import { ageWords, countWords, errorWords, runTimeWords } from '../../../proto/diagnosis/words.ts';
+import {
+  ageWords,
+  capitalized,
+  countWords,
+  errorWords,
+  runTimeWords,
+} from '../../../proto/diagnosis/words.ts';
 import { isIdentified } from '../../../proto/diagnosis/worker-name.ts';
 import { listWords } from '../../../proto/text/list-words.ts';
 import type { Flood } from './compare-arrivals.ts';
@@ -60,8 +66,6 @@ export function withoutCount(
     `They were ${words}`,
   );
 }
-
-const capitalized = (text: string): string => text[0]!.toUpperCase() + text.slice(1);
 
 /** Says how many messages have a trait, and which other values they share. */
 export const commonText = (

@@ -1,5 +1,6 @@
 // The rules that say when an incident begins and ends. They follow the live verdict from one survey
 // to the next, and need no store.
+
 import { type Changes, changeDates } from '../../../proto/diagnosis/changes.ts';
 import { failedPercent, isDying, isFailing } from '../../../proto/diagnosis/failed-attempts.ts';
 import type { Health } from '../../../proto/diagnosis/health.ts';
@@ -12,6 +13,7 @@ import {
 } from '../../../proto/diagnosis/waiting-messages.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { type IncidentKind, isOpen, type StoredIncident } from '../groups/incident-records.ts';
+import { type EffectStart, lateSince, startsAfter } from './effect-starts.ts';
 
 export const incidentKinds: readonly IncidentKind[] = ['late', 'failing', 'backlog'];
 
@@ -59,6 +61,7 @@ export interface GroupTrouble {
   readonly incidents: readonly OpenIncident[];
   /** The incidents that have ended, while their records are still open. */
   readonly ended?: readonly Pick<StoredIncident, 'kind' | 'until' | 'worst'>[];
+  readonly starts?: readonly EffectStart[];
   /** Set if facts were missing, so that the group may have more trouble than this. */
   readonly isUnsure?: boolean;
 }
@@ -104,7 +107,9 @@ const inheritedCauses = (incidents: readonly OpenIncident[]): string[] =>
 /** The trouble of a group after a survey. `before.at` is 0 if nothing earlier is known. */
 export function troubleAfter(before: GroupTrouble, seen: Observation): GroupTrouble {
   const { health, reasons, isUnsure } = seen;
-  const found = reasons.filter((reason) => severityOf(reason) !== 'fine').map(({ cause }) => cause);
+  const troubles = reasons.filter((reason) => severityOf(reason) !== 'fine');
+  const found = troubles.map(({ cause }) => cause);
+  const starts = startsAfter(before.starts ?? [], troubles, health);
 
   const incidents = incidentKinds.flatMap((kind) => incidentAfter(kind, before, seen, found) ?? []);
   const kept = isUnsure ? before.causes : inheritedCauses(incidents);
@@ -115,7 +120,7 @@ export function troubleAfter(before: GroupTrouble, seen: Observation): GroupTrou
   const ended = [...before.incidents, ...(before.ended ?? [])]
     .filter(isOver)
     .map((incident) => ({ until: health.now, ...incident }));
-  return { at: health.now, causes, incidents, ended, isUnsure };
+  return { at: health.now, causes, incidents, ended, starts, isUnsure };
 }
 
 function incidentAfter(
@@ -131,7 +136,8 @@ function incidentAfter(
     return open && (seen.isUnsure || isLearning(open, seen)) ? open : undefined;
   }
 
-  const since = open?.since ?? Math.min(health.now, Math.max(before.at, beginOf(kind, health)));
+  const beganAt = kind === 'late' ? lateSince(health)! : health.now;
+  const since = open?.since ?? Math.min(health.now, Math.max(before.at, beganAt));
   const problem = problemAmong(causes, kind);
   const problemMs = { ...open?.problemMs };
   problemMs[problem] = (problemMs[problem] ?? 0) + health.now - Math.max(since, before.at);
@@ -171,12 +177,6 @@ export function figureOf(kind: IncidentKind, health: Health): number | undefined
 /** Whether the records need to know what has changed in a group. That is costly to find. */
 export const needsChanges = (health: Health): boolean =>
   hasBacklog(health) || lateness(health) !== undefined;
-
-/** The time at which a trouble began, as far as the group's present state shows it. */
-function beginOf(kind: IncidentKind, health: Health): number {
-  const late = kind === 'late' && lateness(health);
-  return late ? Math.round(health.now - late.waitedMs + late.lateAfterMs) : health.now;
-}
 
 /** Whether a new leader knows too little to end an incident that it has taken over. */
 function isLearning(open: OpenIncident, { health, leaderSince }: Observation): boolean {

@@ -1,4 +1,5 @@
 // The rules that say when the record of an incident is written, and how long it is kept.
+
 import { limits } from '../../../proto/limits.ts';
 import { backlogRecordFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
@@ -9,11 +10,10 @@ import {
   openIncident,
   type StoredIncident,
 } from '../groups/incident-records.ts';
+import { pauseMsMax } from './effect-starts.ts';
 import { type GroupTrouble, incidentKinds, incidentOf, problemOf } from './group-trouble.ts';
 import { encodeFigures } from './known-findings.ts';
 
-/** Trouble that returns within this time continues its incident, so that it uses up no others. */
-const pauseMsMax = 60_000;
 /** The worst figure is written again when it has grown by this factor, and at the end. */
 const worstStep = 1.25;
 /** The size of a record without its texts, in memory. */

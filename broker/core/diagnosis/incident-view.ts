@@ -1,8 +1,9 @@
 // Turns the record of an incident into its REST form. The public words are made from the public
 // fields alone, so a value cannot reach them by mistake.
 
+import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Incident } from '../../../proto/diagnosis/incidents.ts';
-import { rowOf } from '../../../proto/diagnosis/verdict.ts';
+import { rowOf, titleWords } from '../../../proto/diagnosis/verdict.ts';
 import { culpritsIn, starvationIn } from '../../../proto/diagnosis/wait-findings.ts';
 import { errorWords, instantOf, runTimeWords } from '../../../proto/diagnosis/words.ts';
 import { listWords } from '../../../proto/text/list-words.ts';
@@ -40,21 +41,17 @@ function extentWords({ kind, worst }: StoredIncident): string {
   return worst > 0 ? `Up to ${worst}% of attempts failed` : 'Messages failed';
 }
 
-function problemWords({ problem }: StoredIncident): string | undefined {
-  const title = rowOf(problem)?.title;
-  return title && title[0]!.toLowerCase() + title.slice(1);
-}
-
 /** Whether the live answer names an incident's problem alone, without saying what has changed. */
-function standsAlone({ problem }: StoredIncident): boolean {
+export function standsAlone({ problem }: StoredIncident): boolean {
   const row = rowOf(problem);
   return row !== undefined && !('arrivalsRoseAt' in row.facts);
 }
 
-function publicWords(incident: StoredIncident): string {
+/** The cause of an incident in the words that every caller may see. */
+export function publicWords(incident: StoredIncident): string {
   const figures = standsAlone(incident) ? undefined : figuresIn(incident);
   const causes = [
-    problemWords(incident),
+    titleWords(incident.problem),
     figures?.arrivalsRoseAt && 'more arrivals',
     figures?.runTimeRoseAt && 'slower jobs',
     figures?.workersFellAt && 'fewer workers',
@@ -68,7 +65,7 @@ function standstillWords(incident: StoredIncident, { findings = [] }: Findings) 
 
   // Workers that hang make no calls, so they count as no consumers.
   if (standsAlone(incident) && !(stuck && incident.problem === 'no_consumers')) {
-    return problemWords(incident);
+    return titleWords(incident.problem);
   }
 
   // A slow kind of job explains the workers that run it.
@@ -79,10 +76,11 @@ function standstillWords(incident: StoredIncident, { findings = [] }: Findings) 
     const workers = stuck.length > namedWorkersMax ? 'several workers' : listWords(stuck);
     return `${workers} finished no jobs`;
   }
-  return incident.problem === 'held_too_long' ? problemWords(incident) : undefined;
+  return incident.problem === 'held_too_long' ? titleWords(incident.problem) : undefined;
 }
 
-function culpritWords(incident: StoredIncident, found: Findings): string {
+/** The culprits of an incident. Empty if its findings name none. */
+export function culpritWords(incident: StoredIncident, found: Findings): string {
   const [cause] = found.causes ?? [];
   if (cause === undefined) {
     const culprits = culpritsIn([found]).map(
@@ -94,7 +92,11 @@ function culpritWords(incident: StoredIncident, found: Findings): string {
       .filter(Boolean)
       .join(', and ');
   }
+  return failureWords(cause);
+}
 
+/** An error, with the workers and the messages that have it. */
+export function failureWords(cause: FailureCause): string {
   const places = cause.workers.map(({ name }) => `on ${name}`);
   const traits = termsOfCause(cause).map((term) => `for messages ${withWords(term)}`);
   const where = [...places, ...traits].join(' and ');

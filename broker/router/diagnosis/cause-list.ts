@@ -1,14 +1,15 @@
-import type { Severity } from '../../../proto/diagnosis/verdict.ts';
+import {
+  byMessages,
+  bySeverity,
+  type CauseWords,
+  withTotals,
+  worstGroupFirst,
+} from '../../../proto/diagnosis/affected-groups.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
-import { sumOf } from '../../../proto/sum.ts';
 
-/** A cause without its totals. */
-export interface Subject
-  extends Pick<BrokerCause, 'id' | 'kind' | 'title' | 'details' | 'advice' | 'facts'> {
+export interface Subject extends CauseWords {
   /** The cause's place among causes of equal severity, from the lowest for the worst. */
   readonly rank: number;
-  /** The least severity of a cause that is listed even if it affects no queue. */
-  readonly severity?: Severity;
 }
 
 interface Collected {
@@ -17,16 +18,6 @@ interface Collected {
 }
 
 const mixedAdvice = 'These queues need different repairs. Look at each one.';
-
-const severities: readonly Severity[] = ['failure', 'warning', 'fine'];
-
-type Weighed = Pick<AffectedGroup, 'severity' | 'messages'>;
-
-const bySeverity = (a: Weighed, b: Weighed): number =>
-  severities.indexOf(a.severity) - severities.indexOf(b.severity);
-const byMessages = (a: Weighed, b: Weighed): number => (b.messages ?? 0) - (a.messages ?? 0);
-const worstGroupFirst = (a: AffectedGroup, b: AffectedGroup): number =>
-  bySeverity(a, b) || byMessages(a, b) || (a.name < b.name ? -1 : 1);
 
 /** Collects queues and subscriptions under their causes, and adds up their messages. */
 export class CauseList {
@@ -59,7 +50,7 @@ export class CauseList {
    */
   sorted(): BrokerCause[] {
     const rankOf = ({ id }: BrokerCause) => this.subject(id)!.rank;
-    return Array.from(this.#causes.values(), withTotals)
+    return Array.from(this.#causes.values(), causeOf)
       .filter(({ severity, dead, kind }) => severity !== 'fine' || dead || kind === 'dead_letters')
       .sort(
         (a, b) =>
@@ -76,25 +67,5 @@ export function withWorst(cause: BrokerCause, count: number): BrokerCause {
   return { ...cause, affected: cause.affected.sort(worstGroupFirst).slice(0, count) };
 }
 
-function withTotals({ subject: { rank: _rank, ...subject }, affected }: Collected): BrokerCause {
-  const hasSeverity = (severity: Severity) =>
-    subject.severity === severity || affected.some((group) => group.severity === severity);
-  const queues = affected.filter(({ kind }) => kind === 'queue').length;
-  const cause: BrokerCause = {
-    ...subject,
-    severity: severities.find(hasSeverity) ?? 'fine',
-    queues,
-    subscriptions: affected.length - queues,
-    affected,
-  };
-  for (const field of ['messages', 'retrying', 'lastAttempt', 'dead'] as const) {
-    const isKnown = affected.length > 0 && affected.every((group) => group[field] !== undefined);
-    if (isKnown) {
-      cause[field] = sumOf(affected, (group) => group[field]!);
-    }
-  }
-  if (affected.some(({ estimated }) => estimated)) {
-    cause.estimated = true;
-  }
-  return cause;
-}
+const causeOf = ({ subject: { rank: _rank, ...words }, affected }: Collected): BrokerCause =>
+  withTotals(words, affected);

@@ -134,16 +134,21 @@ function withRecordedFindings(
   return reasons.map((reason) => (reason === wait ? { ...reason, ...known } : reason));
 }
 
+/**
+ * Whether a record of failures explains a reason. The dead letters of an incident stay after its
+ * end, but their successes leave the history.
+ */
+export const coversFailure = (incident: StoredIncident, reason: Reason): boolean =>
+  isOpen(incident)
+    ? isFailure(reason)
+    : reason.cause === 'dead_letters' && msOf(reason.since ?? '') <= incident.until;
+
 async function withRecordedCauses(
   survey: LeaderSurvey,
   judged: Judged,
   incident: StoredIncident,
 ): Promise<readonly Reason[]> {
-  // The dead letters of an incident stay after its end, but their successes leave the history.
-  const isCovered = (reason: Reason) =>
-    isOpen(incident)
-      ? isFailure(reason)
-      : reason.cause === 'dead_letters' && msOf(reason.since ?? '') <= incident.until;
+  const isCovered = (reason: Reason) => coversFailure(incident, reason);
   const needsCounts = judged.reasons.some((reason) => isCovered(reason) && !reason.causes);
   const counted = needsCounts ? await countErrors(survey, judged) : undefined;
 

@@ -8,10 +8,10 @@ import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 
 /** The effect of one cause on one queue or subscription. */
-export type Effect = Omit<AffectedGroup, 'kind' | 'name' | 'paused' | 'mayChange'>;
+export type GroupEffect = Omit<AffectedGroup, 'kind' | 'name' | 'paused' | 'mayChange'>;
 
 interface GroupError extends Pick<ErrorCount, 'id' | 'error'> {
-  readonly effect: Effect;
+  readonly effect: GroupEffect;
 }
 
 /** Whether a count stands for a recent error, whose messages are ready again or acked. */
@@ -57,7 +57,7 @@ export function errorsOfGroup(
       const ofDead = same.some(hasRecentDead) ? severityOfCause('dead_letters') : ofOldDead;
       const isRetried = retrying > 0 || (ofDead === 'fine' && same.some(isWithoutMessages));
       const isFailing = dead === 0 || (isRetried && ofRetries !== 'fine');
-      const effect: Effect = {
+      const effect: GroupEffect = {
         problem: isFailing ? 'failing' : 'dead_letters',
         severity: isFailing ? ofRetries : ofDead,
         sentence: failedCountText(retrying, dead, isSampled, movedTo),

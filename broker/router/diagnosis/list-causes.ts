@@ -1,3 +1,5 @@
+import { groupKey } from '../../../proto/diagnosis/affected-groups.ts';
+import { incidentsOf, type NotesOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { hasRetries } from '../../../proto/diagnosis/failed-attempts.ts';
 import { blamedFor } from '../../../proto/diagnosis/node-causes.ts';
@@ -26,8 +28,9 @@ import type { PartitionPort } from '../partition-ports.ts';
 import { CauseList, type Subject, withWorst } from './cause-list.ts';
 import { subjectOfClients } from './client-causes.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
-import { isReasonOf } from './explain-group.ts';
-import { type Effect, errorsOfGroup } from './group-errors.ts';
+import { isReasonOf, type Judged } from './explain-group.ts';
+import { GroupNotes } from './finding-notes.ts';
+import { errorsOfGroup, type GroupEffect } from './group-errors.ts';
 import { keptOf } from './list-incidents.ts';
 import { type NodeCause, nodeCauses } from './node-causes.ts';
 import { subjectOfError, subjectOfQuota, subjectOfReason } from './subjects.ts';
@@ -36,10 +39,7 @@ import { subjectOfError, subjectOfQuota, subjectOfReason } from './subjects.ts';
  * A working queue or subscription with a few retries. They may all come from one sick worker among
  * many.
  */
-interface Suspect {
-  readonly record: GroupRecord;
-  readonly parts: readonly GroupPart[];
-  readonly reasons: readonly Reason[];
+interface Suspect extends Judged {
   readonly failedPerSecond: number;
 }
 
@@ -87,7 +87,7 @@ export async function listCauses(
     sorter.list.add(subjectOfClients(finding, actor));
   }
   return {
-    ...selectCauses(sorter.list, query),
+    ...selectCauses(sorter.list, query, sorter.notesOf),
     sampled: sorter.sampled,
     missingPartitions: survey.missing.size,
   };
@@ -112,9 +112,15 @@ function listNodeCauses(
 
 function selectCauses(
   list: CauseList,
-  { cause: wanted, limit = limits.causesListed }: BrokerCausesQuery,
+  { cause: wanted, byIncident, limit = limits.causesListed }: BrokerCausesQuery,
+  notesOf?: NotesOf,
 ) {
   const all = list.sorted();
+  if (byIncident && wanted === undefined) {
+    const incidents = incidentsOf(all, notesOf);
+    return { causes: [], incidents: incidents.slice(0, limit), total: incidents.length };
+  }
+
   const listed = wanted === undefined ? all.slice(0, limit) : all.filter(({ id }) => id === wanted);
   const affectedMax = wanted === undefined ? limits.affectedListed : Number.POSITIVE_INFINITY;
   return { causes: listed.map((cause) => withWorst(cause, affectedMax)), total: all.length };
@@ -174,6 +180,7 @@ class ProblemSorter {
   readonly #cluster: ClusterView;
   readonly #nodeCauses: readonly NodeCause[];
   readonly #suspects: Suspect[] = [];
+  readonly #judged = new Map<string, Judged & { notes?: GroupNotes }>();
 
   constructor(survey: LeaderSurvey, actor: Actor, cluster: ClusterView) {
     const { directory } = survey;
@@ -240,7 +247,16 @@ class ProblemSorter {
     }
   }
 
+  /** Describes a listed finding for its incident. */
+  readonly notesOf: NotesOf = (group, cause) => {
+    const judged = this.#judged.get(groupKey(group))!;
+    judged.notes ??= new GroupNotes(this.#survey, this.#actor, judged);
+    return judged.notes.of(group, cause);
+  };
+
   #addReasons(record: GroupRecord, parts: readonly GroupPart[], reasons: readonly Reason[]): void {
+    this.#judged.set(groupKey(record), { record, parts, reasons });
+
     const byError = this.#addErrors(record, parts, reasons);
     const isRefusing = reasons.some(({ cause }) => cause === 'not_enough_copies');
     const lacksConsumers = reasons.some(({ cause }) => cause === 'no_consumers');
@@ -335,7 +351,7 @@ class ProblemSorter {
     return blamed.map(({ subject }) => subject);
   }
 
-  #affected(record: GroupRecord, parts: readonly GroupPart[], effect: Effect): AffectedGroup {
+  #affected(record: GroupRecord, parts: readonly GroupPart[], effect: GroupEffect): AffectedGroup {
     const { kind, name, owner, options } = record;
     const mayChange = may(this.#actor, 'redrive', { name, owner, options });
     const age = this.#ageOfFindings(record, parts, effect.problem);

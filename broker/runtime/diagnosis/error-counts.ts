@@ -18,6 +18,8 @@ export interface ErrorCount {
    * it.
    */
   readonly lastDeadAt?: number;
+  /** The date of the first failure after a quiet hour. Only the commonest errors have it. */
+  readonly firstAt?: number | undefined;
 }
 
 export interface ErrorCounts {

@@ -20,6 +20,11 @@ export class OpenTrouble {
     return known;
   }
 
+  /** The trouble of a group, if a survey of this leader has found any. */
+  static known(leader: object | undefined, id: number): GroupTrouble | undefined {
+    return leader && OpenTrouble.#byTerm.get(leader)?.groups.get(id);
+  }
+
   private constructor({ machine, log }: QueueRunner) {
     this.leaderSince = machine!.activity.since;
     for (const group of log.fold.incidents.groups) {
@@ -33,8 +38,8 @@ export class OpenTrouble {
   }
 
   set(id: number, trouble: GroupTrouble): void {
-    const { isUnsure, causes, incidents, ended = [] } = trouble;
-    if (isUnsure || causes.length + incidents.length + ended.length > 0) {
+    const { isUnsure, causes, incidents, ended = [], starts = [] } = trouble;
+    if (isUnsure || causes.length + incidents.length + ended.length + starts.length > 0) {
       this.groups.set(id, trouble);
     } else {
       this.groups.delete(id);

@@ -5,6 +5,7 @@ import type { StoredKind } from '../../../proto/quotas.ts';
 import type { GroupSort } from '../../../proto/text/list-search.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { WorkerReport } from '../../core/diagnosis/attempt-record.ts';
+import type { EffectStart } from '../../core/diagnosis/effect-starts.ts';
 import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
 import type { WaitQuestion, WaitSample } from '../../core/diagnosis/wait-sample.ts';
 import type { Work } from '../../core/diagnosis/what-changed.ts';
@@ -390,6 +391,10 @@ export interface GroupPart {
   /** The incidents that still last. They come with `symptoms`, from the first partition. */
   readonly openIncidents?: readonly StoredIncident[] | undefined;
   readonly errors?: ErrorCounts;
+  /** The latest record of failures, if it has ended. It comes with `errors`. */
+  readonly endedFailure?: StoredIncident | undefined;
+  /** The starts of the group's trouble. They come with `errors`, from the first partition. */
+  readonly effectStarts?: readonly EffectStart[] | undefined;
   readonly traffic?: TrafficPart;
 }
 

@@ -1,0 +1,135 @@
+// The start and the culprit of a listed finding. They come from the leaders' reports and the
+// incident records, so a list of incidents reads no more than a list of causes.
+import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
+import { type Effect, effects } from '../../../proto/diagnosis/effects.ts';
+import type { FindingNotes } from '../../../proto/diagnosis/incident-grouping.ts';
+import {
+  effectOf,
+  type Reason,
+  rowOf,
+  shortOf,
+  summaryOf,
+} from '../../../proto/diagnosis/verdict.ts';
+import { culpritsIn } from '../../../proto/diagnosis/wait-findings.ts';
+import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { isAllowed } from '../../core/catalog/resource-access.ts';
+import { apparentStart, pauseMsMax } from '../../core/diagnosis/effect-starts.ts';
+import {
+  culpritWords,
+  failureWords,
+  publicWords,
+  standsAlone,
+} from '../../core/diagnosis/incident-view.ts';
+import { type Findings, findingsIn } from '../../core/diagnosis/known-findings.ts';
+import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
+import type { StoredIncident } from '../../core/groups/incident-records.ts';
+import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
+import type { LeaderSurvey } from '../lists/leader-survey.ts';
+import { coversFailure, type Judged } from './explain-group.ts';
+import { keptOf } from './list-incidents.ts';
+
+/** Describes the findings of one queue or subscription. */
+export class GroupNotes {
+  readonly #survey: LeaderSurvey;
+  readonly #judged: Judged;
+  readonly #records: readonly StoredIncident[];
+  /** Whether the caller may browse the messages. Only then do the notes name culprits. */
+  readonly #mayRead: boolean;
+  readonly #failures: NonNullable<Findings['causes']>;
+  readonly #datedErrors: readonly ErrorCount[];
+
+  constructor(survey: LeaderSurvey, actor: Actor, judged: Judged) {
+    const { record, parts, reasons } = judged;
+    this.#survey = survey;
+    this.#judged = judged;
+    this.#mayRead = isAllowed(survey.directory.catalog, actor, 'browse', record);
+
+    const ended = parts.flatMap(({ endedFailure }) => endedFailure ?? []);
+    const lasting = ended.filter((one) => reasons.some((reason) => coversFailure(one, reason)));
+    this.#records = keptOf(survey.directory, [...openIncidentsIn(parts), ...lasting]);
+
+    const recorded = this.#findingsIn(this.#recordOf('failing'));
+    this.#failures = [...reasons, recorded].flatMap((found) => found?.causes ?? []);
+
+    const counts = parts.flatMap(({ errors }) => errors?.counts ?? []);
+    this.#datedErrors = counts.filter(({ firstAt }) => firstAt !== undefined);
+  }
+
+  of({ problem }: AffectedGroup, cause: BrokerCause): FindingNotes {
+    const { record, parts, reasons } = this.#judged;
+    const reason = reasons.find((one) => one.cause === problem);
+    if (cause.kind === 'error' || reason === undefined) {
+      return this.#ofError(cause);
+    }
+
+    const effect = effectOf(reason);
+    return {
+      effect,
+      since: this.#startOf(effect) ?? apparentStart(reason, this.#survey.health(record, parts)),
+      short: shortOf(reason),
+      advice: generalAdvice(reason.cause, reason.facts).text,
+      ...(effects[effect].scope === 'backlog'
+        ? this.#ofBacklog(reason)
+        : { summary: summaryOf(reason) }),
+    };
+  }
+
+  #recordOf(effect: Effect): StoredIncident | undefined {
+    return this.#records.find(({ kind }) => kind === effects[effect].record);
+  }
+
+  #findingsIn(record: StoredIncident | undefined): Findings | undefined {
+    return this.#mayRead ? findingsIn(record) : undefined;
+  }
+
+  #startOf(effect: Effect): number | undefined {
+    const record = this.#recordOf(effect);
+    const starts = this.#judged.parts.flatMap(({ effectStarts = [] }) => effectStarts);
+    return (record ?? starts.find((start) => start.effect === effect))?.since;
+  }
+
+  #ofError({ id, kind, title }: BrokerCause): FindingNotes {
+    const failure = this.#failures.find((one) => one.id === id);
+    const summary = failure ? failureWords({ ...failure, error: title }) : title;
+
+    // An error that has come to a queue which was already failing has its own start.
+    const dates = this.#datedErrors.filter((count) => count.id === id);
+    const firstAt = dates.length > 0 ? Math.min(...dates.map((one) => one.firstAt!)) : undefined;
+    const recordedAt = this.#recordOf('failing')?.since ?? -Infinity;
+    const isLater = firstAt !== undefined && firstAt > recordedAt + pauseMsMax;
+
+    const since = isLater ? firstAt : this.#startOf('failing');
+    return { effect: 'failing', since, summary: kind === 'error' ? summary : undefined };
+  }
+
+  #ofBacklog(reason: Reason): Pick<FindingNotes, 'summary' | 'culprit'> {
+    if (rowOf(reason.cause)?.role === 'overflow') {
+      // The wait that fills the queue may be too short to be trouble by itself.
+      const wait = this.#judged.reasons.find((one) => effectOf(one) === 'late');
+      return { summary: summaryOf(wait ?? reason) };
+    }
+
+    const live = summaryOf(reason);
+    const stored = this.#recordOf('late');
+    if (stored === undefined) {
+      return { summary: live };
+    }
+
+    // A record names its longest-lasting cause, which may have been repaired since.
+    const record = { ...stored, problem: reason.cause === 'falling_behind' ? '' : reason.cause };
+    const isExplained = standsAlone(record) && reason.facts.leased === undefined;
+    const found = isExplained ? undefined : this.#findingsIn(record);
+    const culprit = found && culpritKey(found);
+    const named = found && (culprit || !live) && culpritWords(record, found);
+    return { summary: named || live || publicWords(record), culprit };
+  }
+}
+
+/** A key that is equal for findings with the same culprits. Undefined if they name none. */
+function culpritKey(found: Findings): string | undefined {
+  const searches = culpritsIn([found]).map(({ kind, search }) => `${kind} ${search}`);
+  const workers = (found.findings ?? []).flatMap((finding) => finding.workers ?? []);
+  const names = searches.length > 0 ? searches : workers;
+  return names.length > 0 ? JSON.stringify(names.sort()) : undefined;
+}

@@ -1,0 +1,119 @@
+// Turns the broker's causes into its current incidents, with their words and their order.
+// incident-grouping.ts decides which findings belong together.
+
+import type { AffectedGroup, BrokerCause, CurrentIncident } from '../http/broker-causes.ts';
+import { limits } from '../limits.ts';
+import { listWords } from '../text/list-words.ts';
+import {
+  byMessages,
+  countByKind,
+  distinctGroups,
+  groupCount,
+  groupKey,
+  withTotals,
+  worstGroupFirst,
+} from './affected-groups.ts';
+import { clientRowOf } from './client-causes.ts';
+import { byHarm, type Effect, effectNames, effects, type Harm } from './effects.ts';
+import { type Finding, type FindingNotes, groupFindings } from './incident-grouping.ts';
+import { idOf, nodeRowOf } from './node-causes.ts';
+import { effectOf, summaryOf } from './verdict.ts';
+import { capitalized, instantOf } from './words.ts';
+
+export type NotesOf = (group: AffectedGroup, cause: BrokerCause) => FindingNotes;
+
+/** The notes that follow from the list of causes alone, for a node before release 0.8.0. */
+function guessNotes({ problem }: AffectedGroup, { kind, title, facts }: BrokerCause): FindingNotes {
+  const reason = { cause: problem, facts };
+  const effect = facts.state === 'late' ? 'late' : effectOf(reason);
+  return { effect, summary: kind === 'error' ? title : summaryOf(reason) };
+}
+
+/** Lists the incidents, the worst first. Each finding of the causes is in exactly one. */
+export function incidentsOf(
+  causes: readonly BrokerCause[],
+  notesOf: NotesOf = guessNotes,
+): CurrentIncident[] {
+  const findings = causes.flatMap((cause) =>
+    cause.affected.map((group) => ({ ...notesOf(group, cause), cause, group })),
+  );
+  const ofQueues = Array.from(groupFindings(findings), ([key, own]) => incidentOf(key, own));
+  const others = causes.filter(({ affected }) => affected.length === 0).map(incidentWithoutQueues);
+
+  const places = new Map(causes.map(({ id }, place) => [id, place]));
+  const byLead = ({ causes: [a] }: CurrentIncident, { causes: [b] }: CurrentIncident) =>
+    places.get(a!.id)! - places.get(b!.id)! || byMessages(a!, b!);
+  return [...ofQueues, ...others].sort((a, b) => byHarm(a, b) || byLead(a, b));
+}
+
+/** The listed queues and subscriptions of an incident, the worst first. */
+export const groupsOf = ({ causes }: Pick<CurrentIncident, 'causes'>): AffectedGroup[] =>
+  distinctGroups(causes.flatMap(({ affected }) => affected));
+
+function incidentWithoutQueues(cause: BrokerCause): CurrentIncident {
+  const { id, title } = cause;
+  const harm = harmWithoutQueues(cause);
+  return { id: idOf(id), harm, title, queues: 0, subscriptions: 0, causes: [cause] };
+}
+
+function harmWithoutQueues({ kind, severity, facts }: BrokerCause): Harm {
+  const ofNode = nodeRowOf(kind);
+  if (ofNode) {
+    return severity === 'failure' ? 'broker' : (ofNode.harm ?? 'risk');
+  }
+  return clientRowOf(kind)?.harm ?? effects[effectOf({ cause: kind, facts })].harm;
+}
+
+function incidentOf(key: string, findings: readonly Finding[]): CurrentIncident {
+  const byCause = Map.groupBy(findings, ({ cause }) => cause);
+  const causes = Array.from(byCause, ([cause, own]) => narrowed(cause, own));
+  const groups = groupsOf({ causes });
+  const isCut = groupCount(causes[0]!) > groups.length;
+  const { queues, subscriptions } = isCut ? causes[0]! : countByKind(groups);
+
+  const troubles = findings.filter(({ group }) => group.severity !== 'fine');
+  const present = effectNames.filter((name) => troubles.some(({ effect }) => effect === name));
+  const start = troubles.reduce((first, { since = first }) => Math.min(first, since), Infinity);
+
+  const listed = new Set(groups.slice(0, limits.affectedListed).map(groupKey));
+  const isListed = (group: AffectedGroup) => listed.has(groupKey(group));
+  return {
+    id: idOf(key),
+    harm: effects[present[0] ?? 'none'].harm,
+    ...wordsOf(byCause.get(findings[0]!.cause)!, present),
+    ...(start < Infinity && { since: instantOf(start) }),
+    queues,
+    subscriptions,
+    causes: causes.map((cause) => ({ ...cause, affected: cause.affected.filter(isListed) })),
+  };
+}
+
+/** The part of a cause that these findings make up. */
+function narrowed(cause: BrokerCause, findings: readonly Finding[]): BrokerCause {
+  const groups = findings.map(({ group, short }) => (short ? { ...group, short } : group));
+  const affected = groups.sort(worstGroupFirst);
+  if (affected.length === cause.affected.length) {
+    return { ...cause, affected };
+  }
+
+  const { id, kind, title, facts } = cause;
+  const advice = findings[0]!.advice ?? cause.advice;
+  return withTotals({ id, kind, title, advice, facts }, affected);
+}
+
+/** The title and the summary. `leads` are the findings of the incident's first cause. */
+function wordsOf(leads: readonly Finding[], present: readonly Effect[]) {
+  const lead = leads[0]!;
+  const states = present
+    .filter((effect) => effect !== 'behind' || !present.includes('late'))
+    .flatMap((effect) => effects[effect].state ?? []);
+  if (states.length === 0 || nodeRowOf(lead.cause.kind)) {
+    return { title: lead.cause.title };
+  }
+
+  // The culprit of an error in one queue says nothing about the other queues.
+  const isAgreed = leads.every(({ summary }) => summary === lead.summary);
+  const summary =
+    isAgreed || lead.culprit ? lead.summary : guessNotes(lead.group, lead.cause).summary;
+  return { title: capitalized(listWords(states)), ...(summary && { summary }) };
+}

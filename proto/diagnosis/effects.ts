@@ -1,0 +1,45 @@
+// The effect of a cause on messages. It ranks the incidents for people. Programs and alerts use the
+// severity instead, which says only whether something fails.
+
+/** The classes of incidents, the worst first. */
+export const harms = ['broker', 'lost', 'late', 'failed', 'risk', 'dropped', 'none'] as const;
+export type Harm = (typeof harms)[number];
+
+interface EffectRow {
+  readonly harm: Harm;
+  /**
+   * The findings of one queue that have the same scope are one incident. A finding without a scope
+   * lies outside its queue.
+   */
+  readonly scope?: 'backlog' | 'failures' | 'ids';
+  /** The queue's state in the title of an incident. Without one, the cause gives the title. */
+  readonly state?: string;
+  /** The kind of incident record that has the effect's start. */
+  readonly record?: 'late' | 'failing';
+}
+
+const rows = {
+  unavailable: { harm: 'broker' },
+  overQuota: { harm: 'lost' },
+  full: { harm: 'lost', scope: 'backlog', state: 'full' },
+  expiring: { harm: 'lost', scope: 'backlog', state: 'expiring' },
+  notPushed: { harm: 'late', scope: 'backlog', record: 'failing' },
+  late: { harm: 'late', scope: 'backlog', state: 'late', record: 'late' },
+  behind: { harm: 'late', scope: 'backlog', state: 'falling behind' },
+  failing: { harm: 'failed', scope: 'failures', state: 'failing', record: 'failing' },
+  parked: { harm: 'failed', scope: 'backlog' },
+  forgettingIds: { harm: 'risk', scope: 'ids' },
+  dropping: { harm: 'dropped', scope: 'backlog', state: 'dropping' },
+  none: { harm: 'none' },
+} as const satisfies Record<string, EffectRow>;
+
+export type Effect = keyof typeof rows;
+
+export const effects: Readonly<Record<Effect, EffectRow>> = rows;
+
+/** The names of all effects, the worst first. */
+export const effectNames = Object.keys(rows) as readonly Effect[];
+
+/** Sorts the worst harm first. */
+export const byHarm = (a: { readonly harm: Harm }, b: { readonly harm: Harm }): number =>
+  harms.indexOf(a.harm) - harms.indexOf(b.harm);

@@ -9,7 +9,7 @@ import type {
 } from '../client/client.ts';
 import { counted } from '../text/numbers.ts';
 import { causesIn } from './cluster-findings.ts';
-import { clusterReport } from './cluster-report.ts';
+import { type ClusterReport, clusterReport } from './cluster-report.ts';
 
 /**
  * Lists the broker's causes. A node cannot tell a dead peer from one that is cut off or waits, so
@@ -22,20 +22,27 @@ export async function brokerCauses(
 ): Promise<BrokerCauses> {
   // The client also learns the other nodes here, in case its first node is cut off.
   const report = await clusterReport(client, call);
-  const isCutOff = report.nodes.some(({ name, cutOff }) => name === report.node && cutOff);
-  const answer = await client.why(isCutOff ? { ...query, nodesOnly: true } : query, call);
+  const answer = await client.why(queryFor(report, query), call);
 
-  // The report is older than the answer, so it adds only what the node cannot know.
-  const hasAllRows = (report.featureLevel ?? 0) >= clusterCausesFeatureLevel;
-  const isAboutReach = ({ row }: FoundCause) => row.breaks === 'node' || row.breaks === 'network';
-  const own = causesIn(report).filter((found) => !hasAllRows || isAboutReach(found));
-
-  const all = withCauses(answer.causes, own);
+  const all = withCauses(answer.causes, causesUnknownToNode(report));
   if (query.cause !== undefined) {
     return { ...answer, causes: all.filter(({ id }) => id === query.cause) };
   }
   const limit = answer.total > answer.causes.length ? answer.causes.length : query.limit;
   return { ...answer, causes: all.slice(0, limit), total: Math.max(answer.total, all.length) };
+}
+
+/** Narrows a query to the causes that the report's node can list. */
+export function queryFor(report: ClusterReport, query: BrokerCausesQuery): BrokerCausesQuery {
+  const isCutOff = report.nodes.some(({ name, cutOff }) => name === report.node && cutOff);
+  return isCutOff ? { ...query, nodesOnly: true } : query;
+}
+
+/** The causes in a report that a node cannot know. For the others, its later answer counts. */
+export function causesUnknownToNode(report: ClusterReport): FoundCause[] {
+  const hasAllRows = (report.featureLevel ?? 0) >= clusterCausesFeatureLevel;
+  const isAboutReach = ({ row }: FoundCause) => row.breaks === 'node' || row.breaks === 'network';
+  return causesIn(report).filter((found) => !hasAllRows || isAboutReach(found));
 }
 
 /**

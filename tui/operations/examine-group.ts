@@ -4,12 +4,13 @@
 // must not say "33 dead letters" above "All 32 have currency JPY". So the verdict replaces all that
 // the list has said about its queue.
 
-import { adviceOf, findingsOf, type Named } from '../../proto/diagnosis/advice.ts';
+import { adviceOf, comparedLines, findingsOf, type Named } from '../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../proto/diagnosis/cause-row.ts';
 import { clientRowOf } from '../../proto/diagnosis/client-causes.ts';
+import type { FailureCause } from '../../proto/diagnosis/failure-causes.ts';
 import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.ts';
 import { nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
-import { messagesOf } from '../../proto/diagnosis/verdict.ts';
+import { messagesOf, shortOf } from '../../proto/diagnosis/verdict.ts';
 import { failedCountText } from '../../proto/diagnosis/words.ts';
 import { sumOf } from '../../proto/sum.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
@@ -17,7 +18,6 @@ import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
 /** The part of a cause that lies in one queue or subscription, according to its verdict. */
 export interface Examined {
   readonly group: AffectedGroup;
-  readonly since: string | null;
   /** The lines below the group's sentence. */
   readonly findings: readonly string[];
   /** The time of the comparison, if it comes from the record of an incident. */
@@ -53,9 +53,9 @@ export function examine(
   }
   const messages = messagesOf(reason);
   const isCounted = group.messages !== undefined && typeof messages === 'number';
+  const short = group.short && { short: shortOf(reason) };
   return {
-    group: { ...group, sentence: reason.sentence, ...(isCounted && { messages }) },
-    since: reason.since,
+    group: { ...group, sentence: reason.sentence, ...short, ...(isCounted && { messages }) },
     findings: findingsOf(reason),
     examinedAt: reason.examinedAt,
     compared: reason.findings ?? [],
@@ -79,7 +79,14 @@ function examineError(
     found.find(({ reason }) => reason.cause === cause)?.failure.count;
   // A verdict leaves out a few retries. No finding counts them then.
   const retrying = countOf('failing') ?? group.retrying ?? 0;
-  const dead = countOf('dead_letters') ?? group.dead ?? 0;
+  // Dead letters that are newer than the verdict are still among its retries.
+  const knowsDead = reasons.some(({ cause }) => cause === 'dead_letters');
+  const dead = countOf('dead_letters') ?? (knowsDead ? (group.dead ?? 0) : 0);
+
+  const isMixed = retrying > 0 && dead > 0;
+  const failures = found.map(({ reason, failure }) =>
+    isMixed ? withState(failure, reason) : failure,
+  );
   const estimated = found.some(({ failure }) => failure.isEstimate);
   const { estimated: _listed, ...listed } = group;
   return {
@@ -92,21 +99,25 @@ function examineError(
       dead: group.movedTo ? 0 : dead,
       ...(estimated && { estimated }),
     },
-    since: found.find(({ reason }) => reason.cause === group.problem)?.reason.since ?? null,
-    findings: [...new Set(found.flatMap(({ reason, failure }) => findingsOf(reason, failure)))],
+    findings: [...new Set(failures.flatMap(comparedLines))],
     examinedAt: found.find(({ reason }) => reason.examinedAt)?.reason.examinedAt,
-    compared: found.flatMap(({ failure }) => [...failure.shared, ...failure.workers]),
+    compared: failures.flatMap((failure) => [...failure.shared, ...failure.workers]),
     advice: found.map(({ reason, failure }) => adviceOf(reason, groupNameOf(group), failure)),
   };
+}
+
+/** Says in each counting sentence of a comparison which of an error's messages it counts. */
+function withState(failure: FailureCause, { cause }: Reason): FailureCause {
+  const state = cause === 'failing' ? 'Retries' : 'Dead letters';
+  const shared = failure.shared.map((one) => ({ ...one, sentence: `${state}: ${one.sentence}` }));
+  return { ...failure, shared, ...(failure.note && { note: `${state}: ${failure.note}` }) };
 }
 
 /** The part of an error in a group whose comparison is missing. Undefined if it is not missing. */
 function uncompared(group: AffectedGroup, reasons: readonly Reason[]): Examined | undefined {
   const reason = reasons.find(({ cause }) => cause === group.problem);
   const sentence = reason && missingComparisonText(reason);
-  return sentence
-    ? { group, since: reason.since, findings: [sentence], compared: [], advice: [] }
-    : undefined;
+  return sentence ? { group, findings: [sentence], compared: [], advice: [] } : undefined;
 }
 
 /** Replaces some of a cause's groups, by their index, and corrects its totals. */

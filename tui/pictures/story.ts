@@ -70,7 +70,7 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await terminal.until(/demo\.thumbnails/, patienceMs);
   await pause(6_000);
   await film(1.5, 'A healthy broker is quiet');
-  await terminal.until(/! Late .*have customer.*P postpones its jobs/s, patienceMs);
+  await terminal.until(/! Late\b.*have customer.*P postpones its jobs/s, patienceMs);
   await film(2.5, 'Jobs are late, and Chasqui names the customer who floods the queue');
   await repair('P', 'P postpones that customer');
   await film(1, 'The other customers go first');

@@ -1,7 +1,7 @@
 import { counted } from '../text/numbers.ts';
 import { isLoggedOut } from './broker-connection.ts';
 import { demoOf } from './demo.ts';
-import { incidentsAction } from './diagnosis/incidents.ts';
+import { incidentsAction } from './diagnosis/past-incidents.ts';
 import { openHelp, openPalette } from './dialogs/finder.ts';
 import { openLog } from './dialogs/log.ts';
 import { ask } from './dialogs/question.ts';

@@ -3,8 +3,8 @@ import type { DemoLine } from '../operations/demo/demo-story.ts';
 import { runTraffic } from '../operations/demo/demo-traffic.ts';
 import { writeCommand } from '../text/command-line.ts';
 import { errorText } from './broker-connection.ts';
-import { repairsOf } from './diagnosis/cause-actions.ts';
-import { CauseList } from './diagnosis/cause-list.ts';
+import { repairsOf } from './diagnosis/incident-actions.ts';
+import { IncidentList } from './diagnosis/incident-list.ts';
 import { askIfProtected } from './dialogs/question.ts';
 import { keysOf } from './keys.ts';
 import type { Screen } from './screen.ts';
@@ -61,14 +61,14 @@ class Demo {
   }
 
   /**
-   * The key of a repair, once the selected cause offers it. From anywhere else, the key of home
-   * leads to the causes.
+   * The key of a repair, once the selected incident offers it. From anywhere else, the key of home
+   * leads to the incidents.
    */
   #hint({ key, effect }: NonNullable<DemoLine['cure']>): Line {
     const screen = this.#screen;
     const own = span(keysOf(key)[0]!, 'key');
     const pane = screen.focused(screen.pages.findLast(({ isDialog }) => !isDialog));
-    if (!(pane instanceof CauseList)) {
+    if (!(pane instanceof IncidentList) || pane.selected?.hasEnded) {
       return [span('Press '), span('0', 'key'), span(', then '), own, span('.')];
     }
     const offered = pane.selected ? repairsOf(screen, pane.selected) : [];

@@ -42,7 +42,7 @@ export interface ScreenOptions extends Broker {
   /** The first view. The default is home. */
   readonly view?: string | undefined;
   readonly isReadOnly?: boolean | undefined;
-  /** Whether a new red cause rings the bell. */
+  /** Whether a new failure rings the bell. */
   readonly hasBell?: boolean | undefined;
   /** The text of the status line until its first message. */
   readonly nodeNote?: string | undefined;
@@ -89,7 +89,7 @@ export class Screen {
   size: Size = { width: 80, height: 24 };
   /** Whether panes may animate. They do so only in a terminal, and not for a screen reader. */
   hasMotion = false;
-  /** Whether a new red cause rings the bell. */
+  /** Whether a new failure rings the bell. */
   hasBell: boolean;
   readonly connection: BrokerConnection;
   /** The open tab. Without `options.view`, it is undefined until the node's first answer. */

@@ -11,13 +11,13 @@ test('a dead letter is found from home and repaired, others are redriven at a ra
     const { terminal } = rig;
     await using chasqui = await connect();
     await givenDeadLetters(chasqui, orders(8));
-    await terminal.until(/✖ card declined/);
+    await terminal.until(/Failing: card declined/);
     await terminal.type('0');
-    await terminal.until(/▸ ✖ card declined +orders.*✖ no stock +orders/s);
+    await terminal.until(/▸ ✖ orders +Failing: card declined.*✖ orders +Failing: no stock/s);
     await terminal.type('D');
     await terminal.until(/Dead letters of orders.*6 +all matches/s);
     await terminal.press('Escape');
-    await terminal.until(/▸ ✖ card declined/);
+    await terminal.until(/▸ ✖ orders +Failing: card declined/);
     await terminal.press('Enter');
     await terminal.until(/\[1 queues.*▸ ✖ +orders/s);
     await terminal.type('D');

@@ -30,7 +30,7 @@ test('the user sees that a queue fails, reads the error, and retries two message
       waitUntil(`${count} are acked`, async () => (await payments.info()).counts.acked === count);
     try {
       await payments.send(orders(40));
-      await terminal.until(/▸ ✖ database is down +payments/);
+      await terminal.until(/▸ ✖ Failing: database is down +payments/);
       await terminal.press('Enter');
       await terminal.until(/Failing.*\[retrying 40\].*last error.*database is down.*R retry now/s);
       await terminal.type('\t\r');

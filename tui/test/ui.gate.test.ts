@@ -51,13 +51,16 @@ test('home says why a queue is stuck, a click leads to it, and the named key hel
     await using client = await connect({ context: 'local' });
     await createShop(client);
     await terminal.type('0');
-    const paused = /! Paused +mail\.notify/;
-    await terminal.until(/! No consumers +2 queues, 1 sub/);
+    const paused = /! mail\.notify +Late: paused/;
+    await terminal.until(/! eu-dashboard +Late: no consumers/);
     const row =
       (await terminal.until(paused)).split('\n').findIndex((text) => paused.test(text)) + 1;
     await terminal.type(`\u001b[<0;9;${row}M\u001b[<0;9;${row}m`);
-    await terminal.until(/▸ ! Paused +mail\.notify/);
-    assert.match(await terminal.format('#{pane_title}'), '✖ Full (ledger.export) - chasqui local');
+    await terminal.until(/▸ ! mail\.notify +Late: paused/);
+    assert.match(
+      await terminal.format('#{pane_title}'),
+      '✖ Full and late: no consumers (ledger.export) - chasqui local',
+    );
     await terminal.type('\rZy');
     await terminal.until(
       /│ ! No consumers, 9 waiting[\s\S]*Asked the terminal to copy mail\.notify/,

@@ -67,3 +67,17 @@ export function aimCommands(sentence: string, target: Target): string {
       : writeCommand(target, name),
   );
 }
+
+/**
+ * Writes an advised command. Its first two words are its name. The third is an argument, except
+ * after `ls`.
+ */
+export function advisedCommand(target: Target, words: readonly string[]): string {
+  const fixedWords = words[1] === 'ls' ? 2 : 3;
+  const firstOption = words.findIndex(
+    (word, index) => index >= fixedWords && word.startsWith('--'),
+  );
+  const end = firstOption < 0 ? words.length : firstOption;
+  const name = words.slice(0, 2).join(' ');
+  return writeCommand(target, name, words.slice(2, end), words.slice(end));
+}

@@ -11,8 +11,8 @@ import { askAt, bystander, type Scene } from './scene.ts';
 /** An incident that has begun. */
 export interface Staged {
   /**
-   * One pattern for each paragraph that `chasqui why` must print, in their order. Any other
-   * paragraph is an accusation.
+   * One pattern for each paragraph that `chasqui why --by-cause` must print, in their order. Any
+   * other paragraph is an accusation.
    */
   readonly causes: readonly RegExp[];
   /** The nodes that must each give this answer. Default: all. */
@@ -53,7 +53,7 @@ export function expectParagraphs(printed: Printed, wanted: readonly RegExp[]): v
 export async function expectWhy(
   wanted: readonly RegExp[],
   isCluster = false,
-  ask = () => type('why'),
+  ask = () => type('why', '--by-cause'),
 ): Promise<Printed> {
   let why = new Printed('');
   const namesAll = async () => {
@@ -74,7 +74,7 @@ const fadingError = /^.*: [\d,]+ queues? \(cause \w+\)\n +queue \S+: Recent atte
 
 /** The text of `chasqui why` without its fading errors. That saves each row a minute of waiting. */
 export async function whyAfterRepair(): Promise<Printed> {
-  const { paragraphs } = await type('why');
+  const { paragraphs } = await type('why', '--by-cause');
   const lasting = paragraphs.map(({ text }) => text).filter((text) => !fadingError.test(text));
   return new Printed(lasting.join('\n') || 'No problem found.');
 }
@@ -96,6 +96,7 @@ export async function checkIncident(
     why = await expectWhy(causes, isCluster);
     if (!hitsBystander) {
       assert.not.match(why.text, bystander);
+      assert.not.match((await type('why')).text, bystander);
     }
   }
   if (past) {

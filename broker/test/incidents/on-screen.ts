@@ -37,7 +37,7 @@ const expected: Readonly<Record<string, OnScreen>> = {
     finishes: 'payments',
   },
   'one error in 120 queues': {
-    names: /smtp 421 try later.*120 queues: 1,440 waiting for a retry, 120 on the last attempt/,
+    names: /smtp 421 try later.*120 queues.* 1,440 waiting for a retry, 120 on the last attempt/,
     keys: 'R<enter>',
     answer: /1,440 messages ready now in 120 queues/,
   },
@@ -48,7 +48,7 @@ const expected: Readonly<Record<string, OnScreen>> = {
     finishes: 'reports',
   },
   'no workers': {
-    names: /No consumers.* 50 waiting.*Start the workers/,
+    names: /no consumers.* 50 waiting.*Start the workers/,
     keys: '<enter>',
     answer: /▸ ! +invoices/,
   },

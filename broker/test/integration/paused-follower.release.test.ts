@@ -71,13 +71,13 @@ async function overfill({ client }: Scene): Promise<void> {
 /** Waits until the paragraph of `why` about the disk of n3 matches, and returns it. */
 function untilWhySays(wanted: RegExp): Promise<Printed> {
   const ofDisk = async () =>
-    (await type('why')).paragraphs.find(
+    (await type('why', '--by-cause')).paragraphs.find(
       ({ text }) => text.startsWith('The disk of n3') && wanted.test(text),
     );
   return waitUntil(`why says ${wanted}`, ofDisk, { ...slowly, everyMs: 500, seen: whyText });
 }
 
-const whyText = async () => (await type('why')).text;
+const whyText = async () => (await type('why', '--by-cause')).text;
 
 async function untilWhole(rig: ClusterRig): Promise<void> {
   const isWhole = async () => {

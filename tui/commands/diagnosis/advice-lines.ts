@@ -1,10 +1,10 @@
 // Prints advice. A command on its own line is safe to run at once. Any other follows the step that
 // must come first.
 
-import { followedBy } from '../../../proto/diagnosis/advice.ts';
+import { followedBy, withoutPermission } from '../../../proto/diagnosis/advice.ts';
 import type { Advice, Command } from '../../../proto/diagnosis/cause-row.ts';
 import type { RightsQuery } from '../../../proto/http/users.ts';
-import { writeCommand } from '../../text/command-line.ts';
+import { advisedCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
 import { targetOf } from '../connection/target-of.ts';
@@ -24,19 +24,9 @@ export interface PrintedAdvice {
   readonly command: string | undefined;
 }
 
-/**
- * Writes an advised command. Its first two words are its name. The third is an argument, except
- * after `ls`.
- */
-export function commandLine(context: CommandContext, words: Command): string {
-  const fixedWords = words[1] === 'ls' ? 2 : 3;
-  const firstOption = words.findIndex(
-    (word, index) => index >= fixedWords && word.startsWith('--'),
-  );
-  const end = firstOption < 0 ? words.length : firstOption;
-  const name = words.slice(0, 2).join(' ');
-  return writeCommand(targetOf(context), name, words.slice(2, end), words.slice(end));
-}
+/** Writes an advised command for the broker of this invocation. */
+export const commandLine = (context: CommandContext, words: Command): string =>
+  advisedCommand(targetOf(context), words);
 
 /** The rights of the user who reads an advice. */
 export interface Reader {
@@ -78,7 +68,7 @@ function adviceFor({ mayChange, mayBrowse, isAdmin }: Reader, advice: Advice): A
   if (mayChange || advice.repair === undefined) {
     return { ...looks, text: advice.text, repair: advice.repair };
   }
-  return { ...looks, text: `${advice.text} Ask the owner or an admin for the repair.`.trim() };
+  return { ...looks, text: withoutPermission(advice) };
 }
 
 export function printedAdvice(

@@ -62,7 +62,7 @@ async function stageMail(client: Chasqui): Promise<void> {
 test('why finds no problem in a healthy broker', () =>
   withBroker(async (run, client) => {
     await client.queues.create({ name: 'orders' });
-    const { exitCode, out, err } = await run('why --table');
+    const { exitCode, out, err } = await run('why --by-cause --table');
     assert.equal([exitCode, out, err], [0, '', 'No problem found.\n']);
   }));
 
@@ -73,7 +73,7 @@ test('why lists the worst cause first, with the totals of all its queues', () =>
     await client.messages.send(
       Array.from({ length: 50 }, () => ({ queue: 'invoices', payload: 1 })),
     );
-    const { out } = await run('why --table');
+    const { out } = await run('why --by-cause --table');
     const lines = [
       `smtp 421 try later, id #: 5 queues, 17 messages (cause ${smtp})`,
       '  queue mail-1: 3 waiting for a retry, 2 dead letters.',
@@ -148,7 +148,7 @@ test('a few retries are a cause if they all come from one worker among many', ()
       (await client.queues.why('busy')).map(({ cause }) => cause),
       ['keeping_up'],
     );
-    assert.match((await run('why --table')).out, /^EROFS: 1 queue, 9 messages/);
+    assert.match((await run('why --by-cause --table')).out, /^EROFS: 1 queue, 9 messages/);
   }));
 
 test('more errors than a partition reads are sampled, and the totals say so', () =>
@@ -165,7 +165,7 @@ test('more errors than a partition reads are sampled, and the totals say so', ()
       assert.ok(Math.abs(dead - count / 2) < count / 50, `${dead} dead letters`);
     }
     assert.match(err, 'sampled in 1 queue');
-    assert.match((await run('why --table')).out, /1 queue, about [\d,]+ messages/);
+    assert.match((await run('why --by-cause --table')).out, /1 queue, about [\d,]+ messages/);
   }));
 
 test('only a user who may read the messages of a queue learns their errors', () =>
@@ -186,7 +186,7 @@ test('the text of an error cannot control the terminal', () =>
   withBroker(async (run, client) => {
     await client.queues.create({ name: 'mail' });
     await fail(client, 'mail', ['bad \x1b[Jthing'], 1);
-    assert.match((await run('why --table')).out, /^bad ␛\[Jthing: 1 queue/);
+    assert.match((await run('why --by-cause --table')).out, /^bad ␛\[Jthing: 1 queue/);
   }));
 
 test('retry first shows how many messages are on their last attempt, and touches only its cause', () =>

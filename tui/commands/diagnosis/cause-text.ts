@@ -1,5 +1,7 @@
 // The causes of `chasqui why` with the findings of their worst queues, as JSON and as text.
+
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
+import { bySeverity, distinctGroups, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import { throttlingAdvice } from '../../../proto/diagnosis/failure-advice.ts';
@@ -41,58 +43,53 @@ export interface AdvisedCause extends Omit<BrokerCause, 'affected'> {
   readonly commands: readonly string[];
 }
 
-const keyOf = ({ kind, name }: AffectedGroup): string => `${kind} ${name}`;
+export const noTroubleText = 'No trouble: these dead letters are old or allowed.';
 
 /** Adds the findings and the advice of the worst queues and subscriptions to their causes. */
 export async function withFindings(
   causes: readonly BrokerCause[],
   context: CommandContext,
 ): Promise<AdvisedCause[]> {
+  const verdicts = await fetchVerdicts(rankedGroups(causes), context);
+  const { isAdmin } = await readerOf(context);
+  return causes.map((cause) => advised(cause, verdicts, isAdmin, context));
+}
+
+/** Fetches the verdicts of all groups with recorded findings, and of the first few others. */
+export async function fetchVerdicts(ranked: readonly AffectedGroup[], context: CommandContext) {
   const { queues, subscriptions } = await context.client();
   const verdicts = new Map<string, readonly Reason[]>();
   const ask = async (group: AffectedGroup) => {
     const calls = group.kind === 'queue' ? queues : subscriptions;
     // The cause is still listed if its queue has just been deleted, or does not answer.
     verdicts.set(
-      keyOf(group),
+      groupKey(group),
       await comparedVerdict(calls, group.name, { ...context.call, recorded: true }).catch(() => []),
     );
   };
 
-  const groups = groupsToExamine(causes);
+  const recorded = ranked.filter(({ examinedAt }) => examinedAt);
+  const others = distinctGroups(ranked.filter(({ examinedAt }) => !examinedAt));
+  const groups = distinctGroups([...others.slice(0, examinedMax), ...recorded]);
   while (groups.length > 0) {
     await Promise.all(groups.splice(0, examinedMax).map(ask));
   }
 
   noteSlowComparison([...verdicts.values()].flat(), context);
-  const { isAdmin } = await readerOf(context);
-  return causes.map((cause) => advised(cause, verdicts, isAdmin, context));
+  return verdicts;
 }
 
 /**
- * Chooses all groups with recorded findings, and the worst of the others. Among equally severe
- * ones, the causes take turns, so that a wide one hides no other.
+ * Sorts the groups of all causes. Among equally severe ones, the causes take turns, so that a wide
+ * one hides no other.
  */
-function groupsToExamine(causes: readonly BrokerCause[]): AffectedGroup[] {
-  const severities = ['failure', 'warning', 'fine'];
-  const ranked = causes
+function rankedGroups(causes: readonly BrokerCause[]): AffectedGroup[] {
+  return causes
     .filter((cause) => adviceOfBroker(cause) === undefined)
     .flatMap(({ affected }) => affected.map((group, place) => ({ group, place })))
-    .sort(
-      (a, b) =>
-        severities.indexOf(a.group.severity) - severities.indexOf(b.group.severity) ||
-        a.place - b.place,
-    )
+    .sort((a, b) => bySeverity(a.group, b.group) || a.place - b.place)
     .map(({ group }) => group);
-
-  const recorded = ranked.filter(({ examinedAt }) => examinedAt);
-  const others = distinct(ranked.filter(({ examinedAt }) => !examinedAt));
-  return distinct([...others.slice(0, examinedMax), ...recorded]);
 }
-
-const distinct = (groups: readonly AffectedGroup[]): AffectedGroup[] => [
-  ...new Map(groups.map((group) => [keyOf(group), group])).values(),
-];
 
 function advised(
   listed: BrokerCause,
@@ -112,7 +109,7 @@ function advised(
     return { ...listed, steps: [print(ofBroker)], commands: print(ofBroker).look };
   }
   const examined = listed.affected.map((group) =>
-    examine(listed, group, verdicts.get(keyOf(group)) ?? []),
+    examine(listed, group, verdicts.get(groupKey(group)) ?? []),
   );
   const cause = withExamined(listed, examined);
   const affected = cause.affected.map((group, index): AdvisedGroup => {
@@ -141,7 +138,7 @@ function advised(
  * The advice for all queues of a cause. Evidence from a few of them does not make a repair of all
  * safe.
  */
-function adviceForAll({
+export function adviceForAll({
   id,
   kind,
   title,
@@ -184,7 +181,7 @@ export function causeText(cause: AdvisedCause): string {
   ]);
   return [
     `${heading} (cause ${id})`,
-    ...(cause.severity === 'fine' ? ['  No trouble: these dead letters are old or allowed.'] : []),
+    ...(cause.severity === 'fine' ? [`  ${noTroubleText}`] : []),
     ...[...details, ...ofGroups, ...lines].map((line) => `  ${line}`),
   ]
     .map(safeText)

@@ -1,22 +1,29 @@
 import { limits } from '../../../proto/limits.ts';
-import type { BrokerCause, BrokerCauses, BrokerIncident } from '../../client/client.ts';
+import type {
+  BrokerCause,
+  BrokerCauses,
+  BrokerCausesQuery,
+  BrokerIncident,
+} from '../../client/client.ts';
 import { brokerCauses } from '../../operations/broker-causes.ts';
+import { currentIncidents } from '../../operations/current-incidents.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { counted } from '../../text/numbers.ts';
-import { type CommandContext, defineCommand } from '../command.ts';
+import { type CommandContext, defineCommand, isForPerson } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { integer, optional } from '../option.ts';
+import { flag, integer, optional } from '../option.ts';
 import { text } from '../print/view.ts';
 import { commandLine } from './advice-lines.ts';
 import { type AdvisedCause, causeText, withFindings } from './cause-text.ts';
+import { incidentTexts } from './incident-text.ts';
 import { moreTimeText } from './more-time.ts';
 import { brokerIncidents, pastFlag, pastText } from './past-incidents.ts';
 
 export const why = defineCommand({
   name: 'why',
-  summary: 'Say what is wrong with the whole broker, the worst cause first',
+  summary: 'Say what is wrong with the whole broker, the worst first',
   details:
-    'A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. Each listed queue shows the findings from the record of its incident. The ten worst queues without a record are compared now. The exit code is 0 even with problems.',
+    'The text has up to three lines for each incident. JSON and --by-cause list the causes instead, by severity, with the findings of their worst queues. A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. The exit code is 0 even with problems.',
   arguments: { cause: optional('Id of one cause, to list all its queues and subscriptions') },
   options: {
     count: integer(
@@ -24,6 +31,7 @@ export const why = defineCommand({
       1,
       limits.pageLimitMax,
     ),
+    byCause: flag('List the causes with all findings and commands, as JSON does'),
     past: pastFlag,
   },
   examples: [
@@ -33,9 +41,8 @@ export const why = defineCommand({
     "chasqui why --json | jq -r '.title'",
   ],
   client: true,
-  view: () =>
-    text((row: AdvisedCause | BrokerIncident) => ('group' in row ? pastText(row) : causeText(row))),
-  async *run({ args: { cause: id }, options: { count, past }, context }) {
+  view: () => text(rowText),
+  async *run({ args: { cause: id }, options: { count, past, byCause }, context }) {
     const query = count === undefined ? {} : { limit: count };
     if (past && id !== undefined) {
       const meant = commandLine(context, ['queue', 'why', id, '--past']);
@@ -49,37 +56,73 @@ export const why = defineCommand({
       yield* await withFindings([await findCause(id, 'why', context)], context);
       return;
     }
+    if (isForPerson(context) && !byCause) {
+      yield* listIncidents(count ?? limits.causesListed, context);
+      return;
+    }
+
     const answer = await askCauses(query, context);
     yield* await withFindings(answer.causes, context);
-    const more = answer.total - answer.causes.length;
-    if (more > 0) {
-      context.note(`${counted(more, 'more cause')}. --count lists more.`);
-    }
-    const isCalm = answer.causes.every(({ severity }) => severity === 'fine');
-    if (isCalm && answer.missingPartitions === 0) {
-      context.note('No problem found.');
+    noteUnlisted(answer.total - answer.causes.length, 'cause', context);
+    if (answer.causes.every(({ severity }) => severity === 'fine')) {
+      noteCalm(answer, context);
     }
   },
 });
 
-/** Fetches causes, and notes what their totals leave out. */
-async function askCauses(
-  query: { cause?: string; limit?: number },
-  context: CommandContext,
-): Promise<BrokerCauses> {
-  const answer = await brokerCauses(await context.client(), query, context.call).catch(
-    (error: unknown) => {
-      if (hasCode(error, 'timed_out')) {
-        const advice = moreTimeText(context.common);
-        throw new CommandError('timed_out', `The node did not list the causes in time. ${advice}`);
-      }
-      if (!hasCode(error, 'route_not_found')) {
-        throw error;
-      }
-      const sentence = 'The node is too old to list causes. Use chasqui queue ls --sort trouble.';
-      throw new CommandError('upgrade_needed', sentence);
-    },
-  );
+function rowText(row: AdvisedCause | BrokerIncident | { readonly lines: string }): string {
+  if ('lines' in row) {
+    return row.lines;
+  }
+  return 'group' in row ? pastText(row) : causeText(row);
+}
+
+async function* listIncidents(limit: number, context: CommandContext) {
+  const asked = currentIncidents(await context.client(), limit, context.call);
+  const { incidents, ...answer } = await checked(asked, context);
+  for (const lines of await incidentTexts(incidents, context)) {
+    yield { lines };
+  }
+
+  noteUnlisted(answer.total - incidents.length, 'incident', context);
+  if (incidents.every(({ harm }) => harm === 'none')) {
+    noteCalm(answer, context);
+  } else {
+    context.note('--by-cause shows all findings and commands.');
+  }
+}
+
+function noteUnlisted(count: number, noun: string, { note }: CommandContext): void {
+  if (count > 0) {
+    note(`${counted(count, `more ${noun}`)}. --count lists more.`);
+  }
+}
+
+type Gaps = Pick<BrokerCauses, 'missingPartitions' | 'sampled'>;
+
+function noteCalm({ missingPartitions }: Gaps, { note }: CommandContext): void {
+  if (missingPartitions === 0) {
+    note('No problem found.');
+  }
+}
+
+const askCauses = async (query: BrokerCausesQuery, context: CommandContext) =>
+  checked(brokerCauses(await context.client(), query, context.call), context);
+
+/** Awaits a list. Explains its failure, or notes what its totals leave out. */
+async function checked<List extends Gaps>(asked: Promise<List>, context: CommandContext) {
+  const answer = await asked.catch((error: unknown) => {
+    if (hasCode(error, 'timed_out')) {
+      const advice = moreTimeText(context.common);
+      throw new CommandError('timed_out', `The node did not list the causes in time. ${advice}`);
+    }
+    if (!hasCode(error, 'route_not_found')) {
+      throw error;
+    }
+    const sentence = 'The node is too old to list causes. Use chasqui queue ls --sort trouble.';
+    throw new CommandError('upgrade_needed', sentence);
+  });
+
   const { missingPartitions, sampled } = answer;
   if (missingPartitions > 0) {
     context.note(

@@ -61,7 +61,7 @@ test('--view says what the list shows: topics with who reads them, subscriptions
 
     assert.match(
       home.out,
-      /▸ ! No consumers +eu-dashboard[\s\S]*2 waiting[\s\S]*└ eu-dashboard +2 /,
+      /▸ ! Late: no consumers +eu-dashboard[\s\S]*2 waiting[\s\S]*└ eu-dashboard +2 /,
     );
     const users = await run('ui users --snapshot --size 80x24');
     assert.match(users.out, /Users [\s\S]*(★ admin|Only admins see)/);

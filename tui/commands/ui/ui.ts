@@ -32,7 +32,7 @@ export const ui = defineCommand({
     view: choice('name', viewNames, 'The view to open; flow and map are the same'),
     readOnly: flag('Look only: nothing can be changed, received or sent'),
     noMouse,
-    bell: flag('Ring the terminal bell when a new red cause appears'),
+    bell: flag('Ring the terminal bell when a new failure appears'),
     snapshot: flag('Print the screen once and exit; needs no terminal'),
     size: sizeOption,
     color: flag('Leave the colours in the snapshot'),

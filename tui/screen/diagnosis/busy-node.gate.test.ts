@@ -57,6 +57,7 @@ for (const view of ['home', 'queues']) {
 test('home asks for the record of an incident, and shows the age of its finding', () => {
   const given = async (client: Chasqui) => {
     await fallBehind(client);
+    const findings = [{ kind: 'alike', sentence: 'All jobs are slower.' }];
     const examinedAt = new Date(Date.now() - 7_230_000).toISOString();
     const { why } = Groups.prototype;
     mock.method(
@@ -64,7 +65,9 @@ test('home asks for the record of an incident, and shows the age of its finding'
       'why',
       async function (this: Groups<unknown>, ...asked: Parameters<typeof why>) {
         const reasons = await why.apply(this, asked);
-        return asked[1]?.recorded ? reasons.map((reason) => ({ ...reason, examinedAt })) : reasons;
+        return asked[1]?.recorded
+          ? reasons.map((reason) => ({ ...reason, examinedAt, findings }))
+          : reasons;
       },
     );
   };
@@ -77,7 +80,7 @@ test('home shows the troubled queues although the list of causes has never come'
     mock.method(client, 'why', timeOut);
   };
   return withScreen({ given }, async (ui) => {
-    assert.not.match(await ui.until(/! Falling behind: in 40\/s.*builds/), 'in time');
+    assert.not.match(await ui.until(/! Falling behind +builds.*In 40\/s/s), 'in time');
   });
 });
 
@@ -97,9 +100,9 @@ test('a key works on the list of causes that has replaced its stand-in', () => {
     );
   };
   return withScreen({ given }, async (ui) => {
-    await ui.until(/▸ ✖ Failing: .*R retry now/s);
+    await ui.until(/▸ ✖ a\.mail +Failing .*R retry now/s);
     isSlow = false;
-    await ui.until(/✖ smtp 421/);
+    await ui.until(/Failing: smtp 421/);
     assert.not.match(await ui.press('R'), 'The cursor has just moved');
   });
 });

@@ -32,11 +32,11 @@ test('one error in many queues is one row, and R shows their number before it re
   withScreen({ given: failTenants }, async (ui, client) => {
     assert.match(
       await ui.resize(80, 24),
-      /▸ ✖ smtp 421 try later +5 queues.*Queues.*Topics.*Live feed/s,
+      /▸ ✖ 5 queues +Failing: smtp 421 try later.*Queues.*Topics/s,
     );
     await ui.resize(120, 50);
     const details =
-      /5 queues 10 waiting for a retry\. Since \d\d:.*ada@example.test.*failed .*R retry 10/;
+      /5 queues since \d\d:.* 10 waiting for a retry\..*ada@example.test.*failed .*R retry 10/;
     await waitUntil('the details are complete', () => details.test(detailsOf(ui)), {
       seen: () => ui.text,
     });
@@ -56,31 +56,6 @@ test('R on an error of a single queue leaves its other errors waiting', () =>
       assert.is(await retrying(client, 'pay'), 1);
     },
   ));
-
-test('R on a blocked key retries only the message that blocks it', async () => {
-  const given = async (client: Chasqui) => {
-    await client.queues.create({
-      name: 'steps',
-      ordered: 'key',
-      retryDelayMs: 600_000,
-      lateAfterMs: 1,
-    });
-    await client
-      .queue('steps')
-      .send(['order-7', 'order-7', 'order-8'].map((key) => ({ key, payload: 1 })));
-    for (const message of await client.queue('steps').receiveBatch({ max: 3 })) {
-      await message.nack({ error: 'no' });
-    }
-  };
-  await withScreen({ given }, async (ui, client) => {
-    for (let row = 0; row < 3 && !/▸ ! A failed message blocks/.test(ui.text); row++) {
-      await ui.press('j');
-    }
-    await ui.until(/R retry \d+-\d+/);
-    assert.match(await ui.press('R'), '1 message ready now');
-    assert.is(await retrying(client, 'steps'), 1);
-  });
-});
 
 test('an action on many queues reports the ones that failed', () =>
   withScreen({ given: failTenants }, async (ui, client) => {
@@ -108,7 +83,7 @@ test('a red cause says when such messages succeed again', async () => {
   });
 });
 
-test('a key that is pressed twice does not repair the cause that moves under the cursor', async () => {
+test('a key that is pressed twice does not repair the next incident', async () => {
   const given = async (client: Chasqui) => {
     await fail(client, 'first', 'bank is down', 'bank is down');
     await fail(client, 'second', 'disk is slow');
@@ -118,7 +93,7 @@ test('a key that is pressed twice does not repair the cause that moves under the
       retry(...call).finally(() => client.queues.remove('first'));
   };
   await withScreen({ given }, async (ui, client) => {
-    assert.match(await ui.press('RR'), 'The cursor has just moved');
+    assert.match(await ui.press('RR'), /▸ ✔ first +Ended/);
     assert.is(await retrying(client, 'second'), 1);
   });
 });
@@ -166,26 +141,26 @@ test('a node that is too old to list causes gets a row for each finding, and its
     client.why = () => Promise.reject(new ChasquiError('route_not_found'));
   };
   await withScreen({ given }, async (ui, client) => {
-    assert.match(ui.text, /▸ ✖ Full: 5 of 5[^\n]* ledger\.export/);
-    assert.match(await ui.press('jj'), /▸ ! Paused, 9 waiting/);
+    assert.match(ui.text, /▸ ✖ ledger\.export +Full.*5 of 5/s);
+    assert.match(await ui.press('j'), /▸ ! mail\.notify +Late: paused.*9 waiting/s);
     await ui.press('Z');
     assert.is((await client.queues.info('mail.notify')).paused, false);
   });
 });
 
-test('the title names the worst cause in every view, and only a new red cause rings a bell that is on', () =>
+test('the title names the worst cause in every view, and only a new failure rings a bell that is on', () =>
   withScreen(
     { view: 'events', given: (client) => fail(client, 'old', 'was there') },
     async (ui, client) => {
       const causeIs = (title: string) =>
         waitUntil(title, () => ui.title === `${title} - chasqui local`);
-      await causeIs('✖ was there (old)');
+      await causeIs('✖ Failing: was there (old)');
       await fail(client, 'quiet', 'not heard', 'not heard');
-      await causeIs('✖ not heard (quiet)');
+      await causeIs('✖ Failing: not heard (quiet)');
       assert.match(await ui.press(':bell<enter>'), 'now rings the bell');
       assert.is(ui.rings, 0);
       await fail(client, 'loud', 'heard', 'heard', 'heard');
-      await causeIs('✖ heard (loud)');
+      await causeIs('✖ Failing: heard (loud)');
       await ui.press('<ctrl-r>');
       assert.is(ui.rings, 1);
     },

@@ -11,14 +11,14 @@ import { NodeRouter } from '../../../broker/router/node-router.ts';
 import { onlyLooks } from '../../../broker/test/incidents/on-call.ts';
 import { adviceOf } from '../../../proto/diagnosis/advice.ts';
 import { nodeRowOf, nodeRows } from '../../../proto/diagnosis/node-causes.ts';
-import { causes, rowOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
+import { causes, rowOf, severityOf, shortOf } from '../../../proto/diagnosis/verdict.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { type CommandRig, withCommands } from '../../commands/test/with-commands.ts';
+import { verbs } from '../../commands/verbs.ts';
 import { keysOf } from '../keys.ts';
 import { lineText } from '../terminal/line.ts';
 import { detailsOf, TestScreen } from '../test/with-screen.ts';
 import { calmQueue, nodeCases, queueCases, secret } from './test/cause-cases.ts';
-import { withCapital, withoutTitle } from './without-title.ts';
 
 const onTerminal = { terminal: { stdout: true } };
 const reference = readFileSync('docs/rules/why.md', 'utf8').split('\n');
@@ -71,6 +71,12 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   );
   const [reason] = rows;
   const { text, key, repair } = adviceOf(reason, { noun: 'queue', name: 'q' });
+  if (key?.[0] === 'options') {
+    assert.ok(
+      verbs['queue update'].fields.some(({ name }) => name === key[2]),
+      `O has no field for ${cause}`,
+    );
+  }
   // A queue that waits for a sick node gets the advice of that node's cause.
   const documented = referenceRow(cause === 'sick_node' ? reason.facts.problem : cause);
   assert.ok(documented.endsWith(`| ${text} |`), `the reference page lacks "${text}"`);
@@ -83,7 +89,7 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
     [[cause, text]],
   );
   const commands = [...reason.look, ...(repair ? [`chasqui ${repair.command.join(' ')}`] : [])];
-  for (const line of ['queue why q', 'why']) {
+  for (const line of ['queue why q', 'why --by-cause']) {
     const { out } = await run(line, onTerminal);
     expectParts(line, out, says, text, ...commands);
     assert.match(/chasqui .*/.exec(out)![0], onlyLooks);
@@ -95,8 +101,12 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   }
   const { home, map } = await lookAtScreen();
   const { title } = listed[0];
-  expectParts('home', home, title, withCapital(withoutTitle(says, title)), text);
-  expectParts('home', home, ...(says.match(/\d+/g) ?? []));
+  const brief = (await run('why', onTerminal)).out;
+  expectParts('why', brief, 'queue q: ', shortOf(reason), text);
+  assert.is(brief.trimEnd().split('\n').length, 3, brief);
+  expectParts('home', home, shortOf(reason), text);
+  // The start of the incident stands in for the ages.
+  expectParts('home', home, ...(says.match(/\b\d+\b/g) ?? []));
   const start = says.split(/[ :,]+/, 2).join(' ');
   for (const once of [title, start, /\bq\b/]) {
     assert.ok(home.split(once).length <= 2, `home repeats "${once}":\n${home}`);
@@ -111,7 +121,10 @@ async function checkPrivacy(cause: string, client: Chasqui): Promise<void> {
   for (const name of Object.keys(reasons.at(-1)!.facts)) {
     assert.is(rowOf(cause)!.facts[name], 'public');
   }
-  assert.not.match(JSON.stringify([reasons, await client.why()]), secret);
+  assert.not.match(
+    JSON.stringify([reasons, await client.why(), await client.why({ byIncident: true })]),
+    secret,
+  );
 }
 
 test.after.each(() => mock.restoreAll());

@@ -18,7 +18,7 @@ import type { Finding } from '../../operations/cluster-findings.ts';
 import { topLine } from '../bars.ts';
 import { lineText } from '../terminal/line.ts';
 import { TestScreen } from '../test/with-screen.ts';
-import { readCauses } from './causes.ts';
+import { readIncidents } from './current-incidents.ts';
 import { calmPartition, calmQueue, nodeCases, queueCases } from './test/cause-cases.ts';
 
 const ofQueues = ['no_consumers', 'full'];
@@ -96,7 +96,8 @@ test('for each pair of cases, why, home, the top line and the status show the sa
       await run(`queue send ${name} 1`);
     }
     await using ui = new TestScreen(client);
-    const onHome = () => readCauses(ui.screen).value?.causes ?? [];
+    const onHome = () =>
+      readIncidents(ui.screen).value?.incidents.flatMap(({ causes }) => causes) ?? [];
 
     for (const pair of pairs) {
       stage(pair);
@@ -112,8 +113,10 @@ test('for each pair of cases, why, home, the top line and the status show the sa
         const [, top = ''] = /[✖!] (.*?) {2}/.exec(lineText(topLine(ui.screen))) ?? [];
         assert.is(top, findings.map(({ short }) => short).join(', '));
         assert.equal(
-          onHome().map(({ title }) => title),
-          rows.map(({ title }) => title),
+          onHome()
+            .map(({ title }) => title)
+            .sort(),
+          rows.map(({ title }) => title).sort(),
         );
         return true;
       };

@@ -21,13 +21,22 @@ const withDeadLetter = (ageMs: number): Health => ({
   symptoms: { lastDead: { since: now - ageMs, error: 'declined' } },
 });
 
-test('the order of causes, their signs and their colours agree', () => {
-  const looks = causes
-    .map((cause) => lookOf(reason(cause)))
-    .map(({ sign, token }) => `${sign} ${token}`);
+test('only outages and lost or refused messages are red, and they come first', () => {
+  const red = causes.filter((cause) => lookOf(reason(cause)).token === 'danger');
+  assert.equal(red, [
+    'no_leader',
+    'not_enough_copies',
+    'full',
+    'quota_full',
+    'sick_node',
+    'expiring',
+  ]);
+
+  const dropping = { ...reason('full'), facts: { overflow: 'drop-oldest' } };
+  const troubles = troublesIn([dropping, ...['failing', 'paused', 'expiring'].map(reason)]);
   assert.equal(
-    looks.filter((look, index) => look !== looks[index - 1]),
-    ['✖ danger', '! warn', '· muted', '✔ ok'],
+    troubles.map(lookOf).map(({ sign, token }) => `${sign} ${token}`),
+    ['✖ danger', '✖ warn', '! warn', '· muted'],
   );
 });
 

@@ -1,7 +1,10 @@
-import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
+import { adviceOf, anyQueue, followedBy } from '../../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
+import { effects, type Harm } from '../../../proto/diagnosis/effects.ts';
 import { missingComparisonText } from '../../../proto/diagnosis/missing-comparison.ts';
 import {
+  causes,
+  effectOf,
   type Reason,
   rankOf,
   rowOf,
@@ -9,7 +12,7 @@ import {
   severityOf,
 } from '../../../proto/diagnosis/verdict.ts';
 import { culpritOf } from '../../../proto/diagnosis/wait-findings.ts';
-import type { Queue, Subscription } from '../../client/client.ts';
+import type { CurrentIncident, Queue, Subscription } from '../../client/client.ts';
 import { findingAgeText } from '../../text/incident-text.ts';
 import { keysOf } from '../keys.ts';
 import { isLeaderless } from '../messages/message.ts';
@@ -32,13 +35,32 @@ export const severityLooks: Readonly<Record<Severity, VerdictLook>> = {
 /** The look of a harmless fact, or of a trouble that is over. */
 export const harmlessLook: VerdictLook = { sign: '·', token: 'muted' };
 
+/** The look of a trouble. Only a failure of the broker and lost or refused messages are red. */
+function troubleLook(harm: Harm, severity: Severity): VerdictLook {
+  if (harm === 'broker' || harm === 'lost') {
+    return severityLooks.failure;
+  }
+  return harm === 'dropped' ? harmlessLook : { ...severityLooks[severity], token: 'warn' };
+}
+
 /** The sign and colour of a finding. */
 export function lookOf(reason: Reason): VerdictLook {
   const severity = severityOf(reason);
-  return severity === 'fine' && reason.cause !== 'keeping_up'
-    ? harmlessLook
-    : severityLooks[severity];
+  if (severity !== 'fine') {
+    return troubleLook(effects[effectOf(reason)].harm, severity);
+  }
+  return reason.cause === 'keeping_up' ? severityLooks.fine : harmlessLook;
 }
+
+/** The sign and colour of an incident. */
+export const incidentLook = (incident: CurrentIncident & { hasEnded?: true }): VerdictLook =>
+  incident.hasEnded ? severityLooks.fine : troubleLook(incident.harm, incident.causes[0]!.severity);
+
+const tokenOrder: readonly Token[] = ['danger', 'warn', 'muted'];
+
+/** A number above 0 that is larger for a worse trouble: by its colour, and then by its cause. */
+export const weightOf = (trouble: Reason): number =>
+  (tokenOrder.length - tokenOrder.indexOf(lookOf(trouble).token)) * causes.length - rankOf(trouble);
 
 /** Wraps a sentence behind its sign. Only the sign has the colour. */
 export function signedLines({ sign, token }: VerdictLook, text: string, width: number): Line[] {
@@ -90,13 +112,26 @@ export const knownText = (group: Queue | Subscription | undefined, text: string)
  */
 export function reasonText(reason: Reason, verdict: readonly Reason[] = [reason]): string {
   const compared = verdict.find(({ cause }) => cause === reason.cause) ?? reason;
-  const { text, key } = adviceOf(compared, anyQueue, compared.causes?.[0], verdict);
+  const advice = adviceOf(compared, anyQueue, compared.causes?.[0], verdict);
   const finding = culpritOf(compared)?.sentence ?? missingComparisonText(compared);
   const age = findingAgeText(compared.examinedAt, Date.now());
-  const hint = key && `${keysOf(key[0])[0]} ${key[1]}`;
+
   // A harmless fact asks for nothing, but its advice may say what to check before its key.
-  const advice = (severityOf(reason) !== 'fine' || hint) && text;
-  return [reason.sentence, finding, finding && age, advice, hint].filter(Boolean).join(' ');
+  const wayOut =
+    (severityOf(reason) !== 'fine' || advice.key) && adviceText(advice, keyHint(advice));
+  return [reason.sentence, finding, finding && age, wayOut].filter(Boolean).join(' ');
+}
+
+/** The key of an advice with its effect: `P postpones them`. */
+export const keyHint = ({ key }: Advice): string | undefined =>
+  key && `${keysOf(key[0])[0]} ${key[1]}`;
+
+/** An advice with its key or command. A repair that is not yet safe follows "then:". */
+export function adviceText({ text, repair }: Advice, step: string | undefined): string {
+  if (step === undefined) {
+    return text;
+  }
+  return repair && !repair.isSafe ? followedBy(text, step) : `${text} ${step}`;
 }
 
 /** The lines that say how to declare a state normal, one for each option in the advice. */
@@ -108,12 +143,12 @@ export function allowLines(advice: readonly Advice[], width: number, hasKey = tr
   );
 }
 
-/** The findings that need attention, worst first. An older node lists them in another order. */
+/** The findings that need attention, worst first. */
 export function troublesIn(why: readonly Reason[]): readonly Reason[] {
   if (why[0]?.cause === 'keeping_up') {
     return [];
   }
   return why
     .filter((reason) => severityOf(reason) !== 'fine')
-    .sort((a, b) => rankOf(a) - rankOf(b));
+    .sort((a, b) => weightOf(b) - weightOf(a));
 }

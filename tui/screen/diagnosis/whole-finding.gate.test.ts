@@ -48,7 +48,7 @@ test('home shows a long error, its finding and its advice whole, also on a small
         /All 32 have currency .?Japanese yen.?\. None of the \d+ that succeeded did\./,
         ui.text,
       );
-      assert.match(details, 'Make the workers accept such messages.', ui.text);
+      assert.match(details, 'Make the workers accept such messages, then: D repairs them', ui.text);
     }
   });
 });
@@ -61,7 +61,7 @@ test('chasqui why gives each of the ten worst queues its own finding', () =>
     await Promise.all(
       currencies.map((bad) => pay(client, `pay-${bad}`, 'amount is not valid', bad)),
     );
-    const { out } = await run('why', onTerminal);
+    const { out } = await run('why --by-cause', onTerminal);
     for (const bad of currencies.slice(0, 10)) {
       assert.match(out, `queue pay-${bad}: 32 dead letters.\n    All 32 have currency ${bad}.`);
     }

@@ -1,5 +1,6 @@
 import type { BrowseState, Queue, Subscription } from '../../client/client.ts';
 import { counted, thousandsText, zoneSuffix } from '../../text/numbers.ts';
+import { advisedPostpone, advisedRetry } from '../diagnosis/advised-actions.ts';
 import { countToken } from '../diagnosis/verdict.ts';
 import { askIfProtected } from '../dialogs/question.ts';
 import type { Action } from '../page.ts';
@@ -150,7 +151,9 @@ export class GroupBrowser {
         this.#tab,
         search && hidesRetrying ? `${search} attempts:0` : search,
       ),
-      postponeAction(screen, this.#group, { search }),
+      search
+        ? postponeAction(screen, this.#group, { search })
+        : advisedPostpone(screen, this.#group, this.#parent.selected),
     ];
   }
 
@@ -182,6 +185,10 @@ export class GroupBrowser {
   #retry(messages: readonly Message[], onDone = () => this.pane.unmarkAll()): Action {
     const isOpen = this.#tab === 'retrying';
     const search = isOpen && messages.length === 0 ? this.pane.search : '';
+    if (messages.length === 0 && search === '') {
+      return advisedRetry(this.#screen, this.#group, this.#parent.selected);
+    }
+
     const action = retryAction(this.#screen, this.#group, this.#counts.retrying, {
       messages,
       search,
@@ -344,7 +351,7 @@ export class GroupBrowser {
  * The action that retries `messages` now, or else the matches of `search`, or else all that wait
  * for a retry.
  */
-export function retryAction(
+function retryAction(
   screen: Screen,
   { noun, name }: GroupName,
   retrying: number | undefined,

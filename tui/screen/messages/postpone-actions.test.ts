@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
 import { verbs } from '../../commands/verbs.ts';
+import { offeredValues } from '../diagnosis/advised-actions.ts';
 import { withScreen } from '../test/with-screen.ts';
-import { offeredValues } from './postpone-actions.ts';
 
 async function given(client: Chasqui): Promise<void> {
   await client.queues.create({ name: 'builds' });

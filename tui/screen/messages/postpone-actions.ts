@@ -1,6 +1,5 @@
 import { earlierText } from '../../../proto/diagnosis/postponing.ts';
 import type { Queue, Subscription } from '../../client/client.ts';
-import type { Values } from '../../commands/verb.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { ruleText } from '../../text/postponement-text.ts';
 import type { Action } from '../page.ts';
@@ -21,26 +20,13 @@ export function postponeAction(
     values: { name },
     form: {
       title: `Postpone messages of ${name}`,
+      text: 'With only a search, its matches do not run at all for an hour.',
       values,
       focus: values.search ? 'whenIdle' : 'search',
     },
     refusal: name === '' && 'No queue or subscription is selected.',
     isJob: true,
   });
-}
-
-/** The values of the form of `postpone` for the words of such a command. */
-export function offeredValues(command: readonly string[]): Values {
-  const after = (option: string) =>
-    command.filter((_, index) => command[index - 1] === option).join('\n');
-  return {
-    search: after('--search'),
-    or: after('--or'),
-    whenIdle: command.includes('--when-idle') ? 'yes' : 'no',
-    maxLeased: after('--max-leased'),
-    rate: after('--rate'),
-    for: after('--for'),
-  };
 }
 
 /** The action that undoes a postponement. */

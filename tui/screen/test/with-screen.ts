@@ -33,7 +33,7 @@ const withoutTabs = (frame: string): string => frame.replace(/\n.*/, '').replace
 export const clickableText = ({ rows }: Frame): string =>
   rows.map((line) => lineText(line).trimEnd()).join('\n');
 
-/** The words in home's details of the selected cause, without line breaks. */
+/** The words in home's details of the selected incident, without line breaks. */
 export function detailsOf({ frame }: TestScreen): string {
   const [first, second] = frame.picture.panes;
   const hasList = lineText(first!.title).startsWith('Needs attention');
@@ -285,7 +285,7 @@ function steady(value: unknown, key = ''): unknown {
   // Whether a queue falls behind depends on its real rates.
   if (Array.isArray(value)) {
     return value
-      .filter((each) => (each?.cause ?? each?.kind) !== 'falling_behind')
+      .filter((each) => (each?.cause ?? each?.kind ?? each?.causes?.[0]?.kind) !== 'falling_behind')
       .map((each) => steady(each));
   }
   if (value?.constructor !== Object) {

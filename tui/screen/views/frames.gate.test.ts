@@ -61,7 +61,7 @@ test('in a list, only the sign and the number that is in trouble have its colour
         .lines.find((line) => line.some(({ text }) => text.startsWith(name)))!
         .filter(({ token }) => token === 'danger' || token === 'warn')
         .map(({ text, token }) => `${token} ${text.trim()}`);
-    assert.equal(marked('orders'), ['danger ✖', 'danger 3']);
+    assert.equal(marked('orders'), ['warn ✖', 'warn 3']);
     assert.equal(marked('mail.notify'), ['warn !', 'warn 9']);
     await ui.press('1');
     assert.equal(marked('ledger.export'), ['danger ✖', 'danger 5 of 5']);

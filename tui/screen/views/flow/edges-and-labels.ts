@@ -5,7 +5,7 @@ import { errorWords } from '../../../../proto/diagnosis/words.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
 import { timingText } from '../../../text/schedule-text.ts';
-import { knownText, lookOf } from '../../diagnosis/verdict.ts';
+import { knownText, lookOf, severityLooks } from '../../diagnosis/verdict.ts';
 import { clamp } from '../../terminal/box.ts';
 import { type Line, type Span, span } from '../../terminal/line.ts';
 import { textWidth, truncateName, truncateText } from '../../terminal/text-width.ts';
@@ -42,7 +42,8 @@ export const wireToken = ({ trouble }: Edge): Token => (trouble ? lookOf(trouble
  */
 export function edgeLine({ rate, token, trouble }: Edge, width: number, phase: number): Line {
   const look = trouble && lookOf(trouble).token;
-  const stroke = look === 'danger' ? '━' : flows(rate) || rate === undefined ? '─' : '╌';
+  const isFailure = trouble && lookOf(trouble).sign === severityLooks.failure.sign;
+  const stroke = isFailure ? '━' : flows(rate) || rate === undefined ? '─' : '╌';
   const gap = gapOf(rate);
   // The busiest edges have one colour throughout, because Ink is slow with many changes of colour.
   const wire = (length: number) =>

@@ -28,13 +28,18 @@ import {
   urgencyOf,
 } from './lanes.ts';
 import { headingRowsFor, laneRowsFor, mapRowsFor, widthsAt } from './map-layout.ts';
-import { readNeighbours } from './neighbours.ts';
+import { noNeighbours, readNeighbours } from './neighbours.ts';
 
 /** The shortest time between two steps of the dots. The frames of keys come more often. */
 const stepMs = 200;
 
-/** The map as a pane of home, whose causes explain its signs. It fits any size from 56×5 on. */
-export const flowPane = (screen: Screen): Pane => new FlowMap(screen, { explains: false });
+/**
+ * The map as a pane of home, whose incidents explain its signs. It fits any size from 56×5 on.
+ * Beside a list of incidents, it spares the troubled broker: it refreshes less often, and reads no
+ * names of senders and workers.
+ */
+export const flowPane = (screen: Screen, isBeside: () => boolean): Pane =>
+  new FlowMap(screen, { explains: false }, isBeside);
 
 const mapPages = new WeakSet<object>();
 
@@ -55,6 +60,7 @@ export function openFlow(screen: Screen): void {
 class FlowMap implements Pane {
   readonly #screen: Screen;
   readonly #explains: boolean;
+  readonly #isBeside: () => boolean;
   /** The lanes of the last frame. */
   #lanes: readonly DrawnLane[] = [];
   #cursor: { id: string; stop: Stop } = { id: '', stop: 'group' };
@@ -70,7 +76,8 @@ class FlowMap implements Pane {
   /** The number of things in the broker, which decides how often the node is asked to rank them. */
   #size = 0;
 
-  constructor(screen: Screen, { explains }: Pick<Scene, 'explains'>) {
+  constructor(screen: Screen, { explains }: Pick<Scene, 'explains'>, isBeside = () => false) {
+    this.#isBeside = isBeside;
     this.#screen = screen;
     this.#explains = explains;
   }
@@ -184,7 +191,7 @@ class FlowMap implements Pane {
 
   #read(): Reading<MapContent> {
     const { client } = this.#screen;
-    const everyMs = this.#size > 5_000 ? 3_000 : 1_000;
+    const everyMs = this.#size > 5_000 || this.#isBeside() ? 3_000 : 1_000;
     return this.#screen.read('flow', (call) => survey(client, this.#lanes, call), { everyMs });
   }
 
@@ -196,7 +203,10 @@ class FlowMap implements Pane {
       count,
       isFocused && this.#isHeld ? this.#cursor.id : undefined,
     );
-    this.#lanes = chosen.map((lane) => ({ ...lane, ...readNeighbours(this.#screen, lane) }));
+    this.#lanes = chosen.map((lane) => ({
+      ...lane,
+      ...(this.#isBeside() ? noNeighbours : readNeighbours(this.#screen, lane)),
+    }));
     this.#size = totals.queue + totals.topic + totals.sub;
     const worst = chosen.toSorted(byNeed)[0]!;
     const { selected } = this;

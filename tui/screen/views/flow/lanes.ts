@@ -1,11 +1,11 @@
 // The lanes of the map: which queues, topics and subscriptions it shows, and in which order.
 
-import { causes, type Reason, rankOf } from '../../../../proto/diagnosis/verdict.ts';
+import type { Reason } from '../../../../proto/diagnosis/verdict.ts';
 import type { ListSort } from '../../../../proto/text/list-search.ts';
 import type { Chasqui, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { type Listed, listWindow } from '../../../operations/lists-and-totals.ts';
-import { troublesIn } from '../../diagnosis/verdict.ts';
+import { troublesIn, weightOf } from '../../diagnosis/verdict.ts';
 import type { PollCall } from '../../polls.ts';
 import { fetchGroup, type ListedGroup, nounOf } from '../queues/queues.ts';
 import type { Noun } from '../resource-page.ts';
@@ -113,7 +113,7 @@ export const troublesOf = ({ group }: Lane): readonly Reason[] => troublesIn(gro
 /** A number that is larger for worse trouble, and 0 without any. */
 export function urgencyOf(lane: Lane): number {
   const [worst] = troublesOf(lane);
-  return worst === undefined ? 0 : causes.length - rankOf(worst);
+  return worst === undefined ? 0 : weightOf(worst);
 }
 
 const rateOf = ({ group, topic }: Lane): number =>

@@ -48,6 +48,17 @@ interface Listeners {
 type Sample = Listeners & { readonly counters: ReadonlyMap<string, number>; readonly at: number };
 
 const noListeners = { count: 0 };
+
+/** The neighbours of a lane for which none were read. */
+export const noNeighbours: Neighbours = {
+  schedules: [],
+  devices: [],
+  hasOthers: true,
+  users: [],
+  listeners: noListeners,
+  workers: { names: [] },
+};
+
 const everyMs = 5_000;
 /**
  * The number and the size of the messages that are read to find a topic's devices, and a queue's

@@ -1,5 +1,6 @@
-import { readCauses, scopeText } from '../../diagnosis/causes.ts';
-import { severityLooks } from '../../diagnosis/verdict.ts';
+import { headlineOf, scopeText } from '../../../operations/current-incidents.ts';
+import { readIncidents } from '../../diagnosis/current-incidents.ts';
+import { incidentLook } from '../../diagnosis/verdict.ts';
 import type { Action } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 
@@ -7,35 +8,37 @@ import type { Screen } from '../../screen.ts';
 const quietMs = 5 * 60_000;
 
 /**
- * The red causes of this connection, each with the time at which it was last seen. Undefined until
+ * The failures of this connection, each with the time at which it was last seen. Undefined until
  * the first answer.
  */
-const redCauses = (): { seenAt?: Map<string, number> } => ({});
+const seenFailures = (): { seenAt?: Map<string, number> } => ({});
 
-/** Puts the worst cause into the window's title, and rings the bell for a new red one. */
-export function announceCauses(screen: Screen): void {
+/** Puts the worst incident into the window's title, and rings the bell for a new failure. */
+export function announceIncidents(screen: Screen): void {
   const { connection, terminal } = screen;
-  const { value, error } = readCauses(screen);
+  const { value, error } = readIncidents(screen);
   const name = `chasqui ${connection.broker.contextName}`;
   const isLost = connection.totals().error !== undefined;
-  const [worst] = value?.causes ?? [];
+  const { incidents = [] } = value ?? {};
+  const [worst] = incidents;
   const scope = worst && scopeText(worst);
   const trouble =
-    worst && `${severityLooks[worst.severity].sign} ${worst.title}${scope && ` (${scope})`}`;
+    worst && `${incidentLook(worst).sign} ${headlineOf(worst)}${scope && ` (${scope})`}`;
   terminal.setTitle([isLost ? '✖ disconnected' : trouble, name].filter(Boolean).join(' - '));
   if ((value === undefined && error === undefined) || value?.isStandIn) {
     return;
   }
-  const state = screen.keep(redCauses);
+  const state = screen.keep(seenFailures);
   const now = Date.now();
-  const red = isLost
+  const causes = incidents.flatMap((incident) => incident.causes);
+  const failures = isLost
     ? ['disconnected']
-    : (value?.causes ?? []).filter(({ severity }) => severity === 'failure').map(({ id }) => id);
+    : causes.filter(({ severity }) => severity === 'failure').map(({ id }) => id);
   const recent = new Map([...(state.seenAt ?? [])].filter(([, at]) => now - at < quietMs));
-  if (screen.hasBell && state.seenAt !== undefined && red.some((id) => !recent.has(id))) {
+  if (screen.hasBell && state.seenAt !== undefined && failures.some((id) => !recent.has(id))) {
     terminal.ring();
   }
-  for (const id of red) {
+  for (const id of failures) {
     recent.set(id, now);
   }
   state.seenAt = recent;
@@ -47,12 +50,12 @@ export function bellAction(screen: Screen): Action {
     screen.hasBell = !screen.hasBell;
     screen.activity.tell(
       'ok',
-      screen.hasBell ? 'A new red cause now rings the bell.' : 'The bell is off.',
+      screen.hasBell ? 'A new failure now rings the bell.' : 'The bell is off.',
     );
   };
   return {
     name: 'bell',
-    label: screen.hasBell ? 'turn the bell off' : 'ring for red causes',
+    label: screen.hasBell ? 'turn the bell off' : 'ring for failures',
     isInstant: true,
     run,
   };

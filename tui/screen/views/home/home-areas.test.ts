@@ -8,8 +8,10 @@ const headlines = {
   calm: { kind: 'calm' },
   welcome: { kind: 'welcome' },
   unknown: { kind: 'unknown' },
-  cause: { kind: 'cause', rowsAt },
-  causes: { kind: 'causes', rowsAt, count: 2 },
+  single: { kind: 'single', rowsAt },
+  few: { kind: 'list', count: 2, keepsLists: false },
+  ten: { kind: 'list', count: 10, keepsLists: false },
+  many: { kind: 'list', count: 100, keepsLists: true },
 } as const;
 
 const areasOf = (
@@ -19,7 +21,10 @@ const areasOf = (
   headline: Headline = headlines.calm,
 ) => homeAreas({ left: 0, top: 0, width, height: height - 4 }, totals, headline);
 
-test('the panes fill every size without a gap, and in a large terminal the lists never move', () => {
+const fitsReservedRows = (width: number, height: number, headline: Headline): boolean =>
+  height >= 36 && (headline.kind !== 'list' || (headline === headlines.few && width >= 110));
+
+test('the panes fill every size without a gap, and in a large terminal a few incidents move no list', () => {
   const brokers = [0, 1, 5, 40, 10_000].flatMap((queues) =>
     [0, 3, 500].map((topics) => ({ ...shop, queues, topics })),
   );
@@ -37,7 +42,7 @@ test('the panes fill every size without a gap, and in a large terminal the lists
             where,
           );
           assert.ok(Math.min(...Object.values(boxes).map((area) => area.height)) >= 4, where);
-          if (height >= 36) {
+          if (fitsReservedRows(width, height, headline)) {
             assert.equal(areas.queues, areasOf(width, height, totals).queues, where);
           }
         }
@@ -52,22 +57,29 @@ test('a calm broker needs one line, and a small terminal gives the other rows to
   assert.is(areasOf(120, 40).calm!.height, 1);
 });
 
-test('a single cause has no list, and in a small terminal the whole width and no spare row', () => {
-  const { causes, details } = areasOf(80, 24, shop, headlines.cause);
-  assert.equal([causes!.width, causes!.height, details], [80, 7, undefined]);
+test('a single incident has no list, and in a small terminal the whole width and no spare row', () => {
+  const { incidents, details } = areasOf(80, 24, shop, headlines.single);
+  assert.equal([incidents!.width, incidents!.height, details], [80, 7, undefined]);
 });
 
-test('in a large terminal, a single cause leaves the map where it is, and the chart in sight', () => {
-  const { map, chart, details } = areasOf(120, 40, shop, headlines.cause);
+test('in a large terminal, a single incident leaves the map where it is, and the chart in sight', () => {
+  const { map, chart, details } = areasOf(120, 40, shop, headlines.single);
   assert.equal([map, chart!.height, details], [areasOf(120, 40).map, 9, undefined]);
 });
 
-test('in a large terminal the lists get the rows that they need, and the map stays below a cause', () => {
-  const { causes, details, map, queues, topics } = areasOf(200, 60, shop, headlines.causes);
+test('ten incidents and their details fill a small terminal, unless the user works in the lists', () => {
+  const { incidents, details, queues } = areasOf(80, 24, shop, headlines.ten);
   assert.equal(
-    [causes, details, map, queues, topics].map((area) => area?.height),
-    [4, 18, 22, 8, 8],
+    [incidents!.width, incidents!.height, details!.height, queues],
+    [80, 12, 8, undefined],
   );
+  assert.is(areasOf(80, 24, shop, headlines.many).queues!.height, 4);
+});
+
+test('in a wide terminal, the map stands beside the incidents and their details', () => {
+  const { incidents, details, map } = areasOf(140, 40, shop, headlines.ten);
+  assert.equal([incidents!.height, details!.height], [12, 10]);
+  assert.equal(map, { left: incidents!.width, top: 0, width: 58, height: 22 });
 });
 
 test('a long list takes the rows that a short one does not need', () => {

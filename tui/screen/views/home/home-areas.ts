@@ -1,9 +1,9 @@
 // The places of home's panes. Home has up to three bands: the headline, the map, and the lists with
-// the feed. The headline is a single line while all is well, and otherwise shows the causes.
+// the feed. The headline is a single line while all is well, and otherwise shows the incidents.
 //
 // A large terminal reserves the two upper bands, and gives the rows that the headline leaves to the
-// chart and the map. So its lists stay where they are when trouble comes and goes. A small terminal
-// has no rows to reserve: its headline takes what it needs, and the lists get the rest.
+// chart and the map. So its lists stay where they are while a few incidents come and go. A small
+// terminal has no rows to reserve: its headline takes what it needs, and the lists get the rest.
 import type { Stats } from '../../../client/client.ts';
 import { type Area, clamp, splitColumns, splitRows } from '../../terminal/box.ts';
 import { mapRowsFor } from '../flow/map-layout.ts';
@@ -11,16 +11,23 @@ import { subscriptionsMax } from './topic-tree.ts';
 
 type Totals = Pick<Stats['node'], 'queues' | 'topics' | 'subscriptions'>;
 
-/** The rows that a cause's details need at a width, without the border: at least, and for all. */
+/** The rows that an incident's details need at a width, without the border: at least, and for all. */
 type RowsAt = (width: number) => { readonly least: number; readonly all: number };
 
-/** The content of the top band. `unknown` is a list of causes that is loading or has failed. */
+/** The content of the top band. `unknown` is a list of incidents that is loading or has failed. */
 export type Headline =
   | { readonly kind: 'calm' | 'welcome' | 'unknown' }
-  | { readonly kind: 'cause'; readonly rowsAt: RowsAt }
-  | { readonly kind: 'causes'; readonly rowsAt: RowsAt; readonly count: number };
+  | { readonly kind: 'single'; readonly rowsAt: RowsAt }
+  | ListHeadline;
 
-type UpperPane = 'calm' | 'welcome' | 'causes' | 'details' | 'chart' | 'map';
+interface ListHeadline {
+  readonly kind: 'list';
+  readonly count: number;
+  /** Whether the queues and topics must stay, because the user works there. */
+  readonly keepsLists: boolean;
+}
+
+type UpperPane = 'calm' | 'welcome' | 'incidents' | 'details' | 'chart' | 'map';
 
 /** The area of each pane that is shown. `spare` is the room below short lists. */
 type Areas = Partial<Record<UpperPane | 'queues' | 'topics' | 'feed' | 'spare', Area>>;
@@ -29,21 +36,20 @@ type Areas = Partial<Record<UpperPane | 'queues' | 'topics' | 'feed' | 'spare', 
 const wideMin = 110;
 /** The height from which home reserves rows for the chart, and if it is wide for the map. */
 const tallMin = 32;
-/** The height below which several causes have no room for their details. */
+/** The height below which several incidents have no room for their details. */
 const detailsMin = 18;
-/**
- * The least rows of some panes, with their borders. The details are roomy with a chart below their
- * text.
- */
+/** The width from which the map stands beside the incidents, and the widths of both. */
+const mapBesideMin = 120;
+const mapWidthMin = 58;
+const listWidthMax = 96;
+/** The least rows of some panes, with their borders. */
 const rowsMin = {
   pane: 4,
   list: 6,
   welcome: 6,
   details: 8,
-  roomyDetails: 18,
-  chart: 8,
+  tallDetails: 10,
   lowMap: 7,
-  map: 10,
   spare: 12,
   feed: 10,
   lowerBand: 16,
@@ -65,7 +71,7 @@ export function homeAreas(area: Area, totals: Totals | undefined, headline: Head
 
   const upper = upperAreas(area, headline, { top, map });
   const [, lower] = splitRows(area, upper.rows);
-  return { ...upper.areas, ...lowerAreas(lower, wanted) };
+  return { ...upper.areas, ...(lower.height > 0 && lowerAreas(lower, wanted)) };
 }
 
 type Wanted = ReturnType<typeof rowsWanted>;
@@ -97,23 +103,23 @@ interface Upper {
 }
 
 function upperAreas(area: Area, headline: Headline, reserved: Reserved): Upper {
-  if (headline.kind === 'cause') {
-    return withOneCause(area, headline.rowsAt, reserved);
+  if (headline.kind === 'single') {
+    return withOneIncident(area, headline.rowsAt, reserved);
   }
-  if (headline.kind === 'causes') {
-    return withCauses(area, headline.rowsAt, headline.count, reserved);
+  if (headline.kind === 'list') {
+    return withList(area, headline, reserved);
   }
-  return withoutCauses(area, headline.kind, reserved);
+  return withoutIncidents(area, headline.kind, reserved);
 }
 
-function withoutCauses(
+function withoutIncidents(
   area: Area,
   kind: 'calm' | 'welcome' | 'unknown',
   reserved: Reserved,
 ): Upper {
-  const pane = kind === 'unknown' ? 'causes' : kind;
+  const pane = kind === 'unknown' ? 'incidents' : kind;
   if (reserved.top === 0) {
-    const rows = { calm: 1, welcome: rowsMin.welcome, causes: rowsMin.pane }[pane];
+    const rows = { calm: 1, welcome: rowsMin.welcome, incidents: rowsMin.pane }[pane];
     return { rows, areas: { [pane]: { ...area, height: rows } } };
   }
 
@@ -131,57 +137,48 @@ function withoutCauses(
 }
 
 /**
- * Places a single cause. In a small terminal it has the whole width, and only the rows that it
+ * Places a single incident. In a small terminal it has the whole width, and only the rows that it
  * needs. In a large one, the chart and the map stay beside and below it.
  */
-function withOneCause(area: Area, rowsAt: RowsAt, reserved: Reserved): Upper {
+function withOneIncident(area: Area, rowsAt: RowsAt, reserved: Reserved): Upper {
   const hasMap = reserved.map > 0;
   const width = hasMap ? Math.round(0.58 * area.width) : area.width;
   const { least, all } = rowsAt(width - 2);
   const spareRows = area.height < detailsMin ? 0 : Math.min(all + 2, rowsMin.details);
   const wantedRows = Math.max(least + 2, spareRows, reserved.top, rowsMin.pane);
-  const causeRows = Math.min(wantedRows, area.height - rowsMin.pane);
+  const incidentRows = Math.min(wantedRows, area.height - rowsMin.pane);
   if (!hasMap) {
-    return { rows: causeRows, areas: { causes: { ...area, height: causeRows } } };
+    return { rows: incidentRows, areas: { incidents: { ...area, height: incidentRows } } };
   }
 
-  const rows = Math.max(causeRows, reserved.top + reserved.map);
-  const keepsMap = rows - causeRows >= Math.min(reserved.map, rowsMin.lowMap);
-  const [top, map] = splitRows({ ...area, height: rows }, keepsMap ? causeRows : rows);
-  const [causes, chart] = splitColumns(top, width);
-  return { rows, areas: keepsMap ? { causes, chart, map } : { causes, chart } };
+  const rows = Math.max(incidentRows, reserved.top + reserved.map);
+  const keepsMap = rows - incidentRows >= Math.min(reserved.map, rowsMin.lowMap);
+  const [top, map] = splitRows({ ...area, height: rows }, keepsMap ? incidentRows : rows);
+  const [incidents, chart] = splitColumns(top, width);
+  return { rows, areas: keepsMap ? { incidents, chart, map } : { incidents, chart } };
 }
 
 /**
- * Places the causes, and the selected one's details beside them. Rows that the causes do not need
- * go to the broker's chart, and rows that the details do not need go to the map. Long details take
- * room from the lists, then from the causes, and last from the feed.
+ * Places the list of incidents above the selected one's details, and the map beside both. The
+ * number of incidents decides the sizes, and the selected one has no say. A long list takes the rows
+ * of the feed, and then those of the queues and topics.
  */
-function withCauses(area: Area, rowsAt: RowsAt, count: number, reserved: Reserved): Upper {
-  if (area.height < detailsMin) {
-    return { rows: rowsMin.pane, areas: { causes: { ...area, height: rowsMin.pane } } };
-  }
+function withList(area: Area, { count, keepsLists }: ListHeadline, reserved: Reserved): Upper {
+  const hasDetails = area.height >= detailsMin;
+  const usualDetails = reserved.top > 0 ? rowsMin.tallDetails : rowsMin.details;
+  const detailRows = hasDetails ? usualDetails : 0;
+  const wantedRows = Math.max(count + 2 + detailRows, reserved.top + reserved.map);
 
-  const usualRows = Math.max(reserved.top + reserved.map, rowsMin.details);
-  const rowsBeside = (listWidth: number) => rowsAt(area.width - listWidth - 2).least + 2;
-  const usualWidth = isWide(area) ? splitWide(area)[0].width : Math.floor(0.48 * area.width);
-  const hasRoom = rowsBeside(usualWidth) <= area.height - rowsMin.list - rowsMin.pane;
-  const listWidth = hasRoom ? usualWidth : Math.floor(area.width / 3);
+  const lowerRows = reserved.top > 0 ? rowsMin.list + rowsMin.pane : rowsMin.pane;
+  const takesAll = wantedRows > area.height - lowerRows && reserved.top === 0 && !keepsLists;
+  const rows = takesAll ? area.height : Math.min(wantedRows, area.height - lowerRows);
 
-  const rows = clamp(rowsBeside(listWidth), usualRows, area.height - rowsMin.pane);
-  const roomyRows = Math.max(rowsMin.roomyDetails, rowsBeside(listWidth));
-  const [top, map] = splitRows(
-    { ...area, height: rows },
-    rows - roomyRows >= rowsMin.map ? roomyRows : rows,
-  );
-  const [left, details] = splitColumns(top, listWidth);
-  const areas: Areas = map.height > 0 ? { causes: left, details, map } : { causes: left, details };
-
-  const listRows = Math.max(rowsMin.pane, count + 2);
-  if (isWide(area) && left.height - listRows >= rowsMin.chart) {
-    [areas.causes, areas.chart] = splitRows(left, listRows);
-  }
-  return { rows, areas };
+  const hasMap = hasDetails && area.width >= mapBesideMin;
+  const listWidth = Math.min(area.width - mapWidthMin, listWidthMax);
+  const [left, map] = splitColumns({ ...area, height: rows }, hasMap ? listWidth : area.width);
+  const listRows = hasDetails ? Math.min(count + 2, rows - detailRows) : rows;
+  const [incidents, details] = splitRows(left, listRows);
+  return { rows, areas: { incidents, ...(hasDetails && { details }), ...(hasMap && { map }) } };
 }
 
 /** Places the lists and the feed. When rows are short, the lists come first. */

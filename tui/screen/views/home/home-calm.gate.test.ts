@@ -34,17 +34,18 @@ async function inEachPane(ui: TestScreen, check: () => unknown): Promise<void> {
 test('home names a cause once, with one queue, with three, and beside another cause', async () => {
   for (const names of [['bills'], ['bills', 'mails', 'orders']]) {
     await withScreen({ given: lateQueues(names) }, async (ui, client) => {
-      const expectOnce = (text: string) => assert.is(ui.text.split(text).length, 2, ui.text);
-      await ui.until(/No consumers/);
-      await inEachPane(ui, () => expectOnce('No consumers'));
+      const expectOnce = (text: string) =>
+        assert.is(ui.text.toLowerCase().split(text).length, 2, ui.text);
+      await ui.until(/no consumers/);
+      await inEachPane(ui, () => expectOnce('no consumers'));
 
       await client.queues.create({ name: 'held', lateAfterMs: 1 });
       await client.queues.pause('held');
       await client.queue('held').send({ payload: 1 });
       await ui.press('<ctrl-r>');
-      await ui.until(/! Paused/);
+      await ui.until(/! held +Late: paused/);
       await ui.press('0G');
-      await inEachPane(ui, () => ['No consumers', 'Paused'].map(expectOnce));
+      await inEachPane(ui, () => ['no consumers', 'paused'].map(expectOnce));
     });
   }
 });
@@ -52,7 +53,7 @@ test('home names a cause once, with one queue, with three, and beside another ca
 test('creating, sending and receiving are offered and work in each pane, while a cause is shown', () =>
   withScreen({ given: lateQueues(['bills', 'mails', 'orders'], 10) }, async (ui) => {
     const offer = /c create +p (send|publish) +r receive.*$/;
-    await ui.until(/No consumers +3 queues.*r receive from bills/s);
+    await ui.until(/bills, mails, orders +Late: no consumers.*r receive from bills/s);
     await inEachPane(ui, async () => {
       assert.match(ui.text, offer, ui.text);
       assert.match(await ui.press('c'), /Create a (queue|topic)/);
@@ -66,8 +67,8 @@ test('creating, sending and receiving are offered and work in each pane, while a
 test('r on a paused queue takes no message from another one', () =>
   withScreen({ given: lateQueues(['bills', 'orders']) }, async (ui, client) => {
     await client.queues.pause('orders');
-    await ui.until(/▸ ! Paused/);
-    assert.match(await ui.press('r'), 'orders is paused');
+    await ui.until(/! orders +Late: paused/);
+    assert.match(await ui.press('0r'), 'orders is paused');
   }));
 
 test('a backlog of one is a low bar', () =>
@@ -97,7 +98,7 @@ test('a warning says how to declare it normal, and O opens that option of the wo
 
     assert.match(await ui.press('0O'), 'Options of bills');
     await ui.press('<ctrl-u>1h<enter>');
-    await ui.until(/No consumers +orders/);
+    await ui.until(/no consumers +orders/);
   }));
 
 test('allowed waits and failures have no colour of trouble, and the details still state them', () => {

@@ -97,8 +97,11 @@ test('once the user has acted, a new cause never takes the focus, however long t
       await ui.press(keys);
       await ui.pass(3_600_000);
       await client.queue('orders').send({ payload: 1 });
-      assert.match(await notice(ui, /╭ ! No consumers +orders/), /0 goes to the causes.*│▸ /s);
-      assert.match(await ui.press('0'), '╭ ▸ ! No consumers');
+      assert.match(
+        await notice(ui, /╭ ! Late: no consumers +orders/),
+        /0 goes to the incidents.*│▸ /s,
+      );
+      assert.match(await ui.press('0'), '╭ ▸ ! Late: no consumers');
     });
   }
 });
@@ -119,15 +122,15 @@ test('a key does not follow a cause that has passed to another queue', () =>
   withHome(['orders'], async (ui, client) => {
     await client.queues.purge('orders');
     await client.queue('mails').send({ payload: 1 });
-    await notice(ui, /▸ ! No consumers +mails/);
-    assert.match(await ui.press('z'), 'The cursor has just moved');
+    await notice(ui, /▸ ✔ orders +Ended.*! mails +Late: no consumers/s);
+    await ui.press('z');
     assert.equal(await pausedIn(client), []);
   }));
 
 test('a cause that follows another in the same queue takes its key at the first press', () =>
   withHome(['orders'], async (ui, client) => {
     await client.queues.pause('orders');
-    await notice(ui, /▸ ! Paused +orders/);
+    await notice(ui, /▸ ! Late: paused +orders/);
     await ui.press('Z');
     assert.equal(await pausedIn(client), []);
   }));
@@ -148,11 +151,11 @@ test('among several causes, the cursor stays on a queue that becomes late', () =
   withHome(['mails', 'orders'], async (ui, client) => {
     const mails = { ...calmQueue, ...queueCases.dedup_full!.health };
     stage({ orders: fallingBehind, mails });
-    await notice(ui, /▸ ! Falling behind.*Too many/s);
+    await notice(ui, /▸ ! orders +Falling behind.*Too many/s);
     await ui.press('jk');
 
     stage({ orders: late, mails });
-    await notice(ui, /! Late/);
+    await notice(ui, /▸ ! orders +Late/);
     await ui.press('z');
     assert.equal(await pausedIn(client), ['orders']);
   }));
@@ -164,7 +167,7 @@ test('the cursor stays on its queue when that becomes late and another falls beh
     await ui.press('j');
 
     stage({ orders: late, mails: fallingBehind });
-    await notice(ui, /! Late/);
+    await notice(ui, /▸ ! orders +Late/);
     await ui.press('z');
     assert.equal(await pausedIn(client), ['orders']);
   }));
@@ -176,7 +179,7 @@ test('a cause that has ended and come back takes its repair key at the first pre
       const [message] = await queue.receiveBatch({ max: 1 });
       await message!.reject('not valid');
       stage({ orders: { ...calmQueue, ...queueCases.dead_letters!.health } });
-      await notice(ui, /▸ . not valid +orders.*M redrive/s);
+      await notice(ui, /▸ . Failing: not valid +orders.*M redrive/s);
     };
     stage({});
     await queue.send([{ payload: 1 }, { payload: 2 }]);
@@ -195,8 +198,24 @@ test('a key for a queue does not reach a subscription of the same name', () =>
     await client.queues.purge('orders');
     await client.topic('shop').publish('paid', { payload: 1 });
     await client.topic('shop').publish('paid', { payload: 2 });
-    await notice(ui, /▸ ! No consumers +orders.*2 waiting/s);
-    assert.match(await ui.press('z'), 'The cursor has just moved');
+    await notice(ui, /▸ ✔ orders +Ended.*! orders +Late/s);
+    await ui.press('z');
+    assert.not.ok((await client.subscriptions.info('orders')).paused);
+  }));
+
+test('a worse incident takes the first row, but not the cursor, even if nobody has pressed a key', () =>
+  withHome(['orders'], async (ui, client) => {
+    await client.queues.update('mails', { maxLength: 1 });
+    await client.queue('mails').send({ payload: 1 });
+    assert.match(await notice(ui, /✖ mails +Full/), /✖ mails.*\n│▸ ! orders/);
+    assert.match(await ui.press('0'), '│▸ ✖ mails');
+  }));
+
+test('the arrows choose the queue of an incident that its details and keys are about', () =>
+  withHome(['mails', 'orders'], async (ui) => {
+    assert.match(ui.text, /Queue mails: 1 waiting.*→ next queue/s);
+    assert.match(await ui.press('<right><ctrl-r>'), 'Queue orders: 1 waiting');
+    assert.match(await ui.press('O'), 'Options of orders');
   }));
 
 test('a command that is chosen in a dialog acts on the cause that was marked when it opened', () =>

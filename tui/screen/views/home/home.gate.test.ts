@@ -54,13 +54,13 @@ test('a full quota is one problem however many queues it stops, and Enter shows 
   };
   await withScreen({ given }, async (ui) => {
     const text = await ui.until(/The quota of admin is full/);
-    assert.match(text, '╭ ▸ ✖ The quota');
+    assert.match(text, /▸ ✖ bills, doors, orders +The quota.*1 of 1/s);
     await ui.press('<enter>');
     await ui.until(/Users.*full quota +the retention: \d+ B, most in the topic shop/s);
   });
 });
 
-test('a red cause stands above a yellow one, with its whole error, and R retries in place', async () => {
+test('failed attempts stand below late queues, with their whole error, and R retries in place', async () => {
   const error = 'connect ECONNREFUSED: the database of the payment service is down';
   const given = async (client: Chasqui) => {
     for (const name of ['a', 'b', 'c', 'd', 'payments']) {
@@ -73,8 +73,8 @@ test('a red cause stands above a yellow one, with its whole error, and R retries
   };
   await withScreen({ given }, async (ui, client) => {
     assert.match(
-      await ui.resize(80, 24),
-      /▸ ✖ connect ECONN[^\n]* payments .*! No consumers +4 queues/s,
+      await ui.resize(80, 24).then(() => ui.press('j')),
+      /! a, b, c, d +Late: no consumers.*▸ ✖ payments +Failing: connect ECONN/s,
     );
     assert.match(detailsOf(ui), error);
     await ui.press('R');
@@ -87,10 +87,10 @@ test('a new cause takes an unused cursor, also after a look at the help, and a u
   withScreen({ given: createTraffic }, async (ui, client) => {
     await ui.press('?<escape>');
     await client.queue('orders').send({ payload: 1 });
-    assert.is((await ui.until(/▸ ! No consumers +orders/)).split('▸').length, 2);
+    assert.is((await ui.until(/▸ ! Late: no consumers +orders/)).split('▸').length, 2);
     await ui.press('<tab>');
     await client.queue('bills').send({ payload: 2 });
-    const text = await ui.until(/╭ ! No consumers +2 queues/);
+    const text = await ui.until(/! bills, orders +Late: no consumers/);
     assert.match(text, /▸ [ !] {2}bills/);
     assert.is(text.split('▸').length, 2);
   }));
@@ -105,15 +105,15 @@ test('in a large terminal, the lists and the feed stay in their places when trou
     const calm = places();
     await client.queue('orders').send({ payload: 1 });
     await ui.press('<ctrl-r>');
-    await ui.until(/No consumers +orders/);
+    await ui.until(/no consumers +orders/);
     assert.equal(places(), calm);
   }));
 
 test('the cursor reaches every cause, and a key acts on its queue', () =>
   withScreen({ given: createShop }, async (ui, client) => {
     await ui.resize(60, 16);
-    assert.match(await ui.press('G'), /▸ ! .* (\d) of \1 /s);
-    assert.match(await ui.press('gjj'), /▸ ! Paused +mail\.notify/);
+    assert.match(await ui.press('G'), /▸ ✖ .* (\d) of \1 /s);
+    assert.match(await ui.press('gj'), /▸ ! mail\.notify +Late: paused/);
     await ui.press('Z');
     assert.is((await client.queues.info('mail.notify')).paused, false);
   }));
@@ -128,7 +128,7 @@ test('a new cause does not take a used cursor, and a key for a solved cause hits
     }
     await ui.press('<ctrl-r>');
     await ui.press('y<shift-tab>gy');
-    assert.equal(ui.copied, ['calm', 'calm', 'No consumers']);
+    assert.equal(ui.copied, ['calm', 'calm', 'Late: no consumers']);
     for (const name of ['one', 'two']) {
       await client.queues.remove(name);
     }

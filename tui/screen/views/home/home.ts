@@ -1,9 +1,9 @@
-// Home: the causes of trouble on top, and below it the queues, the topics and a feed of both.
+// Home: the incidents on top, and below it the queues, the topics and a feed of both.
 import { groupNameOf } from '../../../operations/examine-group.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
-import { actionsOnWorst, repairsOf } from '../../diagnosis/cause-actions.ts';
-import { detailRows } from '../../diagnosis/cause-details.ts';
-import { CauseList } from '../../diagnosis/cause-list.ts';
+import { actionsOnGroup, repairsOf } from '../../diagnosis/incident-actions.ts';
+import { detailRows } from '../../diagnosis/incident-details.ts';
+import { IncidentList } from '../../diagnosis/incident-list.ts';
 import { knownText, troublesIn, waitingToken } from '../../diagnosis/verdict.ts';
 import type { Meaning } from '../../keys.ts';
 import { type Column, countColumn, countText } from '../../lists/columns.ts';
@@ -27,7 +27,7 @@ import {
 } from '../queues/queues.ts';
 import { createAction, fetchWindow, showResource } from '../resource-page.ts';
 import { topicActions } from '../topics/topics.ts';
-import { announceCauses, bellAction } from './alerts.ts';
+import { announceIncidents, bellAction } from './alerts.ts';
 import { type Headline, homeAreas } from './home-areas.ts';
 import { HomeFocus } from './home-focus.ts';
 import { type FeedSubject, LatestFeed } from './latest-feed.ts';
@@ -37,7 +37,7 @@ import { rowIdOf, type TreeRow, topicTree } from './topic-tree.ts';
 export const homeView: ScreenView = {
   name: 'home',
   open: (screen) => new Home(screen),
-  watch: announceCauses,
+  watch: announceIncidents,
   commands: (screen) => [bellAction(screen)],
 };
 
@@ -77,7 +77,7 @@ class Home implements Page {
   readonly #screen: Screen;
   readonly #queues: List<ListedGroup>;
   readonly #topics: List<TreeRow>;
-  readonly #causes: CauseList;
+  readonly #incidents: IncidentList;
   readonly #details: Pane;
   readonly #feed: LatestFeed;
   readonly #map: Pane;
@@ -90,6 +90,8 @@ class Home implements Page {
   #chosen: Pane;
   /** Whether the selection narrows the feed. It does once the user has moved a cursor. */
   #isNarrowed = false;
+  /** The panes of the last layout. */
+  #placed: Placed[] = [];
 
   constructor(screen: Screen) {
     const narrow = (): void => {
@@ -117,25 +119,27 @@ class Home implements Page {
       onMove: narrow,
       emptyHint: () => this.#hintForTopics,
     });
-    this.#causes = new CauseList(screen, narrow);
+    this.#incidents = new IncidentList(screen, narrow);
     this.#details = {
-      draw: (size) => this.#causes.drawDetails(size, screen.focused(this) === this.#causes),
+      draw: (size) => this.#incidents.drawDetails(size, screen.focused(this) === this.#incidents),
     };
     this.#feed = new LatestFeed(screen, () => (this.#isNarrowed ? this.#subject : undefined));
-    this.#map = flowPane(screen);
+    this.#map = flowPane(screen, () => this.#incidents.all.length > 0 && !this.#incidents.isSingle);
     this.#chart = overviewPane(screen);
     this.#focus = new HomeFocus(screen, {
-      causes: this.#causes,
+      incidents: this.#incidents,
       queues: this.#queues,
       select: (group) => this.#selectGroup(group),
+      isPlaced: (pane) => this.#isPlaced(pane),
       selectedIn: (pane) => this.#groupIn(pane),
     });
     this.#chosen = this.#queues;
   }
 
   get footerKeys(): readonly Meaning[] {
-    const cause = this.#screen.focused(this) === this.#causes ? this.#causes.selected : undefined;
-    const repairs = cause && repairsOf(this.#screen, cause).map(({ key }) => key!);
+    const incident =
+      this.#screen.focused(this) === this.#incidents ? this.#incidents.selected : undefined;
+    const repairs = incident && repairsOf(this.#screen, incident).map(({ key }) => key!);
     const own: Meaning[] = repairs ? [...repairs, 'open'] : ['retry', 'resume', 'subscribe'];
     return ['create', 'send', 'receive', ...own, 'nextPane', 'flow'];
   }
@@ -151,7 +155,7 @@ class Home implements Page {
     ];
 
     const panes: [Pane | undefined, Area | undefined][] = [
-      [this.#causes, areas.causes],
+      [this.#incidents, areas.incidents],
       [this.#details, areas.details],
       [welcomePane, areas.welcome],
       [calmLine(screen, groups, areas.chart === undefined), areas.calm],
@@ -162,15 +166,18 @@ class Home implements Page {
       [this.#map, areas.map],
       [queue && chartPane(screen, { kind: 'queue', name: queue.name }), areas.spare],
     ];
-    return panes.flatMap(([pane, place]): Placed[] => (pane && place ? [[pane, place]] : []));
+    this.#placed = panes.flatMap(([pane, place]): Placed[] =>
+      pane && place ? [[pane, place]] : [],
+    );
+    return this.#placed;
   }
 
   actions(): Action[] {
     const screen = this.#screen;
     const focused = screen.focused(this);
-    if (focused === this.#queues || focused === this.#topics || focused === this.#causes) {
+    if (focused === this.#queues || focused === this.#topics || focused === this.#incidents) {
       this.#chosen = focused;
-    } else if (this.#chosen === this.#causes && !this.#causes.isShown) {
+    } else if (this.#chosen === this.#incidents && !this.#incidents.isShown) {
       this.#chosen = this.#queues;
     }
     const showAll = (): void => {
@@ -205,17 +212,19 @@ class Home implements Page {
    */
   #borrowedActions(present: readonly Action[]): Action[] {
     const screen = this.#screen;
-    const cause = this.#chosen === this.#causes ? this.#causes.selected : undefined;
-    const queue = this.#queues.selected;
-    const row = this.#topics.selected;
+    const incident = this.#chosen === this.#incidents ? this.#incidents.selected : undefined;
+    const hasLists = this.#isPlaced(this.#queues);
+    const queue = hasLists ? this.#queues.selected : undefined;
+    const row = hasLists ? this.#topics.selected : undefined;
     const sub =
-      row?.sub ?? this.#topics.rows.find((each) => each.sub && each.topic === row?.topic)?.sub;
+      row &&
+      (row.sub ?? this.#topics.rows.find((each) => each.sub && each.topic === row.topic)?.sub);
     const lists = [
       queue && { name: queue.name, actions: this.#rowActions(queue) },
       row && { name: sub?.name, actions: this.#treeActions(sub ? { ...row, sub } : row) },
     ];
     const selections = [
-      cause && { name: cause.affected[0]?.name, actions: actionsOnWorst(screen, cause) },
+      incident && { name: incident.group?.name, actions: actionsOnGroup(screen, incident) },
       ...(this.#chosen === this.#topics ? lists.toReversed() : lists),
     ];
 
@@ -246,17 +255,23 @@ class Home implements Page {
     const list = noun === 'queue' ? this.#queues : this.#topics;
     list.select(name);
     this.#focus.hold();
+    this.#focus.pane = list;
     this.#screen.focus(list);
   }
 
   onShow(): void {
-    this.#causes.move(-Infinity);
+    this.#incidents.reset();
     this.#isNarrowed = false;
     this.#focus.hold();
   }
 
   chooseFocus(current: Pane | undefined): Pane | undefined {
-    return this.#screen.page === this ? this.#focus.choose(current) : undefined;
+    if (this.#screen.page !== this) {
+      return undefined;
+    }
+
+    this.layout(this.#screen.body);
+    return this.#focus.choose(current);
   }
 
   holdFocus(action: Action | undefined): boolean {
@@ -274,10 +289,13 @@ class Home implements Page {
 
   #headline(): Headline {
     const screen = this.#screen;
-    const { isShown, isSingle, selected, rows } = this.#causes;
-    if (selected !== undefined) {
-      const rowsAt = (width: number) => detailRows(screen, selected, width);
-      return isSingle ? { kind: 'cause', rowsAt } : { kind: 'causes', count: rows.length, rowsAt };
+    const { isShown, isSingle, selected, roomRows } = this.#incidents;
+    if (isSingle) {
+      return { kind: 'single', rowsAt: (width) => detailRows(screen, selected!, width) };
+    }
+    if (roomRows > 0) {
+      const keepsLists = this.#focus.pane !== this.#incidents && this.#focus.pane !== this.#map;
+      return { kind: 'list', count: roomRows, keepsLists };
     }
     if (isShown) {
       return { kind: 'unknown' };
@@ -286,6 +304,10 @@ class Home implements Page {
     const totals = screen.connection.totals().value;
     const isEmpty = totals && !totals.queues && !totals.topics && !totals.subscriptions;
     return { kind: isEmpty ? 'welcome' : 'calm' };
+  }
+
+  #isPlaced(pane: Pane): boolean {
+    return this.#placed.some(([placed]) => placed === pane);
   }
 
   #selectGroup(group: ListedGroup): Pane {
@@ -310,7 +332,7 @@ class Home implements Page {
     if (row !== undefined && row.sub === undefined) {
       return { noun: 'topic', name: row.topic.name };
     }
-    const worst = this.#chosen === this.#causes ? this.#causes.selected?.affected[0] : undefined;
+    const worst = this.#chosen === this.#incidents ? this.#incidents.selected?.group : undefined;
     if (worst !== undefined) {
       return groupNameOf(worst);
     }

@@ -18,8 +18,9 @@ import {
   timeLeftText,
 } from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
+import { advisedOption, advisedPostpone, advisedRetry } from '../../diagnosis/advised-actions.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
-import { incidentsAction, lastIncidentLines } from '../../diagnosis/incidents.ts';
+import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
 import { refusalLines } from '../../diagnosis/refusals.ts';
 import {
   allowLines,
@@ -44,7 +45,6 @@ import { askToConsume } from '../../messages/consume.ts';
 import {
   GroupBrowser,
   receiveAction,
-  retryAction,
   sendAction,
   watchActions,
 } from '../../messages/group-browser.ts';
@@ -239,7 +239,7 @@ export function groupActions(
   const topic = group && 'filter' in group && /^[^/*+#]+/.exec(group.filter)?.[0];
   return [
     ...leases.actions(named, leases.of(named).slice(0, 1)),
-    retryAction(screen, named, group?.retrying),
+    advisedRetry(screen, named, group),
     topic ? publishAction(screen, topic) : sendAction(screen, named),
     receiveAction(screen, named, group),
     ...watchActions(screen, noun, group),
@@ -247,22 +247,12 @@ export function groupActions(
   ];
 }
 
-/** The option at which the form opens: a limit that is reached, or one that allows the trouble. */
-function helpfulOption(group: ListedGroup): string | undefined {
-  if (isFull(group)) {
-    return group.options.maxLength ? 'maxLength' : 'maxBytes';
-  }
-
-  const offer = troublesIn(group.why)[0]?.allowWith;
-  return offer && (offer.startsWith('--late-after') ? 'lateAfter' : 'allowFailures');
-}
-
 function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {
   const { name = '', paused, options } = group ?? {};
   const isOnHold = group?.why?.some(({ cause, facts }) => cause === 'on_hold' && !facts.ended);
   const refusal = group === undefined && `No ${words[noun]} is selected.`;
   const values = { name };
-  const focus = group && helpfulOption(group);
+  const focus = group && advisedOption(group.why);
   const consume: Action = {
     key: 'consume',
     label: 'consume',
@@ -304,6 +294,8 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
       values,
       refusal: refusal || (!paused && !isOnHold && `${name} is not paused.`),
     }),
+    advisedPostpone(screen, { noun, name }, group),
+    // `:` still opens the form while the key takes the offer.
     postponeAction(screen, { noun, name }),
     undoPostponeAction(screen, { noun, name }, group),
     ...takeBackActions(screen, noun, group),
@@ -405,7 +397,7 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
   const present = [...new Set([...troublesIn(why), ...why])].flatMap((reason) =>
     signedLines(lookOf(reason), reasonText(reason, compared), width),
   );
-  const advice = why.map((reason) => adviceOf(reason, named));
+  const advice = why.map((reason) => adviceOf(reason, named, undefined, compared));
   const past = lastIncidentLines(screen, named, troublesIn(why).length === 0, width);
   return {
     verdict: [

@@ -70,6 +70,55 @@ test('on home, P postpones all culprits, and shows the counts and the undo', () 
   });
 });
 
+/** The keys that reach the queue: home's incidents and queues, its view, its messages, the map. */
+const places = ['0', '0<tab>', '1', '1<enter>', '0F'];
+
+test('P takes the same offer in every view, and : still opens the form', () =>
+  withScreen({ given: lateWith([flood]) }, async (ui) => {
+    await ui.resize(100, 24);
+    await ui.until(/may wait, then: P postpones them/);
+    for (const keys of places) {
+      await ui.press(keys);
+      assert.match(await ui.press('P'), /3 of 4 waiting.*json.project:88213 --when-idle/s, keys);
+      await ui.press('<escape>');
+    }
+    assert.match(await ui.press('1:queue postpone<enter>'), 'Postpone messages of builds');
+  }));
+
+/** Fails one message of each of five keys. Further messages wait behind the first key's. */
+const failWith = (error: string, allowFailuresPercent: number) => async (client: Chasqui) => {
+  const options = { retryDelayMs: 600_000, lateAfterMs: 1, maxAttempts: 9, allowFailuresPercent };
+  await client.queues.create({ name: 'steps', ordered: 'key', ...options });
+  await client.queue('steps').send(Array.from('aabcde', (key) => ({ key, payload: 1 })));
+  for (const message of await client.queue('steps').receiveBatch({ max: 5 })) {
+    await message.nack({ error });
+  }
+};
+
+test('R retries only the message that blocks a key in every view', () =>
+  withScreen({ given: failWith('no', 100) }, async (ui, client) => {
+    await ui.resize(100, 24);
+    for (const keys of places) {
+      await ui.press(`<ctrl-r>${keys}`);
+      assert.match(await ui.press('R'), '1 message ready now', keys);
+      assert.is((await client.queues.info('steps')).retrying, 4);
+
+      const [blocker] = await client.queue('steps').receiveBatch({ max: 1 });
+      await blocker!.nack({ error: 'no' });
+    }
+  }));
+
+test('after HTTP 429, R is refused and O opens at the rate in every view', () =>
+  withScreen({ given: failWith('HTTP 429', 0) }, async (ui) => {
+    await ui.resize(100, 24);
+    for (const keys of places) {
+      await ui.press(keys);
+      assert.match(await ui.press('R'), 'A retry would repeat the burst', keys);
+      assert.match(await ui.press('O5/s'), 'queue update steps --rate 5/s', keys);
+      await ui.press('<escape>');
+    }
+  }));
+
 test('on home, a starving priority is named, and P offers nothing', () => {
   const starvation: WaitFinding = {
     ...flood,

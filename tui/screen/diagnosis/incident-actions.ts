@@ -1,8 +1,9 @@
-// The keys of a cause. Each acts on the cause's own messages and queues.
+// The keys of an incident. Each acts on the incident's own messages and queues.
 
+import { groupCount, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
 import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
-import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
-import type { BrokerCause } from '../../client/client.ts';
+import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
+import { causesInGroup } from '../../operations/current-incidents.ts';
 import {
   adviceOfBroker,
   type Examined,
@@ -13,7 +14,6 @@ import {
 import { hasCode } from '../../operations/has-code.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { openDeadLetters } from '../messages/dead-letters.ts';
-import { offeredValues } from '../messages/postpone-actions.ts';
 import { redriveMany } from '../messages/repair-actions.ts';
 import type { Action } from '../page.ts';
 import type { PollCall, Reading } from '../polls.ts';
@@ -21,20 +21,23 @@ import { type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { fetchGroup, groupActions, type ListedGroup } from '../views/queues/queues.ts';
 import { showResource } from '../views/resource-page.ts';
-import { hasOneGroup, isOfCluster } from './causes.ts';
+import { burstRefusal } from './advised-actions.ts';
 import { readCompared, readComparison } from './comparison.ts';
+import { isOfCluster } from './current-incidents.ts';
+import type { IncidentRow } from './shown-incidents.ts';
 
-/** Reads the queue or subscription that a cause affects most. */
-export function readWorstGroup(
-  screen: Screen,
-  { affected: [worst] }: BrokerCause,
-): Reading<ListedGroup> | undefined {
-  const fetch = (call: PollCall) => fetchGroup(screen.client, groupNameOf(worst!), call);
-  return worst && screen.read(`group ${worst.kind} ${worst.name}`, fetch, { delayMs: 60 });
+/** Reads the counts and the verdict of an incident's queue or subscription. */
+export function readGroup(screen: Screen, group?: AffectedGroup): Reading<ListedGroup> | undefined {
+  const fetch = (call: PollCall) => fetchGroup(screen.client, groupNameOf(group!), call);
+  return group && screen.read(`group ${groupKey(group)}`, fetch, { delayMs: 60 });
 }
 
+/** Whether an incident has several queues or subscriptions, each with its own findings. */
+export const hasGroupChoice = (row: IncidentRow): boolean =>
+  groupCount(row) > 1 && !row.hasEnded && !adviceOfBroker(row.causes[0]!);
+
 /**
- * Reads the findings and the advice for the queue or subscription that a cause affects most. The
+ * Reads the findings and the advice for the queue or subscription that a cause lists first. The
  * findings are read less often than the list of causes. If a finding repeats a count, the cause
  * gets the finding's older counts, so the two agree.
  */
@@ -47,7 +50,7 @@ export function readExamined(
     return { cause: listed };
   }
   const named = groupNameOf(group);
-  const live = () => readWorstGroup(screen, listed)?.value?.why ?? [];
+  const live = () => readGroup(screen, group)?.value?.why ?? [];
   const worst =
     examine(listed, group, readComparison(screen, named).value ?? []) ??
     examine(listed, group, readCompared(screen, named, live()));
@@ -61,55 +64,45 @@ export function readExamined(
   return { cause: isCountedTwice ? withExamined(listed, [worst]) : listed, worst };
 }
 
-/** The actions that repair a cause, the most useful first. */
-export function repairsOf(screen: Screen, listed: BrokerCause): Action[] {
+/** The actions that repair an incident, the most useful first. Each has its own key. */
+export function repairsOf(screen: Screen, row: IncidentRow): Action[] {
+  const causes = row.hasEnded ? [] : causesInGroup(row, row.group);
+  const all = causes.flatMap((cause) => causeRepairs(screen, row, cause));
+  return all.filter(({ key }, index) => index === all.findIndex((action) => action.key === key));
+}
+
+function causeRepairs(screen: Screen, row: IncidentRow, listed: BrokerCause): Action[] {
   const { cause, worst } = readExamined(screen, listed);
-  const { id, kind, queues, subscriptions, affected } = cause;
-  const count = queues + subscriptions;
-  if (kind === 'error') {
-    return errorRepairs(screen, cause);
-  }
-  if (kind === 'paused' && count > 1) {
-    return [
-      onAll(screen, id, {
-        verb: 'cause resume',
-        key: 'resume',
-        label: `resume ${thousandsText(count)}`,
-      }),
-    ];
-  }
-  const [key] = worst?.advice[0]?.key ?? [];
-  if (key === 'postpone') {
-    return [offeredPostponement(screen, worst!)];
-  }
-  const isRepair = (action: Action) =>
-    action.key === key || (key === 'deadLetters' && action.key === 'redriveAll');
-  const actions =
-    kind === 'blocked_key' ? retryOfBlocker(screen, cause) : actionsOnWorst(screen, cause);
-  const ofWorst = key === undefined ? [] : actions.filter(isRepair);
-  return ofWorst.map((action) => ({
-    ...action,
-    inFooter: true,
-    label: count > 1 ? `${action.label} in ${affected[0]!.name}` : action.label,
-  }));
+  const keys = worst?.advice.flatMap(({ key }) => key?.[0] ?? []) ?? [];
+  const isAdvised = (action: Action) =>
+    keys.some(
+      (key) => action.key === key || (key === 'deadLetters' && action.key === 'redriveAll'),
+    );
+
+  const where = groupCount(row) > 1 ? ` in ${row.group!.name}` : '';
+  const advised = actionsOnGroup(screen, row)
+    .filter((action) => isAdvised(action) && !action.refusal)
+    .map((action) => ({ ...action, inFooter: true, label: action.label + where }));
+  return cause.kind === 'error' ? [...errorRepairs(screen, cause), ...advised] : advised;
 }
 
 /**
- * All actions on a cause. A cause with one queue also has the other keys of that queue. A cause
- * with several has the options of the worst one.
+ * All actions on an incident. One with a single queue also has the other keys of that queue. Any
+ * other has only the keys that cannot be mistaken for a repair of the incident.
  */
-export function causeActions(screen: Screen, cause: BrokerCause): Action[] {
-  const repairs = repairsOf(screen, cause);
-  const isRepair = ({ key }: Action) => repairs.some((each) => each.key === key);
-  const others = actionsOnWorst(screen, cause).filter(
-    ({ key }) => hasOneGroup(cause) || key === 'options',
-  );
-  return [...repairs, openAction(screen, cause), ...others.filter((action) => !isRepair(action))];
+export function incidentActions(screen: Screen, row: IncidentRow): Action[] {
+  const repairs = repairsOf(screen, row);
+  const hasAllKeys = groupCount(row) === 1 && !row.hasEnded;
+  const others = actionsOnGroup(screen, row)
+    .filter(({ key }) => hasAllKeys || key === 'options' || key === 'undoPostpone')
+    .filter(({ key }) => !repairs.some((repair) => repair.key === key));
+  return [...repairs, openAction(screen, row), ...others];
 }
 
-/** The action that opens the view with more about a cause. */
-export function openAction(screen: Screen, cause: BrokerCause): Action {
-  const { kind, facts, affected } = cause;
+/** The action that opens the view with more about an incident. */
+export function openAction(screen: Screen, { causes, group }: IncidentRow): Action {
+  const cause = causes[0]!;
+  const { kind, facts } = cause;
   const open = (label: string, run: () => void): Action => ({
     key: 'open',
     label,
@@ -125,59 +118,18 @@ export function openAction(screen: Screen, cause: BrokerCause): Action {
   if (clientRowOf(kind) !== undefined) {
     return open('see the clients', () => screen.show('clients'));
   }
-  if (isOfCluster(cause) || affected.length === 0) {
+  if (isOfCluster(cause) || group === undefined) {
     return open('see the nodes', () => screen.show('cluster', facts.node?.toString()));
   }
-  const { noun, name } = groupNameOf(affected[0]!);
+  const { noun, name } = groupNameOf(group);
   return open('go there', () => showResource(screen, noun, name));
 }
 
-/** The actions on the queue or subscription that a cause affects most. */
-export function actionsOnWorst(screen: Screen, cause: BrokerCause): Action[] {
-  const { value, error } = readWorstGroup(screen, cause) ?? {};
+/** The actions on the chosen queue or subscription of an incident. */
+export function actionsOnGroup(screen: Screen, { group }: IncidentRow): Action[] {
+  const { value, error } = readGroup(screen, group) ?? {};
   const isGone = hasCode(error, 'queue_not_found') || hasCode(error, 'subscription_not_found');
-  return value && !isGone ? groupActions(screen, groupNameOf(cause.affected[0]!).noun, value) : [];
-}
-
-/**
- * The action that postpones the culprit of a wait, as the advice offers it. Its question shows the
- * counts.
- */
-function offeredPostponement(screen: Screen, { group, advice }: Examined): Action {
-  const { noun, name } = groupNameOf(group);
-  const values = { name, ...offeredValues(advice[0]!.repair!.command) };
-  return verbAction(screen, {
-    verb: `${noun} postpone`,
-    key: 'postpone',
-    label: 'postpone',
-    values,
-    inFooter: true,
-    isJob: true,
-  });
-}
-
-/** The action that retries only the message that blocks a key. */
-function retryOfBlocker(screen: Screen, cause: BrokerCause): Action[] {
-  const group = readWorstGroup(screen, cause)?.value;
-  if (group === undefined) {
-    return [];
-  }
-  const { noun, name } = groupNameOf(cause.affected[0]!);
-  const id = String(
-    group.why.find((reason) => reason.cause === 'blocked_key')?.facts.message ?? '',
-  );
-  const refusal =
-    (id === '' || !group.retrying) && 'No message that blocks a key waits for a retry.';
-  const label = `retry ${id}`.trim();
-  return [
-    verbAction(screen, {
-      verb: `${noun} retry`,
-      key: 'retry',
-      label,
-      refusal,
-      values: { name, id },
-    }),
-  ];
+  return value && !isGone ? groupActions(screen, groupNameOf(group!).noun, value) : [];
 }
 
 /** An action on all queues of a cause. Its question shows their number. */
@@ -187,7 +139,7 @@ const onAll = (screen: Screen, id: string, use: VerbUse & Pick<Action, 'refusal'
 function errorRepairs(screen: Screen, cause: BrokerCause): Action[] {
   const { id, retrying = 0, dead = 0, affected } = cause;
   const { noun, name } = groupNameOf(affected[0]!);
-  const isOne = hasOneGroup(cause);
+  const isOne = groupCount(cause) === 1;
   const search = `cause:${id}`;
   const about = cause.estimated ? '~' : '';
   const repair = (
@@ -221,13 +173,12 @@ function errorRepairs(screen: Screen, cause: BrokerCause): Action[] {
   );
   const withDead = groupNameOf(affected.find((group) => group.dead) ?? affected[0]!);
   const showDead = () => openDeadLetters(screen, withDead.noun, withDead.name, search);
-  const burst = isThrottling(cause.title) && 'A retry would repeat the burst. Set a rate instead.';
   const isPaused = affected.some(({ paused }) => paused);
   return [
     repair(
       'retry',
       `retry ${about}${thousandsText(retrying)}`,
-      retrying ? burst : 'No message of this cause waits for a retry.',
+      retrying ? burstRefusal(cause.title) : 'No message of this cause waits for a retry.',
     ),
     { key: 'deadLetters', label: 'dead letters', inFooter: true, refusal: noDead, run: showDead },
     isOne

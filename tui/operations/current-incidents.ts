@@ -1,0 +1,174 @@
+// The broker's current incidents, as `chasqui why` and home list them.
+
+import { groupCount, groupKey } from '../../proto/diagnosis/affected-groups.ts';
+import { groupsOf, incidentsOf } from '../../proto/diagnosis/current-incidents.ts';
+import { byHarm } from '../../proto/diagnosis/effects.ts';
+import { type FoundCause, nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
+import { capitalized, deadLetterWords } from '../../proto/diagnosis/words.ts';
+import type {
+  AffectedGroup,
+  BrokerCause,
+  BrokerCauses,
+  BrokerCausesQuery,
+  CallOptions,
+  Chasqui,
+  CurrentIncident,
+  Reason,
+} from '../client/client.ts';
+import { counted, thousandsText } from '../text/numbers.ts';
+import { causesUnknownToNode, groupsText, queryFor, withCauses } from './broker-causes.ts';
+import { type ClusterReport, clusterReport } from './cluster-report.ts';
+import { hasCode } from './has-code.ts';
+
+export interface CurrentIncidents extends Omit<BrokerCauses, 'causes'> {
+  readonly incidents: CurrentIncident[];
+}
+
+/** The time for which a client remembers that its node is too old to list incidents. */
+const olderNodeMs = 60_000;
+const refusedAt = new WeakMap<Chasqui, number>();
+
+/** Lists the incidents, the worst first. A caller with a recent report saves a request. */
+export async function currentIncidents(
+  client: Chasqui,
+  limit: number,
+  call: CallOptions,
+  recentReport?: ClusterReport,
+): Promise<CurrentIncidents> {
+  const report = recentReport ?? (await clusterReport(client, call));
+  const { causes, incidents, ...answer } = await ask(client, queryFor(report, { limit }), call);
+
+  const all = withNodeCauses(incidents ?? incidentsOf(causes), causesUnknownToNode(report));
+  const unlisted = answer.total - (incidents ?? causes).length;
+  return { ...answer, incidents: all.slice(0, limit), total: all.length + unlisted };
+}
+
+/** Asks for the incidents. A node before release 0.8.0 lists its causes instead. */
+async function ask(client: Chasqui, query: BrokerCausesQuery, call: CallOptions) {
+  if (performance.now() - (refusedAt.get(client) ?? -Infinity) < olderNodeMs) {
+    return client.why(query, call);
+  }
+
+  try {
+    return await client.why({ ...query, byIncident: true }, call);
+  } catch (error) {
+    if (!hasCode(error, 'invalid_request')) {
+      throw error;
+    }
+    refusedAt.set(client, performance.now());
+    return client.why(query, call);
+  }
+}
+
+export const isOfNode = ({ causes }: CurrentIncident): boolean =>
+  nodeRowOf(causes[0]!.kind) !== undefined;
+
+/** Completes a node's incidents with the causes in the client's report. */
+export function withNodeCauses(
+  listed: readonly CurrentIncident[],
+  own: readonly FoundCause[],
+): CurrentIncident[] {
+  const known = new Map(listed.filter(isOfNode).map((one) => [one.causes[0]!.id, one]));
+  const knownCauses = Array.from(known.values(), ({ causes }) => causes[0]!);
+
+  const ofNodes = withCauses(knownCauses, own).flatMap((cause) => {
+    const incident = known.get(cause.id);
+    return incident ? { ...incident, title: cause.title, causes: [cause] } : incidentsOf([cause]);
+  });
+  return [...ofNodes, ...listed.filter((one) => !isOfNode(one))].sort(byHarm);
+}
+
+/** The causes of an incident that affect one group. Each lists that group first. */
+export function causesInGroup({ causes }: CurrentIncident, group?: AffectedGroup): BrokerCause[] {
+  if (group === undefined) {
+    return causes;
+  }
+  return causes.flatMap((cause) => {
+    const own = cause.affected.find((one) => groupKey(one) === groupKey(group));
+    return own ? { ...cause, affected: [own, ...cause.affected.filter((one) => one !== own)] } : [];
+  });
+}
+
+/** An incident in a few words: `Late: slow jobs with shard db-3`. */
+export const headlineOf = ({ title, summary }: CurrentIncident): string =>
+  summary ? `${title}: ${summary}` : title;
+
+/** The width up to which the names of several queues stand in place of their number. */
+const namesWidthMax = 20;
+
+/** The queues, subscriptions or user of an incident, by name or by number. Empty if it has none. */
+export function scopeText(incident: CurrentIncident): string {
+  const { queues, subscriptions, causes } = incident;
+  const names = groupsOf(incident).map(({ name }) => name);
+  if (groupCount(incident) <= 1) {
+    return names[0] ?? String(causes[0]!.facts.user ?? '');
+  }
+
+  const joined = names.sort().join(', ');
+  if (joined.length <= namesWidthMax) {
+    return joined;
+  }
+  const counts = [
+    queues && counted(queues, 'queue'),
+    subscriptions && counted(subscriptions, 'sub'),
+  ];
+  return counts.filter(Boolean).join(', ');
+}
+
+/**
+ * The numbers of an incident as sentences: its totals, and each of its causes in one group.
+ * `causes` are those of `causesInGroup`, and `verdict` is that group's.
+ */
+export function stateSentences(
+  incident: CurrentIncident,
+  causes: readonly BrokerCause[],
+  verdict: readonly Reason[],
+): string[] {
+  const lead = causes[0]!;
+  const [group] = lead.affected;
+  if (group === undefined) {
+    return [];
+  }
+
+  const others = causes
+    .slice(1)
+    .map(({ kind, title, affected: [own] }) =>
+      kind === 'error' ? `Failing: ${title}. ${own!.sentence}` : own!.sentence,
+    );
+  const isExpiring = causes.some(({ kind }) => kind === 'expiring');
+  const losses = verdict.filter(({ cause }) => isExpiring && cause === 'messages_lost');
+  const rest = [...others, ...losses.map(({ sentence }) => sentence)];
+
+  const first = group.short ?? group.sentence;
+  if (groupCount(incident) === 1) {
+    return [lead.kind === 'error' ? errorTotals(lead) : first, ...rest];
+  }
+
+  const totals = lead.kind === 'error' ? errorTotals(lead) : messageTotals(lead);
+  const elsewhere = incident.causes
+    .filter(({ id }) => !causes.some((cause) => cause.id === id))
+    .map(({ title, queues, subscriptions }) => `${title}: ${groupsText(queues, subscriptions)}.`);
+  const inGroup = `${capitalized(group.kind)} ${group.name}: ${first}`;
+  return [totals, ...elsewhere, inGroup, ...rest].filter(Boolean);
+}
+
+const messageTotals = ({ messages }: BrokerCause): string =>
+  messages ? `${counted(messages, 'message')} in all.` : '';
+
+/** The messages of an error in each state. */
+function errorTotals(cause: BrokerCause): string {
+  const { retrying = 0, lastAttempt, dead = 0, messages = 0, affected } = cause;
+  const moved = messages - retrying - dead;
+  const target = groupCount(cause) > 1 ? 'other queues' : affected[0]?.movedTo;
+  const amounts = [
+    retrying && `${thousandsText(retrying)} waiting for a retry`,
+    lastAttempt && `${thousandsText(lastAttempt)} on the last attempt`,
+    dead && deadLetterWords(dead),
+    moved > 0 && deadLetterWords(moved, target),
+  ].filter(Boolean);
+
+  if (amounts.length === 0) {
+    return 'Recent attempts failed, but no message is waiting for a retry.';
+  }
+  return `${cause.estimated ? 'About ' : ''}${amounts.join(', ')}.`;
+}

@@ -1,0 +1,96 @@
+// The repair keys that depend on the verdict of a queue or subscription. Every view takes them from
+// here, so a key does the same wherever the advice names it.
+
+import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
+import type { Command } from '../../../proto/diagnosis/cause-row.ts';
+import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
+import { isWait } from '../../../proto/diagnosis/missing-comparison.ts';
+import type { Queue, Reason, Subscription } from '../../client/client.ts';
+import type { Values } from '../../commands/verb.ts';
+import { type GroupName, groupClient } from '../messages/message.ts';
+import { postponeAction } from '../messages/postpone-actions.ts';
+import type { Action } from '../page.ts';
+import { runVerb, verbAction } from '../run-verb.ts';
+import type { Screen } from '../screen.ts';
+import { troublesIn } from './verdict.ts';
+
+/** The reason why the messages of an error must not be retried all at once, if there is one. */
+export const burstRefusal = (error: string): string | false =>
+  isThrottling(error) && 'A retry would repeat the burst. Set a rate instead.';
+
+/** `R` on a whole group. If only a blocked key is in trouble, it retries only the blocker. */
+export function advisedRetry(
+  screen: Screen,
+  { noun, name }: GroupName,
+  group: Queue | Subscription | undefined,
+): Action {
+  const troubles = troublesIn(group?.why ?? []);
+  const factsOf = (wanted: string) => troubles.find(({ cause }) => cause === wanted)?.facts;
+  const failure = factsOf('failing');
+  const blocker = failure ? undefined : factsOf('blocked_key')?.message;
+
+  return verbAction(screen, {
+    verb: `${noun} retry`,
+    key: 'retry',
+    label: `retry ${blocker ?? 'now'}`,
+    inFooter: true,
+    values: { name, id: String(blocker ?? '') },
+    refusal: group?.retrying
+      ? burstRefusal(String(failure?.error ?? ''))
+      : `No message of ${name} waits for a retry.`,
+  });
+}
+
+/**
+ * `P` on a whole group. It postpones the culprits as the advice offers it, after a question with
+ * the counts. Without an offer, it opens the form.
+ */
+export function advisedPostpone(
+  screen: Screen,
+  named: GroupName,
+  group: Queue | Subscription | undefined,
+): Action {
+  const form = postponeAction(screen, named);
+  if (!group?.why?.some(isWait)) {
+    return form;
+  }
+
+  const { key, label } = form;
+  const run: Action['run'] = async (signal) => {
+    const verdict = await groupClient(screen, named).why({ signal, compare: true, recorded: true });
+    const advice = verdict.map((reason) => adviceOf(reason, named, undefined, verdict));
+    const offer = advice.find((one) => one.key?.[0] === key)?.repair;
+    if (offer === undefined) {
+      return form.run(signal);
+    }
+
+    const values = { name: named.name, ...offeredValues(offer.command) };
+    return runVerb(screen, { verb: `${named.noun} postpone`, label, values, isJob: true }, signal);
+  };
+  return { key, label, name: 'postpone the culprits', changes: true, run };
+}
+
+/** The values of the form of `postpone` for the words of such a command. */
+export function offeredValues(command: Command): Values {
+  const after = (option: string) =>
+    command.filter((_, index) => command[index - 1] === option).join('\n');
+  return {
+    search: after('--search'),
+    or: after('--or'),
+    whenIdle: command.includes('--when-idle') ? 'yes' : 'no',
+    maxLeased: after('--max-leased'),
+    rate: after('--rate'),
+    for: after('--for'),
+  };
+}
+
+/** The field at which `O` opens the options: one that the advice names, or that allows the state. */
+export function advisedOption(why: readonly Reason[]): string | undefined {
+  const troubles = troublesIn(why);
+  const fieldsOf = (reasons: readonly Reason[]) =>
+    reasons.flatMap((reason) => adviceOf(reason, anyQueue, undefined, why).key?.[2] ?? []);
+
+  const offer = troubles[0]?.allowWith;
+  const allowance = offer && (offer.startsWith('--late-after') ? 'lateAfter' : 'allowFailures');
+  return fieldsOf(troubles)[0] ?? allowance ?? fieldsOf(why)[0];
+}

@@ -1,0 +1,167 @@
+// The rows of "Needs attention": the incidents that the command `why` lists.
+
+import { withTotals } from '../../../proto/diagnosis/affected-groups.ts';
+import { incidentsOf } from '../../../proto/diagnosis/current-incidents.ts';
+import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
+import {
+  effectOf,
+  rankOf,
+  rowOf,
+  severityOf,
+  shortOf,
+  summaryOf,
+} from '../../../proto/diagnosis/verdict.ts';
+import type { BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
+import { causesIn } from '../../operations/cluster-findings.ts';
+import { currentIncidents, isOfNode, withNodeCauses } from '../../operations/current-incidents.ts';
+import { hasCode } from '../../operations/has-code.ts';
+import type { PollCall, PollOptions, Reading } from '../polls.ts';
+import type { Screen } from '../screen.ts';
+import { type ListedGroup, nounOf } from '../views/queues/queues.ts';
+import { fetchWindow, words } from '../views/resource-page.ts';
+import { troublesIn } from './verdict.ts';
+
+export interface Incidents {
+  readonly incidents: readonly CurrentIncident[];
+  /** The number of incidents beyond the listed ones. Undefined if an older node may have more. */
+  readonly unlisted: number | undefined;
+  /** Whether the rows only stand in for the node's list, which has not come yet. */
+  readonly isStandIn?: boolean;
+}
+
+const incidentsMax = 100;
+/** The time for which home waits for the node's list, before it asks for the worst queues. */
+const standInAfterMs = 2_000;
+/** The most queues, and the most subscriptions, that are examined without the node's list. */
+const groupsMax = 50;
+/** The node examines every queue for its causes. So many queues add a second to the interval. */
+const groupsPerSecond = 2_000;
+
+/** Whether a cause lies in a node, a link, a disk or the coordinator. */
+export const isOfCluster = ({ kind }: BrokerCause): boolean =>
+  nodeRowOf(kind) !== undefined && kind !== 'token_expires';
+
+/** The last result of `readIncidents`, and the answers from which it was made. */
+const lastResult = (): { sources?: readonly unknown[]; value?: Incidents } => ({});
+
+/** Reads the incidents, the worst first. The value is a new object only after a new answer. */
+export function readIncidents(screen: Screen): Reading<Incidents> {
+  const reading = readListed(screen);
+  const { value, error } = reading;
+  if (value === undefined && error === undefined) {
+    return reading;
+  }
+
+  // The status of the cluster may still come while the node cannot list its incidents.
+  const cluster = screen.connection.cluster().value;
+  const sources = [value, error, cluster];
+  const last = screen.keep(lastResult);
+  if (sources.some((source, index) => source !== last.sources?.[index])) {
+    const listed = value?.incidents.filter((one) => error === undefined || !isOfNode(one)) ?? [];
+    const incidents = withNodeCauses(listed, cluster ? causesIn(cluster) : []);
+    last.sources = sources;
+    last.value = { unlisted: 0, ...value, incidents };
+  }
+  return { ...reading, value: last.value };
+}
+
+/**
+ * Reads the node's list of incidents. A busy node may need long for it, because it reads the errors of
+ * all queues. Until its first answer, the findings of the worst queues stand in for it.
+ */
+function readListed(screen: Screen): Reading<Incidents> {
+  const options = { ...paceOf(screen), isSlow: true };
+  const reading = screen.read('causes', (call) => fetchIncidents(screen, call), options);
+  if (reading.value !== undefined) {
+    return reading;
+  }
+
+  const fetch = async (call: PollCall) => ({
+    ...(await fetchFindings(screen, call)),
+    isStandIn: true,
+  });
+  const standIn = screen.read('findings', fetch, { delayMs: standInAfterMs });
+  return standIn.value?.incidents.length ? standIn : reading;
+}
+
+/** The time at which the causes of a large broker were last due. */
+const lastRound = () => ({ at: Date.now() });
+
+/**
+ * Asks a large broker less often, and still less often while only the window's title needs the
+ * answer.
+ */
+function paceOf(screen: Screen): PollOptions {
+  const { queues = 0, subscriptions = 0 } = screen.connection.totals().value ?? {};
+  const seconds = Math.min(Math.ceil((queues + subscriptions) / groupsPerSecond), 10);
+  if (seconds <= 1) {
+    return {};
+  }
+  const round = screen.keep(lastRound);
+  if (Date.now() - round.at >= seconds * (screen.view?.name === 'home' ? 1_000 : 6_000)) {
+    round.at = Date.now();
+  }
+  return { version: String(round.at) };
+}
+
+async function fetchIncidents(screen: Screen, call: PollCall): Promise<Incidents> {
+  // After an action of the user, the screen's report may be out of date.
+  const cluster = screen.connection.cluster();
+  const report = cluster.isLoading || cluster.error !== undefined ? undefined : cluster.value;
+
+  try {
+    const { incidents: all, total } = await currentIncidents(
+      screen.client,
+      incidentsMax,
+      call,
+      report,
+    );
+    const incidents = all.filter(({ harm }) => harm !== 'none');
+    return { incidents, unlisted: incidents.length < all.length ? 0 : total - all.length };
+  } catch (error) {
+    if (!hasCode(error, 'route_not_found')) {
+      throw error;
+    }
+    return await fetchFindings(screen, call);
+  }
+}
+
+/**
+ * Makes the incidents from the verdicts of the worst queues and subscriptions, for a node that is too old
+ * or too busy to list causes.
+ */
+async function fetchFindings(screen: Screen, call: PollCall): Promise<Incidents> {
+  const query = { search: '', sort: 'trouble', at: 'first', limit: groupsMax } as const;
+  const lists = await Promise.all([
+    fetchWindow(screen, 'queue', query, call),
+    fetchWindow(screen, 'sub', query, call),
+  ]);
+  const findings = lists
+    .flatMap(({ items }) =>
+      items.flatMap((group) => troublesIn(group.why).map((reason) => ({ group, reason }))),
+    )
+    .sort((a, b) => rankOf(a.reason) - rankOf(b.reason));
+
+  const reasons = new Map(findings.map(({ group, reason }) => [causeOf(group, reason), reason]));
+  const incidents = incidentsOf([...reasons.keys()], (_group, cause) => {
+    const reason = reasons.get(cause)!;
+    return { effect: effectOf(reason), summary: summaryOf(reason), short: shortOf(reason) };
+  });
+
+  const isCut = lists.some(
+    ({ items, total }) => total > items.length && troublesIn(items.at(-1)!.why).length > 0,
+  );
+  return { incidents, unlisted: isCut ? undefined : 0 };
+}
+
+/** Makes a cause of one finding. */
+function causeOf(group: ListedGroup, reason: Reason): BrokerCause {
+  const { name, paused } = group;
+  const { cause: problem, sentence } = reason;
+  const kind = words[nounOf(group)];
+  const title = rowOf(problem)?.title ?? sentence;
+
+  const cause = { id: `${kind} ${name} ${problem}`, kind: problem, title, advice: '', facts: {} };
+  const severity = severityOf(reason);
+  return withTotals(cause, [{ kind, name, severity, problem, sentence, paused, mayChange: true }]);
+}

@@ -1,0 +1,328 @@
+// The details of an incident: its counts, findings and advice, an example, and its curve.
+
+import { traitWords } from '../../../broker/core/diagnosis/trait-words.ts';
+import { joinedAdvice, withoutPermission } from '../../../proto/diagnosis/advice.ts';
+import { groupCount } from '../../../proto/diagnosis/affected-groups.ts';
+import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
+import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
+import { rowOf } from '../../../proto/diagnosis/verdict.ts';
+import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
+import {
+  causesInGroup,
+  headlineOf,
+  scopeText,
+  stateSentences,
+} from '../../operations/current-incidents.ts';
+import { type Examined, groupNameOf } from '../../operations/examine-group.ts';
+import { advisedCommand } from '../../text/command-line.ts';
+import { findingAgeText } from '../../text/incident-text.ts';
+import { shortDurationText, thousandsText, timeOfDayText } from '../../text/numbers.ts';
+import { keysOf } from '../keys.ts';
+import { groupClient, toMessage } from '../messages/message.ts';
+import { summaryLine } from '../messages/payload.ts';
+import type { Action } from '../page.ts';
+import type { PollCall } from '../polls.ts';
+import type { Screen } from '../screen.ts';
+import type { Box, Size } from '../terminal/box.ts';
+import { type Chart, chartLines, sparkLine } from '../terminal/charts.ts';
+import { keyLabel } from '../terminal/input.ts';
+import { type Line, lineWidth, paragraph, paragraphWith, span } from '../terminal/line.ts';
+import { textWidth } from '../terminal/text-width.ts';
+import type { Token } from '../terminal/theme.ts';
+import { safetyOf } from '../views/cluster/safety.ts';
+import { readChart } from '../views/queues/chart-pane.ts';
+import { isOfCluster } from './current-incidents.ts';
+import { openAction, readExamined, readGroup, repairsOf } from './incident-actions.ts';
+import type { IncidentRow } from './shown-incidents.ts';
+import { adviceText, allowLines, incidentLook, keyHint } from './verdict.ts';
+
+/** Rows that belong together. In a small pane, the parts with the lowest `need` get the rows. */
+interface Part {
+  readonly need: number;
+  readonly lines: readonly Line[];
+}
+
+interface Surroundings {
+  /** Whether the incidents have the focus. Only then do the details name their keys. */
+  readonly hasFocus: boolean;
+  /** Whether the list above the details shows the whole headline. */
+  readonly isHeadlineListed?: boolean;
+  /** The list's actions that the border offers too. */
+  readonly steps?: readonly Action[];
+}
+
+/** The height from which the parts stand apart, and the curve is a chart. */
+const roomyHeight = 14;
+/** The room on the border for the cursor, the sign and the incident's age. */
+const headingMargin = 15;
+const chartRowsMin = 6;
+/** The interval at which the example is read. That of an error needs a search. */
+const exampleEveryMs = 10_000;
+
+/** The needs of the parts. Home makes room for those of a single incident up to `explanation`. */
+const needs = { repair: 0, culprit: 1, explanation: 2, command: 3, curve: 4, example: 5 };
+
+/** The rows that an incident needs at a width: for its explanation, and for all with the curve. */
+export function detailRows(screen: Screen, row: IncidentRow, width: number) {
+  const parts = partsOf(screen, row, width, { hasFocus: true });
+  const rowsOf = (some: readonly Part[]) => some.flatMap(({ lines }) => lines).length;
+  return {
+    least: rowsOf(parts.filter(({ need }) => need <= needs.explanation)),
+    all: rowsOf(parts) + (row.group ? 1 : 0),
+  };
+}
+
+/** Draws the details of an incident. */
+export function detailsBox(
+  screen: Screen,
+  row: IncidentRow,
+  size: Size,
+  around: Surroundings,
+): Box {
+  const { group } = row;
+  const { sign, token } = incidentLook(row);
+  const { title, scope } = headingOf(row, size.width, around);
+
+  const chart = group && readChart(screen, undefined, group);
+  const series = chart?.series.filter(({ name }) =>
+    isCharted(name, row.causes[0]!, size.height >= roomyHeight),
+  );
+  // The sentence above the curve counts the messages already.
+  const waitingText = group?.messages === undefined || row.hasEnded ? undefined : '';
+  const curve = chart && { ...chart, series: series!, waitingText };
+
+  const parts = partsOf(screen, row, size.width, around);
+  const heading = [span(`${sign} `, token), span(title, 'title'), span(scope && `  ${scope}`)];
+  return {
+    title: [...heading, span(noteOf(screen, row, size.width - lineWidth(heading) - 4), 'muted')],
+    lines: arranged(parts, curve, groupCount(row) > 1 ? group!.name : '', size),
+    foot: around.hasFocus
+      ? keysLine(screen, row, around.steps ?? [], size.width - 2)
+      : [span('0', 'key'), span(' goes to the incidents', 'muted')],
+  };
+}
+
+/** The words on the pane's border. `below` has those that fit neither there nor in the list. */
+function headingOf(row: IncidentRow, width: number, { isHeadlineListed }: Surroundings) {
+  const fits = (text: string) => textWidth(text) + headingMargin <= width;
+  const headline = isHeadlineListed ? '' : headlineOf(row);
+  const scope = scopeText(row);
+  if (headline && fits(`${headline}  ${scope}`)) {
+    return { title: headline, scope, below: '' };
+  }
+
+  const place = groupCount(row) === 1 ? `${row.group!.kind} ${scope}` : scope;
+  if (headline && fits(headline)) {
+    return { title: headline, scope: '', below: place };
+  }
+  return place && fits(place)
+    ? { title: place, scope: '', below: headline }
+    : { title: 'Incident', scope: '', below: [place, headline].filter(Boolean).join(': ') };
+}
+
+function partsOf(screen: Screen, row: IncidentRow, width: number, around: Surroundings): Part[] {
+  const part = (need: number, text: string | undefined, token?: Token): Part => ({
+    need,
+    lines: text ? paragraph(text, width, token) : [],
+  });
+  if (row.hasEnded) {
+    return [part(needs.repair, 'This incident has ended. 0 goes to the worst one.')];
+  }
+
+  const { group } = row;
+  const read = causesInGroup(row, group).map((cause) => readExamined(screen, cause));
+  const causes = read.map(({ cause }) => cause);
+  const examined = read.flatMap(({ worst }) => worst ?? []);
+  const lead = causes[0]!;
+
+  const state = stateSentences(row, causes, readGroup(screen, group)?.value?.why ?? []);
+  const examinedAt = examined.find((one) => one.examinedAt && one.findings.length > 0)?.examinedAt;
+
+  const advice = joinedAdvice(
+    read.map(({ cause, worst }) => worst?.advice[0] ?? { text: cause.advice }),
+  );
+  const { text, command } = wayOut(screen, row, advice, around);
+  const allowed = group?.mayChange ? examined.flatMap((one) => one.advice) : [];
+  return [
+    part(needs.culprit, headingOf(row, width, around).below, 'title'),
+    part(needs.culprit, lead.details?.join(' ')),
+    part(needs.culprit, state.join(' ')),
+    { need: needs.explanation, lines: safetyLines(screen, lead, width) },
+    ...findingParts(examined, width),
+    part(needs.explanation, findingAgeText(examinedAt, screen.connection.now()), 'muted'),
+    part(needs.repair, text),
+    part(needs.command, command, 'muted'),
+    { need: needs.explanation, lines: allowLines(allowed, width, around.hasFocus) },
+    part(needs.command, otherGroupsText(row), 'muted'),
+    {
+      need: needs.example,
+      lines: group ? exampleLines(screen, lead, lead.affected[0]!, width) : [],
+    },
+  ];
+}
+
+/** The findings of all causes, each once. Those that name a culprit get their rows first. */
+function findingParts(examined: readonly Examined[], width: number): Part[] {
+  const compared = examined.flatMap((one) => one.compared);
+  const sentences = new Set(examined.flatMap(({ findings }) => findings));
+  return Array.from(sentences, (sentence) => {
+    const culprit = culpritIn(sentence, compared);
+    const need = culprit ? needs.culprit : needs.explanation;
+    return { need, lines: paragraphWith(sentence, width, culprit) };
+  });
+}
+
+/**
+ * The advice with its next step. That is its key, or else its command. `command` repeats the
+ * effect of a key for a shell.
+ */
+function wayOut(screen: Screen, row: IncidentRow, advice: Advice, { hasFocus }: Surroundings) {
+  if (!advice.repair && advice.key?.[0] !== 'options') {
+    return { text: advice.text };
+  }
+  if (!row.group?.mayChange) {
+    return { text: withoutPermission(advice) };
+  }
+
+  const command = advice.repair && advisedCommand(screen.connection.target, advice.repair.command);
+  const action = repairsOf(screen, row).find(({ key }) => key === advice.key?.[0]);
+  if (!hasFocus || action === undefined || screen.refusalOf(action) !== undefined) {
+    return { text: adviceText(advice, command) };
+  }
+
+  // The key of a postponement does not say which messages it selects.
+  const text = adviceText(advice, keyHint(advice));
+  return { text, command: action.key === 'postpone' ? command : undefined };
+}
+
+/** The words that name the culprit in a finding, such as `customer Megacorp`. */
+function culpritIn(sentence: string, compared: Examined['compared']): string | undefined {
+  const { search, name } = compared.find((finding) => finding.sentence === sentence) ?? {};
+  return search === undefined ? name : traitWords(search).object;
+}
+
+/** The start of an incident for the border, as precise as the width allows. */
+function noteOf({ connection }: Screen, { since, hasEnded }: IncidentRow, width: number): string {
+  if (since === undefined || hasEnded) {
+    return '';
+  }
+
+  const start = `  since ${timeOfDayText(Date.parse(since))}`;
+  const age = shortDurationText(connection.now() - Date.parse(since));
+  const whole = `${start}, ${age} ago`;
+  return whole.length <= width ? whole : `  for ${age}`;
+}
+
+/**
+ * Arranges the parts above the curve of the queue `name`. A small pane has one row for the curve.
+ */
+function arranged(
+  parts: readonly Part[],
+  curve: Chart | undefined,
+  name: string,
+  { width, height }: Size,
+): Line[] {
+  const spaced = parts.map(({ need, lines }) => ({
+    need,
+    lines: lines.length > 0 ? [...lines, []] : [],
+  }));
+  const textRows = curve ? height - chartRowsMin : height;
+  const essentialLines = spaced
+    .filter(({ need }) => need <= needs.explanation)
+    .flatMap(({ lines }) => lines);
+  if (height < roomyHeight || essentialLines.length > textRows) {
+    return fitted(
+      [...parts, { need: needs.curve, lines: curve ? [sparkRow(curve, width)] : [] }],
+      height,
+    );
+  }
+  const text = fitted(spaced, textRows);
+  if (curve === undefined) {
+    return text;
+  }
+  const chart = chartLines({ ...curve, marks: [] }, { width, height: height - text.length });
+  // The name of the queue takes the row of the marks.
+  return [...text, [span(` ${name}`, 'muted')], ...chart.slice(1)];
+}
+
+const isCharted = (measure: string, { kind }: BrokerCause, isRoomy: boolean): boolean =>
+  kind === 'error'
+    ? measure === 'failed' || (isRoomy && measure === 'done')
+    : measure === 'backlog';
+
+const sparkRow = (curve: Chart, width: number): Line => [span(' '), ...sparkLine(curve, width - 4)];
+
+const withEllipsis = (lines: readonly Line[]): Line[] =>
+  lines.map((line) => (line === lines.at(-1) ? [...line, span('…')] : line));
+
+/** Gives the rows to the parts that need them most, and keeps the order of the parts. */
+function fitted(parts: readonly Part[], height: number): Line[] {
+  const rows = new Map<Part, readonly Line[]>();
+  let left = height;
+  for (const part of parts.toSorted((a, b) => a.need - b.need)) {
+    // Half a sentence is worth its rows only in the first parts.
+    const start = part.need <= needs.culprit ? part.lines.slice(0, left) : [];
+    rows.set(part, part.lines.length <= left ? part.lines : withEllipsis(start));
+    left -= rows.get(part)!.length;
+  }
+  return parts.flatMap((part) => rows.get(part)!);
+}
+
+/** Whether the data is safe, for a cause that lies in the cluster. */
+function safetyLines({ connection }: Screen, cause: BrokerCause, width: number): Line[] {
+  const { value, error } = connection.cluster();
+  if (!isOfCluster(cause) || value === undefined || error !== undefined) {
+    return [];
+  }
+  const { text, token } = safetyOf(value);
+  return paragraph(text, width, token);
+}
+
+/** The names of an incident's other queues and subscriptions, unless its scope has them. */
+function otherGroupsText(row: IncidentRow): string | undefined {
+  const names = groupsOf(row).flatMap((group) => (group === row.group ? [] : group.name));
+  if (names.every((name) => scopeText(row).split(', ').includes(name))) {
+    return undefined;
+  }
+
+  const more = groupCount(row) - names.length - 1;
+  return `Also in ${names.sort().join(', ')}${more > 0 ? ` and ${thousandsText(more)} more` : ''}.`;
+}
+
+/** One message of the cause, if the user may read it. */
+function exampleLines(
+  screen: Screen,
+  { id, kind }: BrokerCause,
+  worst: AffectedGroup,
+  width: number,
+): Line[] {
+  const query =
+    kind === 'error'
+      ? ({ state: worst.retrying ? 'retrying' : 'dead', search: `cause:${id}` } as const)
+      : ({ state: rowOf(kind)?.example ?? 'ready' } as const);
+  const fetch = async (call: PollCall) =>
+    (
+      await groupClient(screen, groupNameOf(worst)).browse({ ...query, limit: 1 }, call)
+    ).messages.map(toMessage);
+  const options = { delayMs: 60, everyMs: exampleEveryMs };
+  const [message] =
+    screen.read(`example ${id} ${worst.kind} ${worst.name} ${query.state}`, fetch, options).value ??
+    [];
+  const start = [span(` ${message?.id}  `, 'muted')];
+  return message ? [[...start, ...summaryLine(message, width - lineWidth(start) - 1)]] : [];
+}
+
+/** The keys that work on the incident now, as many as fit. */
+function keysLine(screen: Screen, row: IncidentRow, steps: readonly Action[], width: number): Line {
+  const actions = [...repairsOf(screen, row), ...steps, openAction(screen, row)];
+  const items = actions
+    .filter((action) => screen.refusalOf(action) === undefined)
+    .map(({ key, label }, index) => [
+      span(`${index > 0 ? '  ' : ''}${keyLabel(keysOf(key)[0]!)}`, 'key'),
+      span(` ${label}`),
+    ]);
+  while (items.length > 1 && lineWidth(items.flat()) > width) {
+    items.pop();
+  }
+  return items.flat();
+}

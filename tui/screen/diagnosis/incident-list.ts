@@ -1,0 +1,215 @@
+import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
+import type { CurrentIncident } from '../../client/client.ts';
+import { headlineOf, scopeText } from '../../operations/current-incidents.ts';
+import { counted, dayText, minuteText } from '../../text/numbers.ts';
+import { List } from '../lists/list.ts';
+import type { Action } from '../page.ts';
+import type { Reading } from '../polls.ts';
+import type { Screen } from '../screen.ts';
+import type { Box, Size } from '../terminal/box.ts';
+import { fitLine, type Line, lineText, span } from '../terminal/line.ts';
+import { textWidth, truncateName } from '../terminal/text-width.ts';
+import { type Incidents, readIncidents } from './current-incidents.ts';
+import { hasGroupChoice, incidentActions, readGroup } from './incident-actions.ts';
+import { detailsBox } from './incident-details.ts';
+import { type IncidentRow, rowsAfter, withNextGroup } from './shown-incidents.ts';
+import { incidentLook } from './verdict.ts';
+
+/** The time after a move of the cursor for which the rows keep their order. */
+const steadyMs = 5_000;
+/** The time for which the pane keeps the room of rows that have gone. */
+const roomKeptMs = 60_000;
+/** The share of a row that the names may take. The details have a longer name whole. */
+const namesShare = 0.4;
+const dayMs = 86_400_000;
+
+/**
+ * The pane of the current incidents: one in each row, the worst first. A single incident needs no
+ * list, so the pane then shows its details.
+ */
+export class IncidentList extends List<IncidentRow> {
+  readonly #screen: Screen;
+  #shown: readonly IncidentRow[] = [];
+  /** The answer from which the rows were made. */
+  #answer: Incidents | undefined;
+  #cursor: string | undefined;
+  #hasFocus = false;
+  /** The time at which the user last moved the cursor. */
+  #movedAt = -Infinity;
+  /** The most rows of late, and the time at which there were last so many. */
+  #room = { rows: 0, at: 0 };
+  /** The width at which the rows were drawn last. */
+  #rowWidth = 0;
+
+  constructor(screen: Screen, onMove: () => void) {
+    super(screen, {
+      title: () => titleOf(screen),
+      noun: 'incident',
+      id: ({ id }) => id,
+      rows: () => this.#read(),
+      total: () =>
+        this.search === '' ? this.all.length + (readIncidents(screen).value?.unlisted ?? 0) : 0,
+      searchText: (row) => [headlineOf(row), ...groupsOf(row).map(({ name }) => name)].join(' '),
+      lines: {
+        line: (row, width) => {
+          this.#rowWidth = width;
+          return this.#rowLine(row);
+        },
+        spoken: (row) => `${scopeText(row)} ${wordsOf(row)}`,
+      },
+      empty: () => [],
+      copy: (row) => [headlineOf(row), 'the incident'],
+      onMove,
+      actions: (row) => (row ? [...incidentActions(screen, row), ...this.#stepActions(row)] : []),
+    });
+    this.#screen = screen;
+  }
+
+  /** The rows, also those that the filter hides. */
+  get all(): readonly IncidentRow[] {
+    return this.#read().value ?? [];
+  }
+
+  override get selected(): IncidentRow | undefined {
+    const row = super.selected;
+    this.#cursor = row?.id;
+    return row;
+  }
+
+  get isKnown(): boolean {
+    return this.#read().value !== undefined;
+  }
+
+  /** Whether the rows only stand in for the node's list, which is still loading. */
+  get isStandIn(): boolean {
+    return this.#answer?.isStandIn === true;
+  }
+
+  /** Whether the pane is needed: there are incidents, or nobody knows that there are none. */
+  get isShown(): boolean {
+    return !this.isKnown || this.all.length > 0;
+  }
+
+  /** The number of rows for which the pane needs room. No key but `0` changes it. */
+  get roomRows(): number {
+    return Math.max(this.all.length, this.#room.rows);
+  }
+
+  /** Whether the pane shows the details of its only incident. */
+  get isSingle(): boolean {
+    return this.roomRows === 1 && this.search === '' && !hasGroupChoice(this.all[0]!);
+  }
+
+  /** Sorts the rows anew, and puts the cursor on the worst. */
+  reset(): void {
+    this.#answer = undefined;
+    this.#shown = [];
+    this.#room = { rows: 0, at: 0 };
+    this.move(-Infinity);
+  }
+
+  override move(by: number): void {
+    super.move(by);
+    this.#cursor = super.selected?.id;
+    this.#movedAt = by === -Infinity ? -Infinity : this.#screen.steadyNow();
+  }
+
+  /** Keys also wait for the selected queue, because some of them act on its messages. */
+  override isLoading(): boolean {
+    const group = readGroup(this.#screen, this.selected?.group);
+    return super.isLoading() || (group?.isLoading === true && group.error === undefined);
+  }
+
+  override draw(size: Size, isFocused: boolean): Box {
+    this.#hasFocus = isFocused || (this.#hasFocus && this.#screen.pages.length > 1);
+    if (!this.isSingle) {
+      return super.draw(size, isFocused);
+    }
+
+    const box = detailsBox(this.#screen, this.selected!, size, { hasFocus: isFocused });
+    const isCurrent = readIncidents(this.#screen).error === undefined;
+    const age = isCurrent ? [] : [span('  not current', 'warn')];
+    return { ...box, title: [span(isFocused ? '▸ ' : ''), ...box.title, ...age] };
+  }
+
+  /** Draws the details of the selected incident, for the pane below the list. */
+  drawDetails(size: Size, hasFocus: boolean): Box {
+    const row = this.selected;
+    if (row === undefined) {
+      return { title: [], lines: [] };
+    }
+
+    const isHeadlineListed = lineText(this.#rowLine(row)).includes(headlineOf(row));
+    const steps = this.#stepActions(row).slice(0, 1);
+    return detailsBox(this.#screen, row, size, { hasFocus, isHeadlineListed, steps });
+  }
+
+  #read(): Reading<readonly IncidentRow[]> {
+    const { value, ...reading } = readIncidents(this.#screen);
+    // A dialog such as the help can run an action on the row that was selected when it opened.
+    const isFrozen = this.#screen.page.isDialog && this.#shown.length > 0;
+    if (value !== this.#answer && !isFrozen) {
+      this.#take(value?.incidents ?? []);
+      this.#answer = value;
+    }
+
+    const hasFailed = this.#shown.length === 0 && reading.error !== undefined;
+    const isUnknown = this.#answer === undefined || hasFailed;
+    return { ...reading, value: isUnknown ? undefined : this.#shown };
+  }
+
+  #take(incidents: readonly CurrentIncident[]): void {
+    const now = this.#screen.steadyNow();
+    const { isStandIn } = this;
+    this.#shown = rowsAfter(this.#shown, incidents, {
+      cursor: this.#cursor,
+      keepsEnded: this.#hasFocus && !isStandIn,
+      keepsOrder: now - this.#movedAt < steadyMs,
+    });
+
+    const rows = this.#shown.length;
+    const isRoomInUse = now - Math.max(this.#room.at, this.#movedAt) < roomKeptMs;
+    if (rows >= this.#room.rows || rows === 0 || isStandIn || !isRoomInUse) {
+      this.#room = { rows, at: now };
+    }
+  }
+
+  #stepActions(row: IncidentRow): Action[] {
+    const step = (by: 1 | -1) => (): void => {
+      this.#shown = this.#shown.map((one) => (one.id === row.id ? withNextGroup(one, by) : one));
+    };
+    const actions: Action[] = [
+      { key: 'right', label: 'next queue', isInstant: true, run: step(1) },
+      { key: 'left', label: 'previous queue', isInstant: true, run: step(-1) },
+    ];
+    return hasGroupChoice(row) ? actions : [];
+  }
+
+  /** The sign, the queue, the headline and the start. The headline gets the room that is left. */
+  #rowLine(row: IncidentRow): Line {
+    const { sign, token } = incidentLook(row);
+    const longest = Math.max(...this.#shown.map((one) => textWidth(scopeText(one))));
+    const nameWidth = Math.min(longest, Math.floor(namesShare * this.#rowWidth));
+    const name = truncateName(scopeText(row), nameWidth);
+    const start = row.since ? `  ${startText(row.since, this.#screen.connection.now())}` : '';
+
+    const cells = [
+      span(`${sign} `, token),
+      ...(name ? fitLine([span(name, 'title')], nameWidth + 2) : []),
+      span(wordsOf(row), row.hasEnded && 'muted'),
+    ];
+    return [...fitLine(cells, this.#rowWidth - start.length), span(start, 'muted')];
+  }
+}
+
+const wordsOf = (row: IncidentRow): string => `${row.hasEnded ? 'Ended. ' : ''}${headlineOf(row)}`;
+
+const startText = (since: string, now: number): string =>
+  now - Date.parse(since) < dayMs ? minuteText(since) : dayText(since);
+
+function titleOf(screen: Screen): Line {
+  const { incidents = [], unlisted } = readIncidents(screen).value ?? {};
+  const count = counted(incidents.length + (unlisted ?? 0), 'incident');
+  const note = ` ── ${count}${unlisted === undefined ? ' or more' : ''}`;
+  return [span('Needs attention', 'title'), span(incidents.length > 1 ? note : '', 'muted')];
+}

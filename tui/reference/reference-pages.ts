@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type AccessRule, accessTable } from '../../proto/access-table.ts';
-import { keyTable } from '../screen/keys.ts';
+import { keyGroups } from '../screen/keys.ts';
 import { keyLabel } from '../screen/terminal/input.ts';
 import { fieldKeys } from '../screen/terminal/text-field.ts';
 import { causesSection } from './causes-section.ts';
@@ -59,15 +59,16 @@ const row = (keys: readonly string[], meaning: string) => [
 ];
 
 function keysSection(): string {
+  const views = ['`0` to `9`', 'Open the view with this number'];
+  const groups = Object.entries(keyGroups).flatMap(([heading, group]) => {
+    const rows = Object.values(group).map(({ keys, meaning }) => row(keys, meaning));
+    const all = group === keyGroups.Move ? [views, ...rows] : rows;
+    return [`### ${heading}`, table(['key', 'meaning'], all)];
+  });
+
   return page(
     'A key has the same meaning in every view. Rare actions have no key: press `:` and type their name. When the UI asks a question, choose an answer with the arrow keys and press Enter, or press Esc to cancel. Letters such as `y` do not answer a question.',
-    table(
-      ['key', 'meaning'],
-      [
-        ['`0` to `9`', 'Open the view with this number'],
-        ...Object.values(keyTable).map(({ keys, meaning }) => row(keys, meaning)),
-      ],
-    ),
+    ...groups,
     '### In a text field',
     table(
       ['key', 'meaning'],

@@ -1,10 +1,6 @@
 import { keyLabel } from './terminal/input.ts';
 
-/**
- * The table of keys. An action names a meaning from this table and never a key, so a key means the
- * same in every view. The help and docs/keys.md list the keys in this order.
- */
-export const keyTable = {
+const moveKeys = {
   open: { keys: ['enter'], meaning: 'Open the selected row, or confirm' },
   back: { keys: ['escape'], meaning: 'Go back: cancel, close, or clear the search' },
   down: { keys: ['down', 'j'], meaning: 'Move down' },
@@ -18,6 +14,9 @@ export const keyTable = {
   nextPane: { keys: ['tab'], meaning: 'Go to the next pane or field' },
   previousPane: { keys: ['shift-tab'], meaning: 'Go to the previous pane or field' },
   zoom: { keys: ['+'], meaning: 'Enlarge the pane, or shrink it again' },
+} as const;
+
+const listKeys = {
   search: { keys: ['/'], meaning: 'Search the list' },
   nextColumn: { keys: ['>'], meaning: 'Choose the next column of messages, and count its values' },
   previousColumn: { keys: ['<'], meaning: 'Choose the previous column of messages' },
@@ -30,7 +29,9 @@ export const keyTable = {
   mark: { keys: [' '], meaning: 'Mark or unmark the row' },
   markAll: { keys: ['*'], meaning: 'Mark or unmark all rows' },
   copy: { keys: ['y'], meaning: 'Copy the name, payload or command' },
+} as const;
 
+const manageKeys = {
   create: { keys: ['c'], meaning: 'Create an item in the list' },
   options: { keys: ['O'], meaning: 'Change the options of the selected item' },
   delete: { keys: ['d'], meaning: 'Remove, after a question: delete, purge, or drain a node' },
@@ -43,7 +44,9 @@ export const keyTable = {
   subscribe: { keys: ['S'], meaning: 'Subscribe to the queue or topic' },
   explain: { keys: ['W'], meaning: 'Say who would get a message to an address' },
   useContext: { keys: ['U'], meaning: 'Make the context the default of shells' },
+} as const;
 
+const messageKeys = {
   send: { keys: ['p'], meaning: 'Send or publish a message, or run a schedule now' },
   receive: { keys: ['r'], meaning: 'Receive a message' },
   consume: { keys: ['C'], meaning: 'Consume: messages arrive by themselves until Esc' },
@@ -77,9 +80,14 @@ export const keyTable = {
   pager: { keys: ['o'], meaning: 'Open the payload or token in $PAGER' },
   pipe: { keys: ['|'], meaning: 'Pipe the payload or token to a command' },
   showAlone: { keys: ['V'], meaning: 'Show the token alone, to select it with the mouse' },
+} as const;
+
+const formKeys = {
   newLine: { keys: ['ctrl-j', 'shift-enter', 'alt-enter'], meaning: 'Start a new line in a form' },
   editor: { keys: ['ctrl-o'], meaning: 'Edit a payload in $EDITOR' },
+} as const;
 
+const screenKeys = {
   palette: { keys: [':'], meaning: 'Go to a name, or run a command' },
   flow: { keys: ['F'], meaning: 'Show the map of the flow' },
   incidents: {
@@ -97,24 +105,31 @@ export const keyTable = {
   quit: { keys: ['q'], meaning: 'Quit' },
 } as const;
 
-/** A meaning from the table of keys, or the number of a tab. */
-export type Meaning = keyof typeof keyTable | number;
-
-/** The headings of the help, each by the key with which its group starts in the table. */
-const groupStarts = {
-  open: 'Move',
-  search: 'List',
-  create: 'Manage',
-  send: 'Messages',
-  palette: 'Screen',
+/** The groups of keys by their headings. The help and docs/keys.md list them in this order. */
+export const keyGroups = {
+  Messages: messageKeys,
+  Manage: manageKeys,
+  List: listKeys,
+  Move: moveKeys,
+  Screen: screenKeys,
+  Forms: formKeys,
 };
 
-export function groupOf(meaning: Meaning): string {
-  const names = Object.keys(keyTable);
-  const isBefore = ([start]: [string, string]) =>
-    names.indexOf(start) <= names.indexOf(String(meaning));
-  return Object.entries(groupStarts).findLast(isBefore)?.[1] ?? groupStarts.open;
-}
+/**
+ * The table of keys. An action names a meaning from this table and never a key, so a key means the
+ * same in every view.
+ */
+export const keyTable = {
+  ...moveKeys,
+  ...listKeys,
+  ...manageKeys,
+  ...messageKeys,
+  ...formKeys,
+  ...screenKeys,
+};
+
+/** A meaning from the table of keys, or the number of a tab. */
+export type Meaning = keyof typeof keyTable | number;
 
 export function keysOf(meaning: Meaning | undefined): readonly string[] {
   if (meaning === undefined) {

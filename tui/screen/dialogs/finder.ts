@@ -1,8 +1,9 @@
 // The two dialogs that find an action by typing: the palette (`:`) and the help (`?`).
 import { type VerbName, verbs } from '../../commands/verbs.ts';
-import { groupOf, keysOf, keyTable, type Meaning, noEffectText } from '../keys.ts';
+import { keysOf, keyTable, noEffectText } from '../keys.ts';
 import { type Column, tableLines } from '../lists/columns.ts';
 import { matcher, remember } from '../lists/search.ts';
+import { TextPane } from '../lists/text-pane.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
 import { optionActions, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
@@ -18,6 +19,7 @@ import {
   oneLine,
 } from '../terminal/text-field.ts';
 import { formVerbs, namesOf, placeActions } from './command-names.ts';
+import { keyOverview } from './key-overview.ts';
 
 interface FinderEntry {
   readonly name: string;
@@ -32,7 +34,7 @@ interface Finder {
   readonly hint: string;
   readonly columns: readonly Column<FinderEntry>[];
   entries(typed: string): readonly FinderEntry[];
-  /** The content while there are no entries. */
+  /** The content while there are no entries. It scrolls if it is too long. */
   empty(typed: string, size: Size): readonly Line[];
 }
 
@@ -41,6 +43,8 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
   let field = emptyField;
   let chosen = 0;
   const found = () => entries(field.value.trim());
+  const emptyPane = new TextPane((size) => ({ title: [], lines: empty(field.value.trim(), size) }));
+  let canScroll = false;
   const move = (by: number): void => {
     chosen = clamp(chosen + by, 0, found().length - 1);
   };
@@ -74,9 +78,12 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
         width,
       );
       const spoken = entry && `${entry.name} ${entry.keys}: ${entry.refusal ?? entry.about}`;
+      const { lines, foot = [] } = entry ? { lines: rows(all, size) } : emptyPane.draw(size);
+      canScroll = foot.length > 0;
       return {
         title: [span(title, 'title')],
-        lines: [prompt, ...(entry ? rows(all, size) : empty(field.value.trim(), size))],
+        foot,
+        lines: [prompt, ...lines],
         spoken,
       };
     },
@@ -89,6 +96,9 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
         screen.close();
         return entry?.run(signal);
       };
+      const scrolling = emptyPane
+        .actions()
+        .map((action) => ({ ...action, inFooter: canScroll && action.key === 'down' }));
       return [
         {
           key: 'open',
@@ -103,7 +113,7 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
           inFooter: !!entry?.name,
           run: () => entry?.name && setField(fieldOf(entry.name)),
         },
-        ...moveActions(10, move),
+        ...(entry ? moveActions(10, move) : scrolling),
       ];
     },
   };
@@ -272,78 +282,7 @@ export function openHelp(screen: Screen, here: () => readonly Action[]): void {
     },
     empty: (typed, size) =>
       typed === ''
-        ? keyColumns(screen, here(), size)
+        ? keyOverview(screen, here(), size)
         : paragraph(`No key matches "${typed}".`, size.width),
   });
-}
-
-/**
- * The keys of this place in columns. Keys that are refused now are dim, and are left out if space
- * is short.
- */
-function keyColumns(screen: Screen, actions: readonly Action[], { width, height }: Size): Line[] {
-  const works = (action: Action): boolean => screen.refusalOf(action) === undefined;
-  const all = Object.keys(keyTable).flatMap((key) => {
-    const bound = actions.filter((action) => action.key === key);
-    return bound.find(works) ?? bound.slice(0, 1);
-  });
-  const columnCount = clamp(Math.floor(width / 26), 3, 4);
-  const fitting = [all, all.filter(works)].find(({ length }) => length < columnCount * height);
-  const isShort = fitting === undefined;
-  const shown =
-    fitting ?? all.filter((action) => works(action) && keysOf(action.key)[0]!.length === 1);
-  const cell = (keys: string, label: string, isDim = false): Line =>
-    fitLine(
-      [
-        span(`${keys.padStart(isShort ? 5 : 9)} `, isDim ? 'muted' : 'key'),
-        span(label, isDim ? 'muted' : undefined),
-      ],
-      Math.floor(width / columnCount),
-    );
-  const cells = [
-    cell(`0-${screen.views.length - 1}`, 'switch view'),
-    ...shown.map((action) =>
-      cell(
-        keysText(action)
-          .replace(/ \S{2,}/g, '')
-          .replace('Shift-', '⇧'),
-        action.label,
-        !works(action),
-      ),
-    ),
-  ];
-  const keys = [0, ...shown.map(({ key }) => key!)];
-  const grouped = groupedKeys(
-    cells.map((line, index) => [keys[index]!, line]),
-    columnCount,
-    width,
-  );
-  if (!isShort && grouped.length <= height) {
-    return grouped.length < height ? [[], ...grouped] : grouped;
-  }
-  const rows = Math.ceil(cells.length / columnCount);
-  const lines = Array.from({ length: rows }, (_, row) =>
-    cells.filter((_cell, index) => index % rows === row).flat(),
-  );
-  return rows < height ? [[], ...lines] : lines;
-}
-
-/** Arranges the keys of the help under headings. Each group goes to the shortest column. */
-function groupedKeys(
-  cells: readonly (readonly [Meaning, Line])[],
-  columnCount: number,
-  width: number,
-): Line[] {
-  const columns = Array.from({ length: columnCount }, (): Line[] => []);
-  for (const [heading, group] of Map.groupBy(cells, ([key]) => groupOf(key))) {
-    const column = columns.reduce((a, b) => (b.length < a.length ? b : a));
-    column.push(
-      ...(column.length > 0 ? [[]] : []),
-      [span(`${' '.repeat(10)}${heading}`, 'title')],
-      ...group.map(([, line]) => line),
-    );
-  }
-  return Array.from({ length: Math.max(...columns.map(({ length }) => length)) }, (_, row) =>
-    columns.flatMap((column) => fitLine(column[row] ?? [], Math.floor(width / columnCount))),
-  );
 }

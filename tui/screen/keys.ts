@@ -85,6 +85,8 @@ const messageKeys = {
 const formKeys = {
   newLine: { keys: ['ctrl-j', 'shift-enter', 'alt-enter'], meaning: 'Start a new line in a form' },
   editor: { keys: ['ctrl-o'], meaning: 'Edit a payload in $EDITOR' },
+  earlierPayload: { keys: ['ctrl-p'], meaning: 'Recall an earlier payload of this login' },
+  laterPayload: { keys: ['ctrl-n'], meaning: 'Return to a later payload, or to your own text' },
 } as const;
 
 const screenKeys = {
@@ -171,6 +173,7 @@ const keysByPlace: Readonly<Record<string, readonly Meaning[]>> = {
   'in a message that you have opened with Enter': ['next', 'previous', 'format'],
   'on a new token or secret': ['showAlone'],
   'in the payload of a form': ['newLine', 'editor'],
+  'in a form that sends a message (p)': ['earlierPayload', 'laterPayload'],
 };
 
 /** Says that a key has no effect here, and what helps. */

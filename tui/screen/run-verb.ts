@@ -16,6 +16,7 @@ import type { BackgroundJob } from './activity.ts';
 import { errorText } from './broker-connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
 import type { PathField } from './dialogs/path-field.ts';
+import { PayloadRecall, payloadHistory, rememberPayload } from './dialogs/payload-history.ts';
 import { ask, askIfProtected, declining, protectedText } from './dialogs/question.ts';
 import { showSecret } from './dialogs/secret.ts';
 import type { Action } from './page.ts';
@@ -92,6 +93,9 @@ const fieldsOf = ({ verb, form, values = {} }: VerbUse): Field[] =>
     .filter(({ name }) => !(name in values) && (form?.fields?.includes(name) ?? true))
     .map((field) => (field.name === form?.path?.name ? form.path : field));
 
+const sendsPayload = ({ verb }: VerbUse): boolean =>
+  verb === 'queue send' || verb === 'topic publish';
+
 /** Takes a verb through its steps: permission, form, question, time for undo, call and answer. */
 export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal): Promise<void> {
   const verb = verbs[use.verb];
@@ -138,6 +142,7 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
     ),
     values: { ...current, ...known, ...(path && { [path.name]: path.initial }) },
     keepsDraft,
+    recall: sendsPayload(use) ? new PayloadRecall(screen.keep(payloadHistory)) : undefined,
     command: (typed) => prepare(typed).call.shellText,
     preview: 'cron' in current ? (typed) => nextRuns(screen, typed, current) : undefined,
     submit: (typed, submitted) => {
@@ -358,6 +363,9 @@ async function execute(
     command,
     requestId: isLocal ? undefined : requestId,
   });
+  if (sendsPayload(use)) {
+    rememberPayload(screen.keep(payloadHistory), values.payload ?? '');
+  }
   await use.onDone?.(outcome, values);
   if (secret !== undefined) {
     showSecret(screen, 'secret', (values.queue ?? values.name)!.trim(), secret);

@@ -20,6 +20,7 @@ import {
   type TextField,
 } from '../terminal/text-field.ts';
 import { fitText, truncateName, wrapText } from '../terminal/text-width.ts';
+import type { PayloadRecall } from './payload-history.ts';
 
 export interface FormField extends Field {
   /** Returns a fixed text that is shown before the typed text, and cannot be edited. */
@@ -39,6 +40,8 @@ export interface FormSpec {
   readonly error?: string | undefined;
   /** Whether text that is left with Esc comes back when the same form is opened again. */
   readonly keepsDraft?: boolean;
+  /** The earlier texts of the field `payload`. */
+  readonly recall?: PayloadRecall | undefined;
   /** Returns the shell command for these values. It may throw while they are incomplete. */
   command?(values: Values): string;
   /** Reads a text of two lines that says what these values would do. */
@@ -189,8 +192,39 @@ class Form implements Pane {
       },
       { key: 'down', label: 'down', run: () => this.#step('line-down', 1) },
       { key: 'up', label: 'up', run: () => this.#step('line-up', -1) },
+      ...this.#recallActions(),
       ...(this.#field.kind === 'multiline' ? multiline : []),
       { key: 'back', label: 'cancel', inFooter: true, run: () => this.#cancel() },
+    ];
+  }
+
+  #recallActions(): Action[] {
+    const { recall } = this.#spec;
+    if (recall === undefined) {
+      return [];
+    }
+
+    const move = (by: number) => (): void => {
+      this.#goTo(this.#fields.findIndex(({ name }) => name === 'payload'));
+      const recalled = recall.move(by, this.#text(this.#field).value);
+      this.#texts.set('payload', fieldOf(recalled));
+      this.#error = undefined;
+    };
+    return [
+      {
+        key: 'earlierPayload',
+        label: 'earlier',
+        inFooter: true,
+        refusal: !recall.canMove(1) && 'There is no earlier payload of this login.',
+        run: move(1),
+      },
+      {
+        key: 'laterPayload',
+        label: 'later',
+        inFooter: true,
+        refusal: !recall.canMove(-1) && 'There is no later payload.',
+        run: move(-1),
+      },
     ];
   }
 

@@ -33,6 +33,7 @@ export { matchPages } from './resources/group-matches.ts';
 export type { GroupMessages } from './resources/group-messages.ts';
 export { Groups } from './resources/groups.ts';
 export { endText } from './resources/results.ts';
+export { encodeMessage } from './send/outgoing-message.ts';
 export { backoffMs } from './transport/backoff.ts';
 export { isLoopback, isWildcard, parseNodeAddress } from './transport/node-address.ts';
 export type { LearnedNodes } from './transport/node-list.ts';

@@ -18,7 +18,7 @@ import {
 /** Fields that all messages of one command share. */
 export type SharedFields = Omit<OutgoingJson, 'payload' | 'payloadBase64' | 'contentType'>;
 
-interface LinesOptions {
+export interface LinesOptions {
   readonly fields: SharedFields;
   readonly raw: boolean;
   readonly contentType: string | undefined;

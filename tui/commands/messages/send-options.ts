@@ -13,6 +13,11 @@ export const sendOptions = {
   lines: flag('Send each line of the file (-f) or of stdin (-) as a separate message', {
     shellOnly: true,
   }),
+  saved: text(
+    'file',
+    'Send a file of messages that the terminal UI has saved, without their dedup ids; - is stdin',
+    { shellOnly: true },
+  ),
   raw: flag('Send the payload as text, even when it is JSON, such as an id or a hash', {
     shellOnly: true,
   }),

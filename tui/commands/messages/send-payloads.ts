@@ -4,6 +4,7 @@ import { isJsonContent } from '../../../proto/text/json-text.ts';
 import type { Receipt, Refused } from '../../client/client.ts';
 import { durationText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
+import { usageError } from '../command-error.ts';
 import type { ValuesOf } from '../option.ts';
 import { readFlags } from '../option-flags.ts';
 import { decodeText } from '../parse/decode-text.ts';
@@ -16,6 +17,7 @@ import { type PayloadSource, readPayload } from '../parse/read-payload.ts';
 import { type TextView, text as textView } from '../print/view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';
 import type { sendOptions } from './send-options.ts';
+import { sendSaved } from './send-saved.ts';
 
 type SendValues = ValuesOf<typeof sendOptions>;
 
@@ -45,21 +47,27 @@ export function receiptText(
 export const receiptView = (verb: SendVerb): TextView<Receipt> =>
   textView((receipt) => receiptText(verb, receipt));
 
-/** Sends one payload, or each line of the input. Yields a receipt or a refusal for each message. */
+/** Sends one payload, each input line, or a saved file. Yields a result for each message. */
 export async function* sendPayloads(
   context: CommandContext,
   target: Target,
   argument: string | undefined,
   options: SendValues,
 ): AsyncGenerator<Receipt | Refused, void, undefined> {
-  const { file, lines, idempotencyKey = randomUUID() } = options;
+  const { file, lines, saved, idempotencyKey = randomUUID() } = options;
   const fields = sharedFields(target, options);
+  const fill = options.idempotencyKey !== undefined;
+  if (saved !== undefined) {
+    refuseBesideSaved(target, argument, options);
+    yield* sendSaved(context, saved, { fields, idempotencyKey, fill });
+    return;
+  }
   if (lines) {
     yield* sendLines(context, sourceOf(context, argument, file), {
       ...options,
       idempotencyKey,
       fields,
-      fill: options.idempotencyKey !== undefined,
+      fill,
     });
     return;
   }
@@ -68,6 +76,27 @@ export async function* sendPayloads(
     [{ ...fields, ...(await givenPayload(context, argument, options)) }],
     idempotencyKey,
   );
+}
+
+/** Refuses the inputs that describe a payload or a single message, because a saved file has many. */
+function refuseBesideSaved(
+  target: Target,
+  argument: string | undefined,
+  options: SendValues,
+): void {
+  const isGiven = {
+    'the payload': argument !== undefined,
+    '--file': options.file !== undefined,
+    '--lines': options.lines,
+    '--raw': options.raw,
+    '--content-type': options.contentType !== undefined,
+    '--dedup-id': options.dedupId !== undefined,
+    '--replace': 'replace' in target,
+  };
+  const [name] = Object.entries(isGiven).find(([, given]) => given) ?? [];
+  if (name !== undefined) {
+    throw usageError(`--saved sends whole messages from its file. Leave out ${name}.`);
+  }
 }
 
 /**

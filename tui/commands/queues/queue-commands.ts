@@ -65,6 +65,7 @@ export const send = defineCommand({
     `chasqui queue send orders '{"n":1}' --key order-42`,
     'chasqui queue send reports -f report.pdf --content-type application/pdf',
     'chasqui queue send orders --lines - < orders.ndjson',
+    'chasqui queue send orders --saved orders-20300131-120000.ndjson',
     `chasqui queue send sums '[1,2]' --wait --timeout 1m`,
   ],
   client: true,

@@ -153,6 +153,7 @@ export const publish = defineCommand({
   examples: [
     `chasqui topic publish orders/eu/created --key order-42 '{"n":1}'`,
     'chasqui topic publish readings/hall --lines - < readings.ndjson',
+    'chasqui topic publish readings --saved readings-20300131-120000.ndjson',
     'chasqui topic publish home/kitchen/temperature --retain 21',
   ],
   client: true,

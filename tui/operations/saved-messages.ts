@@ -1,0 +1,147 @@
+// The format of a file of saved messages: one JSON object per line, with the field names of the
+// REST API. The terminal UI writes such a file, and `--saved` sends it.
+import { limits } from '../../proto/limits.ts';
+import { deliveryOptions } from '../../proto/options.ts';
+import { escapeBare } from '../../proto/text/escape-bare.ts';
+import { findValues, isJsonContent } from '../../proto/text/json-text.ts';
+import type { OutgoingJson } from '../client/client.ts';
+import { encodeMessage, isMapping } from '../client/internal.ts';
+import { bytesText } from '../text/numbers.ts';
+import { isJson, utf8Of } from '../text/payload-text.ts';
+import { safeJson } from '../text/safe-text.ts';
+
+/** The longest line. It has room for the largest payload in each of its forms. */
+export const savedLineBytesMax = 4 * limits.payloadBytesMax;
+
+/** The fields that describe the original message. A copy does not inherit them. */
+const originFields = [
+  'id',
+  'publishedAt',
+  'publishedBy',
+  'queue',
+  'address',
+  'retain',
+  'dedupId',
+  'state',
+  'attempts',
+  'reason',
+  'error',
+];
+const sentFields = ['contentType', 'key', 'headers', ...Object.keys(deliveryOptions)];
+const payloadFields = ['payload', 'payloadText', 'payloadBase64'];
+const knownFields = new Set([...originFields, ...sentFields, ...payloadFields]);
+
+type Fields = Readonly<Record<string, unknown>>;
+
+interface Content {
+  readonly contentType: string;
+  readonly bytes: Buffer;
+}
+
+/** A message that was read from a file. */
+export interface SavedMessage {
+  /** The address of the original, if it was published to a topic. */
+  readonly address: string | undefined;
+  /** The copy to send, without a destination. */
+  readonly outgoing: OutgoingJson;
+}
+
+const pick = (from: object, names: readonly string[]): Fields =>
+  Object.fromEntries(Object.entries(from).filter(([name]) => names.includes(name)));
+
+/** Encodes a message as one line, with its line feed. The line is safe to print in a terminal. */
+export function savedLine(message: Content): string {
+  const fields = safeJson(pick(message, [...originFields, ...sentFields]));
+  return `${fields.slice(0, -1)},${payloadField(message)}}\n`;
+}
+
+/** Encodes a payload in the most readable form that keeps its exact bytes. */
+function payloadField({ contentType, bytes }: Content): string {
+  const text = utf8Of(bytes);
+  if (text === undefined || /[\p{Cc}--[\t\n\r]]/v.test(text)) {
+    return `"payloadBase64":"${bytes.toString('base64')}"`;
+  }
+
+  const fitsInLine = !/[\t\n\r]/.test(text) && text === escapeBare(text.trim());
+  return isJsonContent(contentType) && fitsInLine
+    ? `"payload":${text}`
+    : `"payloadText":${safeJson(text)}`;
+}
+
+/** Decodes and validates one line. @throws Error that says what is wrong with the line */
+export function parseSavedLine(line: Uint8Array): SavedMessage {
+  const fields = fieldsOf(line);
+  const payload = payloadOf(fields, line);
+  const { address, contentType } = fields;
+
+  const unknown = Object.keys(fields).find((name) => !knownFields.has(name));
+  if (unknown !== undefined) {
+    throw new Error(
+      `A saved message has no field ${safeJson(unknown.slice(0, 40))}. Correct or remove it.`,
+    );
+  }
+  if (address !== undefined && typeof address !== 'string') {
+    throw new Error('address is not text.');
+  }
+  if (typeof contentType !== 'string') {
+    throw new Error('contentType must be a media type, such as "application/json".');
+  }
+  if ('payload' in fields && !isJsonContent(contentType)) {
+    throw new Error('payload needs a JSON contentType. Use payloadText or payloadBase64.');
+  }
+  if (isJsonContent(contentType) && !isJson(utf8Of(payload) ?? '')) {
+    throw new Error('The payload is not valid JSON. Correct it, or change contentType.');
+  }
+
+  const sent = pick(fields, sentFields);
+  // The SDK's encoder checks the type and the limit of each field.
+  encodeMessage('', { ...sent, payload });
+  return { address, outgoing: { ...sent, payloadBase64: payload.toString('base64') } };
+}
+
+function fieldsOf(line: Uint8Array): Fields {
+  if (line.length > savedLineBytesMax) {
+    throw new Error(
+      `The line exceeds ${bytesText(savedLineBytesMax)}. Write one message per line.`,
+    );
+  }
+  const text = utf8Of(line);
+  if (text === undefined) {
+    throw new Error('The line is not valid UTF-8. Save the file as UTF-8.');
+  }
+
+  const fields: unknown = isJson(text) ? JSON.parse(text) : undefined;
+  if (!isMapping(fields)) {
+    throw new Error('The line is not a valid JSON object. Write one whole message per line.');
+  }
+  return fields;
+}
+
+function payloadOf(fields: Fields, line: Uint8Array): Buffer {
+  const [name, second] = payloadFields.filter((each) => each in fields);
+  if (name === undefined) {
+    throw new Error(
+      'The line has no payload, payloadText or payloadBase64. For a file of bare payloads, use --lines -f FILE.',
+    );
+  }
+  if (second !== undefined) {
+    throw new Error(`The line has both ${name} and ${second}. Remove one.`);
+  }
+
+  // The parsed value has lost long numbers and white space, so the bytes come from the line.
+  if (name === 'payload') {
+    const { start, end } = findValues(line, [name])![0]!;
+    return Buffer.from(line.subarray(start, end));
+  }
+
+  const value = fields[name];
+  if (typeof value !== 'string') {
+    throw new Error(`${name} is not text.`);
+  }
+  const encoding = name === 'payloadText' ? 'utf8' : 'base64';
+  const bytes = Buffer.from(value, encoding);
+  if (bytes.toString(encoding) !== value) {
+    throw new Error(`${name} is not valid ${encoding === 'utf8' ? 'Unicode' : 'padded base64'}.`);
+  }
+  return bytes;
+}

@@ -32,6 +32,7 @@ export function actionsHere(screen: Screen, page: Page = screen.page): Action[] 
     ...(page.isDialog ? [] : globalActions(screen, page)),
   ];
   const own = [...(screen.focused(page)?.actions?.() ?? []), ...(page.actions?.() ?? [])];
+  const settling = page.isDialog ? [] : settlingActions(screen, own);
   return [
     ...(job?.progress
       ? [
@@ -44,11 +45,20 @@ export function actionsHere(screen: Screen, page: Page = screen.page): Action[] 
           } as const,
         ]
       : []),
-    ...own,
-    ...(page.isDialog ? [] : settlingActions(screen, own)),
+    ...guardedByMarks(screen, page, [...own, ...settling]),
     ...common.map((action) => ({ ...action, isInstant: true })),
     ...terminalActions(screen),
   ];
+}
+
+/** Refuses the actions that would ignore the marks of a pane on the page. */
+function guardedByMarks(screen: Screen, page: Page, actions: readonly Action[]): readonly Action[] {
+  const focused = screen.focused(page);
+  let guarded = actions;
+  for (const pane of screen.focusable(page)) {
+    guarded = guarded.map((action) => pane.marks?.guard(action, pane === focused) ?? action);
+  }
+  return guarded;
 }
 
 function terminalActions({ terminal }: Screen): Action[] {

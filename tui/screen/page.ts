@@ -25,11 +25,19 @@ export interface Action {
   readonly isInstant?: boolean;
   /** Whether the action does the same wherever the cursor is, so that a jump cannot mislead it. */
   readonly ignoresCursor?: boolean;
+  /** The ids of the messages that the action acts on. They must include all marked ones. */
+  readonly targets?: readonly string[];
   /**
    * Runs the action. Further keys wait for a returned promise, and Esc aborts `signal`. An error is
    * shown and drops those keys. A promise of `false` only drops them.
    */
   run(signal: AbortSignal): unknown;
+}
+
+/** A rule of one pane that applies to all actions of its page. */
+export interface ActionGuard {
+  /** Returns the action, or a refused one in its place. `hasFocus` is about the rule's pane. */
+  guard(action: Action, hasFocus: boolean): Action;
 }
 
 /**
@@ -44,6 +52,8 @@ export interface Pane {
   /** Receives typed and pasted text. In a pane with this method, letters do not run actions. */
   edit?(edit: TextEdit): void;
   isLoading?(): boolean;
+  /** The marks of the list that the pane shows, or was opened from. */
+  readonly marks?: ActionGuard;
   /**
    * Ties the cursor to its row, because the user acts on it. Returns false if the cursor has only
    * just jumped there.

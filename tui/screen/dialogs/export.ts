@@ -11,7 +11,7 @@ import { wrapText } from '../terminal/text-width.ts';
 
 /** A payload or a token that the user can take out of the screen. */
 export interface Exported {
-  /** The name in answers, such as a message id. */
+  /** The name in answers. For a payload, it is the id of the message. */
   readonly name: string;
   readonly fileName: string;
   /** Whether only the user may read the file. */
@@ -56,7 +56,7 @@ export function exportActions(
     });
   };
   const otherWay = isSecret ? 'press V and select it' : 'press w to save it';
-  return [
+  const actions: Action[] = [
     {
       key: 'copy',
       label: 'copy',
@@ -72,6 +72,7 @@ export function exportActions(
       run: async () => showInPager(screen.terminal, await readable()),
     },
   ];
+  return actions.map((action) => ({ ...action, targets: [name] }));
 }
 
 function showOutput(screen: Screen, command: string, input: Uint8Array): void {

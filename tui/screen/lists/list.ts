@@ -11,6 +11,7 @@ import { clickable, fitLine, type Line, paragraph, type Span, span } from '../te
 import { truncateText } from '../terminal/text-width.ts';
 import { type Column, nothing, tableLines } from './columns.ts';
 import { emptyLines } from './empty-list.ts';
+import { Marks } from './marks.ts';
 import { matcher, openPrompt, underlined } from './search.ts';
 
 export interface RowsQuery {
@@ -123,7 +124,7 @@ export class List<Row> implements Pane {
    * The time at which the cursor went to another row by itself. Infinity while that row is loading.
    */
   #jumpedAt = -Infinity;
-  readonly #marks = new Set<string>();
+  readonly marks = new Marks();
 
   constructor(screen: Screen, spec: ListSpec<Row>) {
     this.#screen = screen;
@@ -141,15 +142,15 @@ export class List<Row> implements Pane {
   }
 
   get marked(): readonly Row[] {
-    return this.rows.filter((row) => this.#marks.has(this.#spec.id(row)));
+    return this.rows.filter((row) => this.marks.has(this.#spec.id(row)));
   }
 
   get hasMarks(): boolean {
-    return this.#marks.size > 0;
+    return this.marks.size > 0;
   }
 
   unmarkAll(): void {
-    this.#marks.clear();
+    this.marks.clear();
   }
 
   get search(): string {
@@ -280,8 +281,7 @@ export class List<Row> implements Pane {
     ]);
     // Gaps take lines, and must not push the cursor out of sight.
     const hidden = Math.max(0, rows.slice(0, this.#index - first + 1).flat().length - this.#height);
-    const marks = this.#marks.size === 0 ? '' : `${thousandsText(this.marked.length)} marked · `;
-    const position = `${hiddenLabel(this.#window.hidden)}${marks}${thousandsText(cursor + 1)} of ${thousandsText(Math.max(total, this.#spec.total?.() ?? 0))}`;
+    const position = `${hiddenLabel(this.#window.hidden)}${marksLabel(this.marks)}${thousandsText(cursor + 1)} of ${thousandsText(Math.max(total, this.#spec.total?.() ?? 0))}`;
     return {
       title,
       foot: [
@@ -329,6 +329,7 @@ export class List<Row> implements Pane {
       this.#scope = scope;
       this.#search = '';
       this.#visible = [];
+      this.marks.clear();
       this.#take(noRows);
       this.#reload('first');
     }
@@ -437,11 +438,7 @@ export class List<Row> implements Pane {
     }
     this.#window = window;
     this.#target = undefined;
-    for (const mark of this.#marks) {
-      if (!indexes.has(mark)) {
-        this.#marks.delete(mark);
-      }
-    }
+    this.marks.keepListed((mark) => indexes.has(mark));
   }
 
   /** The ids of the rows that have taken over the selected row's identity. */
@@ -477,11 +474,7 @@ export class List<Row> implements Pane {
 
   /** Marks the rows, or unmarks them if all are marked. */
   #mark(rows: readonly Row[], moveBy: number): void {
-    const ids = rows.map(this.#spec.id);
-    const change = ids.every((id) => this.#marks.has(id)) ? 'delete' : 'add';
-    for (const id of ids) {
-      this.#marks[change](id);
-    }
+    this.marks.toggle(rows.map(this.#spec.id));
     this.move(moveBy);
   }
 
@@ -540,7 +533,7 @@ export class List<Row> implements Pane {
     const line = fitLine(
       [
         span(isSelected && isFocused ? '▸' : ' '),
-        span(this.#marks.has(rowId) ? '●' : ' ', 'accent'),
+        span(this.marks.has(rowId) ? '●' : ' ', 'accent'),
         ...cells,
       ],
       width,
@@ -574,6 +567,11 @@ export class List<Row> implements Pane {
 
 const hiddenLabel = (hidden: HiddenCount = 0): string =>
   hidden === 'unknown' || hidden === 0 ? '' : `${thousandsText(hidden)} hidden from you · `;
+
+function marksLabel({ size, lost }: Marks): string {
+  const gone = lost === 0 ? '' : `, ${thousandsText(lost)} gone`;
+  return size + lost === 0 ? '' : `${thousandsText(size)} marked${gone} · `;
+}
 
 const gapLines = (text: string | undefined, width: number): Line[] =>
   text === undefined ? [] : [[span(`  ── ${text} `.padEnd(width - 1, '─'), 'warn')]];

@@ -60,7 +60,8 @@ test("marked leases are settled together, and a lost lease or another consumer's
     await client.queue('orders').receiveBatch({ consumer: 'worker-7' });
     assert.match(await ui.press('rrr<tab>Ga'), 'Only worker-7 can settle this message.');
     const { messages } = await client.queue('orders').browse({ state: 'leased' });
-    await ui.press('*');
+    assert.match(await ui.press('*a'), 'a cannot act on the 4 marked messages here, only on 3.');
+    await ui.press(' ');
     await client
       .queue('orders')
       .removeMessage(messages.find(({ consumer }) => consumer === 'ui')!.id);

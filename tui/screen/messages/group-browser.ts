@@ -22,6 +22,7 @@ import {
   redriveMatchesAction,
   repairActions,
   takeBackAction,
+  targetsOf,
 } from './repair-actions.ts';
 
 /** A state of messages, or `live` for the messages that pass through. */
@@ -105,11 +106,11 @@ export class GroupBrowser {
     const group = this.#group;
     const { noun } = group;
     const selected = this.#parent.selected;
+    const { marked } = this.pane;
+    const toSettle = marked.length > 0 ? marked : this.#leases.of(group).slice(0, 1);
     const actions: Action[] = [
-      this.#retry(this.pane.marked),
-      ...(this.pane.hasFocus
-        ? []
-        : this.#leases.actions(group, this.#leases.of(group).slice(0, 1))),
+      this.#retry(marked),
+      ...(this.pane.hasFocus ? [] : this.#leases.actions(group, toSettle)),
       sendAction(screen, group),
       { ...receiveAction(screen, group, selected, (id) => this.#showReceived(id)), inFooter: true },
       // A search limits `M` also while the list of queues has the focus.
@@ -362,6 +363,7 @@ export function retryAction(
         ? `retry ${thousandsText(messages.length)} now`
         : `retry ${search && 'matches '}now`,
     inFooter: true,
+    targets: targetsOf(messages),
     values: { name, id: idsOf(messages), search },
     refusal: !retrying && `No message of ${name} waits for a retry.`,
     onDone: () => onDone?.(),

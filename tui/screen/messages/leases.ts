@@ -233,6 +233,7 @@ export class Leases {
         label: key,
         inFooter: true,
         ignoresCursor: true,
+        targets: own.map(({ id }) => id),
         refusal: own.length === 0 && refusal,
         values: { name: group.name, lease: own.map(({ lease }) => lease).join('\n') },
         ...(settlements[key] && { form: { title: `${settlements[key]} ${what}` } }),

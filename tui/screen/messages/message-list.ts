@@ -52,6 +52,8 @@ export class MessageList extends List<Message> {
   readonly #spec: MessageListSpec;
   /** The number of rows when the user asked for the last one, until the rest has arrived. */
   #rowsBeforeJump: number | undefined;
+  /** The number of rows to load. It never shrinks while rows are marked, so these stay loaded. */
+  #wanted = 0;
   readonly #sidePane: Pane = { draw: (size) => this.#drawSide(size) };
   /** The chosen column and the known fields. They belong to one scope of the list. */
   #table:
@@ -72,7 +74,9 @@ export class MessageList extends List<Message> {
       rows: (query) => {
         const wantsAll =
           this.#rowsBeforeJump !== undefined || this.#current.choice.chosen !== undefined;
-        return spec.rows(wantsAll ? { ...query, wanted: Infinity } : query);
+        const wanted = wantsAll ? Infinity : query.wanted;
+        this.#wanted = this.hasMarks ? Math.max(this.#wanted, wanted) : wanted;
+        return spec.rows({ ...query, wanted: this.#wanted });
       },
       columns: (visible) =>
         this.#current.choice.highlight([
@@ -290,11 +294,11 @@ export class MessageList extends List<Message> {
     if (message === undefined) {
       return [opening, ...actions([]).map((action) => ({ ...action, refusal }))];
     }
-    const { marked } = this;
+    const chosen = this.hasMarks ? this.marked : [message];
     return [
       opening,
-      ...actions(marked.length > 0 ? marked : [message]),
-      ...payloadActions(this.#screen, message).map((action) => ({
+      ...actions(chosen),
+      ...payloadActions(this.#screen, chosen[0]!).map((action) => ({
         ...action,
         inFooter: action.key === 'copy',
       })),

@@ -13,8 +13,10 @@ import { formatsOf } from './payload.ts';
 
 type NamedMessage = Pick<Message, 'id' | 'publishedAt'>;
 
-export const idsOf = (messages: readonly NamedMessage[]): string =>
-  messages.map(({ id }) => id).join('\n');
+export const targetsOf = (messages: readonly NamedMessage[]): string[] =>
+  messages.map(({ id }) => id);
+
+export const idsOf = (messages: readonly NamedMessage[]): string => targetsOf(messages).join('\n');
 
 /**
  * The values that name messages to a verb that deletes them. The publish times tell them from later
@@ -81,7 +83,11 @@ export function repairActions(
 ): Action[] {
   const { noun, name } = group;
   const isDead = messages[0]?.state === 'dead';
-  const common = { values: { name, ...selectionOf(messages) }, inFooter: true };
+  const common = {
+    values: { name, ...selectionOf(messages) },
+    targets: targetsOf(messages),
+    inFooter: true,
+  };
   const redrive: VerbUse =
     messages.length > 1
       ? redriveMany(group, counted(messages.length, 'marked dead letter'), common.values)
@@ -117,6 +123,7 @@ export function takeBackAction(
     verb: `${noun} take-back`,
     key: 'release',
     label: 'take back',
+    targets: targetsOf(messages),
     inFooter: true,
     values,
   });
@@ -164,7 +171,15 @@ export function editAction(
     return runVerb(screen, use, signal);
   };
   const name = group ? `${group.noun} resend` : 'edit and send a copy';
-  return { key: 'resend', label: 'edit', name, changes: true, refusal: editRefusal(messages), run };
+  return {
+    key: 'resend',
+    label: 'edit',
+    name,
+    changes: true,
+    targets: targetsOf(messages.slice(0, 1)),
+    refusal: editRefusal(messages),
+    run,
+  };
 }
 
 /**
@@ -242,10 +257,8 @@ async function copyOf(
 }
 
 function editRefusal(messages: readonly Message[]): string | false {
-  if (messages.length !== 1) {
-    return 'Only one message can be edited at a time. Unmark the others.';
-  }
   return (
+    messages.length === 1 &&
     formatsOf(messages[0]!)[0] === 'bytes' &&
     'A binary payload cannot be edited here. w saves it as a file.'
   );

@@ -100,6 +100,10 @@ class Inspector implements Pane {
     this.#message = list.selected!;
   }
 
+  get marks() {
+    return this.#list.marks;
+  }
+
   isLoading(): boolean {
     return this.#list.isLoading();
   }

@@ -19,6 +19,7 @@ import type { PathField } from './dialogs/path-field.ts';
 import { PayloadRecall, payloadHistory, rememberPayload } from './dialogs/payload-history.ts';
 import { ask, askIfProtected, declining, protectedText } from './dialogs/question.ts';
 import { showSecret } from './dialogs/secret.ts';
+import { refuseWhileSaving, unsavedWarning } from './messages/last-save.ts';
 import type { Action } from './page.ts';
 import type { PollCall, Reading } from './polls.ts';
 import type { Screen } from './screen.ts';
@@ -162,15 +163,19 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
 }
 
 /**
- * Throws if the verb would delete dead letters that a job is redriving, or send ones that a job is
- * about to delete.
+ * Throws if the verb would delete messages that a job is saving or redriving, or send ones that a
+ * job is about to delete.
  */
-function refuseConflict({ activity }: Screen, verb: string, { name, id }: Values): void {
+function refuseConflict(screen: Screen, verb: VerbName, { name, id }: Values): void {
+  if (verbs[verb].destroys) {
+    refuseWhileSaving(screen);
+  }
+
   const [noun] = verb.split(' ');
   const deletes = (each: string) => [`${noun} delete`, `${noun} purge`].includes(each);
   const sends = (each: string) => [`${noun} redrive`, `${noun} resend`].includes(each);
   const idsIn = (text = '') => new Set(text.match(/\S+/g));
-  for (const { runs } of activity.jobs) {
+  for (const { runs } of screen.activity.jobs) {
     if (runs === undefined || runs.values.name?.trim() !== name?.trim()) {
       continue;
     }
@@ -212,6 +217,18 @@ const changesBroker = (verb: VerbName): boolean => !/^context | explain$|^log(in
 const needsName = ({ connection }: Screen, { isProtected, verb }: VerbUse): boolean =>
   isProtected ?? (verbs[verb].destroys && connection.mark.protected === true);
 
+/** The verb's question, after a warning if it deletes messages that the user has not saved. */
+async function questionOf(
+  screen: Screen,
+  { use, values, call }: Prepared,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  // The question fixes the matches to delete, so the warning must count them after it.
+  const question = await call.question(screen.client);
+  const warning = question && (await unsavedWarning(screen, use.verb, values, signal));
+  return warning ? `${warning}\n${question}` : question;
+}
+
 /** Asks the verb's question, if it has one, and goes on with the chosen answer. */
 async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal): Promise<void> {
   const { alternatives = [], isConfirmed, key, label, verb } = prepared.use;
@@ -225,7 +242,7 @@ async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal):
   const choices = [first, ...others];
   const questions = isConfirmed
     ? []
-    : await Promise.all(choices.map(({ call }) => call.question(screen.client)));
+    : await Promise.all(choices.map((choice) => questionOf(screen, choice, signal)));
   signal.throwIfAborted();
   const answers = choices.map((choice, index) => ({
     label: capitalized(choice.use.label),

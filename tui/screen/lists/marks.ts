@@ -23,6 +23,7 @@ const keysOnMessages: readonly Meaning[] = [
   'deleteMatches',
   'resend',
   'save',
+  'saveAll',
   'pager',
   'pipe',
 ];

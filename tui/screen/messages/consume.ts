@@ -139,6 +139,8 @@ class Consumer {
         span(this.#error ?? this.#state, this.#error ? 'danger' : 'muted'),
       ],
       noun: 'message',
+      source: () => name,
+      missed: () => this.#ackedCount - this.#acked.length,
       canMark: !this.#acksAll,
       rows: () => ({ value: [...this.#acked, ...this.#leases.of(this.#group).reverse()] }),
       searchText: ({ id, key = '', bytes }) => `${id} ${key} ${bytes.toString('utf8', 0, 4_096)}`,

@@ -85,6 +85,7 @@ class DeadLetters implements Page {
       ],
       noun: 'dead letter',
       canMark: true,
+      source: () => group.name,
       loader: this.#loader,
       rows: () => this.#read(),
       total: () => this.#listedCount,
@@ -124,9 +125,11 @@ class DeadLetters implements Page {
 
   /** The search that selects the listed letters. It is empty until the user has searched. */
   get #listedSearch(): string {
-    if (this.#list.search === '') {
-      return '';
-    }
+    return this.#list.search === '' ? '' : this.#causeSearch;
+  }
+
+  /** The page's search, narrowed to the chosen cause. */
+  get #causeSearch(): string {
     return this.#cause === undefined ? this.#search : `${this.#search} cause:${this.#cause}`;
   }
 
@@ -146,6 +149,7 @@ class DeadLetters implements Page {
       return { value: undefined, error, isLoading: true };
     }
     this.#count = counts.dead;
+    const search = this.#causeSearch;
     const reading = this.#loader.read({
       key,
       search: this.#search,
@@ -154,6 +158,8 @@ class DeadLetters implements Page {
       // Letters can also change while their number stays the same.
       version: `${counts.dead} ${Math.floor(Date.now() / 15_000)}`,
       page: (query, call) => client.browse({ ...query, state: 'dead' }, call),
+      pageToSave: (query, call) =>
+        client.browse({ ...query, ...(search && { search }), state: 'dead' }, call),
     });
     const { value: all } = reading;
     if (all !== undefined && all !== this.#byCause.get(undefined)) {

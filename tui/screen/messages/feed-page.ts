@@ -52,6 +52,8 @@ class Feed implements Page {
   #arrived: Message[] = [];
   #seen = 0;
   #skipped = 0;
+  /** The number of rows that have given way to newer ones. */
+  #evicted = 0;
   /** The value of `#seen` when the feed was paused. Undefined while it follows. */
   #seenAtPause: number | undefined;
   /** The number of messages by their second of publication. */
@@ -71,6 +73,11 @@ class Feed implements Page {
     this.#list = new MessageList(screen, {
       title: `Live feed of ${name}`,
       noun: 'message',
+      source: () => name,
+      missed: () =>
+        this.#error === undefined
+          ? this.#skipped + this.#evicted + this.#arrived.length
+          : Number.NaN,
       rows: ({ search }) => this.#read(search),
       follows: () => (this.#seenAtPause === undefined ? 'last' : undefined),
       onMove: (by) => this.#pause(by !== Infinity),
@@ -175,6 +182,7 @@ class Feed implements Page {
     if (this.#seenAtPause === undefined) {
       const all = withoutRepeats([...this.#rows, ...this.#arrived.splice(0)]);
       this.#rows = all.slice(excess(all, 1));
+      this.#evicted += all.length - this.#rows.length;
       this.#screen.redraw();
     } else {
       for (const { skipped = 0 } of this.#arrived.splice(0, excess(this.#arrived, 0.5))) {

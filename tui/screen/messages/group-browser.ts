@@ -84,6 +84,7 @@ export class GroupBrowser {
       canMark: () => this.#isRepairable,
       loader: this.#loader,
       parent,
+      source: () => this.#group.name,
       scope: () => `${this.#group.name} ${this.#tab}`,
       rows: (query) => this.#read(query),
       total: () =>

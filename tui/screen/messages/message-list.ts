@@ -25,6 +25,14 @@ import { lifeLines } from './message-events.ts';
 import type { MessageLoader } from './message-loader.ts';
 import { previewLines } from './payload.ts';
 import { type MessageColumn, PayloadColumns } from './payload-columns.ts';
+import { askToSave } from './save-messages.ts';
+import {
+  feedRows,
+  fetchedRows,
+  loadedRows,
+  markedRows,
+  type SaveSelection,
+} from './save-selections.ts';
 import { ShownFields } from './typed-search.ts';
 
 /** The list of queues, subscriptions or topics whose selected row has the messages. */
@@ -44,6 +52,10 @@ interface MessageListSpec
   readonly isCompact?: boolean;
   /** The text in the lower border, while the rows are a stream that no loader fetches. */
   streamNote?(): string | undefined;
+  /** The name of the queue, subscription or topic, for a saved file. */
+  source?(): string;
+  /** The number of a stream's messages that are not among its rows. The default is NaN: unknown. */
+  missed?(): number;
 }
 
 /** A list of messages, with the history and payload of the selected one below or beside it. */
@@ -295,14 +307,49 @@ export class MessageList extends List<Message> {
       return [opening, ...actions([]).map((action) => ({ ...action, refusal }))];
     }
     const chosen = this.hasMarks ? this.marked : [message];
+    const onPayload = payloadActions(this.#screen, chosen[0]!).filter(
+      ({ key }) => key !== 'save' || !this.hasMarks,
+    );
     return [
       opening,
       ...actions(chosen),
-      ...payloadActions(this.#screen, chosen[0]!).map((action) => ({
+      ...this.#saveActions(chosen),
+      ...onPayload.map((action) => ({
         ...action,
         inFooter: action.key === 'copy',
       })),
     ];
+  }
+
+  /** The actions that save several messages to one file. With marks, both keys save only these. */
+  #saveActions(chosen: readonly Message[]): Action[] {
+    const run = () => askToSave(this.#screen, this.#spec.source?.() ?? '', this.#toSave());
+    if (!this.hasMarks) {
+      const label = this.search === '' ? 'save all' : 'save matches';
+      const inFooter = this.search !== '' || this.#spec.missed !== undefined;
+      return [{ key: 'saveAll', label, inFooter, run }];
+    }
+
+    const onMarked = { label: 'save marked', targets: chosen.map(({ id }) => id), run };
+    return [
+      { ...onMarked, key: 'save', inFooter: true },
+      { ...onMarked, key: 'saveAll' },
+    ];
+  }
+
+  #toSave(): SaveSelection {
+    const { loader, streamNote, missed, total } = this.#spec;
+    const { rows } = this;
+    if (this.hasMarks) {
+      return markedRows(this.marked, this.marks.lost);
+    }
+    if (loader === undefined || streamNote?.() !== undefined) {
+      return feedRows(rows, missed?.() ?? Number.NaN, this.search !== '');
+    }
+
+    // A topic's newest messages come as one page, so only its total shows that it has more.
+    const hasAll = loader.isComplete && rows.length >= (total?.() ?? 0);
+    return hasAll ? loadedRows(rows) : fetchedRows(rows, total?.(), loader.reader());
   }
 }
 

@@ -28,6 +28,8 @@ interface MessageRequest {
     readonly cursor?: string;
     readonly looked?: number;
   }>;
+  /** Replaces `page` for a save, if the file has another order or fewer messages. */
+  readonly pageToSave?: MessageRequest['page'];
   /** Leaves out some of the node's messages. Without a search, at most `loadedMax` are examined. */
   isListed?(message: Message): boolean;
   /** Adjusts the fetched rows. */
@@ -47,6 +49,7 @@ export class MessageLoader {
   /** The time of a search that is too long to be kept current. */
   frozenAt: number | undefined;
   #fetchedAt: number | undefined;
+  #request: MessageRequest | undefined;
   readonly #screen: Screen;
   #partial:
     | { readonly key: string; readonly found: Message[]; readonly looked: number }
@@ -57,6 +60,7 @@ export class MessageLoader {
   }
 
   read(request: MessageRequest): Reading<readonly Message[]> {
+    this.#request = request;
     const { search, total } = request;
     const key = `messages ${request.key} ${search}`;
     const wanted =
@@ -83,6 +87,29 @@ export class MessageLoader {
     }
     this.hasMore = true;
     return { value: partial.found };
+  }
+
+  /** Whether the loaded rows are all messages of the list, and are kept current. */
+  get isComplete(): boolean {
+    return !this.hasMore && !this.hasFailed && this.frozenAt === undefined;
+  }
+
+  /** Returns a reader of all messages of the current list. It holds one page at a time. */
+  reader(): (signal: AbortSignal) => AsyncGenerator<Message[]> {
+    const { search, page, pageToSave = page, isListed } = this.#request!;
+    return async function* (signal) {
+      let cursor: string | undefined;
+      do {
+        const query = {
+          limit: limits.browsePayloadsMax,
+          ...(search && { search }),
+          ...(cursor && { cursor }),
+        };
+        const answer = await pageToSave(query, { signal });
+        yield answer.messages.map(toMessage).filter(isListed ?? Boolean);
+        cursor = answer.cursor;
+      } while (cursor);
+    };
   }
 
   async #fetch(request: MessageRequest, call: CallOptions): Promise<Message[]> {

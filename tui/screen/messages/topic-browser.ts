@@ -54,6 +54,7 @@ export class TopicBrowser {
       noun: 'message',
       loader: this.#loader,
       parent,
+      source: () => this.#name,
       scope: () => `${this.#name} ${this.#tab}`,
       rows: (query) => this.#read(query),
       total: () =>
@@ -137,6 +138,7 @@ export class TopicBrowser {
       wanted,
       total: this.#total,
       version: `${accepted} ${kept} ${topic.retained}`,
+      ...(tab === 'newest' && { pageToSave: (query, call) => topics.read(name, query, call) }),
       page: async (query, call) => {
         if (tab !== 'retained') {
           return await topics.read(

@@ -1,0 +1,126 @@
+// Presses every offered key in every list with marks. Two messages are marked, and the cursor is on
+// a third one.
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Chasqui } from '../../client/client.ts';
+import { actionsHere } from '../actions.ts';
+import { keyGroups, keysOf, type Meaning } from '../keys.ts';
+import { givenDeadLetters, givenQueue, givenRetrying, orders } from '../messages/test/given.ts';
+import { lineText } from '../terminal/line.ts';
+import { type TestScreen, withScreen } from '../test/with-screen.ts';
+
+/** The keys that act on no existing message. Any other key must obey the marks. */
+const independent = new Set([
+  ...Object.keys({ ...keyGroups.Move, ...keyGroups.Screen }),
+  ...'search nextColumn previousColumn filterByCell history mark markAll'.split(' '),
+  ...'create options undo pause resume subscribe'.split(' '),
+  ...'send receive consume deadLetters feed next previous format'.split(' '),
+]);
+
+const ready = (client: Chasqui) => givenQueue(client, orders(4));
+const dead = (client: Chasqui) => givenDeadLetters(client, orders(4));
+const retrying = (client: Chasqui) => givenRetrying(client, orders(4));
+const scheduled = (client: Chasqui) =>
+  givenQueue(
+    client,
+    orders(4).map((order) => ({ ...order, delayMs: 3_600_000 })),
+  );
+
+async function leased(client: Chasqui): Promise<void> {
+  await ready(client);
+  await client.messages.receive('orders', { max: 4, consumer: 'worker' });
+}
+
+async function postponed(client: Chasqui): Promise<void> {
+  await ready(client);
+  await client.queue('orders').postpone('order');
+}
+
+interface Place {
+  given(client: Chasqui): Promise<void>;
+  readonly keys: string;
+  readonly tab?: string;
+  /** The keys to press after marking. */
+  readonly after?: string;
+}
+
+const places: Readonly<Record<string, Place>> = {
+  'a search': { given: ready, keys: '<tab>/order<enter>' },
+  'the ready tab, with a received message': { given: ready, keys: 'r<tab>', tab: 'ready' },
+  'the own leases': { given: ready, keys: 'rrrr<tab>' },
+  "a worker's leases": { given: leased, keys: '<tab>', tab: 'leased' },
+  'the retrying tab': { given: retrying, keys: '<tab>', tab: 'retrying' },
+  'the scheduled tab': { given: scheduled, keys: '<tab>', tab: 'scheduled' },
+  'the postponed tab': { given: postponed, keys: '<tab>', tab: 'postponed' },
+  'the dead tab': { given: dead, keys: '<tab>', tab: 'dead' },
+  'the dead letters': { given: dead, keys: 'D' },
+  'the consumed messages': { given: ready, keys: 'C<enter>' },
+  'an opened dead letter': { given: dead, keys: 'D', after: '<enter>' },
+  'an opened lease that is marked': { given: ready, keys: 'rrrr<tab>', after: 'k<enter>' },
+};
+
+const withMarks = (
+  { given, keys, tab, after = '' }: Place,
+  body: (ui: TestScreen) => Promise<void>,
+) =>
+  withScreen({ view: 'queues', given }, async (ui) => {
+    await ui.press(keys);
+    for (let turns = 0; tab && turns < 8 && !ui.text.includes(`[${tab} `); turns++) {
+      await ui.press('l');
+    }
+    await ui.until(/\d of [34] /);
+    assert.match(await ui.press('g  '), '2 marked');
+    await ui.press(after);
+    await body(ui);
+  });
+
+/** Presses a key, and returns its dialog or else its answer. */
+async function outcomeOf(ui: TestScreen, key: Meaning): Promise<string> {
+  const name = keysOf(key)[0]!;
+  await ui.press(name.length === 1 ? name : `<${name}>`);
+  if (!ui.screen.page.isDialog) {
+    return ui.screen.activity.answer?.text ?? '';
+  }
+  const { title, lines } = ui.frame.picture.panes.find(({ isFocused }) => isFocused)!;
+  return [title, ...lines].map(lineText).join(' ');
+}
+
+for (const [name, place] of Object.entries(places)) {
+  test(`in ${name}, each key acts on both marked messages, or says that it cannot`, async () => {
+    const working: Meaning[] = [];
+    await withMarks(place, async (ui) => {
+      for (const [key, bound] of Map.groupBy(actionsHere(ui.screen), (action) => action.key)) {
+        if (typeof key !== 'string' || independent.has(key)) {
+          continue;
+        }
+        if (bound.every(({ refusal }) => refusal)) {
+          assert.is(await outcomeOf(ui, key), bound[0]!.refusal);
+        } else {
+          working.push(key);
+        }
+      }
+    });
+    assert.is(working.includes('save'), place.after === undefined);
+
+    for (const key of working) {
+      await withMarks(place, async (ui) => {
+        const outcome = await outcomeOf(ui, key);
+        assert.match(outcome, /\b2 (marked|messages|leases)/, `${key}: ${outcome}`);
+      });
+    }
+  });
+}
+
+test('the marks also count while the list of queues has the focus', () =>
+  withMarks({ given: ready, keys: 'rrrr<tab>', after: '<escape>' }, async (ui) => {
+    assert.match(await outcomeOf(ui, 'copy'), 'Copied orders');
+    assert.match(await outcomeOf(ui, 'ack'), '2 messages');
+  }));
+
+test('with one mark, a key for one message takes the marked one', () =>
+  withScreen({ view: 'queues', given: ready }, async (ui) => {
+    await ui.press('<tab> y');
+    assert.match(ui.copied[0]!, '1000');
+  }));
+
+test.run();

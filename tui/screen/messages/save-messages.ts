@@ -1,0 +1,105 @@
+// Saves many messages to one file: the form, the background job and the report.
+import { homedir } from 'node:os';
+import { resolve } from 'node:path';
+import { savedLine } from '../../operations/saved-messages.ts';
+import { counted } from '../../text/numbers.ts';
+import type { BackgroundJob } from '../activity.ts';
+import { errorText } from '../broker-connection.ts';
+import { formField, openForm } from '../dialogs/form.ts';
+import type { Screen } from '../screen.ts';
+import { refuseWhileSaving, type Save, saveJobName, savesOf } from './last-save.ts';
+import { checkNewFile, writePrivateFile } from './private-file.ts';
+import type { SaveSelection } from './save-selections.ts';
+
+/** The most messages in one file. Their ids stay in memory. */
+const savedMax = 1_000_000;
+
+const fileHint =
+  'A new file that only you can read. To send it again, use the option --saved of chasqui queue send or chasqui topic publish.';
+
+/** Asks for a file, and saves the messages of the queue, subscription or topic `source` to it. */
+export function askToSave(screen: Screen, source: string, selection: SaveSelection): void {
+  refuseWhileSaving(screen);
+  openForm(screen, {
+    title: `Save ${selection.title}`,
+    fields: [formField('file', 'File', fileHint, { initial: suggestedName(source) })],
+    submit: async ({ file = '' }, signal) => {
+      const save: Save = { source, path: pathOf(file.trim()) };
+      await checkNewFile(save.path);
+
+      screen.keep(savesOf).last = save;
+      if (selection.isFetched) {
+        saveInBackground(screen, save, selection);
+      } else {
+        await saveNow(screen, save, selection, signal);
+      }
+    },
+  });
+}
+
+function suggestedName(source: string): string {
+  const name = /\w[\w.-]*/.exec(source)?.[0] ?? 'messages';
+  const time = new Date().toLocaleString('sv').replace(/[-:]/g, '').replace(' ', '-');
+  return `${name}-${time}.ndjson`;
+}
+
+function pathOf(typed: string): string {
+  if (typed === '' || typed.endsWith('/')) {
+    throw new Error('Type the name of a file, such as orders.ndjson.');
+  }
+  return typed.startsWith('~/') ? resolve(homedir(), typed.slice(2)) : resolve(typed);
+}
+
+function saveInBackground(screen: Screen, save: Save, selection: SaveSelection): void {
+  screen.activity.start(saveJobName, 0, async (job) => {
+    const { signal } = job.stop;
+    try {
+      await saveNow(screen, save, selection, signal, job);
+      return true;
+    } catch (error) {
+      const reason = signal.aborted ? 'You stopped the save.' : errorText(error);
+      screen.activity.tell('error', `Nothing was saved. ${reason}`);
+      return false;
+    }
+  });
+}
+
+async function saveNow(
+  screen: Screen,
+  save: Save,
+  selection: SaveSelection,
+  signal: AbortSignal,
+  job?: BackgroundJob,
+): Promise<void> {
+  const ids = new Set<string>();
+  async function* chunks(): AsyncGenerator<string> {
+    for await (const page of selection.pages(signal)) {
+      // A message that fails again can come back on a later page.
+      const fresh = page.filter(({ id }) => !ids.has(id));
+      for (const { id } of fresh) {
+        ids.add(id);
+      }
+      if (ids.size > savedMax) {
+        throw new Error(
+          `A file takes at most ${counted(savedMax, 'message')}. Narrow the list with /.`,
+        );
+      }
+      yield fresh.map(savedLine).join('');
+
+      if (job !== undefined) {
+        const { total = 0 } = selection;
+        job.progress = { done: ids.size, total: total < ids.size ? 0 : total };
+      }
+      screen.redraw();
+    }
+  }
+
+  await writePrivateFile(save.path, chunks(), signal);
+  save.ids = ids;
+
+  const leftOut = selection.leftOut(ids);
+  // A message that ended before its page was fetched cannot be counted.
+  const none = selection.isFetched ? 'none that still exists' : 'none';
+  const text = `Saved ${counted(ids.size, 'message')}, left out ${leftOut ?? none}: ${save.path}`;
+  screen.activity.tell(leftOut === undefined ? 'ok' : 'note', text);
+}

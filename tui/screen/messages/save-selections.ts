@@ -1,0 +1,69 @@
+// The sets of messages that can be saved. Each knows which messages its file leaves out.
+import { counted, thousandsText } from '../../text/numbers.ts';
+import type { Message } from './message.ts';
+
+export interface SaveSelection {
+  /** The messages in a title, such as `4 marked messages`. */
+  readonly title: string;
+  /** The expected number of messages. Undefined if nobody has counted them. */
+  readonly total: number | undefined;
+  /** Whether the messages must be fetched, which is done in the background. */
+  readonly isFetched: boolean;
+  pages(signal: AbortSignal): AsyncIterable<readonly Message[]> | Iterable<readonly Message[]>;
+  /** Describes the messages that a file with these ids lacks. Undefined if it lacks none. */
+  leftOut(saved: ReadonlySet<string>): string | undefined;
+}
+
+const byNumber = new Intl.Collator('en', { numeric: true });
+
+const oldestFirst = (a: Message, b: Message): number =>
+  Date.parse(a.publishedAt) - Date.parse(b.publishedAt) || byNumber.compare(a.id, b.id);
+
+function inMemory(rows: readonly Message[], noun: string, leftOut?: string): SaveSelection {
+  return {
+    title: counted(rows.length, noun),
+    total: rows.length,
+    isFetched: false,
+    pages: () => [rows.toSorted(oldestFirst)],
+    leftOut: () => leftOut,
+  };
+}
+
+/** The marked rows. `lost` further ones had left the list before the save. */
+export function markedRows(rows: readonly Message[], lost: number): SaveSelection {
+  const leftOut = lost === 0 ? undefined : `${thousandsText(lost)} marked that had left the list`;
+  return inMemory(rows, 'marked message', leftOut);
+}
+
+/** The rows of a list that is completely loaded. */
+export const loadedRows = (rows: readonly Message[]): SaveSelection => inMemory(rows, 'message');
+
+/** The rows of a feed that lacks `missed` messages. That number is NaN if nobody has counted them. */
+export function feedRows(
+  rows: readonly Message[],
+  missed: number,
+  isSearched: boolean,
+): SaveSelection {
+  if (missed === 0) {
+    return loadedRows(rows);
+  }
+  const bound = isSearched ? 'up to ' : '';
+  const count = Number.isNaN(missed) ? 'an unknown number' : bound + thousandsText(missed);
+  return inMemory(rows, 'message', `${count} that this feed does not show`);
+}
+
+/** All messages of a list that has loaded only the `shown` ones. */
+export function fetchedRows(
+  shown: readonly Message[],
+  total: number | undefined,
+  pages: SaveSelection['pages'],
+): SaveSelection {
+  const leftOut = (saved: ReadonlySet<string>): string | undefined => {
+    const gone = shown.filter(({ id }) => !saved.has(id)).length;
+    const count = Math.max(gone, (total ?? 0) - saved.size);
+    return count === 0
+      ? undefined
+      : `at least ${thousandsText(count)}, gone meanwhile or hidden from you`;
+  };
+  return { title: 'all messages of this list', total, isFetched: true, pages, leftOut };
+}

@@ -74,9 +74,7 @@ async function saveNow(
   const ids = new Set<string>();
   async function* chunks(): AsyncGenerator<string> {
     for await (const page of selection.pages(signal)) {
-      // A message that fails again can come back on a later page.
-      const fresh = page.filter(({ id }) => !ids.has(id));
-      for (const { id } of fresh) {
+      for (const { id } of page) {
         ids.add(id);
       }
       if (ids.size > savedMax) {
@@ -84,7 +82,7 @@ async function saveNow(
           `A file takes at most ${counted(savedMax, 'message')}. Narrow the list with /.`,
         );
       }
-      yield fresh.map(savedLine).join('');
+      yield page.map(savedLine).join('');
 
       if (job !== undefined) {
         const { total = 0 } = selection;
@@ -98,8 +96,8 @@ async function saveNow(
   save.ids = ids;
 
   const leftOut = selection.leftOut(ids);
-  // A message that ended before its page was fetched cannot be counted.
-  const none = selection.isFetched ? 'none that still exists' : 'none';
+  // A message that left the list before its page was fetched cannot be counted.
+  const none = selection.isFetched ? 'none that stayed in the list' : 'none';
   const text = `Saved ${counted(ids.size, 'message')}, left out ${leftOut ?? none}: ${save.path}`;
   screen.activity.tell(leftOut === undefined ? 'ok' : 'note', text);
 }

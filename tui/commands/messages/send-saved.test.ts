@@ -129,7 +129,7 @@ test('a line that only the broker finds wrong is named, with the messages sent b
 
 test('messages are sent in order until the queue is full', () =>
   withOrders(async (rig) => {
-    const { err, exitCode } = await sendFile(rig, 'queue send orders', numbered(1_200));
+    const { err, exitCode } = await sendFile(rig, 'queue send orders --quiet', numbered(1_200));
 
     assert.match(err, 'Sent 600 messages, the last from line 600.');
     assert.is(exitCode, 3);

@@ -46,14 +46,18 @@ export async function* sendSaved(
       tally.lastLine = accepted.at(-1)?.number ?? tally.lastLine;
       yield* results;
 
+      // If all were refused, their error is the command's error.
+      if (tally.sent === 0) {
+        context.note(sentText(tally));
+        return;
+      }
       // Later batches would overtake the refused messages.
       if (accepted.length < batch.length) {
-        context.note(`Stopped, because the broker refused a message. ${sentText(tally)}`);
-        return;
+        throw new CommandError('partly_done', 'Stopped, because the broker refused a message.');
       }
     }
   } catch (error) {
-    if (error instanceof CommandError && error.code === 'usage') {
+    if (error instanceof CommandError && ['usage', 'partly_done'].includes(error.code)) {
       const code = tally.sent === 0 ? 'usage' : 'partly_done';
       throw new CommandError(code, `${error.message} ${sentText(tally)}`);
     }

@@ -23,6 +23,13 @@ interface SavedLine extends SavedMessage {
   readonly length: number;
 }
 
+interface Tally {
+  batches: number;
+  sent: number;
+  /** The line of the last accepted message. */
+  lastLine: number;
+}
+
 /**
  * Sends the messages of a file in their order, and yields a result for each. A regular file is
  * checked first. A pipe can be read only once, so its lines are checked as they arrive.
@@ -33,7 +40,7 @@ export async function* sendSaved(
   file: string,
   options: Pick<LinesOptions, 'fields' | 'idempotencyKey' | 'fill'>,
 ): AsyncGenerator<Receipt | Refused, void, undefined> {
-  const tally = { batches: 0, sent: 0, lastLine: 0 };
+  const tally: Tally = { batches: 0, sent: 0, lastLine: 0 };
   try {
     await checkFile(context, file);
 
@@ -57,14 +64,7 @@ export async function* sendSaved(
       }
     }
   } catch (error) {
-    if (error instanceof CommandError && ['usage', 'partly_done'].includes(error.code)) {
-      const code = tally.sent === 0 ? 'usage' : 'partly_done';
-      throw new CommandError(code, `${error.message} ${sentText(tally)}`);
-    }
-    if (tally.sent > 0) {
-      context.note(`${sentText(tally)} The request that failed may have sent more.`);
-    }
-    throw error;
+    throwWithTally(context, error, tally);
   }
 
   if (tally.batches === 0) {
@@ -72,13 +72,20 @@ export async function* sendSaved(
   }
 }
 
-const sentText = ({
-  sent,
-  lastLine,
-}: {
-  readonly sent: number;
-  readonly lastLine: number;
-}): string =>
+/** Throws an error again, and tells the user what was sent before it. */
+function throwWithTally({ note }: CommandContext, error: unknown, tally: Tally): never {
+  if (error instanceof CommandError && ['usage', 'partly_done'].includes(error.code)) {
+    const code = tally.sent === 0 ? 'usage' : 'partly_done';
+    throw new CommandError(code, `${error.message} ${sentText(tally)}`);
+  }
+
+  if (tally.sent > 0) {
+    note(`${sentText(tally)} The request that failed may have sent more.`);
+  }
+  throw error;
+}
+
+const sentText = ({ sent, lastLine }: Tally): string =>
   sent === 0
     ? 'Nothing was sent.'
     : `Sent ${counted(sent, 'message')}, the last from line ${lastLine}.`;

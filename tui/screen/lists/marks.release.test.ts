@@ -14,7 +14,7 @@ const independent = new Set([
   ...Object.keys({ ...keyGroups.Move, ...keyGroups.Screen }),
   ...'search nextColumn previousColumn filterByCell history mark markAll'.split(' '),
   ...'create options undo pause resume subscribe'.split(' '),
-  ...'send receive consume deadLetters feed next previous format'.split(' '),
+  ...'send receive consume deadLetters feed next previous format decode'.split(' '),
 ]);
 
 const ready = (client: Chasqui) => givenQueue(client, orders(4));

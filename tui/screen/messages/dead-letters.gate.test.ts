@@ -23,7 +23,7 @@ test('dead letters, the life of one and the form that repairs it look as recorde
     async (ui) => {
       await ui.press('D  j');
       await ui.expectFrames('dead-letters', ['80x24', '120x40', '200x60', '60x16']);
-      await ui.press('<enter>');
+      await ui.press('**<enter>');
       await ui.expectFrames('inspector');
       await ui.press('E');
       await ui.expectFrames('resend', ['80x24']);

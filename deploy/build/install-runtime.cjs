@@ -63,6 +63,7 @@ const unused = [
   /\.(?:map|[cm]?ts|flow)$/,
   page,
   /^(?:@[^/]+\/)?[^/]+\/(?:\.github|benchmarks?|docs|examples?|tests?)$/,
+  /^@msgpack\/msgpack\/(?:dist\.esm|dist\.umd|src)$/, // It is loaded with `require`.
   /^better-sqlite3\/(?:deps|src)$/,
   /^es-toolkit\/.*\.js$/, // Ink imports the .mjs files.
   /^lodash\/fp$/,

@@ -24,7 +24,7 @@ export function isJson(text: string): boolean {
   }
 }
 
-type Payload = Pick<Delivery, 'payload' | 'payloadBase64' | 'contentType'>;
+export type Payload = Pick<Delivery, 'payload' | 'payloadBase64' | 'contentType'>;
 
 /** A payload for display: JSON on one line, text unchanged, and other bytes as their size. */
 export function payloadText(message: Payload): string {

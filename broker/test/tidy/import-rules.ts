@@ -22,7 +22,7 @@ export interface Room {
 const coreErrors = ['broker/core/broker-error.ts', 'broker/core/assert.ts'];
 const storageContract = 'storage-adapters/storage-adapter.ts';
 const sdkEntries = ['tui/client/client.ts', 'tui/client/internal.ts'];
-const belowCommands = ['tui/operations/', 'tui/text/', ...sdkEntries, 'proto/'];
+const belowCommands = ['tui/operations/', 'tui/payloads/', 'tui/text/', ...sdkEntries, 'proto/'];
 /**
  * The screen runs a command as a form (a verb), describes its error, and itself fails as a command
  * does.
@@ -324,6 +324,13 @@ export const rooms: readonly Room[] = [
   { at: ['migrations/'], ours: [], packages: ['type:knex'], node: false },
   { at: ['tui/client/'], ours: ['proto/'], packages: ['undici', 'type:typebox'], node: true },
   { at: ['tui/text/'], ours: [...sdkEntries, 'proto/'], packages: [], node: false },
+  // Only types are imported: tui/payloads/libraries.ts loads each library on demand.
+  {
+    at: ['tui/payloads/'],
+    ours: ['tui/text/', ...sdkEntries, 'proto/'],
+    packages: ['(computed)', 'type:@msgpack/msgpack', 'type:cbor2', 'type:protobufjs'],
+    node: true,
+  },
   {
     at: ['tui/operations/'],
     ours: ['tui/text/', ...sdkEntries, 'proto/'],

@@ -1,0 +1,49 @@
+import type { Tag } from 'cbor2';
+import { decodingLimits } from './decoding-limits.ts';
+import { cbor } from './libraries.ts';
+import { Entries, writeJson } from './write-json.ts';
+
+const tags = { dateText: 0, epochSeconds: 1, bignum: 2, negativeBignum: 3, selfDescribed: 55799 };
+/** The size of the longest bignum that is written in decimal. */
+const bignumBytesMax = 128;
+
+/** Decodes one CBOR value to JSON text. */
+export function cborJson(bytes: Buffer): string {
+  const value = cbor().decode(bytes, {
+    // The library's own tag decoders build objects such as regular expressions.
+    ignoreGlobalTags: true,
+    // The library counts an array as two levels. `writeJson` applies the exact limit.
+    maxDepth: 3 * decodingLimits.depth,
+    createObject: (pairs) => new Entries(pairs),
+  });
+  return writeJson(value, simplified);
+}
+
+function simplified(value: unknown): unknown {
+  const { Simple, Tag } = cbor();
+  if (value instanceof Simple) {
+    return `simple(${value.value})`;
+  }
+  if (!(value instanceof Tag)) {
+    return value;
+  }
+  if (value.tag === tags.selfDescribed || value.tag === tags.dateText) {
+    return simplified(value.contents);
+  }
+  return timeOf(value) ?? bignumOf(value) ?? new Entries([[`tag(${value.tag})`, value.contents]]);
+}
+
+/** The time in a tag. Null for another tag, or for a time that no date can hold. */
+function timeOf({ tag, contents }: Tag): string | null {
+  const isTime = tag === tags.epochSeconds && typeof contents === 'number';
+  return isTime ? new Date(Math.round(contents * 1000)).toJSON() : null;
+}
+
+function bignumOf({ tag, contents }: Tag): bigint | undefined {
+  const isBignum = tag === tags.bignum || tag === tags.negativeBignum;
+  if (!isBignum || !(contents instanceof Uint8Array) || contents.length > bignumBytesMax) {
+    return undefined;
+  }
+  const magnitude = BigInt(`0x0${Buffer.from(contents).toString('hex')}`);
+  return tag === tags.bignum ? magnitude : -1n - magnitude;
+}

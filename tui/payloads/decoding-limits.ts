@@ -1,0 +1,42 @@
+import { runInNewContext } from 'node:vm';
+import { limits } from '../../proto/limits.ts';
+import { bytesText, durationText } from '../text/numbers.ts';
+
+/** The limits for decoding one payload. */
+export const decodingLimits = {
+  /** The size after decompression, and the size as JSON. */
+  bytes: limits.payloadBytesMax,
+  depth: 64,
+  ms: 2_000,
+} as const;
+
+/** The reasons for not decoding a payload that several formats share. */
+export const reasons = {
+  tooLarge: `it expands to more than ${bytesText(decodingLimits.bytes)}`,
+  tooDeep: `it has more than ${decodingLimits.depth} levels`,
+  tooSlow: `it takes longer than ${durationText(decodingLimits.ms)}`,
+  cutShort: 'it ends too early',
+  trailingBytes: 'more bytes follow its end',
+  invalidString: 'a string is not UTF-8',
+} as const;
+
+/** Runs synchronous work, and interrupts it with an error at the time limit. */
+export function withinTime<T>(work: () => T, ms: number = decodingLimits.ms): T {
+  return runInNewContext('work()', { work }, { timeout: ms });
+}
+
+/** Our reason for each code or text of a library's error. */
+const knownErrors: readonly (readonly [RegExp, string])[] = [
+  [/ERR_BUFFER_TOO_LARGE/, reasons.tooLarge],
+  [/ERR_SCRIPT_EXECUTION_TIMEOUT/, reasons.tooSlow],
+  [/ERR_ENCODING_INVALID_ENCODED_DATA/, reasons.invalidString],
+  [/max(imum)? (nesting )?depth/i, reasons.tooDeep],
+  [/unexpected end|index out of range|outside the bounds/i, reasons.cutShort],
+  [/extra data/i, reasons.trailingBytes],
+];
+
+/** Says why a decoder has failed. */
+export function reasonOf(error: unknown): string {
+  const { code, message } = error as NodeJS.ErrnoException;
+  return knownErrors.find(([pattern]) => pattern.test(`${code} ${message}`))?.[1] ?? message;
+}

@@ -1,0 +1,40 @@
+import { decodeUtf8 } from '../../proto/bytes.ts';
+import { msgpack } from './libraries.ts';
+import { checkLengths } from './msgpack-lengths.ts';
+import { Entries, writeJson } from './write-json.ts';
+
+/** Reads a string key with a space before it, because the library refuses the key `__proto__`. */
+const paddedKeys = {
+  canBeCached: () => true,
+  decode: (bytes: Uint8Array, start: number, length: number) =>
+    ` ${decodeUtf8(bytes, start, start + length)}`,
+};
+
+/** Decodes one MessagePack value to JSON text. */
+export function msgpackJson(bytes: Buffer): string {
+  checkLengths(bytes);
+
+  // The library turns a map into an object. Each key is replaced with its index in this list, so
+  // that it keeps its type and its place.
+  const keys: unknown[] = [];
+  const value = msgpack().decode(bytes, {
+    useBigInt64: true,
+    keyDecoder: paddedKeys,
+    mapKeyConverter: (key) => keys.push(typeof key === 'string' ? key.slice(1) : key) - 1,
+  });
+
+  return writeJson(value, (part) => simplified(part, keys));
+}
+
+function simplified(value: unknown, keys: readonly unknown[]): unknown {
+  if (value instanceof Date) {
+    return value.toJSON() ?? String(value);
+  }
+  if (value instanceof msgpack().ExtData) {
+    return new Entries([[`ext(${value.type})`, value.data]]);
+  }
+  if (value?.constructor === Object) {
+    return new Entries(Object.entries(value).map(([index, item]) => [keys[Number(index)], item]));
+  }
+  return value;
+}

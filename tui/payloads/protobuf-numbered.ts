@@ -1,0 +1,68 @@
+// Reads Protobuf without a schema. The bytes have only the number and the wire type of each field.
+import type { Reader } from 'protobufjs';
+import { utf8Of } from '../text/payload-text.ts';
+import { decodingLimits, reasons } from './decoding-limits.ts';
+import { exactReader, readFixed64, readVarint } from './protobuf-reader.ts';
+import { Entries } from './write-json.ts';
+
+const wireTypes = { varint: 0, fixed64: 1, delimited: 2, groupStart: 3, groupEnd: 4, fixed32: 5 };
+
+/** The fields of a message by their numbers. A number that repeats has a list. */
+export const numberedFields = (bytes: Uint8Array): Entries => readFields(exactReader(bytes), 0);
+
+/** Reads fields up to the end of the bytes, or of the group with the number `group`. */
+function readFields(reader: Reader, depth: number, group?: number): Entries {
+  if (depth === decodingLimits.depth) {
+    throw new Error(reasons.tooDeep);
+  }
+
+  const fields = new Map<number, unknown[]>();
+  while (reader.pos < reader.len || group !== undefined) {
+    const tag = reader.tag();
+    const number = tag >>> 3;
+    const wireType = tag & 7;
+    if (number === group && wireType === wireTypes.groupEnd) {
+      break;
+    }
+    if (number === 0) {
+      throw new Error('a field has the number 0');
+    }
+    const values = fields.get(number) ?? [];
+    values.push(readValue(reader, number, wireType, depth));
+    fields.set(number, values);
+  }
+
+  return new Entries(
+    Array.from(fields, ([number, values]) => [number, values.length === 1 ? values[0] : values]),
+  );
+}
+
+function readValue(reader: Reader, number: number, wireType: number, depth: number): unknown {
+  switch (wireType) {
+    case wireTypes.varint:
+      return readVarint(reader);
+    case wireTypes.fixed32:
+      return `0x${reader.fixed32().toString(16).padStart(8, '0')}`;
+    case wireTypes.fixed64:
+      return `0x${readFixed64(reader).toString(16).padStart(16, '0')}`;
+    case wireTypes.delimited:
+      return delimitedValue(reader.bytes(), depth);
+    case wireTypes.groupStart:
+      return readFields(reader, depth + 1, number);
+    default:
+      throw new Error(`field ${number} has the invalid wire type ${wireType}`);
+  }
+}
+
+/** A length-delimited value as the first that fits: a line of text, a message, lines, or bytes. */
+function delimitedValue(bytes: Uint8Array, depth: number): unknown {
+  const text = utf8Of(bytes);
+  if (text !== undefined && !/\p{Cc}/u.test(text)) {
+    return text;
+  }
+  try {
+    return readFields(exactReader(bytes), depth + 1);
+  } catch {
+    return text === undefined || /[^\P{Cc}\t\n\r]/u.test(text) ? bytes : text;
+  }
+}

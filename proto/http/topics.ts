@@ -206,7 +206,15 @@ const AddressRow = exact({
   inPerSecond: Type.Number({ description: 'An average over about a minute' }),
   retained: Type.Boolean({ description: 'Whether the address has a retained message' }),
   values: Type.Array(
-    exact({ id, publishedAt, publishedBy, client, size: Counter, payloadBase64 }),
+    exact({
+      id,
+      publishedAt,
+      publishedBy,
+      client,
+      contentType: Type.Optional(Type.String()),
+      size: Counter,
+      payloadBase64,
+    }),
     {
       description: 'The latest messages of this address, newest first',
     },

@@ -236,7 +236,8 @@ export class AddressTree {
         if (byId.get(id)?.topic !== own[at]!.part.topic) {
           return [];
         }
-        const { publishedAt, publishedBy, client, size, payload, isRetained } = byId.get(id)!;
+        const { publishedAt, publishedBy, client, contentType, size, payload, isRetained } =
+          byId.get(id)!;
         lastAt = Math.max(lastAt, publishedAt);
         retained = isRetained;
         const content = { size, payloadBase64: Buffer.from(payload).toString('base64') };
@@ -246,6 +247,7 @@ export class AddressTree {
             publishedAt: instant(publishedAt),
             publishedBy,
             ...(client && { client }),
+            ...(contentType && { contentType }),
             ...content,
           },
         ];

@@ -90,6 +90,7 @@ export const addressAnswers = {
           publishedAt,
           ...sender,
           payload,
+          contentType: message.contentType || undefined,
           size,
           isRetained: current !== undefined,
         },

@@ -33,6 +33,8 @@ export interface ValueRow
   readonly publishedBy: string;
   readonly client: string | undefined;
   readonly payload: Uint8Array;
+  /** The payload's content type. A leader of an older release leaves it out. */
+  readonly contentType?: string | undefined;
   /** Whether the address has a retained message now. It may be an earlier one. */
   readonly isRetained: boolean;
 }

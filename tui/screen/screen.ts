@@ -1,5 +1,6 @@
 import type { Chasqui, Stats } from '../client/client.ts';
 import { hasCode } from '../operations/has-code.ts';
+import type { ProtoSchema } from '../payloads/proto-schema.ts';
 import { Activity } from './activity.ts';
 import { type Broker, BrokerConnection, errorText } from './broker-connection.ts';
 import type { Action, Page, Pane, Placed } from './page.ts';
@@ -44,6 +45,8 @@ export interface ScreenOptions extends Broker {
   readonly isReadOnly?: boolean | undefined;
   /** Whether a new red cause rings the bell. */
   readonly hasBell?: boolean | undefined;
+  /** The message types for Protobuf payloads, from --proto. */
+  readonly schema?: ProtoSchema | undefined;
   /** The text of the status line until its first message. */
   readonly nodeNote?: string | undefined;
   /** The kind of broker that was started with the screen, and stops with it. */

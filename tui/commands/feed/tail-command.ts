@@ -4,6 +4,7 @@ import { durationText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import type { GroupKind } from '../groups/group-kind.ts';
+import { decodingOf, decodingOptions } from '../messages/decoding-options.ts';
 import { type Argument, duration, integer } from '../option.ts';
 import { text } from '../print/view.ts';
 import { feedLine } from '../queues/message-view.ts';
@@ -31,12 +32,16 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
     options: {
       count: integer('Stop after this many messages'),
       timeout: duration('Stop after this time without a message; exit code 8 if none came at all'),
+      ...decodingOptions,
     },
     examples: examples.map((what) => `chasqui ${noun} tail ${what}`),
     client: true,
     stopsWithReader: true,
     stopsCleanly: ({ count }) => count === undefined,
-    view: () => text<FeedMessageJson>(feedLine),
+    view: (options) => {
+      const decoding = decodingOf(options);
+      return text<FeedMessageJson>((message) => feedLine(message, decoding));
+    },
     async *run({ args: { name }, options, context }) {
       const { count = Number.POSITIVE_INFINITY, timeout } = options;
       const client = await context.client();

@@ -1,14 +1,15 @@
 import { jobNameOf } from '../../../proto/text/job-name.ts';
 import type { BrowsedMessage, FinishedMessage, FinishedQuery } from '../../client/client.ts';
 import type { GroupView } from '../../operations/group-view.ts';
+import { readableResult } from '../../payloads/decoded-text.ts';
 import { reasonText } from '../../text/event-text.ts';
 import { ageText } from '../../text/numbers.ts';
-import { payloadSummary, resultText } from '../../text/payload-text.ts';
 import { defineCommand } from '../command.ts';
 import { searchOption } from '../common-options.ts';
+import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';
 import { choice, integer } from '../option.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
-import { type TableColumn, table, type View } from '../print/view.ts';
+import { type TableColumn, table } from '../print/view.ts';
 import type { GroupKind } from './group-kind.ts';
 import { noteOtherMatches } from './other-matches.ts';
 
@@ -27,6 +28,7 @@ export const browse = (kind: GroupKind) =>
       ),
       search: searchOption,
       count: integer(`Maximum number to list; default ${countDefault}`),
+      ...decodingOptions,
     },
     examples: [
       `chasqui ${kind.noun} browse ${kind.example}`,
@@ -36,14 +38,13 @@ export const browse = (kind: GroupKind) =>
     ],
     client: true,
     stopsWithReader: true,
-    view: ({ state = 'ready', search }) => {
+    view: ({ state = 'ready', search, ...options }) => {
       const empty =
         search === undefined
           ? `No message of this ${kind.word} is ${state}.`
           : `No ${state} message matches the search.`;
-      return (
-        state === 'finished' ? table(empty, finishedColumns) : table(empty, columnsOf(state))
-      ) as View<Listed>;
+      const columns = state === 'finished' ? finishedColumns : columnsOf(state);
+      return table(empty, [...(columns as TableColumn<Listed>[]), payloadColumn(options)]);
     },
     async *run({
       args: { name },
@@ -104,7 +105,6 @@ const lastColumns: readonly TableColumn<Listed>[] = [
   },
   { title: 'KEY', cell: ({ key = '' }) => key },
   { title: 'DEDUP ID', isLeftOutIfEmpty: true, cell: ({ dedupId = '' }) => dedupId },
-  { title: 'PAYLOAD', cell: payloadSummary },
 ];
 
 const columnsOf = (state: keyof typeof stateColumns): TableColumn<BrowsedMessage>[] => [
@@ -119,7 +119,7 @@ const columnsOf = (state: keyof typeof stateColumns): TableColumn<BrowsedMessage
 ];
 
 const resultOf = ({ resultContentType = '', resultBase64 }: FinishedMessage): string =>
-  resultBase64 === undefined ? '' : resultText({ resultContentType, resultBase64 });
+  resultBase64 === undefined ? '' : readableResult({ resultContentType, resultBase64 });
 
 const finishedColumns: readonly TableColumn<FinishedMessage>[] = [
   ...firstColumns,

@@ -1,4 +1,5 @@
 import type { Matches } from '../../client/client.ts';
+import { readableSummary } from '../../payloads/decoded-text.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { payloadText } from '../../text/payload-text.ts';
 import type { CommandContext } from '../command.ts';
@@ -103,7 +104,7 @@ async function exampleLines(
   const messages = wanted === 0 ? [] : group.search(search, { ...context.call, state });
   const lines: string[] = [];
   for await (const message of messages) {
-    const payload = payloadText(message).replace(/\s+/g, ' ');
+    const payload = readableSummary(message, {}, payloadText).replace(/\s+/g, ' ');
     lines.push(
       `${message.id}  ${payload.slice(0, exampleLength)}${payload.length > exampleLength ? '…' : ''}`,
     );

@@ -5,6 +5,7 @@ import { Fetcher, payloadBytes } from '../../client/internal.ts';
 import { durationText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
+import { decodingOf, decodingOptions } from '../messages/decoding-options.ts';
 import { duration, flag, integer, text } from '../option.ts';
 import { plain, text as textView, type View } from '../print/view.ts';
 import { deliveryText } from '../queues/message-view.ts';
@@ -33,6 +34,7 @@ export const receive = (kind: GroupKind) =>
       lease: duration(`Lease time (visibility timeout); default the ${kind.word}'s`),
       consumer: text('name', 'Name in the list of consumers; default the user name'),
       raw: flag('Print only the payload, unchanged; several payloads are printed one per line'),
+      ...decodingOptions,
     },
     examples: [
       `chasqui ${kind.noun} receive ${kind.example} --ack`,
@@ -43,10 +45,12 @@ export const receive = (kind: GroupKind) =>
     client: true,
     stopsWithReader: true,
     stopsCleanly: ({ follow, count }) => follow && count === undefined,
-    view: ({ raw, ack, count = 1, follow }): View<Delivery> =>
-      raw
+    view: ({ raw, ack, count = 1, follow, ...options }): View<Delivery> => {
+      const decoding = decodingOf(options);
+      return raw
         ? plain((delivery) => rawPayload(delivery, follow || count > 1))
-        : textView((delivery) => deliveryText(delivery, !ack)),
+        : textView((delivery) => deliveryText(delivery, !ack, decoding));
+    },
     async *run({ args: { name }, options, context }) {
       const { follow, ack, lease, consumer } = options;
       const count = options.count ?? (follow ? Number.POSITIVE_INFINITY : 1);

@@ -1,13 +1,15 @@
 import type { MessageStatus } from '../../client/client.ts';
 import { resultOf } from '../../operations/result-of.ts';
+import { readableResult } from '../../payloads/decoded-text.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
 import { hiddenText } from '../../text/hidden-text.ts';
-import { type ResultFields, resultText } from '../../text/payload-text.ts';
+import type { ResultFields } from '../../text/payload-text.ts';
 import { stateWord } from '../../text/postponement-text.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
 import { details, text } from '../print/view.ts';
 import { messageDetails } from '../queues/message-view.ts';
+import { decodingOf, decodingOptions } from './decoding-options.ts';
 
 function placeDetails(
   place: MessageStatus['groups'][number],
@@ -50,22 +52,24 @@ export const status = defineCommand({
   name: 'message status',
   summary: 'Show the state, the past events and the result of a message',
   arguments: { id: one('Id of the message, like 7-1234, or its MessageId in SQS') },
-  options: {},
+  options: decodingOptions,
   examples: [
     'chasqui message status 7-1234',
     "chasqui message status 7-1234 --json | jq -r '.groups[].state'",
   ],
   client: true,
-  view: () =>
-    text((message: MessageStatus | (MessageStatus & ResultFields)) =>
+  view: (options) => {
+    const decoding = decodingOf(options);
+    return text((message: MessageStatus | (MessageStatus & ResultFields)) =>
       details([
         ['message', message.id],
         ...message.groups.flatMap(placeDetails),
         ['went to', hiddenText({ subscription: message.hiddenSubscriptions }) || undefined],
-        ...messageDetails(message),
-        ['result', 'resultBase64' in message ? resultText(message) : undefined],
+        ...messageDetails(message, decoding),
+        ['result', 'resultBase64' in message ? readableResult(message) : undefined],
       ]),
-    ),
+    );
+  },
   async run({ args, context }) {
     const client = await context.client();
     const message = await client.messages.status(args.id, { ...context.call, history: true });

@@ -7,8 +7,10 @@ import type {
   MessageStatus,
 } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
+import type { DecodingChoice } from '../../payloads/decode-payload.ts';
+import { decodedText, readableSummary } from '../../payloads/decoded-text.ts';
 import { optionDetails } from '../../text/option-text.ts';
-import { payloadSummary, payloadText } from '../../text/payload-text.ts';
+import { payloadText } from '../../text/payload-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { unwrappedPayload } from '../../text/wrapped-payload.ts';
 import { details } from '../print/view.ts';
@@ -18,6 +20,7 @@ type ShownMessage = Delivery | BrowsedMessage | MessageStatus;
 /** The labelled fields that every view of a message shows. */
 export const messageDetails = (
   message: ShownMessage,
+  decoding: DecodingChoice,
 ): (readonly [string, string | undefined])[] => [
   ['published', `${message.publishedAt} by ${message.publishedBy}`],
   ['address', message.address],
@@ -34,23 +37,23 @@ export const messageDetails = (
     ([name, value]) => ['header', `${name}=${value}`] as const,
   ),
   ['payload', payloadText(message)],
-  ['decoded', decodedText(message)],
+  ['decoded', decodedText(message, decoding) ?? unwrappedText(message)],
 ];
 
-function decodedText(message: ShownMessage): string | undefined {
+function unwrappedText(message: ShownMessage): string | undefined {
   const json = unwrappedPayload(payloadBytes(message));
   return json && decodeUtf8(json);
 }
 
 /** Formats a message as one output line of the `tail` commands, which watch new messages. */
-export function feedLine(message: FeedMessageJson): string {
+export function feedLine(message: FeedMessageJson, decoding: DecodingChoice): string {
   const { publishedAt, id, address, key } = message;
   const fields = [
     publishedAt,
     id,
     address,
     key === undefined ? undefined : `key=${key}`,
-    payloadSummary(message),
+    readableSummary(message, decoding),
   ];
   return safeText(fields.filter((field) => field !== undefined).join('  '));
 }
@@ -59,11 +62,15 @@ export function feedLine(message: FeedMessageJson): string {
  * A received message for a terminal. With `isLeased`, includes the lease that is needed to settle
  * it.
  */
-export function deliveryText(delivery: Delivery, isLeased: boolean): string {
+export function deliveryText(
+  delivery: Delivery,
+  isLeased: boolean,
+  decoding: DecodingChoice,
+): string {
   const { id, attempt, leaseUntil, lease } = delivery;
   return `${details([
     ['message', `${id}, attempt ${attempt}`],
-    ...messageDetails(delivery),
+    ...messageDetails(delivery, decoding),
     ['leased', isLeased ? `until ${leaseUntil}` : undefined],
     ['lease', isLeased ? lease : undefined],
   ])}\n`;

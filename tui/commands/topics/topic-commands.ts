@@ -11,7 +11,6 @@ import { defined } from '../../operations/defined.ts';
 import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
 import { ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
 import { optionDetails } from '../../text/option-text.ts';
-import { payloadSummary } from '../../text/payload-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -19,6 +18,7 @@ import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { tailCommand } from '../feed/tail-command.ts';
 import { noteRemains } from '../groups/remains.ts';
+import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';
 import {
   noteReservedTopic,
   parseAddress,
@@ -257,6 +257,7 @@ export const read = defineCommand({
     search: searchOption,
     newest: flag(`The latest messages, newest first; at most ${limits.browsePayloadsMax}`),
     count: integer(`Show at most this many; default ${countDefault}`),
+    ...decodingOptions,
   },
   examples: [
     'chasqui topic read orders',
@@ -266,16 +267,17 @@ export const read = defineCommand({
   ],
   client: true,
   stopsWithReader: true,
-  view: () =>
+  view: (options) =>
     table<TopicMessageJson>('There is no such message that you may read.', [
       { title: 'ID', cell: ({ id }) => id },
       { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
       { title: 'ADDRESS', cell: ({ address = '' }) => address },
       { title: 'KEY', cell: ({ key = '' }) => key },
-      { title: 'PAYLOAD', cell: payloadSummary },
+      payloadColumn(options),
     ]),
   async *run({ args: { topic }, options, context }) {
-    const { count = countDefault, newest, search, ...place } = options;
+    const { count = countDefault, newest, search } = options;
+    const place = { from: options.from, filter: options.filter };
     if (newest && (place.from ?? search) !== undefined) {
       throw usageError('--newest cannot be combined with --from or --search.');
     }
@@ -298,7 +300,7 @@ export const latest = defineCommand({
   summary: 'Show the retained message of each address',
   details: 'A message is retained if it was published with --retain, or the MQTT retain flag.',
   arguments: { filter: one('Name of the topic, an address, or a filter in quotes', 'topic') },
-  options: { count: integer('Show at most this many; default all') },
+  options: { count: integer('Show at most this many; default all'), ...decodingOptions },
   examples: [
     'chasqui topic latest home',
     "chasqui topic latest 'home/*/temperature'",
@@ -306,11 +308,11 @@ export const latest = defineCommand({
   ],
   client: true,
   stopsWithReader: true,
-  view: () =>
+  view: (options) =>
     table<TopicMessageJson>('There is no retained message that you may read.', [
       { title: 'ADDRESS', cell: ({ address = '' }) => address },
       { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
-      { title: 'PAYLOAD', cell: payloadSummary },
+      payloadColumn(options),
     ]),
   async *run({ args, options: { count = Number.POSITIVE_INFINITY }, context }) {
     const filter = topicName.test(args.filter) ? `${args.filter}/#` : storedForm(args.filter);

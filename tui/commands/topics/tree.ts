@@ -3,17 +3,24 @@ import { limits } from '../../../proto/limits.ts';
 import type { AddressRow } from '../../client/client.ts';
 import { defined } from '../../operations/defined.ts';
 import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
+import type { DecodingChoice } from '../../payloads/decode-payload.ts';
+import { readableSummary } from '../../payloads/decoded-text.ts';
 import { paceText } from '../../text/numbers.ts';
-import { payloadText } from '../../text/payload-text.ts';
+import { type Payload, payloadText } from '../../text/payload-text.ts';
 import { incompleteText } from '../../text/route-text.ts';
 import { defineCommand } from '../command.ts';
 import { wordsOption } from '../common-options.ts';
+import { decodingOf, decodingOptions } from '../messages/decoding-options.ts';
 import { storedForm } from '../messages/send-options.ts';
 import { integer, optional } from '../option.ts';
 import { table } from '../print/view.ts';
 
-const valueText = ({ values: [value], addresses }: AddressRow): string =>
-  value ? payloadText({ ...value, contentType: 'binary data' }) : `(${addresses} addresses)`;
+const plainText = (value: Payload): string => payloadText({ ...value, contentType: 'binary data' });
+
+const valueText = ({ values: [value], addresses }: AddressRow, decoding: DecodingChoice): string =>
+  value
+    ? readableSummary({ contentType: '', ...value }, decoding, plainText)
+    : `(${addresses} addresses)`;
 
 export const tree = defineCommand({
   name: 'topic tree',
@@ -22,6 +29,7 @@ export const tree = defineCommand({
   options: {
     search: wordsOption('Only addresses that contain all these words; ! negates one'),
     count: integer('Show at most this many rows; default all'),
+    ...decodingOptions,
   },
   examples: [
     'chasqui topic tree',
@@ -30,13 +38,15 @@ export const tree = defineCommand({
   ],
   client: true,
   stopsWithReader: true,
-  view: () =>
-    table<AddressRow>('There are no addresses that you may read.', [
+  view: (options) => {
+    const decoding = decodingOf(options);
+    return table<AddressRow>('There are no addresses that you may read.', [
       { title: 'ADDRESS', cell: ({ depth, name }) => '  '.repeat(depth) + name },
       { title: 'LAST', cell: ({ lastAt = '' }) => lastAt },
       { title: 'RATE', align: 'right', cell: ({ inPerSecond }) => paceText(inPerSecond) },
-      { title: 'VALUE', cell: valueText },
-    ]),
+      { title: 'VALUE', cell: (row) => valueText(row, decoding) },
+    ]);
+  },
   async *run({
     args: { address },
     options: { search, count = Number.POSITIVE_INFINITY },

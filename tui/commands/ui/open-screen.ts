@@ -19,5 +19,5 @@ export const noMouse = flag('Leave the mouse to the terminal: the UI ignores cli
 /** The terminal UI's settings that come from command-line flags. */
 export type ScreenFlags = Pick<
   OpenScreenOptions,
-  'view' | 'isReadOnly' | 'noMouse' | 'hasBell' | 'target'
+  'view' | 'isReadOnly' | 'noMouse' | 'hasBell' | 'target' | 'schema'
 >;

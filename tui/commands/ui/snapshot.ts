@@ -1,4 +1,5 @@
 import { markOfContext } from '../../operations/saved-contexts.ts';
+import type { ProtoSchema } from '../../payloads/proto-schema.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { targetOf } from '../connection/target-of.ts';
@@ -28,6 +29,7 @@ interface SnapshotWanted {
   readonly view: ViewName | 'flow' | undefined;
   readonly color: boolean;
   readonly readOnly: boolean;
+  readonly schema: ProtoSchema | undefined;
 }
 
 /** Renders one frame of the terminal UI as text. */
@@ -39,10 +41,19 @@ export async function snapshot(wanted: SnapshotWanted, context: CommandContext):
     size = { columns: 120, rows: 40 },
     view = 'queues',
     color,
+    schema,
     readOnly: isReadOnly,
   } = wanted;
   const mark = await markOfContext(contextName);
-  const options = { client, contextName, mark, view, isReadOnly, target: targetOf(context) };
+  const options = {
+    client,
+    contextName,
+    mark,
+    view,
+    isReadOnly,
+    schema,
+    target: targetOf(context),
+  };
   return await takeSnapshot(
     options,
     { width: size.columns, height: size.rows },

@@ -6,6 +6,7 @@ import { CommandError, usageError } from '../command-error.ts';
 import { contextOf, leadsTo } from '../connection/context-of.ts';
 import { openAnonymousClient, openClient } from '../connection/open-client.ts';
 import { targetOf } from '../connection/target-of.ts';
+import { decodingOptions, schemaOf } from '../messages/decoding-options.ts';
 import { choice, flag, optionalChoice, type ValuesOf } from '../option.ts';
 import { plain } from '../print/view.ts';
 import { nodeOptions } from '../serve/node-options.ts';
@@ -33,6 +34,7 @@ export const ui = defineCommand({
     readOnly: flag('Look only: nothing can be changed, received or sent'),
     noMouse,
     bell: flag('Ring the terminal bell when a new red cause appears'),
+    proto: decodingOptions.proto,
     snapshot: flag('Print the screen once and exit; needs no terminal'),
     size: sizeOption,
     color: flag('Leave the colours in the snapshot'),
@@ -52,7 +54,7 @@ export const ui = defineCommand({
     if (other !== undefined) {
       throw usageError('Name only one view.');
     }
-    const shown = { ...options, view };
+    const shown = { ...options, view, schema: schemaOf(options.proto) };
     if (once) {
       return await snapshot(shown, context);
     }
@@ -71,6 +73,7 @@ export const ui = defineCommand({
       isReadOnly: shown.readOnly,
       noMouse: shown.noMouse,
       hasBell: shown.bell,
+      schema: shown.schema,
     };
     await openOnBroker(context, chosen);
     return undefined;

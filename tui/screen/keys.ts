@@ -72,6 +72,7 @@ export const keyTable = {
   feed: { keys: ['f'], meaning: 'Watch the live feed' },
   next: { keys: ['n'], meaning: 'Open the next message' },
   previous: { keys: ['N'], meaning: 'Open the previous message' },
+  decode: { keys: ['B'], meaning: 'Decode binary payloads as MessagePack, CBOR or Protobuf' },
   format: { keys: ['v'], meaning: 'View the payload as JSON, text or bytes' },
   save: { keys: ['w'], meaning: 'Write the payload or token to a file' },
   pager: { keys: ['o'], meaning: 'Open the payload or token in $PAGER' },
@@ -154,6 +155,7 @@ const keysByPlace: Readonly<Record<string, readonly Meaning[]>> = {
   'in a full list of messages': ['nextColumn', 'previousColumn', 'filterByCell'],
   'on a message': ['resend', 'save', 'pager', 'pipe'],
   'in a message that you have opened with Enter': ['next', 'previous', 'format'],
+  'on a message or an address whose payload is not JSON': ['decode'],
   'on a new token or secret': ['showAlone'],
   'in the payload of a form': ['newLine', 'editor'],
 };

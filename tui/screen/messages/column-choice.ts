@@ -4,8 +4,9 @@ import type { List } from '../lists/list.ts';
 import type { Action } from '../page.ts';
 import { type Line, lineWidth, span, spread } from '../terminal/line.ts';
 import { truncateText } from '../terminal/text-width.ts';
+import { notSearchedText, otherSearchText } from './decoded-search.ts';
 import type { Message } from './message.ts';
-import { fieldsOf, jsonOf } from './payload.ts';
+import { contentOf, decodedOf, fieldsOf, hasFields, isEncoded, jsonOf } from './payload.ts';
 import { fieldColumn, type MessageColumn } from './payload-columns.ts';
 
 const nameOf = ({ field, title }: MessageColumn): string => field || title;
@@ -91,7 +92,9 @@ export class ColumnChoice {
    * loaded.
    */
   barLine(width: number, isSample: boolean): Line {
-    const { rows } = this.#list;
+    const loaded = this.#list.rows;
+    // Decoded payloads are counted anew in each frame: their format may change, or be pending.
+    const rows = loaded.some(isEncoded) ? loaded.filter(hasFields) : loaded;
     const column = this.chosen!;
     if (this.#counted?.rows !== rows || this.#counted.column !== column) {
       const groups = [...Map.groupBy(rows, (row) => column.text(row))];
@@ -99,7 +102,8 @@ export class ColumnChoice {
       this.#counted = { rows, column, counts: counts.sort(([, a], [, b]) => b - a) };
     }
     const { counts } = this.#counted;
-    const note = [span(isSample ? `sample of ${thousandsText(rows.length)} ` : '', 'warn')];
+    const isPart = isSample || rows.length < loaded.length;
+    const note = [span(isPart ? `sample of ${thousandsText(rows.length)} ` : '', 'warn')];
     const line = [span(` ${truncateText(nameOf(column), 20)}`, 'json-name')];
     for (const [index, [value, count]] of counts.entries()) {
       const bar = '█'.repeat(Math.round((barWidth * count) / rows.length)) || '▏';
@@ -122,6 +126,9 @@ export class ColumnChoice {
 
   #filter(column: MessageColumn): void {
     const { selected, search } = this.#list;
+    if (column.field !== undefined && decodedOf(selected!)?.content) {
+      throw new Error(`${notSearchedText} ${otherSearchText}`);
+    }
     const term = column.text(selected!) === '' ? undefined : column.term?.(selected!);
     if (term === undefined) {
       throw new Error('No search can find this cell: it is empty, too long or too odd. Try /.');
@@ -133,7 +140,7 @@ export class ColumnChoice {
 }
 
 function choosableColumns(fixed: readonly MessageColumn[], message: Message): MessageColumn[] {
-  const fields = jsonOf(message) ? [...fieldsOf(message).keys()] : [];
+  const fields = jsonOf(contentOf(message)) ? [...fieldsOf(message).keys()] : [];
   const filled = fixed.filter(
     ({ term, text }) => term !== undefined && !['', nothing].includes(text(message)),
   );

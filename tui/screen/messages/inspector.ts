@@ -10,9 +10,17 @@ import type { Screen } from '../screen.ts';
 import { type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { factLines } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
+import { decodeActions } from './decode-action.ts';
 import { keyOrderText, type Message } from './message.ts';
 import { lifeLines } from './message-events.ts';
-import { bytesShownAs, formatsOf, jsonOf, payloadLines } from './payload.ts';
+import {
+  contentOf,
+  formatsOf,
+  jsonOf,
+  labelLines,
+  linesShownAs,
+  shownFormatsOf,
+} from './payload.ts';
 
 /**
  * Builds the actions on some messages of a list. An action that may have removed them calls
@@ -31,8 +39,9 @@ export function payloadActions(screen: Screen, message: Message): Action[] {
     fileName: `message-${id}.${{ JSON: 'json', 'JSON from base64': 'txt', text: 'txt', bytes: 'bin' }[formatsOf(message)[0]]}`,
     bytes: () => bytes,
     readable: () => {
-      const json = jsonOf(message);
-      return json === undefined ? bytes : Buffer.from(`${prettyJson(json.toString())}\n`);
+      const content = contentOf(message);
+      const json = jsonOf(content);
+      return json === undefined ? content.bytes : Buffer.from(`${prettyJson(json.toString())}\n`);
     },
   });
 }
@@ -42,9 +51,10 @@ export function headLines(
   screen: Screen,
   message: Message,
   width: number,
-  format = formatsOf(message)[0],
+  format = shownFormatsOf(message)[0],
 ): Line[] {
   const { address, key, headers = {}, contentType, bytes, retain } = message;
+  const shown = format === 'decoded' ? format : `as ${format}`;
   const facts = {
     Address: retain ? `${address} (retained)` : address,
     Key: key,
@@ -52,7 +62,7 @@ export function headLines(
     Order: keyOrderText(message) || undefined,
     Options: optionSummary(deliveryOptions, { ...message }) || undefined,
     Headers: Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
-    Payload: `${contentType}, ${bytesText(bytes.length)}, shown as ${format}`,
+    Payload: `${contentType}, ${bytesText(bytes.length)}, shown ${shown}`,
   };
   return [...lifeLines(screen, message, width), [], ...factLines(facts, width), []];
 }
@@ -136,6 +146,7 @@ class Inspector implements Pane {
       // When a message goes, the list's cursor is already on the next one.
       turn('next', isGone ? 0 : 1),
       turn('previous', -1),
+      ...decodeActions(this.#screen, this.#message),
       { key: 'format', label: 'format', inFooter: true, run: () => this.#formatIndex++ },
       ...payloadActions(this.#screen, this.#message),
       ...this.#text.actions(),
@@ -167,16 +178,18 @@ class Inspector implements Pane {
   }
 
   #content({ width }: Size) {
-    const { id } = this.#message;
-    const formats = formatsOf(this.#message);
+    const { id, decodings } = this.#message;
+    const formats = shownFormatsOf(this.#message);
     const format = formats[this.#formatIndex % formats.length]!;
-    const bytes = bytesShownAs(this.#message, format);
-    const drawn = `${id} ${format} ${width}`;
+    const drawn = `${id} ${format} ${width} ${decodings?.version}`;
     if (this.#payload?.key !== drawn) {
-      this.#payload = { key: drawn, lines: payloadLines(bytes, format, width) };
+      this.#payload = { key: drawn, lines: linesShownAs(this.#message, format, width) };
     }
     const payload = this.#payload.lines;
     const head = headLines(this.#screen, this.#message, width, format);
+    if (format === formats[0]) {
+      head.push(...labelLines(this.#message, width));
+    }
     const lines: LazyLines = {
       length: head.length + payload.length,
       slice: (from, to) => [

@@ -9,6 +9,7 @@ import type {
 } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import type { Screen } from '../screen.ts';
+import { Decodings } from './decodings.ts';
 
 type MessageJson = Omit<MessageStatus, 'groups'> &
   Partial<Omit<BrowsedMessage, 'state'>> & {
@@ -28,12 +29,27 @@ export interface Message extends Omit<MessageJson, 'payload' | 'payloadBase64'> 
    * In a feed: the number of messages that are missing above this one. NaN if nobody counted them.
    */
   skipped?: number;
+  /** The queue that holds the message, if it is known. */
+  queue?: string | undefined;
+  /** The decoder of a payload that is not JSON. `withDecoding` sets it. */
+  decodings?: Decodings;
 }
 
 export function toMessage(json: MessageJson): Message {
   const { payload: _, payloadBase64, ...fields } = json;
   // The copy lets the rest of the response be freed.
   return { ...fields, bytes: Buffer.from(payloadBytes(json)), isJson: payloadBase64 === undefined };
+}
+
+const createDecodings = (screen: Screen) => new Decodings(screen);
+
+/** Makes the screen decode a message wherever it is drawn. `queue` is the queue that holds it. */
+export function withDecoding<M extends Message>(screen: Screen, message: M, queue?: string): M {
+  if (!message.isJson) {
+    message.decodings ??= screen.keep(createDecodings);
+    message.queue ??= queue;
+  }
+  return message;
 }
 
 /** A queue or subscription, as the commands name it. */

@@ -2,7 +2,16 @@ import { searchTerm } from '../../../proto/text/search-term.ts';
 import type { Column } from '../lists/columns.ts';
 import { textWidth } from '../terminal/text-width.ts';
 import type { Message } from './message.ts';
-import { fieldsOf, jsonFieldsOf, labelsOf, summaryLine, summaryOf } from './payload.ts';
+import {
+  decodedRowOf,
+  fieldsOf,
+  hasFields,
+  isEncoded,
+  jsonFieldsOf,
+  labelsOf,
+  summaryLine,
+  summaryOf,
+} from './payload.ts';
 
 /** A column of messages. One with a `term` can be counted and filtered. */
 export interface MessageColumn extends Column<Message> {
@@ -26,22 +35,41 @@ export const fieldColumn = (field: string, title = field || 'payload'): MessageC
   },
 });
 
+/** The column that names the format of decoded payloads. */
+export const formatColumn = {
+  title: 'format',
+  drop: 2,
+  text: (message: Message | undefined) => (message && decodedRowOf(message)?.label) ?? '',
+  token: (message: Message | undefined) =>
+    message && decodedRowOf(message)?.hasFailed ? 'warn' : 'muted',
+} satisfies MessageColumn;
+
 /**
  * Chooses the columns for the payloads of one list: one for each field, until a row of another
  * shape is shown.
  */
 export class PayloadColumns {
   #scope: string | undefined;
+  #decodingsVersion = 0;
   /** The paths of the fields that all rows share. Empty once they differ. */
   #paths: readonly string[] | undefined;
 
   /** `drop` lets a narrow list drop all of them. Otherwise the first field stays. */
   of(visible: readonly Message[], scope: string, drop?: number): MessageColumn[] {
-    if (scope !== this.#scope) {
+    const version =
+      visible.find(({ decodings }) => decodings)?.decodings?.version ?? this.#decodingsVersion;
+    if (scope !== this.#scope || version !== this.#decodingsVersion) {
       this.#paths = undefined;
     }
     this.#scope = scope;
-    for (const fields of visible.map(fieldsOf)) {
+    this.#decodingsVersion = version;
+
+    const columns = this.#fieldColumns(visible.filter(hasFields), drop);
+    return visible.some(isEncoded) ? [formatColumn, ...columns] : columns;
+  }
+
+  #fieldColumns(messages: readonly Message[], drop: number | undefined): MessageColumn[] {
+    for (const fields of messages.map(fieldsOf)) {
       this.#paths ??= [...fields.keys()];
       const isAlike =
         fields.size === this.#paths.length && this.#paths.every((path) => fields.has(path));

@@ -1,34 +1,55 @@
 // Draws payloads. JSON is never parsed into values, because that would round long numbers.
-import { isUtf8 } from 'node:buffer';
-import { limits } from '../../../proto/limits.ts';
 import { prettyJson } from '../../../proto/text/json-format.ts';
-import { isNestedDeeper, tokensOf } from '../../../proto/text/json-text.ts';
-import { isJson as isJsonText } from '../../text/payload-text.ts';
+import { tokensOf } from '../../../proto/text/json-text.ts';
+import { type Decoded, decodingText } from '../../payloads/decode-payload.ts';
+import { isJsonDocument, isText } from '../../payloads/plain-format.ts';
 import { celeryTaskOf, unwrappedPayload } from '../../text/wrapped-payload.ts';
 import type { LazyLines } from '../lists/text-pane.ts';
 import type { Size } from '../terminal/box.ts';
-import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
+import { fitLine, type Line, lineText, lineWidth, paragraph, span } from '../terminal/line.ts';
 import { truncateText, wrapText, wrapWords } from '../terminal/text-width.ts';
 import type { Token } from '../terminal/theme.ts';
+import { type DecodedRow, pendingRow } from './decodings.ts';
 import type { Message } from './message.ts';
 
-export type Format = 'JSON' | 'JSON from base64' | 'text' | 'bytes';
+type PlainFormat = 'JSON' | 'JSON from base64' | 'text' | 'bytes';
+export type Format = PlainFormat | 'decoded';
+
+/** The bytes of a payload, either as they are stored or after decoding. */
+type Content = Pick<Message, 'bytes' | 'isJson'>;
+
+/** Whether a payload has a compression or a binary format. This does not decode it. */
+export const isEncoded = (message: Message): boolean =>
+  message.decodings?.isEncoded(message) ?? false;
+
+/** Decodes the whole payload of the selected message. Undefined if there is nothing to decode. */
+export const decodedOf = (message: Message): Decoded | undefined =>
+  message.decodings?.whole(message);
+
+/** The decoded payload of the selected message, or else its stored one. */
+export const contentOf = (message: Message): Content => decodedOf(message)?.content ?? message;
+
+/** The label and the fields of a decoded payload. Undefined if there is nothing to decode. */
+export function decodedRowOf(message: Message): DecodedRow | undefined {
+  return message.decodings?.row(message, ({ label, content }) => ({
+    label: content === undefined ? `✖ ${label}` : label,
+    hasFailed: content === undefined,
+    fields: plainFieldsOf(content ?? message),
+  }));
+}
+
+/** Whether the fields of a payload are known, and do not wait for a later frame. */
+export const hasFields = (message: Message): boolean => decodedRowOf(message) !== pendingRow;
 
 const recognised = new WeakMap<Buffer, boolean>();
 
-/**
- * Whether a payload is JSON by its type, or is a JSON object or list. MQTT 3.1.1 has no content
- * types.
- */
-function hasJson({ bytes, isJson }: Message): boolean {
-  if (isJson || !/^\s*[[{]/.test(bytes.toString('latin1', 0, 64))) {
-    return isJson;
+/** Whether a payload is JSON by its type, or is a JSON object or list. */
+function hasJson({ bytes, isJson }: Content): boolean {
+  if (isJson) {
+    return true;
   }
   if (!recognised.has(bytes)) {
-    recognised.set(
-      bytes,
-      isUtf8(bytes) && !isNestedDeeper(bytes, limits.jsonDepthMax) && isJsonText(bytes.toString()),
-    );
+    recognised.set(bytes, isJsonDocument(bytes));
   }
   return recognised.get(bytes)!;
 }
@@ -36,9 +57,9 @@ function hasJson({ bytes, isJson }: Message): boolean {
 const unwrapped = new WeakMap<Buffer, Buffer | undefined>();
 
 /** The JSON that a payload is, or holds in base64. Undefined for other payloads. */
-export function jsonOf(message: Message): Buffer | undefined {
-  const { bytes } = message;
-  if (hasJson(message)) {
+export function jsonOf(content: Content): Buffer | undefined {
+  const { bytes } = content;
+  if (hasJson(content)) {
     return bytes;
   }
   if (!unwrapped.has(bytes)) {
@@ -48,20 +69,24 @@ export function jsonOf(message: Message): Buffer | undefined {
   return unwrapped.get(bytes);
 }
 
-/** The formats in which a payload can be shown, the best first. */
-export function formatsOf(message: Message): readonly [Format, ...Format[]] {
-  const { bytes } = message;
-  if (hasJson(message)) {
+/** The formats in which bytes can be shown without decoding, the best first. */
+export function formatsOf(content: Content): readonly [PlainFormat, ...PlainFormat[]] {
+  if (hasJson(content)) {
     return ['JSON', 'text', 'bytes'];
   }
-  if (jsonOf(message) !== undefined) {
+  if (jsonOf(content) !== undefined) {
     return ['JSON from base64', 'text', 'bytes'];
   }
-  const hasControlBytes = bytes
-    .subarray(0, 1024)
-    .some((byte) => byte < 9 || (byte > 13 && byte < 32));
-  return hasControlBytes || !isUtf8(bytes) ? ['bytes', 'text'] : ['text', 'bytes'];
+  return isText(content.bytes) ? ['text', 'bytes'] : ['bytes', 'text'];
 }
+
+/** The formats in which a message can be shown, the best first. */
+export const shownFormatsOf = (message: Message): readonly [Format, ...Format[]] =>
+  decodedOf(message)?.content ? ['decoded', 'bytes'] : formatsOf(message);
+
+/** Whether a payload is not text. The bytes of a binary format may look like text. */
+export const isBinary = (message: Message): boolean =>
+  ['bytes', 'decoded'].includes(shownFormatsOf(message)[0]);
 
 /** Cuts a JSON token to about `length` characters. A string stays a valid token. */
 function cutToken(token: string, length: number): string {
@@ -96,15 +121,18 @@ const tokensMax = 2_000;
 const valueLengthMax = 600;
 const knownFields = new WeakMap<Buffer, PayloadFields>();
 
-export function fieldsOf(message: Message): PayloadFields {
-  const { bytes } = message;
+export const fieldsOf = (message: Message): PayloadFields =>
+  decodedRowOf(message)?.fields ?? plainFieldsOf(message);
+
+function plainFieldsOf(content: Content): PayloadFields {
+  const { bytes } = content;
   if (knownFields.has(bytes)) {
     return knownFields.get(bytes)!;
   }
-  const [format] = formatsOf(message);
+  const [format] = formatsOf(content);
   const plain = () =>
     format === 'text' ? bytes.toString('utf8', 0, valueLengthMax) : hex(bytes.subarray(0, 64));
-  const fields = jsonOf(message) ? jsonFieldsOf(message) : [{ name: '', value: plain() }];
+  const fields = jsonOf(content) ? jsonFieldsOf(content) : [{ name: '', value: plain() }];
   knownFields.set(bytes, new Map(fields.map(({ name, value }) => [name, value])));
   return knownFields.get(bytes)!;
 }
@@ -126,12 +154,12 @@ interface JsonField {
  * The fields of a payload that a list shows. For a Celery message, these are its task and its
  * arguments.
  */
-export function jsonFieldsOf(message: Message): JsonField[] {
-  const json = jsonOf(message);
+export function jsonFieldsOf(content: Content): JsonField[] {
+  const json = jsonOf(content);
   if (json === undefined) {
     return [];
   }
-  const task = celeryTaskOf(message.bytes);
+  const task = celeryTaskOf(content.bytes);
   if (task === undefined) {
     return jsonFields(json);
   }
@@ -245,13 +273,30 @@ export function summaryLine(message: Message, width: number, before?: Message): 
   return lineWidth(first(count)) <= width ? first(count) : fitLine(whole[0]!, width);
 }
 
-/** The start of a payload. JSON is indented if all of it fits, and fills the rows otherwise. */
+/** The start of a payload. A decoded or damaged one has its label above it, if there is room. */
 export function previewLines(message: Message, { width, height }: Size): Line[] {
-  const { bytes } = message;
+  const label = labelLines(message, width).slice(0, Math.max(0, height - 1));
+  return [...label, ...startLines(contentOf(message), { width, height: height - label.length })];
+}
+
+/** Says from which format a payload is decoded, or why it is not. Empty for a plain payload. */
+export function labelLines(message: Message, width: number): Line[] {
+  const decoded = decodedOf(message);
+  if (decoded === undefined) {
+    return [];
+  }
+  return decoded.content === undefined
+    ? paragraph(`✖ ${decodingText(decoded)}`, width, 'warn')
+    : paragraph(`decoded from ${decodingText(decoded)}`, width, 'muted');
+}
+
+/** The start of some bytes. JSON is indented if all of it fits, and fills the rows otherwise. */
+function startLines(content: Content, { width, height }: Size): Line[] {
+  const { bytes } = content;
   const room = width * height;
-  const json = jsonOf(message);
+  const json = jsonOf(content);
   if (json === undefined) {
-    return payloadLines(bytes.subarray(0, 4 * room), formatsOf(message)[0], width).slice(0, height);
+    return payloadLines(bytes.subarray(0, 4 * room), formatsOf(content)[0], width).slice(0, height);
   }
   const pretty = prettyJson(firstTokens(json, room).join(''));
   const indented = rowsOf(pretty, width);
@@ -260,12 +305,16 @@ export function previewLines(message: Message, { width, height }: Size): Line[] 
   return jsonLines(rows).slice(0, height);
 }
 
-/** The bytes that `payloadLines` draws in a format. */
-export const bytesShownAs = (message: Message, format: Format): Buffer =>
-  format === 'JSON from base64' ? jsonOf(message)! : message.bytes;
+/** The whole payload of a message in one of its `shownFormatsOf`. */
+export function linesShownAs(message: Message, format: Format, width: number): LazyLines {
+  const content = format === 'decoded' ? contentOf(message) : message;
+  const plainFormat = format === 'decoded' ? formatsOf(content)[0] : format;
+  const bytes = plainFormat === 'JSON from base64' ? jsonOf(content)! : content.bytes;
+  return payloadLines(bytes, plainFormat, width);
+}
 
 /** A whole payload. It may have half a million lines, so only the visible ones are drawn. */
-export function payloadLines(bytes: Buffer, format: Format, width: number): LazyLines {
+export function payloadLines(bytes: Buffer, format: PlainFormat, width: number): LazyLines {
   if (format === 'JSON' || format === 'JSON from base64') {
     return jsonLines(rowsOf(prettyJson(bytes.toString()), width));
   }

@@ -1,6 +1,8 @@
 import { jsonField, meantJsonTerm } from '../../../proto/text/search-term.ts';
+import { type Line, span } from '../terminal/line.ts';
+import { notSearchedText, searchesPayloads, withNegationsRefused } from './decoded-search.ts';
 import type { Message } from './message.ts';
-import { fieldsOf, jsonFieldsOf } from './payload.ts';
+import { fieldsOf, isEncoded, jsonFieldsOf } from './payload.ts';
 
 const fieldsMax = 200;
 /** The fields of a search that do not belong to the payload. */
@@ -13,14 +15,35 @@ const ownField =
 const termPattern =
   /(!?)(?:"([^"\s]+)":\s*|([^\s":=<>!]+)(:|==?|(?=[<>])))("(?:[^"\\]|\\.)*"|[^\s"]+)|!?"(?:[^"\\]|\\.)*"|\S+/g;
 
+/** The names and paths of a payload's fields. The row of a decoded payload keeps only the names. */
+function namedPathsOf(message: Message): { name: string; path: readonly string[] }[] {
+  return isEncoded(message)
+    ? Array.from(fieldsOf(message).keys(), (name) => ({ name, path: name.split('.') }))
+    : jsonFieldsOf(message);
+}
+
 /**
  * The payload fields that a list has shown. It turns a column's name in a typed search into its
  * `json.` term.
  */
 export class ShownFields {
   readonly #paths = new Map<string, readonly string[]>();
+  #hasDecoded = false;
+
+  /** Notes whether the list has decoded payloads, which a search cannot read. */
+  noteDecoded(messages: readonly Message[]): void {
+    this.#hasDecoded ||= messages.some(isEncoded);
+  }
+
+  /** The warning for a search that may miss decoded payloads. */
+  warningFor(search: string): Line {
+    return this.#hasDecoded && searchesPayloads(search)
+      ? [span(`${notSearchedText} `, 'warn')]
+      : [];
+  }
 
   add(messages: readonly Message[]): void {
+    this.noteDecoded(messages);
     for (const message of messages) {
       const isKnown = [...fieldsOf(message).keys()].every(
         (name) => name === '' || this.#paths.has(name),
@@ -28,7 +51,7 @@ export class ShownFields {
       if (isKnown || this.#paths.size >= fieldsMax) {
         continue;
       }
-      for (const { name, path } of jsonFieldsOf(message)) {
+      for (const { name, path } of namedPathsOf(message)) {
         this.#paths.set(name, path);
       }
     }
@@ -36,6 +59,11 @@ export class ShownFields {
 
   /** Rewrites `customer.id:4711`, `order_id=42` and the like. Other terms stay as they are. */
   searchOf(typed: string): string {
+    const search = this.#withJsonTerms(typed);
+    return this.#hasDecoded ? withNegationsRefused(search) : search;
+  }
+
+  #withJsonTerms(typed: string): string {
     return typed.replace(termPattern, (term, not, quotedName, name, sign, value) => {
       if (quotedName !== undefined) {
         return (

@@ -1,7 +1,15 @@
 import type { AddressRow } from '../../../client/client.ts';
 import { bytesText, shortDurationText, timeOfDayText } from '../../../text/numbers.ts';
 import type { Message } from '../../messages/message.ts';
-import { formatsOf, isTime, previewLines, summaryOf } from '../../messages/payload.ts';
+import {
+  contentOf,
+  decodedRowOf,
+  formatsOf,
+  isTime,
+  labelLines,
+  previewLines,
+  summaryOf,
+} from '../../messages/payload.ts';
 import type { Size } from '../../terminal/box.ts';
 import { type Line, span } from '../../terminal/line.ts';
 import { longestUsualGap, plotLines } from './value-plots.ts';
@@ -15,9 +23,9 @@ const decoded = new WeakMap<AddressRow, AddressValue[]>();
 export function valuesOf(row: AddressRow): AddressValue[] {
   const { address, values } = row;
   const decode = ({ payloadBase64, ...fields }: (typeof values)[number]): AddressValue => ({
+    contentType: '',
     ...fields,
     address,
-    contentType: '',
     isJson: false,
     bytes: Buffer.from(payloadBase64, 'base64'),
   });
@@ -34,7 +42,11 @@ const knownFields = new WeakMap<AddressValue, Map<string, string>>();
  * The first fields of a JSON payload by their paths, such as `ENERGY.Power`. Another payload is the
  * field `value`.
  */
-function fieldsOf(value: AddressValue): Map<string, string> {
+function fieldsOf(value: AddressValue): ReadonlyMap<string, string> {
+  const row = decodedRowOf(value);
+  if (row !== undefined) {
+    return row.fields.has('') ? new Map([['value', row.fields.get('')!]]) : row.fields;
+  }
   if (knownFields.has(value)) {
     return knownFields.get(value)!;
   }
@@ -116,8 +128,10 @@ export function valueLines(
   const { size, bytes } = latest;
   const plots = plotsOf(values, { width, height: Math.floor(0.55 * height) }, now);
   const room = Math.max(4, Math.floor((height - plots.length) / 2));
-  const isPlotted = plots.length > 0 && formatsOf(latest)[0] !== 'JSON';
-  const payload = isPlotted ? [] : previewLines(latest, { width, height: room });
+  const isPlotted = plots.length > 0 && formatsOf(contentOf(latest))[0] !== 'JSON';
+  const payload = isPlotted
+    ? labelLines(latest, width)
+    : previewLines(latest, { width, height: room });
   if (size > bytes.length) {
     payload.push([span(` The start of ${bytesText(size)}. f shows whole messages.`, 'muted')]);
   }

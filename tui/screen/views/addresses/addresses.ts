@@ -7,9 +7,12 @@ import { incompleteText } from '../../../text/route-text.ts';
 import { type Column, nothing, plainTable } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
+import { decodeActions } from '../../messages/decode-action.ts';
 import { feedAction } from '../../messages/feed-page.ts';
+import { withDecoding } from '../../messages/message.ts';
 import { lifeLines } from '../../messages/message-events.ts';
-import { summaryLine, summaryOf } from '../../messages/payload.ts';
+import { isEncoded, linesShownAs, summaryLine, summaryOf } from '../../messages/payload.ts';
+import { formatColumn } from '../../messages/payload-columns.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Action, Page, Placed } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
@@ -29,16 +32,20 @@ const openUpTo = 50;
  * The most characters of the branches that the user has opened or closed. They must fit in a URL.
  */
 const choicesLengthMax = 8_000;
+/** The most rows of bytes in the details. A feed shows whole messages. */
+const byteRowsMax = 256;
 
 const countText = ({ addresses }: AddressRow): string => `${thousandsText(addresses)} addresses`;
 
+const shownValues = (screen: Screen, row: AddressRow) =>
+  valuesOf(row).map((value) => withDecoding(screen, value));
+
 /** `earlier` has the rows of the answer before. A value that has changed since then flashes. */
-function columnsOf(
-  { connection }: Screen,
-  earlier: readonly AddressRow[] = [],
-): Column<AddressRow>[] {
+function columnsOf(screen: Screen, earlier: readonly AddressRow[] = []): Column<AddressRow>[] {
+  const { connection } = screen;
+  const values = (row: AddressRow) => shownValues(screen, row);
   const before = (row: AddressRow) =>
-    earlier.filter(({ address }) => address === row.address).flatMap(valuesOf)[0];
+    earlier.filter(({ address }) => address === row.address).flatMap(values)[0];
   const silence = (row: AddressRow) => silenceText(row, connection.now());
   const sign = ({ open }: AddressRow) => (open === undefined ? ' ' : open ? '▾' : '▹');
   return [
@@ -54,13 +61,19 @@ function columnsOf(
       title: 'latest value',
       cut: 'end',
       minWidth: 12,
-      text: (row) => valuesOf(row).map(summaryOf)[0] ?? (row.addresses > 1 ? countText(row) : ''),
+      text: (row) =>
+        values(row).slice(0, 1).map(summaryOf)[0] ?? (row.addresses > 1 ? countText(row) : ''),
       line: (row, width) => {
-        const [latest] = valuesOf(row);
+        const [latest] = values(row);
         return latest
           ? summaryLine(latest, width, before(row))
           : [span(row.addresses > 1 ? countText(row) : '', 'muted')];
       },
+    },
+    {
+      ...formatColumn,
+      text: (row) => formatColumn.text(values(row)[0]),
+      token: (row) => formatColumn.token(values(row)[0]),
     },
     {
       title: 'age',
@@ -128,6 +141,8 @@ export class AddressesPage implements Page {
   readonly #choices = new Map<string, boolean>();
   /** Whether the branches above the cursor open with the next request. */
   #opensBranches = false;
+  /** Whether the details show the stored bytes of a decoded payload. */
+  #showsBytes = false;
   #earlier: readonly AddressRow[] | undefined;
 
   /** `onOldNode` is called if the node cannot list addresses. */
@@ -200,6 +215,7 @@ export class AddressesPage implements Page {
     const refusal = !retained && 'The selected address has no retained message.';
     const clear = { verb: 'topic clear', label: 'clear retained', values: { address } } as const;
     return [
+      ...this.#payloadActions(),
       publishAction(screen, address, {
         values: retained ? { retain: 'yes' } : {},
         focus: open === undefined ? 'payload' : 'address',
@@ -218,6 +234,22 @@ export class AddressesPage implements Page {
     this.#opensBranches = true;
     this.list.search = '';
     this.list.select(address);
+  }
+
+  /** The actions that choose the format of the selected address, and that show its bytes. */
+  #payloadActions(): Action[] {
+    const { selected } = this.list;
+    const latest = selected && shownValues(this.#screen, selected)[0];
+    const actions = decodeActions(this.#screen, latest);
+    if (latest === undefined || !isEncoded(latest)) {
+      return actions;
+    }
+
+    const label = this.#showsBytes ? 'decoded' : 'bytes';
+    const run = (): void => {
+      this.#showsBytes = !this.#showsBytes;
+    };
+    return [...actions, { key: 'format', label, inFooter: true, run }];
   }
 
   #choose(address: string, isOpen: boolean): void {
@@ -289,11 +321,15 @@ export class AddressesPage implements Page {
       span(silence ? `  ${silence}` : '', 'warn'),
     ];
     const rows = readRows(screen, { under, limit: 1, values: limits.addressValuesMax });
-    const known = valuesOf(
+    const known = shownValues(
+      screen,
       rows[0]?.address === under && rows[0].values.length > 0 ? rows[0] : listed,
     );
     const life = lifeLines(screen, known[0]!, width, true);
-    const lines = valueLines(known, { width, height: height - life.length }, now);
+    const lines =
+      this.#showsBytes && isEncoded(known[0]!)
+        ? linesShownAs(known[0]!, 'bytes', width).slice(0, byteRowsMax)
+        : valueLines(known, { width, height: height - life.length }, now);
     return { title, lines: [...life, ...lines] };
   }
 }

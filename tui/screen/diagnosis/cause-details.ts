@@ -10,7 +10,7 @@ import { type Examined, groupNameOf } from '../../operations/examine-group.ts';
 import { findingAgeText } from '../../text/incident-text.ts';
 import { counted, shortDurationText, thousandsText, timeOfDayText } from '../../text/numbers.ts';
 import { keysOf } from '../keys.ts';
-import { groupClient, toMessage } from '../messages/message.ts';
+import { groupClient, toMessage, withDecoding } from '../messages/message.ts';
 import { summaryLine } from '../messages/payload.ts';
 import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
@@ -280,7 +280,7 @@ function exampleLines(
   const fetch = async (call: PollCall) =>
     (
       await groupClient(screen, groupNameOf(worst)).browse({ ...query, limit: 1 }, call)
-    ).messages.map(toMessage);
+    ).messages.map((json) => withDecoding(screen, toMessage(json), worst.name));
   const options = { delayMs: 60, ...(kind === 'error' && { everyMs: exampleEveryMs }) };
   const [message] =
     screen.read(`example ${id} ${worst.kind} ${worst.name} ${query.state}`, fetch, options).value ??

@@ -139,6 +139,7 @@ class Consumer {
         span(this.#error ?? this.#state, this.#error ? 'danger' : 'muted'),
       ],
       noun: 'message',
+      queue: () => name,
       canMark: !this.#acksAll,
       rows: () => ({ value: [...this.#acked, ...this.#leases.of(this.#group).reverse()] }),
       searchText: ({ id, key = '', bytes }) => `${id} ${key} ${bytes.toString('utf8', 0, 4_096)}`,

@@ -84,6 +84,7 @@ class DeadLetters implements Page {
         ),
       ],
       noun: 'dead letter',
+      queue: () => group.name,
       canMark: true,
       loader: this.#loader,
       rows: () => this.#read(),

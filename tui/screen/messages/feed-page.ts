@@ -71,6 +71,7 @@ class Feed implements Page {
     this.#list = new MessageList(screen, {
       title: `Live feed of ${name}`,
       noun: 'message',
+      queue: () => name,
       rows: ({ search }) => this.#read(search),
       follows: () => (this.#seenAtPause === undefined ? 'last' : undefined),
       onMove: (by) => this.#pause(by !== Infinity),

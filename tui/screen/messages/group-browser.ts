@@ -83,6 +83,7 @@ export class GroupBrowser {
       canMark: () => this.#isRepairable,
       loader: this.#loader,
       parent,
+      queue: () => this.#group.name,
       scope: () => `${this.#group.name} ${this.#tab}`,
       rows: (query) => this.#read(query),
       total: () =>

@@ -8,7 +8,7 @@ import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { truncateText } from '../terminal/text-width.ts';
-import { type GroupName, groupClient, type Message, toMessage } from './message.ts';
+import { type GroupName, groupClient, type Message, toMessage, withDecoding } from './message.ts';
 import { summaryOf } from './payload.ts';
 
 /** The screen's name in the list of consumers. */
@@ -132,6 +132,7 @@ export class Leases {
       return;
     }
     const { id, leaseUntil = '' } = message;
+    withDecoding(this.#screen, message, group.name);
     const payload = showsPayload ? ` ${truncateText(summaryOf(message), 100)}` : '';
     const left = timeLeftText(Date.parse(leaseUntil) - connection.now());
     activity.tell('ok', `Received ${id}. Settle it within ${left}.${payload}`, logged);

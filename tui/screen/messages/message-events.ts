@@ -1,6 +1,7 @@
 import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/text/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
 import { resultOf } from '../../operations/result-of.ts';
+import { readableResult } from '../../payloads/decoded-text.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
 import { hiddenText } from '../../text/hidden-text.ts';
 import {
@@ -10,7 +11,6 @@ import {
   timeOfDayText,
   zoneSuffix,
 } from '../../text/numbers.ts';
-import { resultText } from '../../text/payload-text.ts';
 import { stateWord } from '../../text/postponement-text.ts';
 import { errorText } from '../broker-connection.ts';
 import type { PollCall } from '../polls.ts';
@@ -78,7 +78,12 @@ export function lifeLines(
   lines.push(...receivers.flatMap(linesOf));
   if (result) {
     lines.push(
-      ...hanging([span('     result ', 'muted')], shortened(resultText(result)), width, '     '),
+      ...hanging(
+        [span('     result ', 'muted')],
+        shortened(readableResult(result)),
+        width,
+        '     ',
+      ),
     );
   }
   return lines;

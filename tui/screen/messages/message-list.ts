@@ -14,13 +14,16 @@ import { type Column, countText } from '../lists/columns.ts';
 import { List, type ListSpec } from '../lists/list.ts';
 import { underlined } from '../lists/search.ts';
 import { type Action, type Pane, type Placed, place } from '../page.ts';
+import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { clickable, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
 import type { Token } from '../terminal/theme.ts';
 import { ColumnChoice } from './column-choice.ts';
+import { decodeActions } from './decode-action.ts';
+import { refusalOfSearch } from './decoded-search.ts';
 import { headLines, type MessageActions, openInspector, payloadActions } from './inspector.ts';
-import { attemptsOf, errorOf, keyOrderText, type Message } from './message.ts';
+import { attemptsOf, errorOf, keyOrderText, type Message, withDecoding } from './message.ts';
 import { lifeLines } from './message-events.ts';
 import type { MessageLoader } from './message-loader.ts';
 import { previewLines } from './payload.ts';
@@ -33,6 +36,8 @@ export type ParentList<Row> = Pick<List<Row>, 'selected' | 'isLoading'>;
 interface MessageListSpec
   extends Omit<Extract<ListSpec<Message>, { rows: unknown }>, 'id' | 'columns' | 'actions'> {
   readonly loader?: MessageLoader;
+  /** The name of the queue whose messages are listed. A chosen payload format belongs to it. */
+  queue?(): string;
   readonly parent?: ParentList<unknown>;
   /** The columns between the id and the key. */
   columns(): readonly MessageColumn[];
@@ -52,6 +57,8 @@ export class MessageList extends List<Message> {
   readonly #spec: MessageListSpec;
   /** The number of rows when the user asked for the last one, until the rest has arrived. */
   #rowsBeforeJump: number | undefined;
+  /** The last rows that were prepared for decoding. */
+  #preparedRows: readonly Message[] | undefined;
   readonly #sidePane: Pane = { draw: (size) => this.#drawSide(size) };
   /** The chosen column and the known fields. They belong to one scope of the list. */
   #table:
@@ -72,7 +79,7 @@ export class MessageList extends List<Message> {
       rows: (query) => {
         const wantsAll =
           this.#rowsBeforeJump !== undefined || this.#current.choice.chosen !== undefined;
-        return spec.rows(wantsAll ? { ...query, wanted: Infinity } : query);
+        return this.#readRows(wantsAll ? { ...query, wanted: Infinity } : query);
       },
       columns: (visible) =>
         this.#current.choice.highlight([
@@ -105,6 +112,23 @@ export class MessageList extends List<Message> {
       this.#table = { scope, choice: new ColumnChoice(this), fields: new ShownFields() };
     }
     return this.#table;
+  }
+
+  /** Reads the rows, and lets the screen decode their payloads. */
+  #readRows(query: Parameters<MessageListSpec['rows']>[0]): Reading<readonly Message[]> {
+    const error = refusalOfSearch(query.search);
+    const reading = error ? { value: undefined, error } : this.#spec.rows(query);
+
+    const rows = reading.value ?? [];
+    if (rows !== this.#preparedRows) {
+      this.#preparedRows = rows;
+      const queue = this.#spec.queue?.();
+      for (const message of rows) {
+        withDecoding(this.#screen, message, queue);
+      }
+      this.#current.fields.noteDecoded(rows);
+    }
+    return reading;
   }
 
   /** Whether the list takes the node's search terms. Otherwise it only finds words. */
@@ -187,7 +211,7 @@ export class MessageList extends List<Message> {
       ? Math.min(Math.max(this.rows.length + (this.#current.choice.chosen ? 2 : 1), 6), rowsMax)
       : height;
     const box = this.#drawTable({ width, height: listHeight }, isFocused);
-    const foot = this.#foot(box.foot ?? []);
+    const foot = [...this.#current.fields.warningFor(this.search), ...this.#foot(box.foot ?? [])];
     if (message === undefined) {
       return { ...box, foot };
     }
@@ -293,6 +317,7 @@ export class MessageList extends List<Message> {
     const { marked } = this;
     return [
       opening,
+      ...decodeActions(this.#screen, message),
       ...actions(marked.length > 0 ? marked : [message]),
       ...payloadActions(this.#screen, message).map((action) => ({
         ...action,

@@ -9,7 +9,7 @@ import type { Action } from '../page.ts';
 import { runVerb, type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import type { GroupName, Message } from './message.ts';
-import { formatsOf } from './payload.ts';
+import { isBinary } from './payload.ts';
 
 type NamedMessage = Pick<Message, 'id' | 'publishedAt'>;
 
@@ -245,8 +245,5 @@ function editRefusal(messages: readonly Message[]): string | false {
   if (messages.length !== 1) {
     return 'Only one message can be edited at a time. Unmark the others.';
   }
-  return (
-    formatsOf(messages[0]!)[0] === 'bytes' &&
-    'A binary payload cannot be edited here. w saves it as a file.'
-  );
+  return isBinary(messages[0]!) && 'A binary payload cannot be edited here. w saves it as a file.';
 }

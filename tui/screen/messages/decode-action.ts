@@ -1,6 +1,6 @@
 // The key and the form with which the user chooses the format of binary payloads.
 import { FieldError, type Values } from '../../commands/verb.ts';
-import { binaryFormats, declaredMessageType } from '../../payloads/declared-format.ts';
+import { binaryFormats, declaredMessageType, formatNames } from '../../payloads/declared-format.ts';
 import { type DecodingChoice, decodingText } from '../../payloads/decode-payload.ts';
 import { ProtoSchema } from '../../payloads/proto-schema.ts';
 import { formField, openForm } from '../dialogs/form.ts';
@@ -8,7 +8,7 @@ import type { Action } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Decodings, scopesOf } from './decodings.ts';
 import type { Message } from './message.ts';
-import { isBinary } from './payload.ts';
+import { contentOf, decodedOf, formatsOf } from './payload.ts';
 
 const formatFields = [
   formField('format', 'Format', 'For payloads that state no format; gzip is always recognised', {
@@ -35,8 +35,13 @@ export function decodeActions(screen: Screen, message: Message | undefined): Act
   }
   const { decodings } = message;
   const run = () => askFormat(screen, decodings, message);
-  return [{ key: 'decode', label: 'decode as', inFooter: isBinary(message), run }];
+  return [{ key: 'decode', label: 'decode as', inFooter: mayNeedChoice(message), run }];
 }
+
+/** Whether a payload still shows as bytes, or could use a .proto file. */
+const mayNeedChoice = (message: Message): boolean =>
+  formatsOf(contentOf(message))[0] === 'bytes' ||
+  decodedOf(message)?.label.endsWith(formatNames.protobuf) === true;
 
 function askFormat(screen: Screen, decodings: Decodings, message: Message): void {
   const scopes = scopesOf(message);

@@ -126,7 +126,9 @@ export class MessageList extends List<Message> {
       for (const message of rows) {
         withDecoding(this.#screen, message, queue);
       }
-      this.#current.fields.noteDecoded(rows);
+      if (query.search !== '') {
+        this.#current.fields.noteDecoded(rows);
+      }
     }
     return reading;
   }
@@ -141,6 +143,7 @@ export class MessageList extends List<Message> {
   }
 
   override set search(typed: string) {
+    this.#current.fields.noteDecoded(this.#preparedRows ?? []);
     super.search = this.#hasTerms ? this.#current.fields.searchOf(typed) : typed;
   }
 

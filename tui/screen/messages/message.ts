@@ -45,8 +45,8 @@ const createDecodings = (screen: Screen) => new Decodings(screen);
 
 /** Makes the screen decode a message wherever it is drawn. `queue` is the queue that holds it. */
 export function withDecoding<M extends Message>(screen: Screen, message: M, queue?: string): M {
-  if (!message.isJson) {
-    message.decodings ??= screen.keep(createDecodings);
+  if (message.decodings === undefined && !message.isJson) {
+    message.decodings = screen.keep(createDecodings);
     message.queue ??= queue;
   }
   return message;

@@ -43,7 +43,6 @@ export class ShownFields {
   }
 
   add(messages: readonly Message[]): void {
-    this.noteDecoded(messages);
     for (const message of messages) {
       const isKnown = [...fieldsOf(message).keys()].every(
         (name) => name === '' || this.#paths.has(name),

@@ -128,7 +128,7 @@ test('a damaged payload shows as bytes, with the reason', () => {
     for (let length = 1; length < bytes.length; length++) {
       assert.match(shown(bytes.subarray(0, length), type), `${reasons.cutShort}] hex:`);
     }
-    assert.match(shown(Buffer.concat([bytes, hex('00')]), type), reasons.trailingBytes);
+    assert.match(shown(Buffer.concat([bytes, hex('00')]), type), reasons.wrongSize);
   }
   assert.match(shown(samples.order.subarray(0, -1), 'protobuf'), reasons.cutShort);
   assert.match(shown(hex('a1ff'), 'msgpack'), reasons.invalidString);

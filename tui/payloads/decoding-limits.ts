@@ -16,7 +16,7 @@ export const reasons = {
   tooDeep: `it has more than ${decodingLimits.depth} levels`,
   tooSlow: `it takes longer than ${durationText(decodingLimits.ms)}`,
   cutShort: 'it ends too early',
-  trailingBytes: 'more bytes follow its end',
+  wrongSize: 'its size does not match its content',
   invalidString: 'a string is not UTF-8',
 } as const;
 
@@ -31,8 +31,8 @@ const knownErrors: readonly (readonly [RegExp, string])[] = [
   [/ERR_SCRIPT_EXECUTION_TIMEOUT/, reasons.tooSlow],
   [/ERR_ENCODING_INVALID_ENCODED_DATA/, reasons.invalidString],
   [/max(imum)? (nesting )?depth/i, reasons.tooDeep],
-  [/unexpected end|index out of range|outside the bounds/i, reasons.cutShort],
-  [/extra data/i, reasons.trailingBytes],
+  [/unexpected end|index out of range|outside the bounds|invalid NaN size/i, reasons.cutShort],
+  [/extra data/i, reasons.wrongSize],
 ];
 
 /** Says why a decoder has failed. */

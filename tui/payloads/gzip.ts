@@ -8,7 +8,7 @@ export function gunzip(bytes: Buffer): Buffer {
   const { buffer, engine } = result as { buffer: Buffer; engine: Gunzip };
 
   if (engine.bytesWritten < bytes.length) {
-    throw new Error(reasons.trailingBytes);
+    throw new Error(reasons.wrongSize);
   }
   return buffer;
 }

@@ -36,7 +36,7 @@ const fixedSizes = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17];
 /** Throws unless the bytes are exactly one complete value within the depth limit. */
 export function checkLengths(bytes: Buffer): void {
   if (endOfValue(bytes, 0, 0) < bytes.length) {
-    throw new Error(reasons.trailingBytes);
+    throw new Error(reasons.wrongSize);
   }
 }
 

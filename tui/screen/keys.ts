@@ -75,6 +75,7 @@ const messageKeys = {
   feed: { keys: ['f'], meaning: 'Watch the live feed' },
   next: { keys: ['n'], meaning: 'Open the next message' },
   previous: { keys: ['N'], meaning: 'Open the previous message' },
+  decode: { keys: ['B'], meaning: 'Decode binary payloads as MessagePack, CBOR or Protobuf' },
   format: { keys: ['v'], meaning: 'View the payload as JSON, text or bytes' },
   save: { keys: ['w'], meaning: 'Write the payload, the marked messages or the token to a file' },
   saveAll: {
@@ -176,6 +177,7 @@ const keysByPlace: Readonly<Record<string, readonly Meaning[]>> = {
   'on a message': ['resend', 'save', 'pager', 'pipe'],
   'in a message that you have opened with Enter': ['next', 'previous', 'format'],
   'in a list of messages, and in a feed': ['saveAll'],
+  'on a message or an address whose payload is not JSON': ['decode'],
   'on a new token or secret': ['showAlone'],
   'in the payload of a form': ['newLine', 'editor'],
   'in a form that sends a message (p)': ['earlierPayload', 'laterPayload'],

@@ -18,7 +18,7 @@ import { advisedCommand } from '../../text/command-line.ts';
 import { findingAgeText } from '../../text/incident-text.ts';
 import { shortDurationText, thousandsText, timeOfDayText } from '../../text/numbers.ts';
 import { keysOf } from '../keys.ts';
-import { groupClient, toMessage } from '../messages/message.ts';
+import { groupClient, toMessage, withDecoding } from '../messages/message.ts';
 import { summaryLine } from '../messages/payload.ts';
 import type { Action } from '../page.ts';
 import type { PollCall } from '../polls.ts';
@@ -303,7 +303,7 @@ function exampleLines(
   const fetch = async (call: PollCall) =>
     (
       await groupClient(screen, groupNameOf(worst)).browse({ ...query, limit: 1 }, call)
-    ).messages.map(toMessage);
+    ).messages.map((json) => withDecoding(screen, toMessage(json), worst.name));
   const options = { delayMs: 60, everyMs: exampleEveryMs };
   const [message] =
     screen.read(`example ${id} ${worst.kind} ${worst.name} ${query.state}`, fetch, options).value ??

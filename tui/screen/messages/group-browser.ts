@@ -86,6 +86,7 @@ export class GroupBrowser {
       loader: this.#loader,
       parent,
       source: () => this.#group.name,
+      queue: () => this.#group.name,
       scope: () => `${this.#group.name} ${this.#tab}`,
       rows: (query) => this.#read(query),
       total: () =>

@@ -9,7 +9,7 @@ import type { Action } from '../page.ts';
 import { runVerb, type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import type { GroupName, Message } from './message.ts';
-import { formatsOf } from './payload.ts';
+import { isBinary } from './payload.ts';
 
 type NamedMessage = Pick<Message, 'id' | 'publishedAt'>;
 
@@ -259,7 +259,7 @@ async function copyOf(
 function editRefusal(messages: readonly Message[]): string | false {
   return (
     messages.length === 1 &&
-    formatsOf(messages[0]!)[0] === 'bytes' &&
+    isBinary(messages[0]!) &&
     'A binary payload cannot be edited here. w saves it as a file.'
   );
 }

@@ -3,6 +3,7 @@
 
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../http/broker-causes.ts';
 import { limits } from '../limits.ts';
+import { finishAtOnce, type Steps } from '../steps.ts';
 import { listWords } from '../text/list-words.ts';
 import {
   byMessages,
@@ -30,14 +31,23 @@ function guessNotes({ problem }: AffectedGroup, { kind, title, facts }: BrokerCa
 }
 
 /** Lists the incidents, the worst first. Each finding of the causes is in exactly one. */
-export function incidentsOf(
+export function* incidentSteps(
   causes: readonly BrokerCause[],
   notesOf: NotesOf = guessNotes,
-): CurrentIncident[] {
-  const findings = causes.flatMap((cause) =>
-    cause.affected.map((group) => ({ ...notesOf(group, cause), cause, group })),
-  );
-  const ofQueues = Array.from(groupFindings(findings), ([key, own]) => incidentOf(key, own));
+): Steps<CurrentIncident[]> {
+  const findings: Finding[] = [];
+  for (const cause of causes) {
+    for (const group of cause.affected) {
+      findings.push({ cause, group, ...notesOf(group, cause) });
+      yield;
+    }
+  }
+
+  const ofQueues: CurrentIncident[] = [];
+  for (const [key, own] of yield* groupFindings(findings)) {
+    ofQueues.push(incidentOf(key, own));
+    yield;
+  }
   const others = causes.filter(({ affected }) => affected.length === 0).map(incidentWithoutQueues);
 
   const places = new Map(causes.map(({ id }, place) => [id, place]));
@@ -45,6 +55,10 @@ export function incidentsOf(
     places.get(a!.id)! - places.get(b!.id)! || byMessages(a!, b!);
   return [...ofQueues, ...others].sort((a, b) => byHarm(a, b) || byLead(a, b));
 }
+
+/** Lists the incidents of a few causes, without a pause. */
+export const incidentsOf = (causes: readonly BrokerCause[], notesOf?: NotesOf): CurrentIncident[] =>
+  finishAtOnce(incidentSteps(causes, notesOf));
 
 /** The listed queues and subscriptions of an incident, the worst first. */
 export const groupsOf = ({ causes }: Pick<CurrentIncident, 'causes'>): AffectedGroup[] =>

@@ -8,6 +8,7 @@
 // of different queues merge if they have the same error, culprit or cause outside the queue.
 
 import type { AffectedGroup, BrokerCause } from '../http/broker-causes.ts';
+import type { Steps } from '../steps.ts';
 import { groupCount, groupKey } from './affected-groups.ts';
 import { type Effect, effects } from './effects.ts';
 import { isExpiry } from './failed-attempts.ts';
@@ -33,7 +34,7 @@ export interface Finding extends FindingNotes {
 }
 
 /** Returns the findings of each incident by a key. The leads come first. */
-export function groupFindings(findings: readonly Finding[]): Map<string, Finding[]> {
+export function* groupFindings(findings: readonly Finding[]): Steps<Map<string, Finding[]>> {
   const leads = new Map<Finding, string>();
   const others = new Map<Finding, string>();
 
@@ -44,6 +45,7 @@ export function groupFindings(findings: readonly Finding[]): Map<string, Finding
         (finding === lead ? leads : others).set(finding, key);
       }
     }
+    yield;
   }
 
   const keys = new Map([...leads, ...others]);

@@ -1,5 +1,5 @@
 import { groupKey } from '../../../proto/diagnosis/affected-groups.ts';
-import { incidentsOf, type NotesOf } from '../../../proto/diagnosis/current-incidents.ts';
+import { incidentSteps, type NotesOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { hasRetries } from '../../../proto/diagnosis/failed-attempts.ts';
 import { blamedFor } from '../../../proto/diagnosis/node-causes.ts';
@@ -11,6 +11,7 @@ import type {
   BrokerCausesQuery,
 } from '../../../proto/http/broker-causes.ts';
 import { limits } from '../../../proto/limits.ts';
+import { finishAtOnce } from '../../../proto/steps.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
@@ -86,8 +87,10 @@ export async function listCauses(
   for (const finding of ofClients) {
     sorter.list.add(subjectOfClients(finding, actor));
   }
+
+  const selected = await survey.pace.finish(selectCauses(sorter.list, query, sorter.notesOf));
   return {
-    ...selectCauses(sorter.list, query, sorter.notesOf),
+    ...selected,
     sampled: sorter.sampled,
     missingPartitions: survey.missing.size,
   };
@@ -107,17 +110,20 @@ function listNodeCauses(
   for (const { subject } of nodeCauses(cluster, runtime.reach.brokenLinks, actor.admin)) {
     list.add(subject);
   }
-  return { ...selectCauses(list, query), sampled: 0, missingPartitions: ports.all.length };
+
+  const selected = finishAtOnce(selectCauses(list, query));
+  return { ...selected, sampled: 0, missingPartitions: ports.all.length };
 }
 
-function selectCauses(
+/** The steps that choose the causes or the incidents for a response. */
+function* selectCauses(
   list: CauseList,
   { cause: wanted, byIncident, limit = limits.causesListed }: BrokerCausesQuery,
   notesOf?: NotesOf,
 ) {
   const all = list.sorted();
   if (byIncident && wanted === undefined) {
-    const incidents = incidentsOf(all, notesOf);
+    const incidents = yield* incidentSteps(all, notesOf);
     return { causes: [], incidents: incidents.slice(0, limit), total: incidents.length };
   }
 

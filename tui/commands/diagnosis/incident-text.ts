@@ -57,7 +57,8 @@ function incidentText(
     return block(`${headline(incident)} ${numbers.join(' ')} ${noTroubleText}`, []);
   }
 
-  const state = [...numbers, ...examined.flatMap(unrecordedCulprit)].join(' ');
+  const culprits = examined.flatMap((one) => culpritSentence(incident, one));
+  const state = [...numbers, ...culprits].join(' ');
   const ofBroker = adviceOfBroker(lead);
   const advice = print(ofBroker ?? adviceOfQueues(causes, examined));
   const lines = [state, adviceLine(advice, ofBroker !== undefined)];
@@ -77,10 +78,11 @@ function headline(incident: CurrentIncident): string {
   return `${where}${title}${start}${summary ? `: ${summary}` : ''}${id}.`;
 }
 
-/** The culprit of a comparison that has no open record, so that the headline may lack it. */
-function unrecordedCulprit(examined: Examined | undefined): string[] {
+/** The sentence about a culprit, unless the headline has taken it from the incident's record. */
+function culpritSentence({ summary, causes }: CurrentIncident, examined?: Examined): string[] {
   const culprit = examined?.compared.find(({ search, name }) => search ?? name);
-  return culprit && !examined!.group.examinedAt ? [culprit.sentence] : [];
+  const isInHeadline = examined?.group.examinedAt && summary && summary !== causes[0]!.title;
+  return culprit && !isInHeadline ? [culprit.sentence] : [];
 }
 
 function adviceOfQueues(

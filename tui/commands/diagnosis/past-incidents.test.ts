@@ -127,7 +127,7 @@ test('a node of release 0.5.0 still compares, and --past asks for an upgrade', (
   });
 });
 
-test('why shows each recorded culprit, however many causes come before', () => {
+test('why shows each recorded culprit of an older node, however many causes come before', () => {
   const { examinedAt, findings } = flood;
   const causes = Array.from({ length: 15 }, (_, n) => {
     const kind = n < 12 ? 'dead_letters' : 'falling_behind';
@@ -139,6 +139,9 @@ test('why shows each recorded culprit, however many causes come before', () => {
   });
 
   const bodyOf = (path: string) => {
+    if (path.includes('byIncident')) {
+      return 'invalid_request';
+    }
     if (path.startsWith('/v1/why')) {
       return { causes, total: causes.length, sampled: 0, missingPartitions: 0 };
     }
@@ -146,8 +149,10 @@ test('why shows each recorded culprit, however many causes come before', () => {
     return path.includes('/why') ? [late] : 'route_not_found';
   };
   return withAnswers(bodyOf, async (run) => {
-    const { out, err } = await run('why');
-    assert.is(out.match(/ do\.\n/g)?.length, 3, out + err);
+    for (const line of ['why', 'why --by-cause']) {
+      const { out, err } = await run(line);
+      assert.is(out.match(/ do\.\n/g)?.length, 3, out + err);
+    }
   });
 });
 

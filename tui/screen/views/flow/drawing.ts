@@ -281,7 +281,7 @@ export class Drawing {
   }
 
   #group(lane: DrawnLane, group: ListedGroup, row: number): void {
-    const { first, second } = this.#columns;
+    const { first, second, queue } = this.#columns;
     const troubles = troublesByEdge(lane);
     const token = troubles.worst && lookOf(troubles.worst).token;
     const edge: Edge = {
@@ -296,7 +296,7 @@ export class Drawing {
     } else {
       this.#senders(lane, row, edge);
     }
-    const range = lane.noun === 'sub' ? second : first;
+    const range = lane.noun === 'sub' ? second : queue;
     const end = this.#station(lane, row, range, {
       stop: 'group',
       name: span(group.name, 'title'),

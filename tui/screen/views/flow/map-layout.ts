@@ -1,6 +1,6 @@
 // The places of the map's rows and columns. The size and the names decide them, and no live value
 // does.
-import type { Size } from '../../terminal/box.ts';
+import { clamp, type Size } from '../../terminal/box.ts';
 import { webhookText } from './edges-and-labels.ts';
 import type { Lane } from './lanes.ts';
 
@@ -64,18 +64,25 @@ export function columnsOf(lanes: readonly Lane[], width: number, laneRows: numbe
       Math.floor(width / (isBoxed ? 6 : 7)),
       ...names.map(({ length }) => length + margin),
     );
-  const second = subNames.length > 0 ? Math.min(wanted(subNames), Math.floor(namesRoom / 2)) : 0;
+  // In a narrow map, subscriptions get the room that topics leave, and a queue spans both columns.
+  const topicsWidth = Math.max(8, ...lanes.map(({ topicName = '' }) => topicName.length)) + margin;
+  const secondMax = Math.max(Math.floor(namesRoom / 2), namesRoom - topicsWidth);
+  const second = subNames.length > 0 ? Math.min(wanted(subNames), secondMax) : 0;
   const first = Math.min(
     wanted(lanes.map(({ topicName, name }) => topicName ?? name)),
     namesRoom - second,
   );
   const edge = Math.min(22, Math.floor((room - first - second) / edges));
   const left = fixed.senders + edge;
+  const queueNames = lanes.flatMap(({ noun, name }) => (noun === 'queue' ? name : []));
+  const queue = clamp(wanted(queueNames), first, first + second);
+
   return {
     bar,
     margin,
     senders: [0, fixed.senders] as ColumnRange,
     first: [left, left + first] as ColumnRange,
+    queue: [left, left + queue] as ColumnRange,
     second: [left + first + edge, left + first + edge + second] as ColumnRange,
     receivers: [width - receivers, width] as ColumnRange,
   };

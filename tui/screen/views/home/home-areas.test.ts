@@ -79,7 +79,7 @@ test('ten incidents and their details fill a small terminal, unless the user wor
 test('in a wide terminal, the map stands beside the incidents and their details', () => {
   const { incidents, details, map } = areasOf(140, 40, shop, headlines.ten);
   assert.equal([incidents!.height, details!.height], [12, 10]);
-  assert.equal(map, { left: incidents!.width, top: 0, width: 58, height: 22 });
+  assert.equal(map, { left: incidents!.width, top: 0, width: 63, height: 22 });
 });
 
 test('a long list takes the rows that a short one does not need', () => {

@@ -174,7 +174,7 @@ function withList(area: Area, { count, keepsLists }: ListHeadline, reserved: Res
   const rows = takesAll ? area.height : Math.min(wantedRows, area.height - lowerRows);
 
   const hasMap = hasDetails && area.width >= mapBesideMin;
-  const listWidth = Math.min(area.width - mapWidthMin, listWidthMax);
+  const listWidth = Math.min(area.width - mapWidthMin, Math.round(0.55 * area.width), listWidthMax);
   const [left, map] = splitColumns({ ...area, height: rows }, hasMap ? listWidth : area.width);
   const listRows = hasDetails ? Math.min(count + 2, rows - detailRows) : rows;
   const [incidents, details] = splitRows(left, listRows);

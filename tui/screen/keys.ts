@@ -58,7 +58,10 @@ const messageKeys = {
     keys: ['b'],
     meaning: 'Give a received message back, or take one back from a hung worker',
   },
-  retry: { keys: ['R'], meaning: 'Retry now: the marked messages, or all of the queue or cause' },
+  retry: {
+    keys: ['R'],
+    meaning: 'Retry now: the marked messages, or all of the queue or incident',
+  },
   postpone: {
     keys: ['P'],
     meaning: 'Postpone the matches of a search, so that the others go first',

@@ -1,4 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto';
+import { capitalized } from '../../proto/diagnosis/words.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import {
   type Field,
@@ -388,8 +389,6 @@ async function execute(
     showSecret(screen, 'secret', (values.queue ?? values.name)!.trim(), secret);
   }
 }
-
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Adds --with-subscriptions to `topic rm` if the topic needs it. The question then counts them. */
 async function withSubscriptions(

@@ -50,8 +50,6 @@ export type ListSpec<Row> = ListSource<Row> & {
   /** The word for one row, as in "No queue matches the filter." */
   readonly noun: string;
   id(row: Row): string;
-  /** Names the thing that a row's keys act on. The cursor follows it to a row with another id. */
-  identity?(row: Row): string;
   /** A list is a table with `columns`, or else has `lines`. */
   readonly columns?: readonly Column<Row>[] | ((visible: readonly Row[]) => readonly Column<Row>[]);
   readonly lines?: RowLines<Row>;
@@ -358,7 +356,7 @@ export class List<Row> implements Pane {
    * the first page.
    */
   #takeAnswer(answer: ListWindow<Row> | readonly Row[], isUnasked = false): void {
-    const { id, identity = id, isRanking, isUrgent } = this.#spec;
+    const { id, isRanking, isUrgent } = this.#spec;
     const expected =
       isUnasked && this.#target === undefined ? this.#window.items[this.#index] : undefined;
     this.#take('items' in answer ? answer : this.#arrange(answer));
@@ -367,9 +365,7 @@ export class List<Row> implements Pane {
     }
 
     const row = this.#window.items[this.#index];
-    const isSame = (one: Row, other: Row) =>
-      id(one) === id(other) || identity(one) === identity(other);
-    const hasJumped = expected !== undefined && row !== undefined && !isSame(row, expected);
+    const hasJumped = expected !== undefined && row !== undefined && id(row) !== id(expected);
     if (hasJumped || this.#jumpedAt === Infinity) {
       this.#jumpedAt = this.#screen.steadyNow();
     }
@@ -424,7 +420,6 @@ export class List<Row> implements Pane {
     const cursor = this.#window.start + this.#index;
     const candidates = [
       ...(typeof target === 'object' ? [target.around] : []),
-      ...this.#successorsIn(window),
       ...this.#window.items.slice(this.#index).map(id),
     ];
     const kept = candidates.map((each) => indexes.get(each)).find((index) => index !== undefined);
@@ -439,18 +434,6 @@ export class List<Row> implements Pane {
     this.#window = window;
     this.#target = undefined;
     this.marks.keepListed((mark) => indexes.has(mark));
-  }
-
-  /** The ids of the rows that have taken over the selected row's identity. */
-  #successorsIn({ items }: ListWindow<Row>): string[] {
-    const { id, identity } = this.#spec;
-    const selected = this.#window.items[this.#index];
-    if (identity === undefined || selected === undefined) {
-      return [];
-    }
-
-    const ids = items.filter((row) => identity(row) === identity(selected)).map(id);
-    return ids.includes(id(selected)) ? [] : ids;
   }
 
   #reload(target: RowsQuery['at']): void {

@@ -141,7 +141,6 @@ class Consumer {
       noun: 'message',
       source: () => name,
       missed: () => this.#ackedCount - this.#acked.length,
-      queue: () => name,
       canMark: !this.#acksAll,
       rows: () => ({ value: [...this.#acked, ...this.#leases.of(this.#group).reverse()] }),
       searchText: ({ id, key = '', bytes }) => `${id} ${key} ${bytes.toString('utf8', 0, 4_096)}`,

@@ -84,7 +84,6 @@ class DeadLetters implements Page {
         ),
       ],
       noun: 'dead letter',
-      queue: () => group.name,
       canMark: true,
       source: () => group.name,
       loader: this.#loader,

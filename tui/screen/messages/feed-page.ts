@@ -78,7 +78,6 @@ class Feed implements Page {
         this.#error === undefined
           ? this.#skipped + this.#evicted + this.#arrived.length
           : Number.NaN,
-      queue: () => name,
       rows: ({ search }) => this.#read(search),
       follows: () => (this.#seenAtPause === undefined ? 'last' : undefined),
       onMove: (by) => this.#pause(by !== Infinity),

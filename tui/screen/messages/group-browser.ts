@@ -86,7 +86,6 @@ export class GroupBrowser {
       loader: this.#loader,
       parent,
       source: () => this.#group.name,
-      queue: () => this.#group.name,
       scope: () => `${this.#group.name} ${this.#tab}`,
       rows: (query) => this.#read(query),
       total: () =>
@@ -192,13 +191,19 @@ export class GroupBrowser {
       return advisedRetry(this.#screen, this.#group, this.#parent.selected);
     }
 
-    const action = retryAction(this.#screen, this.#group, this.#counts.retrying, {
-      messages,
-      search,
-      onDone,
+    const { noun, name } = this.#group;
+    return verbAction(this.#screen, {
+      verb: `${noun} retry`,
+      key: 'retry',
+      label: `retry ${search ? 'matches' : thousandsText(messages.length)} now`,
+      inFooter: true,
+      targets: targetsOf(messages),
+      values: { name, id: idsOf(messages), search },
+      refusal: isOpen
+        ? !this.#counts.retrying && `No message of ${name} waits for a retry.`
+        : 'Only messages of the tab "retrying" can be retried.',
+      onDone: () => onDone(),
     });
-    const refusal = 'Only messages of the tab "retrying" can be retried.';
-    return messages.length > 0 && !isOpen ? { ...action, refusal } : action;
   }
 
   /**
@@ -348,35 +353,6 @@ export class GroupBrowser {
     this.#choice = { name: this.#group.name, tab: 'received' };
     this.pane.select(id);
   }
-}
-
-/**
- * The action that retries `messages` now, or else the matches of `search`, or else all that wait
- * for a retry.
- */
-function retryAction(
-  screen: Screen,
-  { noun, name }: GroupName,
-  retrying: number | undefined,
-  {
-    messages = [],
-    search = '',
-    onDone,
-  }: { messages?: readonly Message[]; search?: string; onDone?: () => void } = {},
-): Action {
-  return verbAction(screen, {
-    verb: `${noun} retry`,
-    key: 'retry',
-    label:
-      messages.length > 0
-        ? `retry ${thousandsText(messages.length)} now`
-        : `retry ${search && 'matches '}now`,
-    inFooter: true,
-    targets: targetsOf(messages),
-    values: { name, id: idsOf(messages), search },
-    refusal: !retrying && `No message of ${name} waits for a retry.`,
-    onDone: () => onDone?.(),
-  });
 }
 
 /** The action that receives one message. Without `show`, the status line has its payload. */

@@ -44,8 +44,6 @@ export type ParentList<Row> = Pick<List<Row>, 'selected' | 'isLoading'>;
 interface MessageListSpec
   extends Omit<Extract<ListSpec<Message>, { rows: unknown }>, 'id' | 'columns' | 'actions'> {
   readonly loader?: MessageLoader;
-  /** The name of the queue whose messages are listed. A chosen payload format belongs to it. */
-  queue?(): string;
   readonly parent?: ParentList<unknown>;
   /** The columns between the id and the key. */
   columns(): readonly MessageColumn[];
@@ -57,7 +55,7 @@ interface MessageListSpec
   readonly isCompact?: boolean;
   /** The text in the lower border, while the rows are a stream that no loader fetches. */
   streamNote?(): string | undefined;
-  /** The name of the queue, subscription or topic, for a saved file. */
+  /** The name of the queue, subscription or topic, for a saved file and a chosen format. */
   source?(): string;
   /** The number of a stream's messages that are not among its rows. The default is NaN: unknown. */
   missed?(): number;
@@ -138,9 +136,9 @@ export class MessageList extends List<Message> {
     const rows = reading.value ?? [];
     if (rows !== this.#preparedRows) {
       this.#preparedRows = rows;
-      const queue = this.#spec.queue?.();
+      const source = this.#spec.source?.();
       for (const message of rows) {
-        withDecoding(this.#screen, message, queue);
+        withDecoding(this.#screen, message, source);
       }
       if (query.search !== '') {
         this.#current.fields.noteDecoded(rows);

@@ -43,11 +43,11 @@ export function toMessage(json: MessageJson): Message {
 
 const createDecodings = (screen: Screen) => new Decodings(screen);
 
-/** Makes the screen decode a message wherever it is drawn. `queue` is the queue that holds it. */
-export function withDecoding<M extends Message>(screen: Screen, message: M, queue?: string): M {
+/** Makes the screen decode a message wherever it is drawn. `source` names the list that has it. */
+export function withDecoding<M extends Message>(screen: Screen, message: M, source?: string): M {
   if (message.decodings === undefined && !message.isJson) {
     message.decodings = screen.keep(createDecodings);
-    message.queue ??= queue;
+    message.queue ??= message.address === undefined ? source : undefined;
   }
   return message;
 }

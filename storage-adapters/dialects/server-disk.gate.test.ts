@@ -153,7 +153,11 @@ test('with a binary log, nothing is deleted below the floor, not even by a start
         await adapter.open();
         try {
           await fill(adapter);
-          assert.ok((await diskOf(adapter)).binaryLogBytes! > 2 * rows * rowBytes);
+          // The size of the log is cached for a second, and the fill may take less.
+          const isLogged = async () =>
+            (await diskOf(adapter)).binaryLogBytes! > 2 * rows * rowBytes;
+          await waitUntil('the binary log is measured', isLogged);
+
           const ballast = fillToFloor(disk);
           await Promise.all([assertCode(pruneMost(adapter), 'full'), append(adapter, 3)]);
 

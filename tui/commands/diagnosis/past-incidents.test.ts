@@ -128,7 +128,8 @@ test('a node of release 0.5.0 still compares, and --past asks for an upgrade', (
 });
 
 test('why shows each recorded culprit of an older node, however many causes come before', () => {
-  const { examinedAt, findings } = flood;
+  const { examinedAt } = flood;
+  const findings = flood.findings!.map((finding) => ({ ...finding, search: 'key:a' }));
   const causes = Array.from({ length: 15 }, (_, n) => {
     const kind = n < 12 ? 'dead_letters' : 'falling_behind';
     const severity = n < 12 ? 'failure' : 'warning';

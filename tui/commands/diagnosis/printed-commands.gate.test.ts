@@ -43,7 +43,7 @@ test('every printed command works for a name that looks like an option', () =>
     for (const name of ['-', '--', '-y', '--help', '--json', '...']) {
       await spoil(client, name);
       const ofQueue = await printedBy(rig, ['queue', 'why', '--context', 'ana', '--', name]);
-      const ofBroker = await printedBy(rig, ['why', '--context', 'ana']);
+      const ofBroker = await printedBy(rig, ['why', '--by-cause', '--context', 'ana']);
       const commands = new Map([...ofQueue, ...ofBroker].map((words) => [words.join(' '), words]));
       const verbs = new Set(Array.from(commands.values(), ([, verb]) => verb));
       assert.equal([...verbs].sort(), [

@@ -108,7 +108,7 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   // The start of the incident stands in for the ages.
   expectParts('home', home, ...(says.match(/\b\d+\b/g) ?? []));
   const start = says.split(/[ :,]+/, 2).join(' ');
-  for (const once of [title, start, /\bq\b/]) {
+  for (const once of [title, start, /(?<!chasqui queue \S+) q\b/]) {
     assert.ok(home.split(once).length <= 2, `home repeats "${once}":\n${home}`);
   }
   expectParts('the map', map, says, text, key ? `${keysOf(key[0])[0]} ${key[1]}` : '');

@@ -97,9 +97,10 @@ export class Drawing {
   /** The names of the columns. */
   get headings(): Line {
     const { senders, first, second, receivers } = this.#columns;
+    const long = 'queues and topics';
     const headings = [
       [senders, 'from'],
-      [first, 'queues and topics'],
+      [first, second[0] - first[0] > long.length ? long : 'queues, topics'],
       [second, 'subscriptions'],
       [receivers, 'to'],
     ] as const;

@@ -40,6 +40,9 @@ export function laneRowsFor(count: number, { width, height }: Size): number {
   return count * 2 <= height || (count > height && height >= 16) ? 2 : 1;
 }
 
+/** The longest name for which a queue reaches into the column of the subscriptions. */
+const spanningNameMax = 16;
+
 /** Places the columns. Names get the room that they need, and the edges share the rest. */
 export function columnsOf(lanes: readonly Lane[], width: number, laneRows: number) {
   const fixed = widthsAt(width);
@@ -75,7 +78,11 @@ export function columnsOf(lanes: readonly Lane[], width: number, laneRows: numbe
   const edge = Math.min(22, Math.floor((room - first - second) / edges));
   const left = fixed.senders + edge;
   const queueNames = lanes.flatMap(({ noun, name }) => (noun === 'queue' ? name : []));
-  const queue = clamp(wanted(queueNames), first, first + second);
+  const queue = clamp(
+    wanted(queueNames),
+    first,
+    Math.min(first + second, spanningNameMax + margin),
+  );
 
   return {
     bar,

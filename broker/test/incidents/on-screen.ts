@@ -77,7 +77,7 @@ const expected: Readonly<Record<string, OnScreen>> = {
     names: /The disk of node1 is full.*purge a backlog/,
     ...nodesShown,
   },
-  'a dead node': { names: /n3 does not respond.*Start the node.*Your data is safe/, ...nodesShown },
+  'a dead node': { names: /n3 does not respond.*Your data is safe.*Start the node/, ...nodesShown },
   'a cut-off node': { names: /n3 is cut off.*Repair the network/, ...nodesShown },
   'one broken link': { names: /link between n1 and n3 is broken.*Repair the route/, ...nodesShown },
   'two dead nodes of three': {

@@ -17,8 +17,8 @@ import { incidentLook } from './verdict.ts';
 
 /** The time after a move of the cursor for which the rows keep their order. */
 const steadyMs = 5_000;
-/** The time for which the pane keeps the room of rows that have gone. */
-const roomKeptMs = 60_000;
+/** The time for which the list keeps an ended row, or its room, if nobody uses the list. */
+const keptMs = 10_000;
 /** The share of a row that the names may take. The details have a longer name whole. */
 const namesShare = 0.4;
 const dayMs = 86_400_000;
@@ -34,6 +34,10 @@ export class IncidentList extends List<IncidentRow> {
   #answer: Incidents | undefined;
   #cursor: string | undefined;
   #hasFocus = false;
+  /** Whether the user has pressed a key in the list since home was opened. */
+  #isUsed = false;
+  /** The time of the last refresh after which no row had ended. */
+  #liveAt = 0;
   /** The time at which the user last moved the cursor. */
   #movedAt = -Infinity;
   /** The most rows of late, and the time at which there were last so many. */
@@ -105,7 +109,13 @@ export class IncidentList extends List<IncidentRow> {
     this.#answer = undefined;
     this.#shown = [];
     this.#room = { rows: 0, at: 0 };
+    this.#isUsed = false;
     this.move(-Infinity);
+  }
+
+  override holdCursor(): boolean {
+    this.#isUsed = true;
+    return super.holdCursor();
   }
 
   override move(by: number): void {
@@ -161,14 +171,20 @@ export class IncidentList extends List<IncidentRow> {
   #take(incidents: readonly CurrentIncident[]): void {
     const now = this.#screen.steadyNow();
     const { isStandIn } = this;
+    // An unattended screen must go on to an incident that lasts.
+    const isWatched = this.#isUsed || now - this.#liveAt < keptMs;
     this.#shown = rowsAfter(this.#shown, incidents, {
       cursor: this.#cursor,
-      keepsEnded: this.#hasFocus && !isStandIn,
+      keepsEnded: this.#hasFocus && isWatched && !isStandIn,
       keepsOrder: now - this.#movedAt < steadyMs,
     });
 
+    if (!this.#shown.some(({ hasEnded }) => hasEnded)) {
+      this.#liveAt = now;
+    }
+
     const rows = this.#shown.length;
-    const isRoomInUse = now - Math.max(this.#room.at, this.#movedAt) < roomKeptMs;
+    const isRoomInUse = now - Math.max(this.#room.at, this.#movedAt) < keptMs;
     if (rows >= this.#room.rows || rows === 0 || isStandIn || !isRoomInUse) {
       this.#room = { rows, at: now };
     }

@@ -211,6 +211,25 @@ test('a worse incident takes the first row, but not the cursor, even if nobody h
     assert.match(await ui.press('0'), '│▸ ✖ mails');
   }));
 
+test('an ended incident keeps a cursor that was used, but not that of an unattended screen', async () => {
+  for (const [keys, row] of [
+    ['y', /▸ ✔ orders/],
+    ['', /▸ ! .*mails/],
+  ] as const) {
+    await withHome(['orders'], async (ui, client) => {
+      await ui.press(keys);
+      await client.queues.pause('mails');
+      await client.queue('mails').send({ payload: 1 });
+      await notice(ui, /2 incidents/);
+      await client.queues.purge('orders');
+      await notice(ui, /▸ ✔ orders/);
+
+      ui.advance(60_000);
+      assert.match(await notice(ui, /./), row);
+    });
+  }
+});
+
 test('the arrows choose the queue of an incident that its details and keys are about', () =>
   withHome(['mails', 'orders'], async (ui) => {
     assert.match(ui.text, /Queue mails: 1 waiting.*→ next queue/s);

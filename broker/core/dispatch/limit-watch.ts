@@ -23,6 +23,8 @@ import { RateMeter, rateWindowMs } from './rate-meter.ts';
 const pollMs = 10_000;
 /** Shorter waits are normal: a worker asks for its next job before its ack is committed. */
 const waitedMsPerSecondMin = 100;
+/** The time within which an idle worker follows one poll with the next. */
+const pollGapMs = 1_000;
 
 /** A limit of a whole group, or all limits of keys as one, because only a count tells them apart. */
 type Obstacle = Limit | 'keys';
@@ -39,6 +41,7 @@ interface Met {
 /** The limits that the consumers of a leader's groups have lately run into. */
 export class LimitWatch {
   readonly #met = new WeakMap<DeliveryGroup, Met>();
+  readonly #pollEndedAt = new WeakMap<DeliveryGroup, number>();
 
   /** Notes after each step of delivery whether consumers are left waiting. */
   stepped(limited: Limited, context: LimitContext, areWaiting: boolean): void {
@@ -55,6 +58,8 @@ export class LimitWatch {
 
   /** Notes a receive whose time is up, and that has got fewer messages than it asked for. */
   turnedAway(limited: Limited, context: LimitContext): void {
+    this.#pollEndedAt.set(limited.group, context.now);
+
     const obstacle = obstacleAfterPick(limited, context);
     if (obstacle !== undefined) {
       this.#open(limited.group).turnedAwayAt.set(obstacle, context.now);
@@ -70,6 +75,11 @@ export class LimitWatch {
   isPolled(group: DeliveryGroup, now: number): boolean {
     const times = [...(this.#metBy(group)?.turnedAwayAt.values() ?? [])];
     return times.some((at) => isRecent(at, now));
+  }
+
+  /** Whether a poll has just ended with room left, so that its consumer is about to poll again. */
+  isBetweenPolls(group: DeliveryGroup, now: number): boolean {
+    return Math.abs(now - (this.#pollEndedAt.get(group) ?? Number.NEGATIVE_INFINITY)) < pollGapMs;
   }
 
   /** The limit that keeps a group's ready messages back. */

@@ -11,6 +11,8 @@ export interface LimitReport {
   readonly limit: Limit;
   /** Whether a limit has just turned a polling consumer away. */
   readonly isPolled: boolean;
+  /** Whether messages are leased, and no consumer asks for more. */
+  readonly areConsumersBusy: boolean;
   /** The hash of the key of which `maxLeasedPerKey` keeps back the most, if that is the limit. */
   readonly fullKey: number | undefined;
   readonly heldJobs: readonly HeldJob[];
@@ -34,10 +36,12 @@ export function reportLimits(leader: LeaderState, group: DeliveryGroup, now: num
 
   const overLimit = limit === 'maxLeasedPerKey' ? keysOverLimit(limited, context) : [];
   const [fullest] = overLimit.sort((a, b) => b.excess - a.excess);
+  const isAsked = leader.waitingFor(group.id).length > 0 || limitWatch.isBetweenPolls(group, now);
 
   return {
     limit,
     isPolled: limitWatch.isPolled(group, now),
+    areConsumersBusy: limited.leases.size > 0 && !isAsked,
     fullKey: fullest?.key,
     heldJobs,
     heldReady: heldCount(limited, context),

@@ -141,6 +141,25 @@ test('a hung worker is one row with all its causes, and nothing offers to call i
     assert.equal(offers, []);
   }));
 
+test('the take-back of a hung job is also offered between two polls of an idle worker', () =>
+  withQueue(async (q, { router }) => {
+    const poll = (consumer: string) =>
+      router.queues.receive(
+        ann,
+        'q',
+        { max: 1, waitMs: 0, leaseMs: 600_000, consumer },
+        AbortSignal.any([]),
+      );
+    const offeredKey = async () => adviceOf((await q.why())[0]!, anyQueue).key?.[0];
+    await q.send(1);
+    await poll('hung');
+    await q.pass(70_000);
+    assert.is(await offeredKey(), undefined);
+
+    await poll('idle');
+    assert.is(await offeredKey(), 'release');
+  }));
+
 test('the start of an incident without a record stands still while its messages come and go', () =>
   withRuntime(async (rig) => {
     const quotes = await create(rig, 'quotes', { ttlMs: 8_000 });

@@ -160,7 +160,6 @@ function oldestLeaseSymptom({ leader, partition }: QuerySource, lease: Lease): S
   const worker = workerName(lease);
   return {
     held: { consumer, message, since, ...hidden, ...(!isNamed(lease) && { user: lease.user }) },
-    ...(leader!.waitingFor(lease.group).length === 0 && { areConsumersBusy: true }),
     ...(worker !== consumer && { holders: { [message]: worker } }),
   };
 }

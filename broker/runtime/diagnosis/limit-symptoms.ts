@@ -47,6 +47,7 @@ export function limitSymptoms(source: QuerySource, group: DeliveryGroup): Sympto
   return {
     limit: report.limit,
     ...(report.isPolled && { isPolled: true }),
+    ...(report.areConsumersBusy && { areConsumersBusy: true }),
     ...(keys && { keys }),
     ...detailsOf(source, group, report),
     ...holdSymptom(source, group, report),

@@ -7,8 +7,8 @@ import type { Action } from '../page.ts';
 import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
-import { fitLine, type Line, lineText, span } from '../terminal/line.ts';
-import { textWidth, truncateName } from '../terminal/text-width.ts';
+import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
+import { textWidth, truncateName, truncateText } from '../terminal/text-width.ts';
 import { type Incidents, readIncidents } from './current-incidents.ts';
 import { hasGroupChoice, incidentActions, readGroup } from './incident-actions.ts';
 import { detailsBox } from './incident-details.ts';
@@ -209,16 +209,23 @@ export class IncidentList extends List<IncidentRow> {
     const name = truncateName(scopeText(row), nameWidth);
     const start = row.since ? `  ${startText(row.since, this.#screen.connection.now())}` : '';
 
-    const cells = [
+    const head = [
       span(`${sign} `, token),
       ...(name ? fitLine([span(name, 'title')], nameWidth + 2) : []),
-      span(wordsOf(row), row.hasEnded && 'muted'),
     ];
-    return [...fitLine(cells, this.#rowWidth - start.length), span(start, 'muted')];
+    const room = this.#rowWidth - lineWidth(head) - start.length;
+    const words = span(fittedWords(row, room), row.hasEnded && 'muted');
+    return [...head, ...fitLine([words], room), span(start, 'muted')];
   }
 }
 
 const wordsOf = (row: IncidentRow): string => `${row.hasEnded ? 'Ended. ' : ''}${headlineOf(row)}`;
+
+/** Cuts a long headline. A culprit stands at its end, so the middle goes then. */
+function fittedWords(row: IncidentRow, width: number): string {
+  const hasCulprit = row.summary !== undefined && row.summary !== row.causes[0]!.title;
+  return (hasCulprit ? truncateName : truncateText)(wordsOf(row), width);
+}
 
 const startText = (since: string, now: number): string =>
   now - Date.parse(since) < dayMs ? minuteText(since) : dayText(since);

@@ -32,7 +32,7 @@ const ranks = [
     { name: 'eu.mail, us.mail', says: 'Failing: smtp 421', offer: 'R retry 60', answer: '<enter>' },
     {
       name: 'payments',
-      says: 'Failing: bad amount, for messages with currency',
+      says: 'Failing: bad amount, for',
       offer: 'M redrive 32',
       answer: '<enter>',
     },
@@ -98,6 +98,7 @@ test('home lists ten incidents by their harm, and its keys repair each for a use
 
     await ui.resize(80, 24);
     await waitUntil('home lists all ten', () => expectRanks(rowsOf(ui)), patiently);
+    assert.match(ui.text, /payments .* with currency JPY +\d\d:\d\d /);
     await expectSameInWhy();
 
     assert.match(await ui.resize(140, 40), /Needs attention ── 10 incidents.*╮╭ Flow/);

@@ -3,7 +3,7 @@
 // The list of causes groups findings by their kind. That suits programs, but not people: five
 // unrelated queues share the cause "Late", and one hung worker appears under three causes.
 //
-// So each queue's findings are first put under a lead, which is the finding that explains the
+// Each queue's findings are therefore put under a lead, which is the finding that explains the
 // others. All findings about its backlog share a lead, and each error leads itself. Then the leads
 // of different queues merge if they have the same error, culprit or cause outside the queue.
 

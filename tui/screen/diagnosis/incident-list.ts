@@ -224,7 +224,13 @@ const wordsOf = (row: IncidentRow): string => `${row.hasEnded ? 'Ended. ' : ''}$
 /** Cuts a long headline. A culprit stands at its end, so the middle goes then. */
 function fittedWords(row: IncidentRow, width: number): string {
   const hasCulprit = row.summary !== undefined && row.summary !== row.causes[0]!.title;
-  return (hasCulprit ? truncateName : truncateText)(wordsOf(row), width);
+  const words = wordsOf(row);
+  if (!hasCulprit || textWidth(words) <= width) {
+    return truncateText(words, width);
+  }
+
+  const cutWords = / \S*…\S* /;
+  return truncateName(words, width).replace(cutWords, ' … ');
 }
 
 const startText = (since: string, now: number): string =>

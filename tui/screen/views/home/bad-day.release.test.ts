@@ -32,7 +32,7 @@ const ranks = [
     { name: 'eu.mail, us.mail', says: 'Failing: smtp 421', offer: 'R retry 60', answer: '<enter>' },
     {
       name: 'payments',
-      says: 'Failing: bad amount, for',
+      says: 'Failing: bad amount, ',
       offer: 'M redrive 32',
       answer: '<enter>',
     },

@@ -64,7 +64,7 @@ async function fillUntilRefused(shell: Shell): Promise<void> {
 
 /** Follows the advice of `why`: the events name the backlog, and a purge deletes it. */
 async function purgeAsAdvised(shell: Shell): Promise<void> {
-  const advice = /The disk of n\d is full.*?chasqui cluster events.*?purge a backlog/;
+  const advice = /The disk of n\d is full.*?purge a backlog.*?chasqui cluster events/;
   const text = await untilWhy(shell, 'names a full disk', (text) => advice.test(text));
   assert.not.match(text, /network|ZooKeeper/);
 

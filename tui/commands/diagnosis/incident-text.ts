@@ -109,5 +109,5 @@ function adviceLine(
   if (next) {
     return `${advice} Run: ${next}`;
   }
-  return needsLook && look[0] ? `${advice} See: ${look[0]}` : advice;
+  return needsLook && look.length > 0 ? `${advice} See: ${look.join('; ')}` : advice;
 }

@@ -170,7 +170,7 @@ test('each cause of the broker has the same words and the same advice everywhere
       for (const command of rows[0].commands) {
         assert.match(command, onlyLooks);
       }
-      expectParts('why', (await run('why', onTerminal)).out, says, text);
+      expectParts('why', (await run('why', onTerminal)).out, says, text, ...rows[0].commands);
       expectParts('home', (await lookAtScreen()).home, says, text);
       expectParts('the reference page', referenceRow(cause), nodeRowOf(cause)!.advise({}).text);
       mock.restoreAll();

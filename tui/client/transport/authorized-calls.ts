@@ -2,10 +2,11 @@ import type { Deliveries } from '../../../proto/http/messages.ts';
 import { printThrow } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
+import type { CarriedCall, FirstTry } from './attempts.ts';
 import { isReceive, type MessageAnswer, type MessageCall, restCallOf } from './message-call.ts';
 import { isExpiryInDoubt } from './retry-rules.ts';
 import type { TokenSource } from './token-source.ts';
-import type { Answer, CarriedCall, FirstTry, RestCall, Transport } from './transport.ts';
+import type { Answer, RestCall, Transport } from './transport.ts';
 
 /**
  * Errors that a new token may fix: the token expired, or the user logged in again in another

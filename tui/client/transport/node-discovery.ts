@@ -1,9 +1,10 @@
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
+import type { NodeWatcher } from './attempts.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
 import type { LearnedNodes } from './node-list.ts';
-import type { CallOptions, NodeWatcher, Transport } from './transport.ts';
+import type { CallOptions, Transport } from './transport.ts';
 
 /** Called when the learned addresses or their identity change. */
 export type OnLearned = (learned: LearnedNodes) => void | Promise<void>;

@@ -1,28 +1,55 @@
-import { decodeUtf8 } from '../../../proto/bytes.ts';
+// The retry loop of a call. `attempts.ts` makes each attempt, and `read-response.ts` reads it.
+//
+// How the waits fit together. A program sets `timeoutMs` and `backoff`. The other times are
+// constants beside the code that uses them, and each belongs to one of these steps:
+//
+//     call      30 s   `timeoutMs`: all attempts, and the retry delays between them
+//     attempt   10 s   one request to one node, so a call has time for three nodes
+//     connect    3 s   an unreachable node costs only a part of an attempt (`connectors.ts`)
+//     silence    2 s   1 s without a response, then 1 s for a probe (`node-health.ts`)
+//     sweep   250 ms   a faster send or socket call never needs a timer of its own
+//
+// Each step must stay well below the one above it, or that one would end first. A long poll adds its
+// wait to the call and the attempt. A call that cannot be repeated spends all its time on one attempt.
+//
+// One second separates a fast node from a suspect one. After it, the node is probed, a timeout
+// counts against the node and its socket, and sends to other partitions leave a stalled lane
+// (`send-lanes.ts`). A node that answers its probe is only slow, and keeps the call.
+//
+// A dead node must be left quickly. The call goes to the next node at once, and waits only when it
+// has tried all: from 50 ms to 5 s, or to 2 s during an election (`backoff.ts`). Other calls avoid the
+// node for 0.5 to 10 s, or for 5 s if it only refused. An outage is reported after 2 s, because a
+// retry hides a shorter one.
+//
+// An overloaded node needs the opposite, because each new connection starts at the end of its line.
+// So a new client's retry may take 30 s. A slow TLS handshake, a socket's upgrade and a silent socket
+// each get 60 s, which outlasts the call and serves the next one. Meanwhile a lane sends less
+// (`lane-pace.ts`).
+//
+// The remaining times are independent of these. They renew a token before it expires, refresh the
+// list of nodes, and end polls and sockets that are no longer needed.
 import type { Cluster } from '../../../proto/http/cluster.ts';
-import { takesProcessHeader } from '../../../proto/http/paths.ts';
-import type { Problem } from '../../../proto/http/shared.ts';
 import { printRejection, printThrow } from '../callbacks.ts';
-import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
+import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { warnOnce } from '../known-options.ts';
+import {
+  Attempts,
+  type CarriedCall,
+  type CarryOn,
+  type FirstTry,
+  getOnce,
+  type NodeWatcher,
+} from './attempts.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
 import { type Answer, callFields, type RestCall } from './call.ts';
 import { awaitProbes, needsProbes } from './choose-node.ts';
-import { exchangeOnSocket } from './exchange-on-socket.ts';
-import { exchangePoll } from './exchange-poll.ts';
-import { foreignFailure } from './foreign-answer.ts';
-import {
-  ExchangeError,
-  exchange,
-  type HttpAnswer,
-  type HttpRequest,
-  userAgent,
-} from './http-exchange.ts';
+import { ExchangeError } from './http-exchange.ts';
 import { Leaders } from './leaders.ts';
-import type { MessageAnswer, MessageCall, SocketTry } from './message-call.ts';
+import type { MessageAnswer, MessageCall } from './message-call.ts';
 import type { Node } from './node.ts';
 import { type KnownNodes, type LearnedNodes, NodeList } from './node-list.ts';
-import { type Failure, isExpiryInDoubt, lostRule, retryRules } from './retry-rules.ts';
+import { isSuccess, parseBody } from './read-response.ts';
+import { type Failure, isExpiryInDoubt } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
 export type { Answer, CallOptions, RestCall } from './call.ts';
@@ -45,27 +72,6 @@ export interface TransportOptions {
   readonly onRetry?: ((retry: Retry) => void) | undefined;
 }
 
-/** Observes successes and failures of nodes. */
-export interface NodeWatcher {
-  answered(): void;
-  /** Called when the cluster's members or leaders may have changed, as when a node fails. */
-  lost(): void;
-}
-
-export interface CarriedCall extends RestCall {
-  /** The call's form for a socket. Only sends, receives and settles have one. */
-  readonly onSocket?: MessageCall | undefined;
-}
-
-/** The first try of a call that the socket did not complete. */
-export interface FirstTry {
-  readonly node: Node;
-  readonly token: string;
-  readonly begun: number;
-  /** The node's refusal, or the reason why no answer came. Undefined if no socket took the call. */
-  readonly outcome: HttpAnswer | ExchangeError | undefined;
-}
-
 /** The retry state of one call. */
 interface RetryState {
   readonly deadline: number;
@@ -81,19 +87,6 @@ interface RetryState {
   readonly canRenew: boolean;
 }
 
-/** Timeout of one try of a call at one node. A long-poll's wait is added to it. */
-const attemptTimeoutMs = 10_000;
-/**
- * The same after a failure, for a client that no node has served yet. Each of its tries needs a new
- * connection, and loses its place in the line of an overloaded node.
- */
-const newcomerTimeoutMs = 30_000;
-/**
- * A node is probed after this long without a response, during a normal call and during a long-poll.
- */
-const quietMs = { call: 1_000, poll: 2_000 } as const;
-/** A request that times out marks its node as failed only if it waited at least this long. */
-const conclusiveMs = 1_000;
 const noNodes: ReadonlySet<Node> = new Set();
 
 /**
@@ -101,24 +94,26 @@ const noNodes: ReadonlySet<Node> = new Set();
  * effect.
  */
 export class Transport {
-  /** Whether a node has said that its cluster takes the field `process` in a receive. */
-  takesProcess = false;
-  /** Whether any REST call of this client has succeeded. */
-  wasServed = false;
   readonly #nodes: NodeList;
   readonly #leaders = new Leaders();
   readonly #options: TransportOptions;
-  #watcher: NodeWatcher | undefined;
+  readonly #attempts: Attempts;
   #closed = false;
-  /**
-   * Whether a node has answered this client. Until then, another server's answer suggests a wrong
-   * address.
-   */
-  #hasMetNode = false;
 
   constructor(known: KnownNodes, options: TransportOptions) {
-    this.#nodes = new NodeList(known, () => this.#watcher?.lost());
+    this.#nodes = new NodeList(known, () => this.#attempts.watcher?.lost());
+    this.#attempts = new Attempts(this.#nodes);
     this.#options = options;
+  }
+
+  /** Whether a node has said that its cluster takes the field `process` in a receive. */
+  get takesProcess(): boolean {
+    return this.#attempts.takesProcess;
+  }
+
+  /** Whether any REST call of this client has succeeded. */
+  get wasServed(): boolean {
+    return this.#attempts.wasServed;
   }
 
   /** The address of a node that is believed to be up. */
@@ -140,7 +135,7 @@ export class Transport {
   }
 
   watch(watcher: NodeWatcher): void {
-    this.#watcher = watcher;
+    this.#attempts.watcher = watcher;
   }
 
   /**
@@ -160,46 +155,20 @@ export class Transport {
    * nodes.
    */
   refusedBy(url: string): void {
-    this.#nodes.at(url)?.health.refused();
-    this.#watcher?.lost();
+    this.#attempts.refusedBy(url);
   }
 
   /**
    * Makes the first try of a call on the socket. If that brings no result, `carryOn` goes on with
    * the call.
    */
-  tryOnSocket(
-    call: MessageCall,
-    token: string,
-    carryOn: (call: MessageCall, first?: FirstTry) => Promise<MessageAnswer>,
-  ): Promise<MessageAnswer> {
+  tryOnSocket(call: MessageCall, token: string, carryOn: CarryOn): Promise<MessageAnswer> {
     if (this.#closed || call.signal?.aborted || needsProbes(this.#nodes.all, noNodes)) {
       return carryOn(call);
     }
 
-    return new Promise((resolve) => {
-      const node = this.#nodes.next(noNodes, this.#leaders.nameOf(call.place));
-      const begun = performance.now();
-      const goOn = (outcome?: FirstTry['outcome']) =>
-        resolve(carryOn(call, { node, token, begun, outcome }));
-
-      const attempt: SocketTry = {
-        call,
-        token,
-        begun,
-        timeoutMs: tryTimeoutMs(call, this.#timeoutMs(call)),
-        onSilence: this.#onSilence(node, call),
-        onFailure: goOn,
-        onResult: (body, requestId) => {
-          resolve({ body, requestId, repeated: false, node: node.url });
-          this.#answered(node);
-        },
-      };
-      const isOnSocket = node.pool.callOnSocket?.(attempt);
-      if (!isOnSocket) {
-        goOn();
-      }
-    });
+    const node = this.#nodes.next(noNodes, this.#leaders.nameOf(call.place));
+    return this.#attempts.firstOnSocket(node, call, token, this.#timeoutMs(call), carryOn);
   }
 
   /**
@@ -234,7 +203,7 @@ export class Transport {
       const given = failures === 1 ? first : undefined;
       const node = this.#nodeFor(call, retry, given);
       const begun = given?.begun ?? performance.now();
-      const outcome = await this.#try(node, call, token, retry.deadline, given);
+      const outcome = await this.#attempts.make(node, call, token, retry.deadline, given);
       if (!('error' in outcome)) {
         const { status, body, bytes, sentAt, requestId } = outcome;
         return { status, body, bytes, sentAt, requestId, repeated, node: node.url };
@@ -264,18 +233,8 @@ export class Transport {
   async askEach(call: RestCall, token: string | undefined): Promise<Map<string, unknown>> {
     const deadline = performance.now() + this.#timeoutMs(call);
     const ask = async (node: Node) => {
-      if (token !== undefined) {
-        await node.admit(call, deadline - performance.now());
-      }
-      const answer = await exchange(node.pool, {
-        method: 'GET',
-        path: node.address.prefix + call.path,
-        headers: headersOf(call, token),
-        body: null,
-        timeoutMs: deadline - performance.now(),
-        signal: call.signal,
-      });
-      const body = parse(decodeUtf8(answer.body));
+      const answer = await getOnce(node, call, token, deadline);
+      const body = parseBody(answer);
       return isSuccess(answer.status, body, call) ? [[node.url, body] as const] : [];
     };
     const asked = this.#nodes.byMember.map((addresses) => Promise.any(addresses.map(ask)));
@@ -388,166 +347,6 @@ export class Transport {
     return isFirst && this.#nodes.hasOther(retry.tried);
   }
 
-  async #try(
-    node: Node,
-    call: CarriedCall,
-    token: string | undefined,
-    deadline: number,
-    given: FirstTry | undefined,
-  ): Promise<Omit<Answer, 'repeated' | 'node'> | Failure> {
-    const begun = given?.begun ?? performance.now();
-    const timeoutMs = tryTimeoutMs(call, deadline - begun);
-    if (given?.outcome instanceof ExchangeError) {
-      return this.#lost(node, given.outcome, begun, timeoutMs);
-    }
-
-    try {
-      if (given?.outcome !== undefined) {
-        return this.#classify(node, call, given.outcome, 0);
-      }
-
-      if (!node.takesToken || call.hasPassword) {
-        await node.admit(call, timeoutMs);
-      }
-
-      const answer =
-        (await this.#onSocket(node, call, token, deadline)) ??
-        (await this.#overRest(node, call, token, deadline));
-      if (!('result' in answer)) {
-        return this.#classify(node, call, answer, performance.now() - begun);
-      }
-
-      this.#answered(node);
-      const { result: body, requestId } = answer;
-      return { status: 200, body, bytes: new Uint8Array(), sentAt: undefined, requestId };
-    } catch (error) {
-      return this.#lost(node, error, begun, timeoutMs);
-    }
-  }
-
-  #onSocket(
-    node: Node,
-    { onSocket: call }: CarriedCall,
-    token: string | undefined,
-    deadline: number,
-  ) {
-    if (call === undefined || token === undefined) {
-      return undefined;
-    }
-
-    const begun = performance.now();
-    const timeoutMs = tryTimeoutMs(call, deadline - begun);
-    const onSilence = this.#onSilence(node, call);
-    return exchangeOnSocket(node.pool, { call, token, begun, timeoutMs, onSilence });
-  }
-
-  async #overRest(node: Node, call: RestCall, token: string | undefined, deadline: number) {
-    const limitMs = !this.wasServed && node.health.isDown ? newcomerTimeoutMs : attemptTimeoutMs;
-    const request = {
-      method: call.method,
-      path: node.address.prefix + call.path + queryText(call.query),
-      headers: headersOf(call, token),
-      body: call.body ?? null,
-      isPoll: (call.waitMs ?? 0) > 0,
-      timeoutMs: tryTimeoutMs(call, deadline - performance.now(), limitMs),
-      deadline,
-      signal: call.signal,
-      onSent: call.onSent,
-      onSilence: this.#onSilence(node, call),
-    };
-    const answer = await (call.leases && call.signal
-      ? exchangePoll(node, request)
-      : exchange(node.pool, request));
-
-    node.noteAnswer(answer);
-    node.pool.noteAnswer?.(answer);
-    this.takesProcess ||= answer.header(takesProcessHeader.name) === takesProcessHeader.value;
-    return answer;
-  }
-
-  /**
-   * Returns the hook that tells a waiting request that its node is frozen. Undefined if failover is
-   * impossible: there is no other node, or the call cannot be retried.
-   */
-  #onSilence(
-    { health }: Node,
-    { repeatable, waitMs = 0 }: RestCall | MessageCall,
-  ): HttpRequest['onSilence'] {
-    if (this.#nodes.count === 1 || repeatable === false) {
-      return undefined;
-    }
-    const isPoll = waitMs > 0;
-    return (callback) => health.watch(isPoll ? quietMs.poll : quietMs.call, callback);
-  }
-
-  #classify(node: Node, call: RestCall, answer: HttpAnswer, tookMs: number) {
-    const { status, body: bytes } = answer;
-    const body = parse(decodeUtf8(bytes));
-    const sentAt = answer.header('date');
-    const requestId = answer.header('x-request-id');
-
-    const isResult = isSuccess(status, body, call);
-    this.#hasMetNode ||= isResult || isProblem(body);
-    if (isResult) {
-      this.wasServed = true;
-      this.#answered(node);
-      return { status, body, bytes, sentAt, requestId };
-    }
-    if (isCutPoll(answer, body, call, tookMs)) {
-      return { status, body: undefined, bytes, sentAt, requestId };
-    }
-
-    const about = `${call.method} ${call.path}`;
-    const { error, rule } = isProblem(body)
-      ? refusalOf(status, body, about)
-      : foreignFailure(answer, about, this.#hasMetNode);
-
-    if (rule?.again === 'elsewhere' && isProblem(body)) {
-      this.refusedBy(node.url);
-    }
-    if (rule?.avoidsNode) {
-      this.#failed(node, error);
-    } else {
-      this.#answered(node);
-    }
-    return { error, rule };
-  }
-
-  #lost(node: Node, cause: unknown, begun: number, timeoutMs: number): Failure {
-    const lost =
-      cause instanceof ExchangeError ? cause : new ExchangeError('failed', true, cause as Error);
-    const options = { detail: `${node.route}: ${lost.message}`, cause };
-    if (isRefusedByUndici(lost.cause)) {
-      return { error: new ChasquiError('invalid_request', options), rule: undefined };
-    }
-
-    const code = lost.reason === 'timed out' && lost.wasSent ? 'timed_out' : 'unreachable';
-    const error = new ChasquiError(code, options);
-
-    const isConclusive =
-      lost.reason === 'failed' ||
-      lost.reason === 'does not answer' ||
-      (lost.reason === 'timed out' && timeoutMs >= conclusiveMs);
-    if (isConclusive) {
-      this.#failed(node, error, lost.message);
-    }
-    // The other connections may be as dead as this one, and each would cost another timeout.
-    if (isConclusive && lost.reason !== 'failed') {
-      node.pool.renew?.(begun);
-    }
-    return { error, rule: lostRule(lost.wasSent) };
-  }
-
-  #answered(node: Node): void {
-    node.health.answered();
-    this.#watcher?.answered();
-  }
-
-  #failed(node: Node, { retryAfterMs, message }: ChasquiError, why = message): void {
-    node.health.failed(why, retryAfterMs);
-    this.#watcher?.lost();
-  }
-
   /**
    * Chooses the error to throw when a call's retries end, from its `last` error and the one
    * `before`. A write that lost a response (`repeated`) gives `outcome_unknown`.
@@ -595,100 +394,6 @@ function lostAnswer(last: ChasquiError, cause: unknown): ChasquiError {
 function earliestAnswer({ code }: ChasquiError, lastBegun: number): number {
   const now = performance.now();
   return code === 'too_many_requests' ? now + (now - lastBegun) : now;
-}
-
-/**
- * The timeout of one try of a call that has `leftMs` in all. A slow read and a call that cannot be
- * retried wait until their deadline.
- */
-function tryTimeoutMs(
-  { repeatable, waitMs = 0, isSlowRead }: Pick<RestCall, 'repeatable' | 'waitMs' | 'isSlowRead'>,
-  leftMs: number,
-  limitMs = attemptTimeoutMs,
-): number {
-  return repeatable === true && !isSlowRead ? Math.min(leftMs, limitMs + waitMs) : leftMs;
-}
-
-function headersOf(
-  { body, headers, requestId }: RestCall,
-  token: string | undefined,
-): HttpRequest['headers'] {
-  const all: Record<string, string> = { 'user-agent': userAgent };
-  if (body !== undefined) {
-    all['content-type'] = 'application/json';
-  }
-  if (requestId !== undefined) {
-    all['x-request-id'] = requestId;
-  }
-  Object.assign(all, headers);
-  if (token !== undefined) {
-    all.authorization = `Bearer ${token}`;
-  }
-  return all;
-}
-
-/** Whether undici refused a header or a path, for example a token with a line break. */
-function isRefusedByUndici(cause: unknown): boolean {
-  return (cause as { readonly code?: unknown } | undefined)?.code === 'UND_ERR_INVALID_ARG';
-}
-
-/**
- * Whether a response is a node's result: a 2xx with JSON or no body, or a body that the call
- * accepts with any status.
- */
-function isSuccess(status: number, body: unknown, call: RestCall): boolean {
-  // A 2xx response with other text comes from another server.
-  const fits =
-    call.resultField === undefined ? typeof body !== 'string' : call.resultField in Object(body);
-  const isOk = status >= 200 && status < 300;
-  return (isOk && fits) || call.isAnswer?.(body) === true;
-}
-
-/** Whether a proxy ended a long-poll with status 504 before its wait was over. */
-function isCutPoll(
-  { status }: HttpAnswer,
-  body: unknown,
-  { waitMs = 0 }: RestCall,
-  tookMs: number,
-): boolean {
-  // Polling again is safe: no message had arrived, and the node sees the connection close.
-  return status === 504 && !isProblem(body) && tookMs < waitMs;
-}
-
-function refusalOf(status: number, problem: Problem, about: string): Failure {
-  const error = errorOfProblem(status, problem, about);
-  return { error, rule: retryRules[error.code] };
-}
-
-/**
- * Parses a response body that starts as a JSON object or array. Returns other text unchanged, and
- * undefined for none.
- * @throws SyntaxError for truncated JSON, which then counts as a lost response.
- */
-function parse(text: string): unknown {
-  if (text === '') {
-    return undefined;
-  }
-  const first = text[0];
-  return first === '{' || first === '[' ? JSON.parse(text) : text;
-}
-
-function queryText(query: RestCall['query']): string {
-  if (query === undefined) {
-    return '';
-  }
-
-  const parameters = new URLSearchParams();
-  for (const [name, value] of Object.entries(query)) {
-    if (value === undefined) {
-      continue;
-    }
-    for (const one of Array.isArray(value) ? value : [value]) {
-      parameters.append(name, String(one));
-    }
-  }
-
-  return parameters.size === 0 ? '' : `?${parameters}`;
 }
 
 /** Warns about a program's options that have reached a REST call, because no method knows them. */

@@ -1,0 +1,81 @@
+import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { errorOfProblem, isProblem } from '../chasqui-error.ts';
+import type { Answer, RestCall } from './call.ts';
+import { foreignFailure } from './foreign-answer.ts';
+import type { HttpAnswer } from './http-exchange.ts';
+import { type Failure, retryRules } from './retry-rules.ts';
+
+/** The result of a successful attempt. */
+export type Result = Omit<Answer, 'repeated' | 'node'>;
+
+/** The meaning of a response. The first two kinds come from a node, the others from another server. */
+type Reading =
+  | { readonly kind: 'result'; readonly outcome: Result }
+  | { readonly kind: 'refusal'; readonly outcome: Failure }
+  | { readonly kind: 'cut poll'; readonly outcome: Result }
+  | { readonly kind: 'foreign'; readonly outcome: Failure };
+
+/** Turns the response to a call into a result, or into an error with its retry rule. */
+export function readResponse(
+  call: RestCall,
+  answer: HttpAnswer,
+  tookMs: number,
+  hasMetNode: boolean,
+): Reading {
+  const { status, body: bytes } = answer;
+  const body = parseBody(answer);
+  const sentAt = answer.header('date');
+  const requestId = answer.header('x-request-id');
+
+  if (isSuccess(status, body, call)) {
+    return { kind: 'result', outcome: { status, body, bytes, sentAt, requestId } };
+  }
+  if (isCutPoll(answer, body, call, tookMs)) {
+    return { kind: 'cut poll', outcome: { status, body: undefined, bytes, sentAt, requestId } };
+  }
+
+  const about = `${call.method} ${call.path}`;
+  if (!isProblem(body)) {
+    return { kind: 'foreign', outcome: foreignFailure(answer, about, hasMetNode) };
+  }
+
+  const error = errorOfProblem(status, body, about);
+  return { kind: 'refusal', outcome: { error, rule: retryRules[error.code] } };
+}
+
+/**
+ * Whether a response is a node's result: a 2xx with JSON or no body, or a body that the call
+ * accepts with any status.
+ */
+export function isSuccess(status: number, body: unknown, call: RestCall): boolean {
+  // A 2xx response with other text comes from another server.
+  const fits =
+    call.resultField === undefined ? typeof body !== 'string' : call.resultField in Object(body);
+  const isOk = status >= 200 && status < 300;
+  return (isOk && fits) || call.isAnswer?.(body) === true;
+}
+
+/** Whether a proxy ended a long-poll with status 504 before its wait was over. */
+function isCutPoll(
+  { status }: HttpAnswer,
+  body: unknown,
+  { waitMs = 0 }: RestCall,
+  tookMs: number,
+): boolean {
+  // Polling again is safe: no message had arrived, and the node sees the connection close.
+  return status === 504 && !isProblem(body) && tookMs < waitMs;
+}
+
+/**
+ * Parses a response body that starts as a JSON object or array. Returns other text unchanged, and
+ * undefined for none.
+ * @throws SyntaxError for truncated JSON, which then counts as a lost response.
+ */
+export function parseBody(answer: HttpAnswer): unknown {
+  const text = decodeUtf8(answer.body);
+  if (text === '') {
+    return undefined;
+  }
+  const first = text[0];
+  return first === '{' || first === '[' ? JSON.parse(text) : text;
+}

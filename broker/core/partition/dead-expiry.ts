@@ -39,18 +39,26 @@ export class DeadExpiry extends PartitionPart {
 
   override restore(): void {
     for (const group of this.leader.fold.groups.values()) {
-      this.defined(group);
+      this.#restart(group);
     }
   }
 
-  /** Checks a group's dead letters at once, because its options may have changed. */
-  defined(group: DeliveryGroup): void {
+  override onGroupDefined(group: DeliveryGroup): void {
+    this.#restart(group);
+  }
+
+  override onSettled(group: number): void {
+    this.#watch(this.leader.fold.groups.get(group));
+  }
+
+  /** Checks a group's dead letters at once, because their deadlines may have changed. */
+  #restart(group: DeliveryGroup): void {
     this.#watches.delete(group);
-    this.watch(group);
+    this.#watch(group);
   }
 
   /** Begins to watch a group if it has dead letters that expire. */
-  watch(group: DeliveryGroup | undefined): void {
+  #watch(group: DeliveryGroup | undefined): void {
     if (
       group === undefined ||
       deadKeptMs(group.definition) === Number.POSITIVE_INFINITY ||
@@ -66,7 +74,7 @@ export class DeadExpiry extends PartitionPart {
 
   override clockSet(): void {
     for (const group of [...this.#watches.keys()]) {
-      this.defined(group);
+      this.#restart(group);
     }
   }
 

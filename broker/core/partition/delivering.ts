@@ -1,12 +1,66 @@
 // Runs the steps of a leader's dispatchers, and performs the actions that they return.
-import { Outcome } from '../../../proto/log/log-messages.ts';
+import { type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { DispatchAction } from '../dispatch/dispatch-step.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { HeadCheck } from '../dispatch/head-check.ts';
 import type { Grant, Waiter } from '../dispatch/lease.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
+import { PartitionPart } from './partition-part.ts';
+
+/** Wakes the dispatcher of a group when a commit may have given it something to deliver. */
+export class Delivering extends PartitionPart {
+  override onArrived({ id }: DeliveryGroup, _offset: number, { dueAt }: IMessage): void {
+    if (!dueAt) {
+      this.#wakeGroup(id);
+    }
+  }
+
+  override onFilled({ id }: DeliveryGroup): void {
+    this.#wakeGroup(id);
+  }
+
+  override onOffered({ id }: DeliveryGroup, offsets: readonly number[]): void {
+    const dispatcher = this.leader.dispatchers.get(id);
+    for (const offset of offsets) {
+      dispatcher?.returned(offset);
+    }
+    this.#wakeGroup(id);
+  }
+
+  /** Lets the messages of the ignored entry be delivered again. */
+  override onIgnored({ id }: DeliveryGroup): void {
+    this.leader.dispatchers.get(id)?.reset();
+  }
+
+  override onGroupDefined({ id }: DeliveryGroup): void {
+    this.#wakeGroup(id);
+  }
+
+  /** Refuses the waiting consumers, and drops the dispatcher. */
+  override onGroupRemoved(group: number): void {
+    const { leader } = this;
+    leader.rateLimits.remove(group);
+    leader.backlogChanged(group);
+
+    for (const waiter of leader.dispatchers.get(group)?.waiters.values() ?? []) {
+      leader.waiterDeadlines.remove(waiter, waiter.deadline);
+      leader.refuse(waiter.id, 'queue_not_found');
+    }
+    leader.dispatchers.delete(group);
+  }
+
+  #wakeGroup(group: number): void {
+    const dispatcher = this.leader.dispatchers.get(group);
+    if (dispatcher) {
+      this.leader.wake(dispatcher);
+    } else {
+      this.leader.backlogChanged(group);
+    }
+  }
+}
 
 /** Lets a group deliver to its waiting consumers. */
 export function pump(leader: LeaderState, dispatcher: GroupDispatcher): void {

@@ -1,4 +1,9 @@
-import type { IDue } from '../../../proto/log/log-messages.ts';
+import type {
+  IDue,
+  IFilledMessage,
+  IMessage,
+  IReturnedMessage,
+} from '../../../proto/log/log-messages.ts';
 import { DueHeap } from '../dispatch/due-heap.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Exception } from '../groups/exception-set.ts';
@@ -88,7 +93,39 @@ export class DueMessages extends PartitionPart {
   /** The offsets that an uncommitted entry makes ready or stages, by group id. */
   readonly #woken = new Map<number, Set<number>>();
 
-  add(dueAt: number, group: number, offset: number): void {
+  override onPublished(_offset: number, { stream, replaces }: IMessage): void {
+    if (replaces?.isCorrected) {
+      this.#unblock(stream ?? 0);
+    }
+  }
+
+  override onArrived({ id }: DeliveryGroup, offset: number, { dueAt }: IMessage): void {
+    if (dueAt) {
+      this.#add(dueAt, id, offset);
+    }
+  }
+
+  override onFilled({ id }: DeliveryGroup, messages: readonly IFilledMessage[]): void {
+    for (const { offset, dueAt } of messages) {
+      if (dueAt) {
+        this.#add(dueAt, id, offset ?? 0);
+      }
+    }
+  }
+
+  override onReturned(group: number, messages: readonly IReturnedMessage[]): void {
+    for (const { offset, dueAt } of messages) {
+      if (dueAt) {
+        this.#addReturned(dueAt, group, offset ?? 0);
+      }
+    }
+  }
+
+  override onSettled(group: number): void {
+    this.#unblock(group);
+  }
+
+  #add(dueAt: number, group: number, offset: number): void {
     const timers = this.#timersOf(group);
     const scheduled = this.leader.fold.groups.get(group)?.scheduled;
     // The timer of a message that has left early would stay until its date, which may never come.
@@ -113,13 +150,13 @@ export class DueMessages extends PartitionPart {
    * Starts the timer of a returned message. The log counts a pause from `pauseStart`, and the timer
    * from `now`.
    */
-  addReturned(dueAt: number, group: number, offset: number): void {
+  #addReturned(dueAt: number, group: number, offset: number): void {
     const { now, pauseStart, fold } = this.leader;
     this.#groups.get(group)?.forgetMove(offset);
 
     const message = now === pauseStart ? undefined : fold.groups.get(group)?.scheduled.get(offset);
     if (message === undefined || !this.#isPause(group, message)) {
-      this.add(dueAt, group, offset);
+      this.#add(dueAt, group, offset);
     } else {
       this.#move(group, message, dueAt + now - pauseStart);
     }
@@ -138,7 +175,7 @@ export class DueMessages extends PartitionPart {
   }
 
   #move(group: number, message: Exception, dueAt: number): void {
-    this.add(dueAt, group, message.offset);
+    this.#add(dueAt, group, message.offset);
     this.#groups.get(group)!.move(message, dueAt);
   }
 
@@ -178,11 +215,12 @@ export class DueMessages extends PartitionPart {
    * Restarts the timers of the messages that waited for one with their unique id, after an entry
    * has ended that one.
    */
-  unblock(group: DeliveryGroup | undefined): void {
+  #unblock(id: number): void {
+    const group = this.leader.fold.groups.get(id);
     for (const offset of group?.uniqueIds?.unblocked ?? []) {
       const at = group!.scheduled.get(offset)?.at;
       if (at !== undefined) {
-        this.add(at, group!.id, offset);
+        this.#add(at, id, offset);
       }
     }
   }
@@ -190,7 +228,7 @@ export class DueMessages extends PartitionPart {
   override restore(): void {
     for (const group of this.leader.fold.groups.values()) {
       for (const { offset, at } of group.scheduled) {
-        this.add(at, group.id, offset);
+        this.#add(at, group.id, offset);
       }
       if (group.uniqueIds === undefined) {
         continue;
@@ -366,7 +404,7 @@ export class DueMessages extends PartitionPart {
     this.leader.pending.add(entry, forget, () => {
       forget();
       for (const offset of offsets) {
-        this.add(this.leader.now + retryMs, group, offset);
+        this.#add(this.leader.now + retryMs, group, offset);
       }
     });
     return entry;

@@ -43,19 +43,40 @@ export class Expiry extends PartitionPart {
   override restore(): void {
     for (const group of this.leader.fold.groups.values()) {
       if (group.live > 0) {
-        this.changed(group);
+        this.#changed(group);
       }
     }
   }
 
+  override onFilled(group: DeliveryGroup): void {
+    this.#changed(group);
+  }
+
+  override onOffered(group: DeliveryGroup): void {
+    this.#changed(group);
+  }
+
+  override onGroupDefined(group: DeliveryGroup): void {
+    this.#changed(group);
+  }
+
+  override onGroupRemoved(group: number): void {
+    this.leader.headChecks.delete(group);
+  }
+
   /** Schedules an expiry check after the messages or options of a group changed. */
-  changed(group: DeliveryGroup): void {
+  #changed(group: DeliveryGroup): void {
     this.leader.checkHeadAt(group, this.leader.now);
     this.leader.sweepBy(group.expiries.nextAt(group.definition.ttlMs));
   }
 
   /** Schedules the expiry checks for a newly published message. */
-  accepted(group: DeliveryGroup, publishedAt: number, { expiresAt, ttlFrom }: IMessage): void {
+  override onArrived(
+    group: DeliveryGroup,
+    _offset: number,
+    { expiresAt, ttlFrom }: IMessage,
+    publishedAt: number,
+  ): void {
     const { ttlMs } = group.definition;
     if (ttlMs > 0) {
       this.leader.checkHeadAt(group, publishedAt + ttlMs);

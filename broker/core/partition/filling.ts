@@ -25,8 +25,12 @@ export class Filling extends PartitionPart {
   override restore(): void {
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const group of this.leader.fold.filling) {
-      this.resume(group.id);
+      this.#resume(group.id);
     }
+  }
+
+  override onGroupDefined({ id }: DeliveryGroup): void {
+    this.#resume(id);
   }
 
   override tick(): void {
@@ -38,7 +42,7 @@ export class Filling extends PartitionPart {
   /**
    * Reads the next batch of old messages for a subscription's backfill, unless one is under way.
    */
-  resume(id: number): void {
+  #resume(id: number): void {
     const group = this.leader.liveGroup(id);
     if (group?.fillFrom === undefined || this.#busy.has(id)) {
       return;
@@ -82,7 +86,7 @@ export class Filling extends PartitionPart {
       offset,
       () => {
         this.#busy.delete(id);
-        this.resume(id);
+        this.#resume(id);
       },
       () => {
         this.#busy.delete(id);

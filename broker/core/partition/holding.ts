@@ -6,7 +6,7 @@
 // has reached its half life, any other passes as soon as its remaining life is shorter than the
 // workers need for the backlog. The others can wait for the hold's end, in any order of delivery.
 // The list has a limit. A hold that needs more is *overrun*, and ends at the first half life.
-import type { IReturnedMessage } from '../../../proto/log/log-messages.ts';
+import type { IMessage, IReturnedMessage } from '../../../proto/log/log-messages.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import { endOf, type Hold, halfLifeOf } from '../dispatch/holds.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -63,7 +63,7 @@ export class Holding extends PartitionPart {
   }
 
   /** Ends the holds of a group if its `maxHoldMs` was lowered or removed. */
-  groupDefined({ id, definition: { maxHoldMs = 0 } }: DeliveryGroup): void {
+  override onGroupDefined({ id, definition: { maxHoldMs = 0 } }: DeliveryGroup): void {
     for (const hold of this.#holdsOf(id)) {
       if (maxHoldMs < hold.maxMs) {
         this.#end(id, hold, true);
@@ -73,8 +73,13 @@ export class Holding extends PartitionPart {
   }
 
   /** Notes the half life of a new message that is ready. */
-  sent(group: DeliveryGroup, offset: number, publishedAt: number): void {
-    if (!this.#holds.byGroup.has(group.id)) {
+  override onArrived(
+    group: DeliveryGroup,
+    offset: number,
+    { dueAt }: IMessage,
+    publishedAt: number,
+  ): void {
+    if (dueAt || !this.#holds.byGroup.has(group.id)) {
       return;
     }
 
@@ -88,8 +93,22 @@ export class Holding extends PartitionPart {
     }
   }
 
-  /** Notes a message that has failed or come due. */
-  returned(id: number, offset: number): void {
+  override onReturned(id: number, messages: readonly IReturnedMessage[]): void {
+    for (const { offset, dueAt } of messages) {
+      if (dueAt) {
+        this.#searchOver(id, offset ?? 0);
+      }
+    }
+  }
+
+  override onRequeued({ id }: DeliveryGroup, offsets: readonly number[]): void {
+    for (const offset of offsets) {
+      this.#searchOver(id, offset);
+    }
+  }
+
+  /** Brings forward the searches of the holds over a message that has failed or come due. */
+  #searchOver(id: number, offset: number): void {
     const group = this.#holds.byGroup.has(id) ? this.leader.liveGroup(id) : undefined;
     for (const hold of group ? this.#holds.over(group, offset) : []) {
       this.#searchSoon(hold);

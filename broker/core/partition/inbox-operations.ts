@@ -128,9 +128,9 @@ export class InboxOperations extends PartitionPart {
    * Records which MQTT sessions got the newly committed message at `offset`, for the nodes that
    * poll for them.
    */
-  committed(offset: number): void {
+  override onPublished(offset: number, { address }: IMessage): void {
     const inboxes = this.leader.fold.inboxes.reached;
-    if (inboxes.length === 0) {
+    if (!address || inboxes.length === 0) {
       return;
     }
     if (this.#arrivalCount > arrivalsMax) {

@@ -1,6 +1,7 @@
 import { Entry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { Candidate } from '../dispatch/offset-window.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import type { OffsetRun } from '../groups/known-offsets.ts';
 import type { Amount } from '../groups/miscounts.ts';
@@ -40,6 +41,18 @@ export class Overflow extends PartitionPart {
   override restore(): void {
     this.leader.limited.restore();
     this.enforce();
+  }
+
+  override onOffered({ id }: DeliveryGroup): void {
+    this.leader.limited.noteReturn(id);
+  }
+
+  override onGroupDefined(group: DeliveryGroup): void {
+    this.leader.limited.defined(group);
+  }
+
+  override onGroupRemoved(group: number): void {
+    this.leader.limited.removed(group);
   }
 
   /**

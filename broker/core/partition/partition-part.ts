@@ -1,7 +1,11 @@
+import { CommitListener } from './commit-events.ts';
 import type { LeaderState } from './leader-state.ts';
 
-/** One job of a partition's leader. `QueuePartition` calls these members on every part. */
-export abstract class PartitionPart {
+/**
+ * One job of a partition's leader. `QueuePartition` calls these members on every part. A part also
+ * overrides the events of `CommitListener` that it needs.
+ */
+export abstract class PartitionPart extends CommitListener {
   /**
    * Whether `tick` does one batch of background work, within `leader.sliceBudget`. It then also
    * runs after commits.
@@ -12,6 +16,7 @@ export abstract class PartitionPart {
   protected tickAt = Number.POSITIVE_INFINITY;
 
   constructor(leader: LeaderState) {
+    super();
     this.leader = leader;
   }
 

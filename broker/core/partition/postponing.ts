@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry, type IFilledMessage, type IMessage } from '../../../proto/log/log-messages.ts';
 import { undatedAt } from '../../../proto/postponement.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
@@ -133,8 +133,11 @@ export class Postponing extends PartitionPart {
   /** A rule ends at a date, which a jump of the clock does not move. */
   override clockSet(): void {}
 
-  /** Follows a committed entry that has set or ended a group's rule, or removed the group. */
-  ruleChanged(id: number): void {
+  override onGroupRemoved(id: number): void {
+    this.onRuleChanged(id);
+  }
+
+  override onRuleChanged(id: number): void {
     // A new rule finishes what a change of the time to live has begun.
     const sweep = this.#rules.get(id)?.sweep;
     const isRedating = sweep?.purpose === 'redate' && sweep.isAtPostponed;
@@ -152,7 +155,7 @@ export class Postponing extends PartitionPart {
   }
 
   /** Gives the postponed messages new due times if the time to live of their group has changed. */
-  groupDefined(group: DeliveryGroup): void {
+  override onGroupDefined(group: DeliveryGroup): void {
     const running = this.#rules.get(group.id);
     if (followsTtl(running?.rule) && running.ttlMs !== group.definition.ttlMs) {
       this.#begin(group, 'redate');
@@ -170,8 +173,28 @@ export class Postponing extends PartitionPart {
     this.tickAt = Math.min(this.tickAt, running.rule.until);
   }
 
+  override onArrived(group: DeliveryGroup, offset: number, { dueAt }: IMessage): void {
+    if (!dueAt) {
+      this.#ready(group, offset);
+    }
+  }
+
+  override onFilled(group: DeliveryGroup, messages: readonly IFilledMessage[]): void {
+    for (const { offset, dueAt } of messages) {
+      if (!dueAt) {
+        this.#ready(group, offset ?? 0);
+      }
+    }
+  }
+
+  override onRequeued(group: DeliveryGroup, offsets: readonly number[]): void {
+    for (const offset of offsets) {
+      this.#ready(group, offset);
+    }
+  }
+
   /** Notes a message that has become ready. */
-  ready(group: DeliveryGroup, offset: number): void {
+  #ready(group: DeliveryGroup, offset: number): void {
     if (group.postponeRule === undefined && group.scheduled.postponed === 0) {
       return;
     }

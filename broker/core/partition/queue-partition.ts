@@ -1,32 +1,26 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
 import { earlyTrimsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import {
-  type IEntry,
-  type IFilledMessage,
-  type IMessage,
-  type IReturned,
-  type ISettled,
-  Outcome,
-} from '../../../proto/log/log-messages.ts';
 import type { AttemptRecord, WorkerReport } from '../diagnosis/attempt-record.ts';
 import { backlogOf, type GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import type { RateLimits } from '../dispatch/rate-limits.ts';
-import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { GroupFold } from '../groups/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { Tally } from '../memory/budget.ts';
 import { ScheduleRuns } from '../schedules/schedule-runs.ts';
-import { Activity } from './activity.ts';
+import type { Activity } from './activity.ts';
 import { cancel, cancelMany } from './cancelling.ts';
+import { CommitEvents } from './commit-events.ts';
+import { Counting } from './counting.ts';
 import { DeadExpiry } from './dead-expiry.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './definitions.ts';
-import { pumpAwake, takeRead } from './delivering.ts';
+import { Delivering, pumpAwake, takeRead } from './delivering.ts';
 import { DueMessages } from './due-messages.ts';
 import { EarlierTokens } from './earlier-tokens.ts';
 import { Expiry } from './expiry.ts';
+import { Feeds } from './feeds.ts';
 import { Filling } from './filling.ts';
 import type { WaitingLine } from './group-locks.ts';
 import { GroupOperations } from './group-operations.ts';
@@ -48,12 +42,6 @@ import { Staging } from './staging.ts';
 import { Timekeeping } from './timekeeping.ts';
 import { TopicOperations } from './topic-operations.ts';
 
-/**
- * Counts of dead-lettered, expired and dropped messages. Excludes moves, purges, seeks and
- * deletions of queues.
- */
-export type Failures = Record<'dead' | 'expired' | 'dropped', number>;
-
 /** Creates the parts of a partition's leader. They act in the order of the result. */
 function createParts(
   leader: LeaderState,
@@ -66,13 +54,17 @@ function createParts(
   const seeking = new Seeking(leader);
   const dueMessages = new DueMessages(leader);
   const staging = new Staging(leader, dueMessages);
+  const holding = new Holding(leader, dueMessages);
+  const deadExpiry = new DeadExpiry(leader);
 
   return {
+    counting: new Counting(leader, holding, deadExpiry),
+    feeds: new Feeds(leader),
     leaseExpiry: new LeaseExpiry(leader),
     expiry: new Expiry(leader),
-    holding: new Holding(leader, dueMessages),
+    holding,
     dueMessages,
-    deadExpiry: new DeadExpiry(leader),
+    deadExpiry,
     publishing,
     runs: new ScheduleRuns(leader, overflow, publishing),
     receiving: new Receiving(leader, staging),
@@ -91,6 +83,8 @@ function createParts(
     overflow,
     postponing: new Postponing(leader, dueMessages, staging, postponedMax),
     staging,
+    // After `receiving`, which gives a new group the consumers that already wait for it.
+    delivering: new Delivering(leader),
   };
 }
 
@@ -100,15 +94,6 @@ function createParts(
  * uncommitted entries, never an earlier leader's.
  */
 export class QueuePartition {
-  /** Message rates and failure counts, summed over the partition's groups. */
-  readonly totals = {
-    in: new RateMeter(),
-    out: new RateMeter(),
-    failures: { dead: 0, expired: 0, dropped: 0 },
-    sessionDrops: 0,
-    forgottenIds: 0,
-  };
-  readonly activity = new Activity();
   readonly beginCopy: GroupOperations['beginCopy'] = (group, letter) =>
     this.#parts.operations.beginCopy(group, letter);
   readonly endCopies = (group: DeliveryGroup) => this.#parts.operations.endCopies(group);
@@ -121,11 +106,7 @@ export class QueuePartition {
   readonly #parts: ReturnType<typeof createParts>;
   readonly #allParts: readonly PartitionPart[];
   readonly #backgroundParts: readonly PartitionPart[];
-  /**
-   * Ids of the queues and subscriptions that live message feeds watch. `addresses` stands for all
-   * topics.
-   */
-  readonly #watched = new Set<number | 'addresses'>();
+  readonly #events: CommitEvents;
 
   /**
    * Creates a partition's leader. `log` must already contain everything that earlier leaders
@@ -140,6 +121,15 @@ export class QueuePartition {
     this.#parts = createParts(this.#leader, sizes, () => this.#continue());
     this.#allParts = Object.values(this.#parts);
     this.#backgroundParts = this.#allParts.filter((part) => part.isBackground);
+    this.#events = new CommitEvents(this.#leader, this.#allParts);
+  }
+
+  get totals(): Counting['totals'] {
+    return this.#parts.counting.totals;
+  }
+
+  get activity(): Activity {
+    return this.#parts.counting.activity;
   }
 
   get log(): PartitionLog<GroupFold> {
@@ -358,7 +348,7 @@ export class QueuePartition {
       const isKnown = this.#leader.featureLevel() >= earlyTrimsFeatureLevel;
       this.#leader.append({ trimmed: { below, early: isKnown ? early : null } });
     },
-    watch: ({ what, on }) => (on ? this.#watched.add(what) : this.#watched.delete(what)),
+    watch: (input) => this.#parts.feeds.watch(input),
     tick: () => {
       for (const part of this.#allParts) {
         part.tick();
@@ -447,7 +437,7 @@ export class QueuePartition {
 
   #advance(end: number): void {
     this.#parts.publishing.storageWorks();
-    this.#leader.log.advance(end, (offset, entry) => this.#committed(offset, entry));
+    this.#leader.log.advance(end, (offset, entry) => this.#events.committed(offset, entry));
     if (!this.#leader.limited.isEmpty) {
       this.#leader.limited.committed();
     }
@@ -459,251 +449,6 @@ export class QueuePartition {
     for (const part of this.#backgroundParts) {
       part.tick();
     }
-  }
-
-  #committed(offset: number, entry: IEntry): void {
-    this.#redeliverIfIgnored(offset, entry.settled ?? entry.returned ?? entry.postponed);
-
-    if (entry.message) {
-      this.#messageCommitted(offset, entry.message, entry.timestamp ?? 0);
-      if (this.#watched.size > 0) {
-        this.#reportToFeeds(offset, entry);
-      }
-    } else if (entry.settled) {
-      this.#settledCommitted(entry.settled);
-    } else if (entry.returned) {
-      this.#returnedCommitted(entry.returned);
-    } else if (entry.due?.isStaged) {
-      this.#offer(entry.due.group ?? 0, entry.due.offsets ?? []);
-    } else if (entry.due) {
-      this.#ready(entry.due.group, entry.due.offsets);
-    } else if (entry.postponed) {
-      this.#returnedCommitted(entry.postponed);
-    } else {
-      this.#rareCommitted(entry);
-    }
-  }
-
-  #rareCommitted(entry: IEntry): void {
-    if (entry.redriven) {
-      this.#ready(entry.redriven.group, entry.redriven.offsets);
-    } else if (entry.postponeRule) {
-      this.#parts.postponing.ruleChanged(entry.postponeRule.group ?? 0);
-    } else if (entry.groupDefined) {
-      this.#groupDefined(entry.groupDefined.id ?? 0);
-    } else if (entry.filled) {
-      this.#filledCommitted(entry.filled.group, entry.filled.messages);
-    } else if (entry.sought) {
-      this.#filledCommitted(entry.sought.group, entry.sought.again);
-    } else if (entry.groupRemoved) {
-      this.#groupRemoved(entry.groupRemoved.id!);
-    } else if (entry.topicRemoved) {
-      this.activity.meters.delete(entry.topicRemoved.id!);
-    }
-  }
-
-  /** Lets the messages of an entry be delivered again if the fold has ignored it (miscounts.ts). */
-  #redeliverIfIgnored(offset: number, ending: ISettled | IReturned | null | undefined): void {
-    const dispatcher = ending ? this.dispatcher(ending.group ?? 0) : undefined;
-    if (dispatcher?.group.miscountedAt === offset) {
-      dispatcher.reset();
-    }
-  }
-
-  /**
-   * Reports a newly committed message to the live feeds that watch its queue, subscription or
-   * topic.
-   */
-  #reportToFeeds(offset: number, entry: IEntry): void {
-    const groups: number[] = [];
-    for (const { id } of this.#leader.fold.reached) {
-      if (this.#watched.has(id)) {
-        groups.push(id);
-      }
-    }
-
-    const isAddressed = this.#watched.has('addresses') && Boolean(entry.message?.address);
-    if (groups.length > 0 || isAddressed) {
-      this.#leader.emit({ type: 'accepted', offset, entry, groups });
-    }
-  }
-
-  #messageCommitted(offset: number, message: IMessage, at: number): void {
-    const { stream, address, dueAt, dedupId } = message;
-    if (message.replaces?.isCorrected) {
-      this.#parts.dueMessages.unblock(this.#leader.fold.groups.get(stream ?? 0));
-    }
-    if (dedupId) {
-      this.totals.forgottenIds += this.#leader.fold.packedIds?.displaced ?? 0;
-    }
-
-    this.totals.in.add(1, this.#leader.now);
-    if (address) {
-      this.activity.of(stream ?? 0).in.add(1, this.#leader.now);
-      this.#parts.inboxes.committed(offset);
-      this.totals.sessionDrops += this.#leader.fold.inboxes.displaced;
-    }
-
-    for (const group of this.#leader.fold.reached) {
-      const { id } = group;
-      this.activity.of(id).in.add(1, this.#leader.now);
-      if (dueAt) {
-        this.#parts.dueMessages.add(dueAt, id, offset);
-      } else {
-        this.#parts.timekeeping.sent(group);
-        this.#parts.holding.sent(group, offset, at);
-        this.#wakeGroup(id);
-        this.#parts.postponing.ready(group, offset);
-      }
-      this.#parts.expiry.accepted(group, at, message);
-    }
-  }
-
-  #settledCommitted({ group, outcome, count, dead, by }: ISettled): void {
-    const settled = this.#leader.fold.groups.get(group ?? 0);
-    this.#parts.dueMessages.unblock(settled);
-    this.#parts.deadExpiry.watch(settled);
-
-    const hasMoved = outcome === Outcome.DROPPED_DELETED && !by;
-    if (hasMoved || outcome === Outcome.DROPPED_PURGED || outcome === Outcome.DROPPED_SEEK) {
-      return;
-    }
-
-    if (outcome !== Outcome.ACKED) {
-      this.#countFailures(group ?? 0, outcome, count ?? 0);
-      this.activity.addFailures(group ?? 0, dead ?? [], this.#leader.now);
-      return;
-    }
-
-    this.activity.addAcks(group ?? 0, count ?? 0, this.#leader.now);
-    this.totals.out.add(count ?? 0, this.#leader.now);
-  }
-
-  #countFailures(group: number, outcome: ISettled['outcome'], count: number): void {
-    const kind = failureOf(outcome);
-    this.totals.failures[kind] += count;
-    if (kind === 'dead') {
-      this.activity.addDeadLetters(group, count);
-    } else if (kind === 'expired') {
-      const wereDead = this.#parts.deadExpiry.uncommitted.delete(group);
-      this.activity.addLoss(group, kind, count, this.#leader.now);
-      this.activity.addUndelivered(group, wereDead ? 0 : count, this.#leader.now);
-    } else if (outcome === Outcome.DROPPED_OVERFLOW) {
-      this.activity.addLoss(group, 'dropped', count, this.#leader.now);
-      this.activity.addUndelivered(group, count, this.#leader.now);
-    }
-  }
-
-  #returnedCommitted({ group, messages }: IReturned): void {
-    const failures = this.#parts.holding.withoutHolding(group ?? 0, messages ?? []);
-    this.activity.addReturned(group ?? 0, failures, this.#leader.now);
-
-    const ready: number[] = [];
-    for (const { offset, dueAt } of messages ?? []) {
-      if (dueAt) {
-        this.#parts.dueMessages.addReturned(dueAt, group ?? 0, offset ?? 0);
-        this.#parts.holding.returned(group ?? 0, offset ?? 0);
-      } else {
-        ready.push(offset ?? 0);
-      }
-    }
-    this.#ready(group, ready);
-  }
-
-  #ready(id: number | null | undefined, offsets: readonly number[] | null | undefined): void {
-    const group = this.#leader.fold.groups.get(id ?? 0);
-    if (group === undefined) {
-      return;
-    }
-
-    this.#offer(group.id, offsets ?? []);
-    this.#parts.timekeeping.returned(group, offsets ?? []);
-    for (const offset of offsets ?? []) {
-      this.#parts.holding.returned(group.id, offset);
-      this.#parts.postponing.ready(group, offset);
-    }
-  }
-
-  /** Tells delivery, expiry and overflow of messages that were requeued or staged. */
-  #offer(id: number, offsets: readonly number[]): void {
-    const dispatcher = this.#leader.dispatchers.get(id);
-    for (const offset of offsets) {
-      dispatcher?.returned(offset);
-    }
-
-    this.#parts.expiry.changed(this.#leader.fold.groups.get(id)!);
-    this.#leader.limited.noteReturn(id);
-    this.#wakeGroup(id);
-  }
-
-  #wakeGroup(group: number): void {
-    const dispatcher = this.#leader.dispatchers.get(group);
-    if (dispatcher) {
-      this.#leader.wake(dispatcher);
-    } else {
-      this.#leader.backlogChanged(group);
-    }
-  }
-
-  #groupDefined(id: number): void {
-    const group = this.#leader.fold.groups.get(id);
-    if (group) {
-      this.#parts.expiry.changed(group);
-      this.#parts.deadExpiry.defined(group);
-      this.#leader.limited.defined(group);
-      this.#parts.receiving.groupDefined(group);
-      this.#parts.holding.groupDefined(group);
-      this.#parts.postponing.groupDefined(group);
-    }
-    this.#parts.filling.resume(id);
-    this.#wakeGroup(id);
-  }
-
-  #filledCommitted(
-    id: number | null | undefined,
-    messages: readonly IFilledMessage[] | null | undefined,
-  ): void {
-    const group = this.#leader.fold.groups.get(id ?? 0);
-    if (group === undefined) {
-      return;
-    }
-
-    this.activity.of(group.id).in.add(messages?.length ?? 0, this.#leader.now);
-    for (const { offset, dueAt } of messages ?? []) {
-      if (dueAt) {
-        this.#parts.dueMessages.add(dueAt, group.id, offset ?? 0);
-      } else {
-        this.#parts.postponing.ready(group, offset ?? 0);
-      }
-    }
-
-    this.#parts.expiry.changed(group);
-    this.#parts.timekeeping.filled(group, messages ?? []);
-    this.#wakeGroup(group.id);
-  }
-
-  #groupRemoved(group: number): void {
-    this.activity.meters.delete(group);
-    if (this.#watched.delete(group)) {
-      this.#leader.emit({ type: 'watchEnded', group });
-    }
-    this.#leader.headChecks.delete(group);
-    this.#parts.postponing.ruleChanged(group);
-    this.#leader.rateLimits.remove(group);
-    this.#leader.attempts.remove(group);
-    this.#leader.timings.remove(group);
-    this.#leader.limited.removed(group);
-    this.#leader.backlogChanged(group);
-
-    const dispatcher = this.#leader.dispatchers.get(group);
-    if (dispatcher === undefined) {
-      return;
-    }
-    for (const waiter of dispatcher.waiters.values()) {
-      this.#leader.waiterDeadlines.remove(waiter, waiter.deadline);
-      this.#leader.refuse(waiter.id, 'queue_not_found');
-    }
-    this.#leader.dispatchers.delete(group);
   }
 
   #notStored(from: number, code: ErrorCode): void {
@@ -737,11 +482,4 @@ export class QueuePartition {
       part.clockSet(byMs);
     }
   }
-}
-
-function failureOf(outcome: ISettled['outcome']): keyof Failures {
-  if (outcome === Outcome.DEAD) {
-    return 'dead';
-  }
-  return outcome === Outcome.EXPIRED ? 'expired' : 'dropped';
 }

@@ -84,7 +84,7 @@ export class Receiving extends PartitionPart {
   }
 
   /** Attaches consumers that were waiting for a new group, once this partition learns of it. */
-  groupDefined(group: DeliveryGroup): void {
+  override onGroupDefined(group: DeliveryGroup): void {
     for (const waiter of this.#early.values()) {
       if (waiter.group !== group.id) {
         continue;

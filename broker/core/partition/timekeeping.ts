@@ -1,4 +1,4 @@
-import type { IFilledMessage } from '../../../proto/log/log-messages.ts';
+import type { IFilledMessage, IMessage } from '../../../proto/log/log-messages.ts';
 import type { GroupTimings } from '../diagnosis/timings.ts';
 import type { GroupState } from '../diagnosis/work-log.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -47,15 +47,17 @@ export class Timekeeping extends PartitionPart {
   }
 
   /** Counts a new message without a delay. */
-  sent({ id }: DeliveryGroup): void {
-    this.of(id)?.arrived(1, this.#readyIn(id) > 1, this.leader.now);
+  override onArrived({ id }: DeliveryGroup, _offset: number, { dueAt }: IMessage): void {
+    if (!dueAt) {
+      this.of(id)?.arrived(1, this.#readyIn(id) > 1, this.leader.now);
+    }
   }
 
   /**
    * Counts messages that failed, came due or were redriven. Those without a failed attempt are
    * arrivals too.
    */
-  returned({ id, returned }: DeliveryGroup, offsets: readonly number[]): void {
+  override onRequeued({ id, returned }: DeliveryGroup, offsets: readonly number[]): void {
     if (offsets.length === 0) {
       return;
     }
@@ -68,13 +70,17 @@ export class Timekeeping extends PartitionPart {
   }
 
   /** Counts the messages that a subscription got from the past of its topic. */
-  filled(group: DeliveryGroup, messages: readonly IFilledMessage[]): void {
+  override onFilled(group: DeliveryGroup, messages: readonly IFilledMessage[]): void {
     const ready = messages.flatMap(({ offset, dueAt }) => (dueAt ? [] : [offset ?? 0]));
     const again = ready.filter((offset) => group.returned.has(offset));
-    this.returned(group, again);
+    this.onRequeued(group, again);
     if (ready.length > again.length) {
       this.of(group.id)?.arrived(ready.length - again.length, false, this.leader.now);
     }
+  }
+
+  override onGroupRemoved(group: number): void {
+    this.leader.timings.remove(group);
   }
 
   override clockSet(): void {

@@ -41,8 +41,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'dispatch: a new message wakes no consumer',
-    find: 'this.#parts.holding.sent(group, offset, at); this.#wakeGroup(id);',
-    replace: 'this.#parts.holding.sent(group, offset, at);',
+    find: 'if (!dueAt) { this.#wakeGroup(id); }',
+    replace: 'void [id, dueAt];',
     killer: { simulator: 'standalone' },
   },
   {

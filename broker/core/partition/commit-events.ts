@@ -1,0 +1,160 @@
+// Turns committed entries into events for the parts of a partition's leader.
+//
+// A part declares the events that it needs by overriding their methods of `CommitListener`. It gets
+// each event right after the fold has applied the entry, in the order of `createParts`.
+import type {
+  IEntry,
+  IFilledMessage,
+  IMessage,
+  IReturned,
+  IReturnedMessage,
+  ISettled,
+} from '../../../proto/log/log-messages.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import type { LeaderState } from './leader-state.ts';
+
+/** The events of committed entries. */
+export abstract class CommitListener {
+  /** A message was sent to a queue or a topic. `onArrived` follows for each group that gets it. */
+  onPublished?(offset: number, message: IMessage, entry: IEntry): void;
+  /** A new message has reached a group. It is ready, unless it has a `dueAt`. */
+  onArrived?(group: DeliveryGroup, offset: number, message: IMessage, publishedAt: number): void;
+  /** A backfill or a seek has given a subscription older messages of its topic. */
+  onFilled?(group: DeliveryGroup, messages: readonly IFilledMessage[]): void;
+  /** Messages were acked or dropped, have expired, or have become dead letters. */
+  onSettled?(group: number, settled: ISettled): void;
+  /** Messages were returned or postponed. `onRequeued` follows for those without a `dueAt`. */
+  onReturned?(group: number, messages: readonly IReturnedMessage[]): void;
+  /** Messages were requeued or staged, so delivery may pick them. */
+  onOffered?(group: DeliveryGroup, offsets: readonly number[]): void;
+  /** Messages are ready after a failure, a delay or a redrive. `onOffered` comes first. */
+  onRequeued?(group: DeliveryGroup, offsets: readonly number[]): void;
+  /** The fold has ignored an entry that settles or returns messages (`miscounts.ts`). */
+  onIgnored?(group: DeliveryGroup): void;
+  /** A group's rule of postponement was set or ended. */
+  onRuleChanged?(group: number): void;
+  /** A group was created, or its options have changed. */
+  onGroupDefined?(group: DeliveryGroup): void;
+  onGroupRemoved?(group: number): void;
+  onTopicRemoved?(topic: number): void;
+}
+
+type Events = Required<CommitListener>;
+type GroupId = number | null | undefined;
+
+export class CommitEvents {
+  readonly #leader: LeaderState;
+  readonly #listeners: readonly CommitListener[];
+  // These two events come with each message, so their listeners are found in advance.
+  readonly #ofPublished: readonly CommitListener[];
+  readonly #ofArrived: readonly CommitListener[];
+
+  constructor(leader: LeaderState, listeners: readonly CommitListener[]) {
+    this.#leader = leader;
+    this.#listeners = listeners;
+    this.#ofPublished = listeners.filter((listener) => listener.onPublished);
+    this.#ofArrived = listeners.filter((listener) => listener.onArrived);
+  }
+
+  /** Emits the events of an entry that the fold has just applied. */
+  committed(offset: number, entry: IEntry): void {
+    if (entry.message) {
+      this.#published(offset, entry.message, entry);
+      return;
+    }
+
+    const returned = entry.returned ?? entry.postponed;
+    this.#checkIgnored(offset, entry.settled ?? returned);
+
+    if (entry.settled) {
+      this.#emit('onSettled', entry.settled.group ?? 0, entry.settled);
+    } else if (returned) {
+      this.#returned(returned);
+    } else if (entry.due?.isStaged) {
+      this.#emit('onOffered', this.#group(entry.due.group)!, entry.due.offsets ?? []);
+    } else if (entry.due) {
+      this.#requeued(entry.due.group, entry.due.offsets);
+    } else {
+      this.#rareCommitted(entry);
+    }
+  }
+
+  #rareCommitted(entry: IEntry): void {
+    if (entry.redriven) {
+      this.#requeued(entry.redriven.group, entry.redriven.offsets);
+    } else if (entry.postponeRule) {
+      this.#emit('onRuleChanged', entry.postponeRule.group ?? 0);
+    } else if (entry.groupDefined) {
+      this.#groupDefined(entry.groupDefined.id);
+    } else if (entry.filled) {
+      this.#filled(entry.filled.group, entry.filled.messages);
+    } else if (entry.sought) {
+      this.#filled(entry.sought.group, entry.sought.again);
+    } else if (entry.groupRemoved) {
+      this.#emit('onGroupRemoved', entry.groupRemoved.id!);
+    } else if (entry.topicRemoved) {
+      this.#emit('onTopicRemoved', entry.topicRemoved.id!);
+    }
+  }
+
+  #published(offset: number, message: IMessage, entry: IEntry): void {
+    for (const listener of this.#ofPublished) {
+      listener.onPublished!(offset, message, entry);
+    }
+
+    for (const group of this.#leader.fold.reached) {
+      for (const listener of this.#ofArrived) {
+        listener.onArrived!(group, offset, message, entry.timestamp ?? 0);
+      }
+    }
+  }
+
+  #checkIgnored(offset: number, ending: ISettled | IReturned | null | undefined): void {
+    const group = ending ? this.#group(ending.group) : undefined;
+    if (group?.miscountedAt === offset) {
+      this.#emit('onIgnored', group);
+    }
+  }
+
+  #returned({ group, messages }: IReturned): void {
+    this.#emit('onReturned', group ?? 0, messages ?? []);
+
+    const ready = messages?.filter(({ dueAt }) => !dueAt).map(({ offset }) => offset ?? 0);
+    this.#requeued(group, ready);
+  }
+
+  #requeued(id: GroupId, offsets: readonly number[] | null | undefined): void {
+    const group = this.#group(id);
+    if (group) {
+      this.#emit('onOffered', group, offsets ?? []);
+      this.#emit('onRequeued', group, offsets ?? []);
+    }
+  }
+
+  #filled(id: GroupId, messages: readonly IFilledMessage[] | null | undefined): void {
+    const group = this.#group(id);
+    if (group) {
+      this.#emit('onFilled', group, messages ?? []);
+    }
+  }
+
+  #groupDefined(id: GroupId): void {
+    const group = this.#group(id);
+    if (group) {
+      this.#emit('onGroupDefined', group);
+    }
+  }
+
+  #group(id: GroupId): DeliveryGroup | undefined {
+    return this.#leader.fold.groups.get(id ?? 0);
+  }
+
+  #emit<Name extends keyof Events>(name: Name, ...args: Parameters<Events[Name]>): void {
+    for (const listener of this.#listeners) {
+      const method = listener[name];
+      if (method) {
+        Reflect.apply(method, listener, args);
+      }
+    }
+  }
+}

@@ -3,8 +3,9 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { ServerResponse } from 'node:http';
-import { type AddressInfo, isIPv4, isIPv6, type Server } from 'node:net';
+import type { AddressInfo, Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
+import { isLoopbackHost } from '../../proto/text/loopback.ts';
 import { readPemSetting, withoutPemText } from '../../proto/text/pem-text.ts';
 import { withoutSecrets } from '../../proto/text/without-secrets.ts';
 import { ListenError, type ListenerContext, type TlsFiles } from './listener.ts';
@@ -25,13 +26,6 @@ interface ListenAddress {
   readonly host: string;
   /** The TCP port to listen on, or 0 for any free port. */
   readonly port: number;
-}
-
-function isLoopback(host: string): boolean {
-  if (isIPv4(host)) {
-    return host.startsWith('127.');
-  }
-  return isIPv6(host) ? host === '::1' : host === 'localhost';
 }
 
 /**
@@ -58,7 +52,7 @@ export function toListenAddress(
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const scheme = url.protocol.slice(0, -1);
   const isClear = ['http', 'mqtt', 'ws', 'sqs'].includes(scheme);
-  if (isClear && !insecure && !isLoopback(host)) {
+  if (isClear && !insecure && !isLoopbackHost(host)) {
     throw new ListenError(
       'not_loopback',
       `${url.host} is not a loopback address, and Chasqui does not listen there in the clear: passwords and tokens would be readable on the way. Use ${scheme}s:// with --tls-cert and --tls-key, or 127.0.0.1, or --insecure to do it anyway.`,

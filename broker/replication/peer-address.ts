@@ -1,4 +1,4 @@
-import { isIPv4, isIPv6 } from 'node:net';
+import { isIPv6 } from 'node:net';
 import { withoutSecrets } from '../../proto/text/without-secrets.ts';
 
 export interface PeerAddress {
@@ -24,13 +24,6 @@ export function parsePeerAddress(text: string): PeerAddress {
 
 export function formatPeerAddress({ host, port }: PeerAddress): string {
   return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
-}
-
-export function isLoopback(host: string): boolean {
-  if (isIPv4(host)) {
-    return host.startsWith('127.');
-  }
-  return isIPv6(host) ? host === '::1' : host === 'localhost';
 }
 
 type Reason =

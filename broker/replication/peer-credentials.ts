@@ -1,8 +1,9 @@
 import { constants, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
+import { isLoopbackHost } from '../../proto/text/loopback.ts';
 import { nodeUri } from '../../proto/text/node-uri.ts';
-import { isLoopback, PeerNetworkError } from './peer-address.ts';
+import { PeerNetworkError } from './peer-address.ts';
 
 /**
  * The PEM texts for mutual TLS between nodes. The certificate must name its node as
@@ -63,7 +64,7 @@ export class PeerCredentials {
 
   /** Throws `PeerNetworkError` if traffic with this host would cross the network unencrypted. */
   allow(host: string): void {
-    if (this.isSecure || this.#insecure || isLoopback(host)) {
+    if (this.isSecure || this.#insecure || isLoopbackHost(host)) {
       return;
     }
     throw new PeerNetworkError(

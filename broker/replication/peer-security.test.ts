@@ -8,7 +8,7 @@ import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
 import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { isLoopback, PeerNetworkError, parsePeerAddress } from './peer-address.ts';
+import { PeerNetworkError, parsePeerAddress } from './peer-address.ts';
 import { isCertificateOf, type PeerTls } from './peer-credentials.ts';
 import { withRawPeer } from './test/raw-peer.ts';
 import { introduceAll, startPeer, stopPeer, type TestPeer, withPeers } from './test/with-peers.ts';
@@ -277,15 +277,9 @@ test('an unused connection does not delay shutdown', async () => {
   await closed;
 });
 
-test('addresses are hosts and ports, and some are loopback', () => {
+test('addresses are hosts and ports', () => {
   assert.equal(parsePeerAddress('[::1]:7471'), { host: '::1', port: 7471 });
   assert.equal(parsePeerAddress('node-1.example:0'), { host: 'node-1.example', port: 0 });
-  for (const host of ['127.0.0.1', '127.9.9.9', '::1', 'localhost']) {
-    assert.ok(isLoopback(host), host);
-  }
-  for (const host of ['10.0.0.1', '::', '0.0.0.0', '127.0.0.1.example', 'localhost.example']) {
-    assert.not(isLoopback(host), host);
-  }
 });
 
 test('a certificate names a node by all of one of its names, not by a part of one', () => {

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type ConnectionOptions, getCACertificates } from 'node:tls';
+import { isLoopbackHost } from '../../proto/text/loopback.ts';
 import { readPemSetting } from '../../proto/text/pem-text.ts';
 import { invalid } from '../partition-rules.ts';
 import { StorageError } from '../storage-adapter.ts';
@@ -51,7 +52,7 @@ export function parseServerAddress(
 
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const port = Number(url.port || defaultPort);
-  const options = parseUrlOptions(url.searchParams, isLoopback(host));
+  const options = parseUrlOptions(url.searchParams, isLoopbackHost(host));
   return {
     ...options,
     host,
@@ -61,10 +62,6 @@ export function parseServerAddress(
     password: decode(url.password, example),
     place: `${scheme}//${options.socket ?? `${url.hostname}:${port}`}/${database}`,
   };
-}
-
-function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127(\.\d+){3}$/.test(host);
 }
 
 function decode(text: string, example: string): string {

@@ -1,3 +1,4 @@
+import { isLoopbackHost } from '../../../proto/text/loopback.ts';
 export interface NodeAddress {
   /** The normalised URL. Equal addresses have equal text. */
   readonly url: string;
@@ -60,8 +61,7 @@ function requiredProtection(given: readonly NodeAddress[]): number {
 
 /** Whether the address is one of this machine. */
 export function isLoopback({ origin }: Pick<NodeAddress, 'origin'>): boolean {
-  const { hostname } = new URL(origin);
-  return hostname === 'localhost' || hostname === '[::1]' || /^127\.\d+\.\d+\.\d+$/.test(hostname);
+  return isLoopbackHost(new URL(origin).hostname);
 }
 
 /** Whether the address stands for any host or any port, and so does not say how to reach a node. */

@@ -7,6 +7,7 @@ import {
   settingTable,
   storeSettingTable,
 } from '../../../proto/node-settings.ts';
+import { isLoopbackHost } from '../../../proto/text/loopback.ts';
 import { isPemText } from '../../../proto/text/pem-text.ts';
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { isWildcard, parseNodeAddress } from '../../client/internal.ts';
@@ -87,7 +88,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
   const listen = given.listen.length === 0 ? [defaultUrl] : given.listen;
   const advertise = given.advertise === undefined ? undefined : advertisedUrl(given.advertise);
   const addresses = advertise === undefined ? listen : [...listen, advertise];
-  const loopback = addresses.every((address) => isLoopback(listenUrl(address).hostname));
+  const loopback = addresses.every((address) => isLoopbackHost(listenUrl(address).hostname));
   checkMqtt(given);
   return {
     ...toFields(given),
@@ -321,8 +322,4 @@ function advertisedUrl(text: string): string {
   throw usageError(
     `--advertise: clients cannot connect to "${withoutSecrets(text)}". Write one URL with this node's public name or address, such as https://n1.example.com:7470.`,
   );
-}
-
-function isLoopback(hostname: string): boolean {
-  return hostname === 'localhost' || hostname === '[::1]' || /^127(\.\d+){3}$/.test(hostname);
 }

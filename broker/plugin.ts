@@ -1,4 +1,4 @@
-// The module `chasqui/plugin`. docs/internals/plugins.md is its guide.
+// The module `chasqui/plugin`. docs/plugins.md is its guide.
 // biome-ignore-all lint/performance: this file is an entry point of the package, so it re-exports.
 import type { StorageAdapter } from '../storage-adapters/storage-adapter.ts';
 import type { Credentials } from './auth/create-auth.ts';

@@ -17,7 +17,7 @@ import { testPlugins } from './test/plugin-scenarios.ts';
 
 testPlugins('examples', { fileOf: (name) => join('examples', name, `${name}.ts`), LogStore });
 
-const guide = readFileSync('docs/internals/plugins.md', 'utf8');
+const guide = readFileSync('docs/plugins.md', 'utf8');
 const [udpListener, storeTest] = guide.match(/(?<=```js\n).*?(?=```)/gs)!;
 
 test('the ten-line listener of the guide sends datagrams to a queue', () =>

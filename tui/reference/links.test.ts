@@ -139,10 +139,14 @@ test('every alert rule links to a section of the manual', () => {
   }
 });
 
+/** Pages that released packages name, and that only link to their new place. */
+const movedPages = ['internals/plugins.md'];
+
 test('the index has one row with a question for each page, and the README links to the index', () => {
   const rows = read('docs/README.md').matchAll(/^\| \[.*\]\((.*)\) \| .*\? \|$/gm);
+  const listed = [...rows].map(([, page]) => page);
   const pages = globSync('**/*.md', { cwd: 'docs' }).filter((file) => file !== 'README.md');
-  assert.equal([...rows].map(([, page]) => page).sort(), pages.sort());
+  assert.equal([...listed, ...movedPages].sort(), pages.sort());
   assert.ok(linksOf('README.md').includes('docs/README.md'));
 });
 

@@ -39,21 +39,20 @@ export abstract class CommitListener {
   onTopicRemoved?(topic: number): void;
 }
 
-type Events = Required<CommitListener>;
+type EventName = keyof CommitListener;
+type EventArguments = { [Name in EventName]: Parameters<Required<CommitListener>[Name]> };
+type Handlers = { [Name in EventName]: readonly ((...args: EventArguments[Name]) => void)[] };
 type GroupId = number | null | undefined;
 
 export class CommitEvents {
   readonly #leader: LeaderState;
   readonly #listeners: readonly CommitListener[];
-  // These two events come with each message, so their listeners are found in advance.
-  readonly #ofPublished: readonly CommitListener[];
-  readonly #ofArrived: readonly CommitListener[];
+  /** The bound methods for each event that has occurred. A lookup for each message is slower. */
+  readonly #handlers: Partial<Handlers> = {};
 
   constructor(leader: LeaderState, listeners: readonly CommitListener[]) {
     this.#leader = leader;
     this.#listeners = listeners;
-    this.#ofPublished = listeners.filter((listener) => listener.onPublished);
-    this.#ofArrived = listeners.filter((listener) => listener.onArrived);
   }
 
   /** Emits the events of an entry that the fold has just applied. */
@@ -98,13 +97,14 @@ export class CommitEvents {
   }
 
   #published(offset: number, message: IMessage, entry: IEntry): void {
-    for (const listener of this.#ofPublished) {
-      listener.onPublished!(offset, message, entry);
+    for (const handle of this.#handlers.onPublished ?? this.#bind('onPublished')) {
+      handle(offset, message, entry);
     }
 
+    const publishedAt = entry.timestamp ?? 0;
     for (const group of this.#leader.fold.reached) {
-      for (const listener of this.#ofArrived) {
-        listener.onArrived!(group, offset, message, entry.timestamp ?? 0);
+      for (const handle of this.#handlers.onArrived ?? this.#bind('onArrived')) {
+        handle(group, offset, message, publishedAt);
       }
     }
   }
@@ -149,12 +149,18 @@ export class CommitEvents {
     return this.#leader.fold.groups.get(id ?? 0);
   }
 
-  #emit<Name extends keyof Events>(name: Name, ...args: Parameters<Events[Name]>): void {
-    for (const listener of this.#listeners) {
-      const method = listener[name];
-      if (method) {
-        Reflect.apply(method, listener, args);
-      }
+  #emit<Name extends EventName>(name: Name, ...args: EventArguments[Name]): void {
+    const handlers: Handlers[Name] = this.#handlers[name] ?? this.#bind(name);
+    for (const handle of handlers) {
+      handle(...args);
     }
+  }
+
+  #bind<Name extends EventName>(name: Name): Handlers[Name] {
+    const bound: unknown = this.#listeners.flatMap(
+      (listener) => listener[name]?.bind(listener) ?? [],
+    );
+    this.#handlers[name] = bound as Handlers[Name];
+    return bound as Handlers[Name];
   }
 }

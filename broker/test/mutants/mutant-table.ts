@@ -53,8 +53,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'due messages: a restart forgets scheduled messages',
-    find: 'of group.scheduled) { this.add(at, group.id, offset);',
-    replace: 'of group.scheduled) { if (at < 0) this.add(at, group.id, offset);',
+    find: 'of group.scheduled) { this.#add(at, group.id, offset);',
+    replace: 'of group.scheduled) { if (at < 0) this.#add(at, group.id, offset);',
     killer: { simulator: 'standalone' },
   },
   {

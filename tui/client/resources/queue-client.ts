@@ -13,7 +13,7 @@ import {
   type SendAndWaitOptions,
   withEnds,
 } from '../send/send-and-wait.ts';
-import { type Sender, type SendOne, sendToQueue } from '../send/sender.ts';
+import { afterRoom, type Sender, type SendOne, sendToQueue } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Messages } from './messages.ts';
@@ -84,8 +84,9 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
     }
 
     const sendWith = (sendOne: SendOne) => sendToQueue(sender, this.name, one, sendOne);
+    // The rest of the list may have filled the send buffer.
     const resend = (message: OutgoingMessage) =>
-      sendToQueue(sender, this.name, message, send) as Promise<Receipt>;
+      sendToQueue(sender, this.name, message, afterRoom(sender, send)) as Promise<Receipt>;
     const keepsIds = async () => (await this.info()).options.keepAckedIds === true;
     return withEnds({ messages, send, resend, keepsIds }, sendWith, options!);
   }

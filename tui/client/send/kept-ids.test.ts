@@ -71,6 +71,41 @@ for (const [keepAckedIds, expected] of [
     }));
 }
 
+test('the jobs of a list whose results have gone wait for room in the send buffer', () =>
+  withNodeAndClient(async (client, node) => {
+    await client.queues.create(keeping);
+    const children = [0, 1, 2].map((place) => ({ payload: place, dedupId: `parent/${place}` }));
+    const oldIds = (await client.queue('jobs').send(children)).map(({ id }) => id);
+    const { token } = await client.tokens.create({
+      name: 'parent',
+      rights: ['publish', 'consume'],
+    });
+    await using parent = await connect({ nodes: node.url, token, unsentBytesMax: 1 });
+    const jobs = parent.queue('jobs');
+
+    // All results go at the same moment, so the buffer has room for only the first job.
+    const info = await jobs.info();
+    jobs.info = async () => info;
+    const gone = Promise.withResolvers<never>();
+    const ended = parent.messages.ended.bind(parent.messages);
+    let waits = 0;
+    parent.messages.ended = (id, options) => {
+      waits += 1;
+      return oldIds.includes(id) ? gone.promise : ended(id, options);
+    };
+
+    const sent = jobs.send(children, { wait: true });
+    await waitUntil('all jobs are joined', () => waits === children.length);
+    await client.queue('jobs').purge();
+    void client.queue('jobs').work((message) => message.json(), { results: true });
+    gone.reject(new ChasquiError('result_gone'));
+
+    assert.equal(
+      (await sent).map(({ result }) => result),
+      [0, 1, 2],
+    );
+  }));
+
 test('onEnd reports each job of a list as it finishes, also one that had finished before', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create(keeping);

@@ -347,6 +347,17 @@ function keepDecision(resolve: (receipt: Receipt) => void, reject: (error: unkno
   decision.reject = reject;
 }
 
+/** Makes `send` wait while the send buffer is full, instead of failing. */
+export function afterRoom(sender: Sender, send: SendOne): SendOne {
+  return async (message, turn) => {
+    // Another send may take the room first.
+    while (!sender.hasCapacity) {
+      await sender.room();
+    }
+    return send(message, turn);
+  };
+}
+
 /** Sends like `sendAll`, in order with the client's cancels in a queue. */
 export function sendToQueue(
   sender: Sender,
@@ -403,11 +414,11 @@ async function sendList(
   const { idOrder } = sender;
   const sent: Promise<Receipt>[] = [];
   for (const message of messages) {
+    const readable = message?.payload instanceof Blob ? await readBlob(message) : message;
     // Another list may take the room first.
     while (!sender.hasCapacity) {
       await sender.room();
     }
-    const readable = message?.payload instanceof Blob ? await readBlob(message) : message;
     const turn = turns?.[sent.length];
     const receipt = send(readable, turn);
 

@@ -84,7 +84,7 @@ export class Groups<View> extends RestCalls {
   ): Promise<DefinedGroup | View> {
     const path = groups.paths.definition(name);
     return groups.calls
-      .ask<DefinedGroup>({ ...options, method: 'GET', path, repeatable: true })
+      .ask<DefinedGroup>({ ...options, method: 'GET', path, repeatable: true, hasFallback: true })
       .catch(ifRouteIsMissing(() => groups.info(name, options)));
   }
 

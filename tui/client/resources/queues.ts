@@ -133,7 +133,14 @@ export class Queues extends Groups<Queue> {
     const path = queuePaths.copy(queue);
     const body = encodeJson(request);
     const { results } = await this.calls
-      .ask<CopyResults>({ ...options, method: 'POST', path, body, repeatable: true })
+      .ask<CopyResults>({
+        ...options,
+        method: 'POST',
+        path,
+        body,
+        repeatable: true,
+        hasFallback: true,
+      })
       .catch(noCopies);
     return results;
   }

@@ -105,7 +105,7 @@ export class Topics extends RestCalls {
   ): Promise<DefinedTopic> {
     const path = topicPaths.definition(name);
     return topics.calls
-      .ask<DefinedTopic>({ ...options, method: 'GET', path, repeatable: true })
+      .ask<DefinedTopic>({ ...options, method: 'GET', path, repeatable: true, hasFallback: true })
       .catch(ifRouteIsMissing(() => topics.info(name, options)));
   }
 

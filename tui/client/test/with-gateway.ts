@@ -14,6 +14,8 @@ import { WebSocket, WebSocketServer } from 'ws';
 export class Gateway {
   /** The gateway's own answer to every request. Open calls and sockets go on. */
   answer: { readonly status: number; readonly text?: string } | undefined;
+  /** Limits `answer` to the REST requests whose path matches. */
+  answeredPaths = /^/;
   /** The delay of each request, answer and message. */
   delayMs = 0;
   bodyBytesMax = Number.POSITIVE_INFINITY;
@@ -89,8 +91,8 @@ export class Gateway {
     if (this.#silent.has(socket) || socket.destroyed) {
       return;
     }
-    const own =
-      this.answer ?? (body.length > this.bodyBytesMax ? { status: 413, text: '' } : undefined);
+    const fixed = this.answeredPaths.test(url!) ? this.answer : undefined;
+    const own = fixed ?? (body.length > this.bodyBytesMax ? { status: 413, text: '' } : undefined);
     if (own !== undefined) {
       this.seen.refusals += 1;
       return void response.writeHead(own.status).end(own.text ?? '404 page not found');

@@ -56,6 +56,11 @@ export interface RestCall extends OwnCallOptions {
    * then only printed.
    */
   readonly isOfWorker?: boolean | undefined;
+  /**
+   * Whether the caller falls back to an older route after `route_not_found`. A proxy that allows only
+   * the paths it knows then gives that error too.
+   */
+  readonly hasFallback?: boolean | undefined;
   /** A field that every result of a node has. A response without it comes from another server. */
   readonly resultField?: string | undefined;
   /** Accepts a response as a result although its status is not 2xx. */
@@ -78,6 +83,7 @@ export const callFields: Record<keyof RestCall | 'onSocket', true> = {
   onSent: true,
   onRetry: true,
   isOfWorker: true,
+  hasFallback: true,
   resultField: true,
   isAnswer: true,
   onSocket: true,

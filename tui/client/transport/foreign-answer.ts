@@ -14,6 +14,8 @@ const shownMax = 80;
  * The statuses that refuse a request for its size or form. The same request would be refused again.
  */
 const refusalsOfRequest = [413, 414, 415, 431];
+/** The statuses with which a proxy refuses a path that is not on its list. */
+const refusalsOfPath = [401, 403, 404, 405];
 const doubts = new WeakSet<ChasquiError>();
 
 /** Whether an error says that another server answered a client that no node has answered yet. */
@@ -42,6 +44,17 @@ export function foreignFailure(answer: HttpAnswer, about: string, hasMetNode: bo
     error,
     rule: { done, again: error.retryable ? 'elsewhere' : 'others', avoidsNode: true },
   };
+}
+
+/** Converts a proxy's refusal of a path into `route_not_found`. Undefined for other responses. */
+export function unknownPathFailure(answer: HttpAnswer, about: string): Failure | undefined {
+  const { status } = answer;
+  if (!refusalsOfPath.includes(status)) {
+    return undefined;
+  }
+
+  const detail = sentenceOf(answer, true);
+  return { error: new ChasquiError('route_not_found', { status, about, detail }), rule: undefined };
 }
 
 /**

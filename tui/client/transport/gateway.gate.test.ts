@@ -34,6 +34,29 @@ test("a worker and its sends outlast a gateway's own answers, and no job loses i
     ),
   ));
 
+for (const status of [401, 403, 404, 405]) {
+  test(`programs work behind a gateway that answers ${status} to the paths that 0.7.0 lacks`, () =>
+    withNode(inMemory, ({ address, token }) =>
+      withGateway(address, async (gateway) => {
+        gateway.answer = { status };
+        gateway.answeredPaths = /\/(definition|copy)$/;
+        await using client = await connect({ nodes: gateway.url, token, learnNodes: false });
+        await client.topics.create({ name: 'news' });
+        await client.queues.create({ name: 'jobs' });
+
+        await client.topic('news').publish('today', { payload: 1 });
+        const worker = client.queue('jobs').work(() => 'done', { results: true });
+        assert.is(await client.queue('jobs').request({ payload: 1 }), 'done');
+        await worker.stop();
+
+        // After this error, `queue move` sends the copies itself.
+        const copied = client.queues.copyMessages('jobs', { to: 'other', ids: ['1-1'] });
+        assert.is((await rejection(copied)).code, 'upgrade_needed');
+        assert.ok(gateway.seen.refusals >= 3);
+      }),
+    ));
+}
+
 test('a worker takes no JSON of another server for the answer of a node', () =>
   withNode(inMemory, ({ address, token }) =>
     withGateway(address, async (gateway) => {

@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { errorOfProblem, isProblem } from '../chasqui-error.ts';
 import type { Answer, RestCall } from './call.ts';
-import { foreignFailure } from './foreign-answer.ts';
+import { foreignFailure, unknownPathFailure } from './foreign-answer.ts';
 import type { HttpAnswer } from './http-exchange.ts';
 import { type Failure, retryRules } from './retry-rules.ts';
 
@@ -36,7 +36,8 @@ export function readResponse(
 
   const about = `${call.method} ${call.path}`;
   if (!isProblem(body)) {
-    return { kind: 'foreign', outcome: foreignFailure(answer, about, hasMetNode) };
+    const unknownPath = call.hasFallback ? unknownPathFailure(answer, about) : undefined;
+    return { kind: 'foreign', outcome: unknownPath ?? foreignFailure(answer, about, hasMetNode) };
   }
 
   const error = errorOfProblem(status, body, about);

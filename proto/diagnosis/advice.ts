@@ -26,7 +26,7 @@ export function adviceOf(
   const asked = { facts: reason.facts, reason, verdict, failure, own };
   const option = reason.allowWith?.split(' ');
   const hidesHang = option?.[0] === allowedWait.flag && verdict.some(showsHang);
-  const allow = option && !hidesHang && { allow: own('update', ...option) };
+  const allow = option && { allow: own('update', ...option), hidesHang };
   const advice = { text: '', ...rowOf(reason.cause)?.advise(asked), ...allow };
 
   // The messages that a comparison has counted are the first thing to look at.

@@ -117,6 +117,8 @@ export interface Advice {
   readonly repair?: Repair | undefined;
   /** The command that declares the state normal. */
   readonly allow?: Command | undefined;
+  /** Whether `allow` would hide a job that seems to hang. It is then not offered to a person. */
+  readonly hidesHang?: boolean;
   /** The key that helps, its effect, and for `options` the field at which the form opens. */
   readonly key?: readonly [key: CauseKey, effect: string, field?: string] | undefined;
 }

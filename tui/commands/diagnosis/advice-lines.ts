@@ -5,7 +5,7 @@ import { followedBy, withoutPermission } from '../../../proto/diagnosis/advice.t
 import type { Advice, Command } from '../../../proto/diagnosis/cause-row.ts';
 import type { RightsQuery } from '../../../proto/http/users.ts';
 import { advisedCommand } from '../../text/command-line.ts';
-import type { CommandContext } from '../command.ts';
+import { type CommandContext, isForPerson } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
 import { targetOf } from '../connection/target-of.ts';
 
@@ -81,11 +81,14 @@ export function printedAdvice(
     .filter((words) => words !== undefined)
     .map((words) => commandLine(context, words));
   const line = repair && commandLine(context, repair.command);
+  const isHidden = advice.hidesHang && isForPerson(context);
+  const allow = reader.mayChange && !isHidden && advice.allow;
+
   return {
     look: looks,
     advice: text,
     ...(line && (repair.isSafe ? { next: line } : { afterRepair: line })),
-    ...(advice.allow && reader.mayChange && { allow: commandLine(context, advice.allow) }),
+    ...(allow && { allow: commandLine(context, allow) }),
     command: repair?.isForScripts ? line : looks[0],
   };
 }

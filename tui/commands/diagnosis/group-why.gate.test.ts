@@ -131,6 +131,30 @@ test('a hung worker is named by its process, and is told to restart', () =>
     }
   }));
 
+test('while a job hangs, only the JSON has the command that allows the wait', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --lease 1s --late-after 1s');
+    await using chasqui = await connect({ context: 'ana' });
+    const queue = chasqui.queue('q');
+    await queue.send([{ payload: 'usual' }, { payload: 'hung' }]);
+    const [usual] = await queue.receiveBatch({ max: 2, leaseMs: 3_600_000 });
+    await run('queue send q waiting');
+    await usual!.ack();
+
+    const late = await waitUntil(
+      'the queue is late behind the job',
+      async () => {
+        const { rows } = await run('queue why q');
+        const isHung = rows.some(({ facts }) => facts.longestRunMs);
+        return isHung && rows.find(({ allowWith }) => allowWith?.startsWith('--late-after'));
+      },
+      { seen: async () => (await run('queue why q')).rows },
+    );
+
+    assert.is(late.allow, `chasqui queue update q ${late.allowWith}`);
+    assert.not.match((await run('queue why q --table')).out, 'If this is normal');
+  }));
+
 test('a node asks workers for their process only at feature level 7', async () => {
   for (const maxFeatureLevel of [6, 7]) {
     await withCommands(

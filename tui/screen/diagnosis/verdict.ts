@@ -137,7 +137,9 @@ export function adviceText({ text, repair }: Advice, step: string | undefined): 
 /** The lines that say how to declare a state normal, one for each option in the advice. */
 export function allowLines(advice: readonly Advice[], width: number, hasKey = true): Line[] {
   const verb = hasKey ? `${keysOf('options')[0]} sets` : 'Set';
-  const offers = advice.flatMap(({ allow }) => allow?.slice(-2).join(' ') ?? []);
+  const offers = advice
+    .filter(({ hidesHang }) => !hidesHang)
+    .flatMap(({ allow }) => allow?.slice(-2).join(' ') ?? []);
   return [...new Set(offers)].flatMap((offer) =>
     paragraph(`Normal? ${verb} ${offer}`, width, 'muted'),
   );

@@ -161,7 +161,7 @@ export const nodeMetricTable = {
   chasqui_storage_bytes: { type: 'gauge', help: 'Store size.' },
   chasqui_storage_free_bytes: {
     type: 'gauge',
-    help: 'Free store space. Omitted for a database server, which does not report it.',
+    help: 'Free store space. Omitted if it is unknown, as for a remote database server.',
   },
   chasqui_http_request_seconds: {
     type: 'histogram',

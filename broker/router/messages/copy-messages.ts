@@ -1,6 +1,7 @@
 // Stores copies of a queue's messages in another queue, for `queue move`. A node makes the copies,
 // because a unique job has fields that no client sees (broker/core/dedup/moved-jobs.ts).
 
+import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { CopyRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { jobOriginsFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -36,6 +37,8 @@ interface Move {
 }
 
 const ended = refusal('message_gone', 'The queue has no unfinished message with this id.');
+/** The outcomes of messages whose leader has stepped down before their commit. */
+const ofLeaderChange: readonly ErrorCode[] = ['partition_unavailable', 'outcome_unknown'];
 
 /** Returns one result for each id, in their order. Repeating the call stores nothing twice. */
 export async function copyMessages(
@@ -95,7 +98,10 @@ function storeCopies(move: Move, rows: readonly ReadRow[]): Promise<CopyResult[]
     const { outcomes, copies } = expectReply('published', reply);
 
     return outcomes.map((outcome) => {
-      if ('refused' in outcome && isRefusedForNow(outcome)) {
+      if (
+        'refused' in outcome &&
+        (isRefusedForNow(outcome) || ofLeaderChange.includes(outcome.refused))
+      ) {
         const { refused, detail } = outcome;
         throw new BrokerError(refused, detail === undefined ? {} : { detail });
       }

@@ -1,5 +1,11 @@
 import * as assert from 'uvu/assert';
-import type { Chasqui, CreateQueue, Receipt } from '../../../tui/client/client.ts';
+import {
+  type Chasqui,
+  ChasquiError,
+  type CreateQueue,
+  type Receipt,
+} from '../../../tui/client/client.ts';
+import { isNumberLost, isUnknown } from '../../../tui/client/send/send-errors.ts';
 import { payloadOf, StormLedger } from '../faults/storm-ledger.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type Clients, type Payload, roundSize } from './clients.ts';
@@ -18,6 +24,12 @@ const numberStep = 40;
 
 /** The offset up to which `padLog` fills a log. */
 const paddedEnd = 200;
+
+/** Whether a send has an unknown outcome because the broker has lost its producer's numbers. */
+function isOfLostProducer(error: unknown): boolean {
+  const cause = isUnknown(error) ? error.cause : undefined;
+  return cause instanceof ChasquiError && (isNumberLost(cause) || isOfLostProducer(cause));
+}
 
 /** One row in one column. It keeps the row's ledger, and its first failure. */
 export class Cell {
@@ -130,7 +142,7 @@ export class Cell {
    */
   async sendNew(clients: Clients): Promise<void> {
     const payloads = this.#nextPayloads();
-    const ids = await clients.send(payloads);
+    const ids = await this.#sendAfterMishap(clients, payloads);
     this.#confirm(payloads);
     if (this.keeps !== 'nothing' || this.#oldIds.length === 0) {
       return;
@@ -161,6 +173,24 @@ export class Cell {
       return true;
     });
     expectNone(this.#names.violations());
+  }
+
+  /**
+   * Sends once more if the SDK cannot know the outcome. On a busy machine an attempt may time out,
+   * and a log that has gone back no longer knows the producer that repeats it.
+   */
+  async #sendAfterMishap(
+    clients: Clients,
+    payloads: readonly Payload[],
+  ): Promise<readonly string[]> {
+    try {
+      return await clients.send(payloads);
+    } catch (error) {
+      if (this.keeps !== 'nothing' || !isOfLostProducer(error)) {
+        throw error;
+      }
+      return clients.send(payloads);
+    }
   }
 
   #nextPayloads(): Payload[] {

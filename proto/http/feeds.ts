@@ -89,7 +89,7 @@ export const FeedPage = component('FeedPage', {
   gap: Type.Optional(
     Type.Literal(true, {
       description:
-        'The cursor has expired. An unknown number of messages is missing before `messages`',
+        'An unknown number of messages may be missing, because the cursor has expired or the cluster has changed',
     }),
   ),
 });

@@ -33,6 +33,22 @@ export class Feeds extends PartitionPart {
     }
   }
 
+  /** Reports a gap for the uncommitted messages. The next leader commits them without any event. */
+  override stepDown(): void {
+    const { log, fold } = this.leader;
+    const uncommitted = this.#watched.size === 0 ? [] : log.suffix();
+    const messages = uncommitted.flatMap(({ entry }) => entry.message ?? []);
+    if (messages.length === 0) {
+      return;
+    }
+
+    const addresses = [...new Set(messages.flatMap(({ address }) => address || []))];
+    const queues = messages.flatMap(({ address, stream }) => (address ? [] : (stream ?? 0)));
+    const subscriptions = addresses.flatMap((address) => fold.subscriptionsOf(address));
+    const groups = new Set([...queues, ...subscriptions.map(({ id }) => id)]);
+    this.leader.emit({ type: 'feedGap', groups: [...groups], addresses });
+  }
+
   override onGroupRemoved(group: number): void {
     if (this.#watched.delete(group)) {
       this.leader.emit({ type: 'watchEnded', group });

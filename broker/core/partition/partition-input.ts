@@ -477,6 +477,8 @@ export type PartitionEffect = Variants<{
   accepted: { offset: number; entry: IEntry; groups: readonly number[] };
   /** Tells live feeds that a group which they watch was deleted. */
   watchEnded: { group: number };
+  /** Tells the live feeds of these groups and addresses that they may miss messages. */
+  feedGap: { groups: readonly number[]; addresses: readonly string[] };
 }>;
 
 export type EffectOf<T extends PartitionEffect['type']> = Extract<PartitionEffect, { type: T }>;

@@ -235,8 +235,8 @@ export class QueuePartition {
     this.#leader.rowReads.stepDown();
 
     // Reads are dropped, because nobody would take their results.
-    const replies = this.#leader.takeEffects().filter(({ type }) => type === 'reply');
-    return [...undecided, ...replies];
+    const effects = this.#leader.takeEffects();
+    return [...undecided, ...effects.filter(({ type }) => type === 'reply' || type === 'feedGap')];
   }
 
   dispatcher(group: number): GroupDispatcher | undefined {

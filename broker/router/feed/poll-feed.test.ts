@@ -67,6 +67,23 @@ test('a feed shows only messages after its first poll, and consumes none', () =>
     assert.is((await rig.router.getQueue(ann, 'orders')).counts.ready, 3);
   }));
 
+test('a leader that steps down during a send gives its feeds one gap, and keeps their messages', () =>
+  withQueue(async (rig) => {
+    const { cursor } = await poll(rig, {});
+    const matching = await poll(rig, { filter: '+/eu' });
+    const other = await poll(rig, { filter: '+/us' });
+    const { id } = await rig.router.getQueue(ann, 'orders');
+    await send(rig, 'orders', 'a');
+
+    rig.runtime.feeds.markGap({ type: 'feedGap', groups: [id], addresses: ['sales/eu'] });
+
+    const page = await poll(rig, { cursor });
+    assert.equal([texts(page), page.gap], [['a'], true]);
+    assert.not((await poll(rig, { cursor: page.cursor })).gap);
+    assert.ok((await poll(rig, { filter: '+/eu', cursor: matching.cursor })).gap);
+    assert.not((await poll(rig, { filter: '+/us', cursor: other.cursor })).gap);
+  }));
+
 test('all waiting polls get a new message at once', () =>
   withQueue(async (rig) => {
     const { cursor } = await poll(rig, {});

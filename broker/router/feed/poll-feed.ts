@@ -11,7 +11,12 @@ import {
   topicOfFilter,
   withoutMark,
 } from '../../core/routing/filter.ts';
-import type { FeedBuffer, FeedEntry, FeedSubject } from '../../runtime/feed/feed-buffer.ts';
+import {
+  type FeedBuffer,
+  type FeedEntry,
+  type FeedSubject,
+  gapMark,
+} from '../../runtime/feed/feed-buffer.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { Directory } from '../directory.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
@@ -147,7 +152,7 @@ export async function pollFeed(
   const resumed = resumeFeed(directory, actor, name, query.cursor);
   const { feed, position, gap } = resumed ?? (await openFeed(directory, actor, query));
   feeds.touch(feed);
-  const page = { entries: [] as readonly FeedEntry[], next: position, dropped: 0 };
+  const page = { entries: [] as readonly FeedEntry[], next: position, dropped: 0, gap };
   /**
    * Reads on, past the messages that the actor may not see. Returns whether the poll has something
    * to report.
@@ -158,11 +163,13 @@ export async function pollFeed(
       // Since the poll began, the actor may have lost a right, or something private may have taken
       // the name.
       mustWatch(directory, actor, name);
-      page.entries = entries.filter(visibleTo(directory, actor, feed.subject));
+      const messages = entries.filter((entry) => entry !== gapMark);
+      page.entries = messages.filter(visibleTo(directory, actor, feed.subject));
+      page.gap ||= messages.length < entries.length;
       page.next = next;
       page.dropped += dropped;
     }
-    return page.entries.length > 0 || page.dropped > 0 || gap || feed.hasEnded;
+    return page.entries.length > 0 || page.dropped > 0 || page.gap || feed.hasEnded;
   };
   const deadline = directory.runtime.steadyNow + query.waitMs;
   for (
@@ -187,7 +194,7 @@ export async function pollFeed(
     throw new BrokerError(code, { detail: 'It was deleted while it was watched.' });
   }
   const messages = page.entries.map((entry) => feedMessage(feed.subject, entry));
-  return { cursor: cursorOf(feed, page.next), messages, dropped: page.dropped, gap };
+  return { cursor: cursorOf(feed, page.next), messages, dropped: page.dropped, gap: page.gap };
 }
 
 /**

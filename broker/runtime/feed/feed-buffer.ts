@@ -22,6 +22,9 @@ export interface FeedEntry {
 /** The estimated memory that a buffered message needs on top of its own size. */
 const overheadBytes = 256;
 
+/** The entry that stands in a buffer where messages may be missing. */
+export const gapMark: FeedEntry = { partition: 0, offset: 0, entry: {}, bytes: overheadBytes };
+
 export function feedEntry(partition: number, offset: number, entry: IEntry): FeedEntry {
   // The payload is copied, because it may be a slice that keeps its whole request in memory.
   const message = { ...entry.message, payload: new Uint8Array(entry.message!.payload ?? []) };

@@ -6,7 +6,7 @@ import { formatLevels, type Levels } from '../../core/routing/filter.ts';
 import { FilterTrie, filterBytes } from '../../core/routing/filter-trie.ts';
 import type { Clock } from '../time/clock.ts';
 import { BufferedMessages } from './buffered-messages.ts';
-import { FeedBuffer, type FeedSubject, feedEntry } from './feed-buffer.ts';
+import { FeedBuffer, type FeedSubject, feedEntry, gapMark } from './feed-buffer.ts';
 
 /** How often the hub looks for feeds without readers. */
 const sweepMs = 1_000;
@@ -111,6 +111,14 @@ export class FeedHub {
     const shown = feedEntry(partition, offset, entry);
     for (const feed of feeds) {
       this.#messages.add(feed, shown);
+    }
+  }
+
+  markGap({ groups, addresses }: EffectOf<'feedGap'>): void {
+    const ofGroups = groups.flatMap((group) => this.#byGroup.get(group) ?? []);
+    const matching = addresses.flatMap((address) => this.#filters.matches(address.split('/')));
+    for (const feed of new Set([...ofGroups, ...matching])) {
+      this.#messages.add(feed, gapMark);
     }
   }
 

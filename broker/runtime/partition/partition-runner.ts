@@ -448,20 +448,30 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     }
 
     for (const effect of effects) {
-      if (effect.type === 'append') {
-        this.#heldPubacks.append(effect.batch, effect.waitMs);
-      } else if (effect.type === 'reply') {
-        this.#reply(effect.id, effect.value);
-      } else if (effect.type === 'undecided') {
-        this.#requests.addUndecided(effect, clock.steady());
-      } else if (effect.type === 'accepted') {
-        feeds.accepted(this.partition, effect);
-      } else if (effect.type === 'backlogChanged') {
-        this.#tools.notices?.changed(effect.group, this.partition);
-      } else if (effect.type === 'watchEnded') {
-        feeds.groupRemoved(effect.group);
-      } else {
-        this.#read(effect);
+      switch (effect.type) {
+        case 'append':
+          this.#heldPubacks.append(effect.batch, effect.waitMs);
+          break;
+        case 'reply':
+          this.#reply(effect.id, effect.value);
+          break;
+        case 'undecided':
+          this.#requests.addUndecided(effect, clock.steady());
+          break;
+        case 'accepted':
+          feeds.accepted(this.partition, effect);
+          break;
+        case 'feedGap':
+          feeds.markGap(effect);
+          break;
+        case 'backlogChanged':
+          this.#tools.notices?.changed(effect.group, this.partition);
+          break;
+        case 'watchEnded':
+          feeds.groupRemoved(effect.group);
+          break;
+        default:
+          this.#read(effect);
       }
     }
   }

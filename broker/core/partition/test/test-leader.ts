@@ -258,6 +258,7 @@ export class TestLeader {
       } else if (
         effect.type !== 'accepted' &&
         effect.type !== 'watchEnded' &&
+        effect.type !== 'feedGap' &&
         effect.type !== 'backlogChanged'
       ) {
         this.reads.push(effect);

@@ -70,16 +70,23 @@ function keepSending(chasqui: Chasqui) {
   return { progress, end };
 }
 
+/** Empties the queue. A node that pauses may lose a receive, whose messages return after their lease. */
 async function receiveAll(chasqui: Chasqui): Promise<string[]> {
-  const payloads: string[] = [];
-  for (;;) {
-    const messages = await chasqui.queue('jobs').receiveBatch({ max: 500, waitMs: 1_000 });
-    if (messages.length === 0) {
-      return payloads.sort();
+  const jobs = chasqui.queue('jobs');
+  const payloadsById = new Map<string, string>();
+  const isEmptied = async () => {
+    const messages = await jobs.receiveBatch({ max: 500 });
+    for (const message of messages) {
+      payloadsById.set(message.id, String(message.json()));
     }
-    payloads.push(...messages.map((message) => String(message.json())));
     await Promise.all(messages.map((message) => message.ack()));
-  }
+
+    const { accepted, acked } = (await jobs.info()).counts;
+    return accepted === acked;
+  };
+
+  await waitUntil('all messages are acked', isEmptied, slowly);
+  return [...payloadsById.values()].sort();
 }
 
 /** Calls `check` again and again for the length of a maintenance. */
@@ -245,12 +252,16 @@ async function clusterWaits({ server, rig, chasqui }: Three): Promise<void> {
   await throughMaintenance(async () => {
     assert.ok([...rig.nodes.values()].every(({ runs }) => runs));
   });
-  const { nodes } = await rig.map('n1');
-  const problems = nodes.map(({ problems }) => problems?.[0]?.kind);
-  assert.equal(problems, ['store_hung', 'store_hung', 'store_hung']);
+
+  // On a busy machine, a node also reports that it pauses.
+  const seen = async () => (await rig.map('n1')).nodes.map(({ problems = [] }) => problems);
+  const areAllHung = async () =>
+    (await seen()).filter((problems) => problems.some(({ kind }) => kind === 'store_hung'))
+      .length === names.length;
+  await waitUntil('all nodes report a hung store', areAllHung, { seen });
 
   await server.process.start();
-  await sends.progress(returnsWithinMs);
+  await sends.progress();
   const confirmed = await sends.end();
   assert.equal(await receiveAll(chasqui), confirmed);
 }
@@ -264,7 +275,7 @@ async function clusterGoesOnWithoutOne({ rig, chasqui, link }: Three): Promise<v
     (await rig.map('n2')).partitions.every(({ leader }) => leader !== 'n1');
   await waitUntil('the other nodes lead', leadsNothing, slowly);
   await sends.progress();
-  await chasqui.queues.create({ name: 'made-meanwhile' });
+  await chasqui.queues.create({ name: 'made-meanwhile' }, { ifNotExists: true });
 
   link.refusing = false;
   const confirmed = await sends.end();

@@ -185,11 +185,16 @@ export class BacklogRows {
   }
 }
 
-/** The disk space of the files in a folder. */
-function bytesIn(folder: string): number {
-  // A broker may delete a file meanwhile.
-  const blocksOf = (name: string) =>
-    statSync(join(folder, name), { throwIfNoEntry: false })?.blocks ?? 0;
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  return 512 * sumOf(names, blocksOf);
+/** The disk space of a file or a directory. One that a broker deletes meanwhile takes none. */
+function bytesIn(path: string): number {
+  try {
+    const stats = statSync(path);
+    const names = stats.isDirectory() ? readdirSync(path) : [];
+    return 512 * stats.blocks + sumOf(names, (name) => bytesIn(join(path, name)));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
+      return 0;
+    }
+    throw error;
+  }
 }

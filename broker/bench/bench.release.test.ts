@@ -10,6 +10,7 @@ import { matches } from './matches.bench.ts';
 import { receive, send } from './node.bench.ts';
 import type { Scale } from './question.ts';
 import { reportAnswer } from './report.ts';
+import { screen } from './screen.bench.ts';
 import { chasqui } from './steady/contenders.ts';
 import { compareSteady } from './steady.bench.ts';
 import { topics } from './topics.bench.ts';
@@ -113,6 +114,15 @@ test('the benchmark limits reports the CPU time and the memory of each heavy req
   assert.ok(lines.length > 12);
   for (const [what, ...cells] of lines) {
     assert.match(cells.join(' '), /^[\d.]+ s \d+ ms [1-9]\d+ MB$/, what);
+  }
+});
+
+test('the benchmark screen sees the result of each key, and measures its CPU time', async () => {
+  const { findings } = await screen.answer({ ...tinyScale, queues: 30, seconds: 0.2 });
+
+  assert.ok(findings.some(({ what }) => what.startsWith('the feed')));
+  for (const { what, value } of findings) {
+    assert.ok(Number.isFinite(value), `${what}: ${value}`);
   }
 });
 

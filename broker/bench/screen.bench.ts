@@ -9,7 +9,9 @@ import type { Answer, Finding, Question, Scale } from './question.ts';
 
 type Screen = Awaited<ReturnType<typeof openScreen>>;
 
-const queuesText = /▸[^\n]*q-000077[\s\S]*╭ q-000077/;
+/** The first queue is selected. All failing queues have the same severity, so the name decides. */
+const firstQueue = /▸[^\n]*q-000000/;
+const queuesText = /▸[^\n]*q-000000[\s\S]*╭ q-000000/;
 
 /**
  * One round of keys, each with the text that shows its result. Steps without a name only lead to
@@ -19,21 +21,21 @@ const steps: readonly (readonly [name: string, keys: string, expected?: RegExp])
   ['j', 'j', / 2 of /],
   ['PgDn', '\x1b[6~', / \d\d of /],
   ['G', 'G', / ([\d,]{3,}) of \1 /],
-  ['g', 'g', /▸[^\n]*q-000077/],
+  ['g', 'g', firstQueue],
   ['s', 's', /Sort by/],
   ['Enter on another order', 'j\r', /▸[^\n]*orders/],
   ['', 's', /Sort by/],
-  ['Enter on another order', 'k\r', /▸[^\n]*q-000077/],
+  ['Enter on another order', 'k\r', firstQueue],
   ['', '/', /is:dead/],
   ['a letter of a filter', 'o', /▸[^\n]*orders/],
   ['Esc from a filter', escapeKey, / of [\d,]{3,}/],
-  ['', 'g', /▸[^\n]*q-000077/],
+  ['', 'g', firstQueue],
   ['the colon key', ':', /Go to/],
   ['a name after the colon key', 'q-000042', /queue q-000042/],
   ['', escapeKey, /q quit/],
-  ['0, to home', '0', /▸ ✖ smtp 421[\s\S]*╭ Topics/],
-  ['j and k on the causes', 'j', /╭ ✖ smtp 550/],
-  ['j and k on the causes', 'k', /╭ ✖ smtp 421/],
+  ['0, to home', '0', /▸[^\n]*smtp 421[\s\S]*╭ Topics/],
+  ['j and k on the incidents', 'j', /▸[^\n]*smtp 550/],
+  ['j and k on the incidents', 'k', /▸[^\n]*smtp 421/],
   // Tab may change only the colours of two borders.
   ['Tab on home', '\t'],
   ['Tab on home', '\t'],
@@ -162,12 +164,12 @@ async function answer(scale: Scale): Promise<Answer> {
   await createQueues(node.client, names);
   await failQueues(node, names.slice(0, Math.max(100, Math.ceil(count / 100))));
   await node.client.messages.send(
-    Array.from({ length: 500 }, () => ({ queue: 'q-000077', payload: 1 })),
+    Array.from({ length: 500 }, () => ({ queue: names[0]!, payload: 1 })),
   );
   // The node is still busy with the checkpoints of the new queues.
   await pause(4_000 * scale.seconds);
   using screen = await openScreen(node, 'queues');
-  await screen.press('', /▸[^\n]*q-000077/);
+  await screen.press('', firstQueue);
   scale.note('measuring');
   const keys = await keyFindings(screen, [screen.pid, node.processes[0]!.pid], 7 * scale.rounds);
   const idle = await idleFindings(screen, scale.seconds);

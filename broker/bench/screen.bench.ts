@@ -163,9 +163,6 @@ async function answer(scale: Scale): Promise<Answer> {
   const names = Array.from({ length: count }, (_, n) => `q-${String(n).padStart(6, '0')}`);
   await createQueues(node.client, names);
   await failQueues(node, names.slice(0, Math.max(100, Math.ceil(count / 100))));
-  await node.client.messages.send(
-    Array.from({ length: 500 }, () => ({ queue: names[0]!, payload: 1 })),
-  );
   // The node is still busy with the checkpoints of the new queues.
   await pause(4_000 * scale.seconds);
   using screen = await openScreen(node, 'queues');

@@ -118,7 +118,7 @@ test('late queues merge if they share a culprit, but not for a caller who may no
     assert.is((await rowsIn(rig, watcher)).length, 3);
   }));
 
-test('a hung worker is one row with all its causes, and nothing offers to call its wait normal', () =>
+test('a hung worker is one row with all its causes, and the advice to allow its wait is marked as hiding a hang', () =>
   withQueue(async (q, rig) => {
     q.workers.splice(1);
     await q.work(10, undefined, 4);
@@ -135,10 +135,13 @@ test('a hung worker is one row with all its causes, and nothing offers to call i
     assert.match(incident!.summary!, /^web-1 /);
 
     const verdict = await q.why();
-    const offers = verdict.flatMap(
-      (one) => adviceOf(one, anyQueue, undefined, verdict).allow ?? [],
+    const allowing = verdict
+      .map((one) => adviceOf(one, anyQueue, undefined, verdict))
+      .filter(({ allow }) => allow !== undefined);
+    assert.equal(
+      allowing.map(({ hidesHang }) => hidesHang),
+      [true, true],
     );
-    assert.equal(offers, []);
   }));
 
 test('the take-back of a hung job is also offered between two polls of an idle worker', () =>

@@ -242,8 +242,8 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'rights: a feed shows the messages of a deleted private topic',
-    find: 'page.entries = entries.filter(visibleTo(directory, actor, feed.subject));',
-    replace: 'page.entries = entries;',
+    find: 'page.entries = messages.filter(visibleTo(directory, actor, feed.subject));',
+    replace: 'page.entries = messages;',
     killer: { test: 'address-grants.gate' },
   },
   {

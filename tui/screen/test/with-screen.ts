@@ -61,6 +61,8 @@ export class TestScreen implements AsyncDisposable {
    */
   #drawn = { content: '', text: '' };
   #steadyMs = 0;
+  /** The steps of `lookAway`, for which every poll waits. */
+  #absence = Promise.resolve();
 
   constructor(client: Chasqui, setup: Setup = {}) {
     const terminal = {
@@ -88,6 +90,10 @@ export class TestScreen implements AsyncDisposable {
     };
     this.session = new ScreenSession(setup.views ?? views, options, terminal, (frame) => {
       this.frame = frame;
+    });
+    wrapPolls(this.screen, async (fetch) => {
+      await this.#absence;
+      return fetch();
     });
     if (setup.isSteady) {
       makeSteady(this.screen);
@@ -130,6 +136,18 @@ export class TestScreen implements AsyncDisposable {
     this.advance(ms);
     this.session.update();
     return this.until(/./);
+  }
+
+  /**
+   * Changes the broker in several steps, which the screen sees as one. Its polls run on the real
+   * clock, so one of them could otherwise fall between two steps.
+   */
+  async lookAway(steps: () => Promise<unknown>): Promise<void> {
+    const absence = Promise.withResolvers<void>();
+    this.#absence = absence.promise;
+    this.screen.connection.polls.refresh(); // Drops the requests that are on their way.
+
+    await steps().finally(absence.resolve);
   }
 
   /** Clicks on the last occurrence of a text, or turns the wheel there. */
@@ -229,10 +247,16 @@ export const keyEvents = (keys: string): KeyEvent[] =>
 
 export const steadyNow = Date.parse('2030-01-01T12:00:00Z');
 
-function makeSteady({ client, connection }: Screen): void {
-  const read = connection.polls.read.bind(connection.polls);
-  connection.polls.read = (key, fetch, options) =>
-    read(key, async (call) => steady(await fetch(call)) as never, options);
+/** Passes every request of the screen's polls through `around`. */
+function wrapPolls(screen: Screen, around: <T>(fetch: () => Promise<T>) => Promise<T>): void {
+  const { polls } = screen.connection;
+  const read = polls.read.bind(polls);
+  polls.read = (key, fetch, options) => read(key, (call) => around(() => fetch(call)), options);
+}
+
+function makeSteady(screen: Screen): void {
+  const { client, connection } = screen;
+  wrapPolls(screen, async (fetch) => steady(await fetch()) as never);
   const status = client.messages.status.bind(client.messages);
   client.messages.status = async (...call) => steady(await status(...call)) as never;
   connection.now = () => steadyNow;

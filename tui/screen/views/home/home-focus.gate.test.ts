@@ -120,8 +120,10 @@ test('a key for a cause that has ended by itself changes no other queue, also se
 
 test('a key does not follow a cause that has passed to another queue', () =>
   withHome(['orders'], async (ui, client) => {
-    await client.queues.purge('orders');
-    await client.queue('mails').send({ payload: 1 });
+    await ui.lookAway(async () => {
+      await client.queues.purge('orders');
+      await client.queue('mails').send({ payload: 1 });
+    });
     await notice(ui, /▸ ✔ orders +Ended.*! mails +Late: no consumers/s);
     await ui.press('z');
     assert.equal(await pausedIn(client), []);
@@ -195,9 +197,11 @@ test('a key for a queue does not reach a subscription of the same name', () =>
   withHome(['orders'], async (ui, client) => {
     await client.topics.create({ name: 'shop' });
     await client.subscriptions.put('orders', { filter: 'shop/#', lateAfterMs: 1 });
-    await client.queues.purge('orders');
-    await client.topic('shop').publish('paid', { payload: 1 });
-    await client.topic('shop').publish('paid', { payload: 2 });
+    await ui.lookAway(async () => {
+      await client.queues.purge('orders');
+      await client.topic('shop').publish('paid', { payload: 1 });
+      await client.topic('shop').publish('paid', { payload: 2 });
+    });
     await notice(ui, /▸ ✔ orders +Ended.*! orders +Late/s);
     await ui.press('z');
     assert.not.ok((await client.subscriptions.info('orders')).paused);
@@ -278,11 +282,13 @@ test('in a finding, only the culprit and the keys stand out', () =>
   withHome([], async (ui, client) => {
     const currencyOf = (n: number) => (n % 3 ? 'EUR' : 'JPY');
     const queue = client.queue('orders');
-    await queue.send(
-      Array.from({ length: 96 }, (_, n) => ({ payload: { currency: currencyOf(n) } })),
-    );
-    const messages = await queue.receiveBatch({ max: 96 });
-    await Promise.all(messages.map((each, n) => (n % 3 ? each.ack() : each.reject('not valid'))));
+    await ui.lookAway(async () => {
+      await queue.send(
+        Array.from({ length: 96 }, (_, n) => ({ payload: { currency: currencyOf(n) } })),
+      );
+      const messages = await queue.receiveBatch({ max: 96 });
+      await Promise.all(messages.map((each, n) => (n % 3 ? each.ack() : each.reject('not valid'))));
+    });
     await notice(ui, /All 32 have/);
 
     const { lines } = ui.frame.picture.panes[0]!;

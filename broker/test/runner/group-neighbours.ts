@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { importsFile } from './imports-package.ts';
+import { importsFile } from './list-imports.ts';
 import type { TestFile } from './list-test-files.ts';
 import { needsBuild } from './source-or-build.ts';
 

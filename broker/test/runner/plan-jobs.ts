@@ -1,6 +1,6 @@
 import { type Durations, secondsOf } from './durations.ts';
 import { groupNeighbours } from './group-neighbours.ts';
-import { importsFile } from './imports-package.ts';
+import { importsFile } from './list-imports.ts';
 import type { TestFile } from './list-test-files.ts';
 import type { Job } from './run-pool.ts';
 

@@ -10,8 +10,8 @@ import { fileURLToPath } from 'node:url';
 import { timerFactorVariable } from '../../config/failure-timers.ts';
 import { generousTimerFactor } from '../rig/failure-timers.ts';
 import { patienceMs } from '../rig/wait-until.ts';
-import { importedFiles, importsPackage } from './imports-package.ts';
 import { killProcesses, leftoverProcesses, testRunMark } from './leftover-processes.ts';
+import { importsOf } from './list-imports.ts';
 import { onlyDifferences } from './only-differences.ts';
 import { readUvuSummary, type Skip } from './read-uvu-summary.ts';
 
@@ -142,11 +142,12 @@ function turnsIn(output: string): Turn[] {
 
 /** Node's options for the modules that must load before these tests. */
 function preloadsFor(programs: readonly string[]): string[] {
+  const imports = importsOf(...programs);
   const options: string[] = [];
-  if (programs.some((program) => importsPackage(program, 'fast-check'))) {
+  if (imports.has('fast-check')) {
     options.push('--import', seedProperties);
   }
-  if (programs.flatMap(importedFiles).some((file) => file.endsWith('.tsx'))) {
+  if ([...imports].some((name) => name.endsWith('.tsx'))) {
     options.push('--import', loadTsx);
   }
   return options;

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { ships } from '../tidy/house-rules.ts';
 import { withoutComments } from '../tidy/read-imports.ts';
-import { importedFiles } from './imports-package.ts';
+import { importedFiles } from './list-imports.ts';
 import type { TestFile } from './list-test-files.ts';
 
 /**

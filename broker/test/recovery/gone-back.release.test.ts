@@ -39,11 +39,19 @@ async function clusterAt(operator: Operator, name: string) {
   return await client.cluster();
 }
 
-/** The failures that `why` reports at a node. */
-async function failuresAt(operator: Operator, name: string) {
+/**
+ * Waits until `why` at a node reports exactly these failures. A node that has caught up takes over
+ * some partitions, and on a busy machine these have no leader for a moment.
+ */
+async function untilFailures(operator: Operator, name: string, titles: readonly string[]) {
   await using client = await connect({ nodes: operator.node(name).address, token: operator.token });
-  const { causes } = await client.why();
-  return causes.filter(({ severity }) => severity === 'failure');
+  await waitUntil(`${name} reports only [${titles}]`, async () => {
+    const { causes } = await client.why();
+    const failures = causes.filter(({ severity }) => severity === 'failure');
+    const reported = failures.map(({ title }) => title);
+    assert.equal(reported, titles);
+    return true;
+  });
 }
 
 /** Gives up a diverged node's replicas as the manual says, and returns the file that keeps them. */
@@ -121,10 +129,7 @@ test('a leader that has committed since keeps its log, and the sound node keeps 
 
     const sound = await operator.launch('n2');
     await sound.waits(/catalog has confirmed changes that the catalog's leader lacks/);
-    const isReported = async () => (await failuresAt(operator, 'n1')).length > 0;
-    await waitUntil('n2 is reported', isReported);
-    const titles = (await failuresAt(operator, 'n1')).map(({ title }) => title);
-    assert.equal(titles, ['n2 has confirmed messages that are missing on n1']);
+    await untilFailures(operator, 'n1', ['n2 has confirmed messages that are missing on n1']);
     assert.match(sound.output, 'replica_diverged');
     await operator.node('n1').ready();
     await operator.send(1, ['q0']);
@@ -132,7 +137,7 @@ test('a leader that has committed since keeps its log, and the sound node keeps 
     const saved = await saveAndRenew(operator, 'n2');
     await operator.inSync();
     await operator.expectAll(['q0']);
-    assert.equal(await failuresAt(operator, 'n1'), []);
+    await untilFailures(operator, 'n1', []);
     assert.equal(await savedPayloads(operator, saved, 'q0'), beforeRestore.sort());
   }));
 
@@ -169,12 +174,11 @@ test('a node keeps a moved replica whose new node has gone back, until it is ren
       );
     };
     await waitUntil('the moved replica is reported', isReported, slowly);
-    const [failure] = await failuresAt(operator, 'n2');
-    assert.is(failure!.title, 'n1 has confirmed messages that are missing on n2');
+    await untilFailures(operator, 'n2', ['n1 has confirmed messages that are missing on n2']);
 
     const saved = await saveAndRenew(operator, 'n1', ...keepBriefly);
     await waitUntil('the replicas are deleted', async () => (await keptBy('n1')) === 0, slowly);
-    assert.equal(await failuresAt(operator, 'n2'), []);
+    await untilFailures(operator, 'n2', []);
     assert.equal(
       await savedPayloads(operator, saved, queue),
       operator.confirmed.get(queue)!.sort(),

@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { test } from 'uvu';
 import type * as browser from '../../../tui/client/browser.ts';
 import { withNode } from '../rig/with-node.ts';
+import { programs as ofLevel11 } from './programs/2de6c24a/features.ts';
 import { programs as ofLevel6 } from './programs/8cfcedac/features.ts';
 import { programs as ofLevel7 } from './programs/53d98636/features.ts';
 import { programs as ofLevel10 } from './programs/87ad01de/features.ts';
@@ -27,6 +28,7 @@ const featuresOf: Record<Commit, typeof upToLevel4> = {
   dbfc4a4f: ofLevel8,
   '3654ef45': { ...ofLevel9, ...brokenBy87ad01de },
   '87ad01de': ofLevel10,
+  '2de6c24a': ofLevel11,
 };
 
 /** The compiled file of a frozen example. */

@@ -100,7 +100,7 @@ test('after the level has risen the first release stops, at the log and at a che
 
 for (const commit of releases.slice(1)) {
   const release = unpackRelease(commit);
-  test(`${commit} serves a store whose level was held, and refuses it unharmed once the level has risen`, () =>
+  test(`${commit} serves a store whose level was held, and refuses it unharmed if the level has risen`, () =>
     withOldData(`store-${commit}`, (data) =>
       withTemporaryFolder(async (crashed) => {
         await runThisRelease(data, { maxFeatureLevel: release.featureLevel }, async (admin) => {
@@ -117,11 +117,10 @@ for (const commit of releases.slice(1)) {
           await admin.queue('new').send({ payload: 2 });
           copyAsAfterCrash(data, crashed);
         });
+        const hasRisen = release.featureLevel < supportedFeatureLevel;
+        const refusal = `The data is at feature level ${supportedFeatureLevel}`;
         for (const folder of [data, crashed]) {
-          assert.match(
-            await tryRelease(release, folder),
-            `The data is at feature level ${supportedFeatureLevel}`,
-          );
+          assert.match(await tryRelease(release, folder), hasRisen ? refusal : /^served$/);
           await runThisRelease(folder, {}, async (admin) => {
             assert.is((await admin.queue('new').info()).counts.ready, 2);
           });

@@ -15,6 +15,7 @@ const featureLevels = {
   dbfc4a4f: 8,
   '3654ef45': 9,
   '87ad01de': 10,
+  '2de6c24a': 11,
 } as const;
 
 export type Commit = keyof typeof featureLevels;

@@ -629,4 +629,43 @@ test('a data folder of commit 87ad01de opens after kill -9 with its kept ids, ea
     }
   }));
 
+test('a data folder of commit 2de6c24a opens after kill -9 with the owners of its ids, its moved jobs and its rates', () =>
+  withFolderOn('2027-01-04T15:10Z', async (data) => {
+    execFileSync('tar', ['-xzf', 'broker/test/compat/store-2de6c24a.tgz', '-C', data]);
+    const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory }));
+    try {
+      const nodes = node.addresses[0]!;
+      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+      await using ana = await connect({ nodes, token: await userToken(nodes) });
+      await using bo = await connect({ nodes, token: await userToken(nodes, 'bo') });
+
+      // Ana has sent the jobs `acked` and `dead`. She and bo may only publish to their queue.
+      for (const name of ['checkpointed', 'logged']) {
+        const kept = `${name}-kept`;
+        const again = { payload: 0, dedupId: 'acked' };
+        assert.is((await ana.queue(kept).send(again, { wait: true })).result, 'done');
+        const replaced = bo.queue(kept).send({ ...again, replace: true });
+        assert.is(await replaced.catch(({ code }) => code), 'forbidden');
+
+        // The dead letter has moved on, and a copy of it was acked in a third queue.
+        const [letter] = (await admin.queue(`${name}-dead`).browse()).messages;
+        const copyTo = (to: string) =>
+          admin.queues.copyMessages(`${name}-dead`, { to, ids: [letter!.id] });
+        await copyTo(`${name}-copies`);
+        assert.is((await admin.queue(`${name}-copies`).info()).counts.accepted, 1);
+
+        await copyTo(kept);
+        assert.is((await ana.queue(kept).cancel('dead')).cancelled.length, 1);
+
+        const paced = await admin.queue(`${name}-paced`).postponement();
+        assert.equal([paced.postponed, paced.rule?.rate], [3, '2/h']);
+      }
+
+      // The clean stop has stored that two jobs have used up this rule's rate.
+      assert.equal(await admin.queue('checkpointed-paced').receiveBatch({ waitMs: 200 }), []);
+    } finally {
+      await node.close();
+    }
+  }));
+
 test.run();

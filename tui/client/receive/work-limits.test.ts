@@ -67,27 +67,40 @@ test('a handler that blocks the event loop beyond its timeout is not acked', () 
     assert.equal(queue.leases('nack'), ['lease-1']);
   }));
 
-test('a handler that hangs is abandoned, and with `concurrency` of them the worker pauses until one ends', () =>
-  withWorker(async ({ queue, jobs, options, pass, errors }) => {
-    queue.push(1, 2);
-    const hung = gate();
-    const started: unknown[] = [];
-    const handler = (message: { json(): unknown }) =>
-      started.push(message.json()) === 1 &&
-      hung.opened.then(() => Promise.reject(new Error('late')));
-    void jobs.work(handler, { ...options, timeoutMs: 100 });
-    await waitUntil('it runs', () => started.length === 1);
-    await pass(100 + abandonMs - 5);
-    assert.is(queue.leased, 1);
-    await pass(5);
-    await waitUntil('it has failed', () => queue.leases('nack').length === 1);
-    await jobs.info();
-    assert.equal([started, queue.received.length], [[1], 1]);
-    assert.match((errors[1] as Error).message, 'until an abandoned handler ends');
-    hung.open();
-    await waitUntil('the next is acked', () => queue.leases('ack').length === 1);
-    assert.equal([queue.leases('ack'), errors.length], [['lease-2'], 2]);
-  }));
+for (const concurrency of [1, 3]) {
+  test(`a worker with concurrency ${concurrency} pauses at ten more abandoned handlers, until one ends`, () =>
+    withWorker(async ({ queue, jobs, options, pass, errors }) => {
+      const hung: ReturnType<typeof gate>[] = [];
+      const handler = () => {
+        hung.push(gate());
+        return hung.at(-1)!.opened.then(() => Promise.reject(new Error('late')));
+      };
+      const worker = jobs.work(handler, { ...options, concurrency, timeoutMs: 100 });
+      const limitErrors = () =>
+        errors.filter((one) => (one as ChasquiError).code === 'limit_reached');
+
+      for (let count = 1; count <= concurrency + 10; count++) {
+        assert.equal([worker.state, limitErrors()], ['polling', []]);
+        queue.push(count);
+        await waitUntil('it runs', () => hung.length === count);
+        await pass(100 + abandonMs - 5);
+        assert.is(queue.leased, 1);
+        await pass(5);
+        await waitUntil('it has failed', () => queue.leases('nack').length === count);
+      }
+      assert.equal([worker.state, worker.running], ['paused', concurrency + 10]);
+      assert.match(String(limitErrors()), 'until an abandoned handler ends');
+
+      queue.push('next');
+      await jobs.info();
+      assert.is(hung.length, concurrency + 10);
+
+      hung[0]!.open();
+      await waitUntil('the next runs', () => hung.length === concurrency + 11);
+      hung.at(-1)!.open();
+      assert.is(limitErrors().length, 1);
+    }));
+}
 
 test('a stop lets jobs end as usual for the grace time, and then gives the others back', () =>
   withWorker(async ({ queue, jobs, options, pass, stop }) => {

@@ -25,6 +25,7 @@ export interface WorkOptions extends ReceiveOptions {
   readonly results?: boolean | undefined;
   /**
    * Timeout of one handler call, in ms. Then the handler's signal is aborted and the attempt fails.
+   * A handler that still runs five seconds later is abandoned, and the worker goes on without it.
    * Default: no limit.
    */
   readonly timeoutMs?: number | undefined;

@@ -2,7 +2,7 @@ import { assignable } from './assignable.ts';
 
 /**
  * What a worker is doing. `polling`: it takes messages whenever it can run another job. `paused`:
- * `pause()` was called, or the worker waits for a handler that ignores its aborted signal.
+ * `pause()` was called, or `concurrency` + 10 abandoned handlers still run.
  * `unreachable`: no node responds. `stopped`: it takes no more messages, but its last jobs may
  * still run.
  */
@@ -11,7 +11,7 @@ export type WorkerState = 'polling' | 'paused' | 'unreachable' | 'stopped';
 export interface WorkerControls {
   /** The current state of the worker, such as `polling` or `paused`. */
   readonly state: WorkerState;
-  /** The number of running handler calls. */
+  /** The number of running handler calls, including abandoned ones. */
   readonly running: number;
   /**
    * How many handler calls run at once. Lowering it does not interrupt running calls.

@@ -75,6 +75,11 @@ export const nackBackoff: Backoff = { baseMs: 1_000, maxMs: 300_000 };
  * repeats their jobs.
  */
 const unconfirmedPerPlace = 16;
+/**
+ * The abandoned handlers beyond `concurrency` at which a worker pauses. A job that hangs in each of
+ * its attempts stays below it, and a service that hangs for all jobs gets no flood of calls.
+ */
+const spareAbandoned = 10;
 const endOfPoll = new Error('The worker has ended its poll.');
 const fullDiskBackoff: Backoff = { baseMs: 100, maxMs: 5_000 };
 
@@ -308,7 +313,11 @@ export class Worker implements WorkerControls {
   }
 
   get #isPaused(): boolean {
-    return this.#isPausedByProgram || this.#abandoned >= this.#concurrency;
+    return this.#isPausedByProgram || this.#abandoned >= this.#abandonedMax;
+  }
+
+  get #abandonedMax(): number {
+    return this.#concurrency + spareAbandoned;
   }
 
   #untilWoken(): Promise<void> {
@@ -504,10 +513,10 @@ export class Worker implements WorkerControls {
     });
 
     this.#abandoned += 1;
-    if (this.#abandoned !== this.#concurrency || this.#stopping) {
+    if (this.#abandoned !== this.#abandonedMax || this.#stopping) {
       return;
     }
-    const detail = `The worker takes no messages until an abandoned handler ends (${this.#abandoned} still running). Pass the handler's signal to everything that it awaits.`;
+    const detail = `The worker takes no messages until an abandoned handler ends (${this.#abandoned} still running). Restart the process if they hang, and pass the handler's signal to everything that it awaits.`;
     this.#options.onError(new ChasquiError('limit_reached', { detail }), messages[0]!);
   }
 

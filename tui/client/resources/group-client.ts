@@ -372,7 +372,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
 
   /**
    * Takes a message back from a hung worker. This counts as a failed attempt. The worker may still
-   * finish the job, but cannot ack it. Its job's `signal` aborts at the next heartbeat.
+   * finish the job, but cannot ack it. Its job's `signal` aborts at the next heartbeat. A handler
+   * that ignores it keeps its worker's slot.
    * @throws ChasquiError `not_leased`, `forbidden`.
    */
   takeBack(id: string, options?: TakeBackOptions): Promise<TakeBackResult> {

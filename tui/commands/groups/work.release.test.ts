@@ -260,6 +260,18 @@ for (const [trap, ending] of [
     ));
 }
 
+test('with --job-timeout, all other jobs finish while one ignores SIGTERM through five attempts', () =>
+  withCommands(async (rig) => {
+    await rig.run('queue create q --retry-delay 10ms');
+    await rig.run('queue send q --lines -', { stdin: 'hangs\na\nb\nc\n' });
+    const program = `trap '' TERM; [ "$(cat)" != hangs ] || tail -f /dev/null`;
+    const { ended, err } = work('--count', '8', '--job-timeout', '2s', '--', 'sh', '-c', program);
+
+    assert.is(await ended, 0, err());
+    const { acked, dead } = await countsOf(rig);
+    assert.equal([acked, dead], [3, 1]);
+  }));
+
 test('after --stop-grace a program is ended, and its message is given back without an attempt', () =>
   withCommands(async (rig) => {
     await fill(rig, '1');

@@ -160,12 +160,13 @@ groups:
           causes: node_overloaded memory_used_up replica_stalled zone_risk zone_missing coordinator_zone_risk program_logins_fail permission_refused
           runbook: docs/rules/why.md#causes
       - alert: ChasquiDevicesAreInTrouble
-        expr: max by (cause) (max_over_time(chasqui_broker_trouble{cause=~"device_logins_fail|dropped_publishes|subscriber_not_acking|client_id_shared|keep_alive_missed"}[1m]))
+        # keep_alive_missed is left out, because a device that sleeps without DISCONNECT always has that cause.
+        expr: max by (cause) (max_over_time(chasqui_broker_trouble{cause=~"device_logins_fail|dropped_publishes|subscriber_not_acking|client_id_shared"}[1m]))
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: 'MQTT devices have the problem {{ $labels.cause }}. chasqui why names them to their user and to admins.'
-          causes: device_logins_fail dropped_publishes subscriber_not_acking client_id_shared keep_alive_missed
+          causes: device_logins_fail dropped_publishes subscriber_not_acking client_id_shared
           runbook: docs/troubleshooting.md#devices-are-in-trouble
       - alert: ChasquiHealthIsUnknown
         expr: chasqui_examiner_survey_age_seconds > 180 and chasqui_ready == 1

@@ -19,6 +19,8 @@ rm -f "$reported/no-answer"
 group='"kind":"(queue|subscription)","name":"[^"/]*"'
 text_field=',"[a-z]+":"([^"\\]|\\.)*"'
 in_trouble='"severity":"(failure|warning)"'
+# A device that sleeps without DISCONNECT always has this cause, so alerts.yaml leaves it out too.
+may_be_normal='"kind":"keep_alive_missed"'
 
 # Prints one name for a cause, and one for each of its queues and subscriptions that is in trouble.
 troubles_of() {
@@ -28,7 +30,7 @@ troubles_of() {
     awk -F '"' -v id="$1" '{ print id "." $4 "." $8 }'
 }
 
-for id in $(printf '%s\n' "$answer" | grep -E "$in_trouble" | cut -d '"' -f 4); do
+for id in $(printf '%s\n' "$answer" | grep -E "$in_trouble" | grep -vF "$may_be_normal" | cut -d '"' -f 4); do
   troubles=$(troubles_of "$id")
   for trouble in $troubles; do
     [ ! -e "$reported/$trouble" ] || continue

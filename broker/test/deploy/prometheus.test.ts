@@ -47,9 +47,9 @@ test('every alert rule has the severity critical or warning', () => {
   }
 });
 
-test('each alert names its rows or says why it has none, and each row of trouble has an alert', () => {
+test('each alert names its rows or says why it has none, and only rows that may be normal have no alert', () => {
   const { groups } = parse(readFileSync('deploy/alerts.yaml', 'utf8'));
-  const named = new Set(['keeping_up', 'postponed']);
+  const named = new Set<string>();
   for (const { alert, expr, annotations } of groups[0].rules) {
     const causes = /^none, because \w/.test(annotations.causes)
       ? []
@@ -62,7 +62,9 @@ test('each alert names its rows or says why it has none, and each row of trouble
   }
 
   const rows = [...queueRows, ...nodeRows, ...clientRows].map(({ cause }) => cause);
-  assert.equal([...named].sort(), [...new Set(rows)].sort());
+  const normal = ['keeping_up', 'postponed', 'keep_alive_missed'];
+  const alarming = new Set(rows.filter((cause) => !normal.includes(cause)));
+  assert.equal([...named].sort(), [...alarming].sort());
 });
 
 test.run();

@@ -6,8 +6,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
+import { ana } from '../mqtt/mqtt-node.ts';
+import { PacketClient } from '../mqtt/packet-client.ts';
 import { installProgram } from '../readme/install-program.ts';
+import { freePorts } from '../rig/free-ports.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
 
@@ -84,6 +88,25 @@ test('each further queue of a standing cause is reported, and allowed states are
 
     await addQueue('small', 1);
     assert.match(await report(), 'queue small');
+    assert.is(await report(), '');
+  }));
+
+test('a device that sleeps without DISCONNECT is a cause, but is not reported', () =>
+  withScene(async ({ node, admin, report }) => {
+    await admin.queue('orders').purge();
+    const mqttUrl = `mqtt://127.0.0.1:${(await freePorts(1))[0]}`;
+    await node.kill('SIGTERM');
+    await node.restart({ listen: [node.address, mqttUrl] });
+
+    const hasCause = async () =>
+      (await admin.why()).causes.some(({ kind }) => kind === 'keep_alive_missed');
+    await waitUntil('the device has missed three keep-alives', async () => {
+      const device = new PacketClient(mqttUrl);
+      await device.connect({ ...ana, clientId: 'sensor', keepalive: 1 });
+      await device.closed();
+      return hasCause();
+    });
+
     assert.is(await report(), '');
   }));
 

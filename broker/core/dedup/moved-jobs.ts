@@ -9,6 +9,11 @@
 // free. Otherwise the copy keeps the id `moved-…` that every moved message has. A repeated move may
 // meet the other case, or a job that has ended, so neither id tells that the copy is stored. Each
 // copy for a unique queue therefore also has an idempotency key.
+//
+// A move out of the queue acks the job, which may then keep its id. The copy knows that job by its
+// offset, and takes the id back. But a corrected copy is another job, and would replace the kept
+// result. So its offset is shifted beyond all logs, and only a mover who may replace the job shifts
+// it back.
 import type { IJobOrigin, IMessage } from '../../../proto/log/log-messages.ts';
 import { jobOwnerOf } from './unique-ids.ts';
 
@@ -17,6 +22,20 @@ export const copyKeyPrefix = '$copy/';
 
 export const hasCopyKey = ({ producer }: IMessage): boolean =>
   producer?.startsWith(copyKeyPrefix) === true;
+
+/** The amount that is added to the offset in the field `job` of a corrected copy. */
+const correctedShift = 2 ** 52;
+
+/** The field `job` of a copy that may take the id that its own job keeps, even if corrected. */
+export const asUncorrected = (job: IJobOrigin): IJobOrigin => ({
+  ...job,
+  offset: (job.offset ?? 0) % correctedShift,
+});
+
+const asCorrected = (job: IJobOrigin): IJobOrigin => ({
+  ...job,
+  offset: asUncorrected(job).offset! + correctedShift,
+});
 
 interface StoredJob {
   readonly message: IMessage;
@@ -29,9 +48,12 @@ export function originOf(
   queue: { readonly name: string; readonly options: { readonly dedupUntil?: string | undefined } },
   { message, offset, sentAt }: StoredJob,
 ): IJobOrigin | null {
-  const { job, dedupId, tokenHash } = message;
-  if (job || !dedupId || !queue.options.dedupUntil) {
-    return job ?? null;
+  const { job, replaces, dedupId, tokenHash } = message;
+  if (job) {
+    return replaces?.isCorrected ? asCorrected(job) : job;
+  }
+  if (!dedupId || !queue.options.dedupUntil) {
+    return null;
   }
 
   const owner = jobOwnerOf(message);

@@ -10,10 +10,9 @@ import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { copyHeadersOf, copyIdOf } from '../../../proto/moved-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { copyKeyPrefix, originOf } from '../../core/dedup/moved-jobs.ts';
+import { type Actor, may } from '../../core/catalog/may.ts';
+import { asUncorrected, copyKeyPrefix, originOf } from '../../core/dedup/moved-jobs.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { isRefusedForNow } from '../../core/partition/publishing.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
@@ -112,7 +111,7 @@ function storeCopies(move: Move, rows: readonly ReadRow[]): Promise<CopyResult[]
 }
 
 function copyOf(move: Move, target: QueueRecord, { offset, bytes }: ReadRow): IMessage {
-  const { directory, actor, source, sourcePort } = move;
+  const { actor, source, sourcePort } = move;
   const entry = Entry.decode(bytes);
   const original = storedMessage(sourcePort.partition, offset, entry);
   const { id, mark, publishedAt, payload, contentType, key } = original;
@@ -132,7 +131,7 @@ function copyOf(move: Move, target: QueueRecord, { offset, bytes }: ReadRow): IM
   copy.tokenHash = actor.token ? hashText(actor.token.id) : null;
 
   const job = originOf(source, { message: entry.message!, offset, sentAt: publishedAt });
-  copy.job = job && withPresentOwner(directory.catalog, target, job);
+  copy.job = job?.queue === target.name ? asReturning(move, target, job) : job;
 
   if (needsKey(target)) {
     copy.producer = `${copyKeyPrefix}${target.id}/${mark ? toMessageUuid(id, mark) : id}`;
@@ -148,9 +147,13 @@ function copyOf(move: Move, target: QueueRecord, { offset, bytes }: ReadRow): IM
 const needsKey = ({ options }: QueueRecord): boolean =>
   Boolean(options.dedupUntil) || options.dedupWindowMs < limits.dedupWindowMsDefault;
 
-/** Leaves out the owner of a returning job if a new user has taken that name. */
-function withPresentOwner(catalog: CatalogFold, target: QueueRecord, job: IJobOrigin): IJobOrigin {
+/** The field `job` of a copy that returns to its job's own queue. */
+function asReturning({ directory, actor }: Move, target: QueueRecord, job: IJobOrigin): IJobOrigin {
+  // A new user with the name of a deleted sender must not get the job.
   const sent = { stream: target.id, sender: job.owner ?? '', sentAt: job.sentAt ?? 0 };
-  const isTaken = job.queue === target.name && !isSameAccount(catalog, sent);
-  return isTaken ? { ...job, owner: '' } : job;
+  const owner = isSameAccount(directory.catalog, sent) ? sent.sender : '';
+  const returning = { ...job, owner };
+
+  const mayReplace = owner === actor.user || may(actor, 'deleteMessage', target);
+  return mayReplace ? asUncorrected(returning) : returning;
 }

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { limits } from '../../../proto/limits.ts';
 import { type Chasqui, connect, type OutgoingMessage } from '../../client/client.ts';
-import { type CommandRig, withCommands } from '../test/with-commands.ts';
+import { type CommandRig, password, withCommands } from '../test/with-commands.ts';
 
 const onTerminal = { terminal: { stdout: true } };
 const job = { payload: 1, dedupId: 'secret-ñ' };
@@ -87,6 +87,79 @@ for (const [detour, take] of Object.entries(detours)) {
       assert.is(rows[0].cancelled.length, 1);
     }));
 }
+
+/** Bob's job is parked in another queue, and `q` keeps its id. Leo may consume and publish. */
+const withParkedJob = (body: (rig: Rig, asLeo: Rig['run']) => Promise<void>) =>
+  withQueues(async (rig) => {
+    for (const verb of ['register', 'login']) {
+      await rig.run(`${verb} leo --password-stdin --url ${rig.url} --context leo`, {
+        stdin: password,
+      });
+    }
+    await rig.run('context use ana');
+    await rig.run('queue create parked --context leo');
+    await rig.run('queue create other --context leo');
+    await rig.run('grant add leo q --consume --publish');
+    await sendAsBob(job);
+
+    const asLeo = (command: unknown) => rig.run(`${command} --context leo`);
+    await asLeo('queue move q parked');
+    await body(rig, asLeo);
+  });
+
+const routesBack: Record<string, (rig: Rig) => Promise<string>> = {
+  directly: async () => 'parked',
+  async 'through another queue'({ run }) {
+    await run('queue move parked other');
+    return 'other';
+  },
+  async 'through a dead-letter queue'({ run, kill }) {
+    await run('queue update parked --dead-to other --context leo');
+    await kill('parked');
+    return 'other';
+  },
+};
+for (const [route, take] of Object.entries(routesBack)) {
+  const movers = { ana: job.dedupId, bob: job.dedupId, leo: 'moved-' };
+  for (const [mover, id] of Object.entries(movers)) {
+    test(`a corrected copy that ${mover} returns ${route} gets the id ${id}`, () =>
+      withParkedJob(async (rig, asLeo) => {
+        const [copy] = (await asLeo('queue browse parked')).rows;
+        await asLeo(`queue resend parked ${copy.id} 2 --waiting`);
+
+        const { rows } = await rig.run(`queue move ${await take(rig)} q --context ${mover}`);
+
+        assert.is(rows[0].withoutId, mover === 'leo' ? 1 : undefined);
+        assert.match((await idsIn(rig, 'q')).join(), id);
+      }));
+  }
+
+  test(`an unchanged copy that returns ${route} takes its kept id, whoever moves it`, () =>
+    withParkedJob(async (rig, asLeo) => {
+      await asLeo(`queue move ${await take(rig)} q`);
+      assert.equal(await idsIn(rig, 'q'), [job.dedupId]);
+    }));
+}
+
+test("a corrected copy never takes the id that a newer job keeps, even for the queue's owner", () =>
+  withParkedJob(async (rig, asLeo) => {
+    const [copy] = (await asLeo('queue browse parked')).rows;
+    await asLeo(`queue resend parked ${copy.id} 2 --waiting`);
+    await sendAsBob({ ...job, replace: true });
+    await (await rig.ana.queue('q').receiveBatch())[0]!.ack();
+
+    assert.is((await rig.run('queue move parked q')).rows[0].withoutId, 1);
+  }));
+
+test('a corrected copy takes a free id, whoever moves it', () =>
+  withParkedJob(async (rig, asLeo) => {
+    const [copy] = (await asLeo('queue browse parked')).rows;
+    await asLeo(`queue resend parked ${copy.id} 2 --waiting`);
+    await rig.run('queue update q --keep-acked-ids no');
+
+    await asLeo('queue move parked q');
+    assert.equal(await idsIn(rig, 'q'), [job.dedupId]);
+  }));
 
 test('a job whose id is held returns without it, and gets it at a later return', () =>
   withQueues(async (rig) => {

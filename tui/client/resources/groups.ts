@@ -20,7 +20,7 @@ import { encodeJson } from '../send/encode-json.ts';
 import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
-import { explainMissingIncidents, ifRouteIsMissing } from './older-node.ts';
+import { explainMissingIncidents, fetchDefinition } from './older-node.ts';
 import { previewUpdate } from './preview-update.ts';
 
 export interface WhyOptions extends CallOptions {
@@ -82,10 +82,8 @@ export class Groups<View> extends RestCalls {
     name: string,
     options: CallOptions = {},
   ): Promise<DefinedGroup | View> {
-    const path = groups.paths.definition(name);
-    return groups.calls
-      .ask<DefinedGroup>({ ...options, method: 'GET', path, repeatable: true, hasFallback: true })
-      .catch(ifRouteIsMissing(() => groups.info(name, options)));
+    const routes = { paths: groups.paths, resultField: 'options' };
+    return fetchDefinition(groups.calls, routes, name, options);
   }
 
   /** Says why a queue or subscription is stuck: at least one finding, worst first. */

@@ -1,4 +1,6 @@
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
+import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import type { CallOptions } from '../transport/transport.ts';
 
 /** The fields of a rule that release 0.5.0 does not know. */
 const conditionPaths = ['/body/or', '/body/whenIdle', '/body/maxLeased'];
@@ -23,9 +25,27 @@ export function explainOlderNode(cause: unknown, state?: string): never {
 const isUnknownCondition = ({ path, message }: Issue): boolean =>
   conditionPaths.includes(path) && message === 'is not a known field';
 
-/** Builds a handler for a rejection, which calls `instead` if the node lacks the route. */
-export function ifRouteIsMissing<T>(instead: () => Promise<T>): (cause: unknown) => Promise<T> {
-  return (cause) => (lacksRoute(cause) ? instead() : Promise.reject(cause));
+interface DefinitionRoutes {
+  readonly paths: Record<'definition' | 'one', (name: string) => string>;
+  /** The field that the caller needs. A response without it comes from another server. */
+  readonly resultField: string;
+}
+
+/**
+ * Fetches the definition of a queue, subscription or topic. An older node lacks that route, and so
+ * may a proxy's list of paths. The route of `info` then gives the same fields.
+ */
+export function fetchDefinition<T>(
+  calls: AuthorizedCalls,
+  { paths, resultField }: DefinitionRoutes,
+  name: string,
+  options: CallOptions,
+): Promise<T> {
+  const call = { ...options, method: 'GET', repeatable: true, resultField } as const;
+  const fetchInfo = () => calls.ask<T>({ ...call, path: paths.one(name) });
+  return calls
+    .ask<T>({ ...call, path: paths.definition(name), hasFallback: true })
+    .catch((error) => (lacksRoute(error) ? fetchInfo() : Promise.reject(error)));
 }
 
 const lacksRoute = (cause: unknown): boolean =>

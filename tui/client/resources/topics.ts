@@ -25,8 +25,13 @@ import { refuseUnknownOptions } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
-import { ifRouteIsMissing } from './older-node.ts';
+import {
+  type CreateOptions,
+  createIfNotExists,
+  createOptions,
+  lacksName,
+} from './create-if-not-exists.ts';
+import { fetchDefinition } from './older-node.ts';
 import { previewUpdate } from './preview-update.ts';
 
 export const removeTopicOptions = { withSubscriptions: true, asOf: true } as const;
@@ -103,10 +108,8 @@ export class Topics extends RestCalls {
     name: string,
     options: CallOptions = {},
   ): Promise<DefinedTopic> {
-    const path = topicPaths.definition(name);
-    return topics.calls
-      .ask<DefinedTopic>({ ...options, method: 'GET', path, repeatable: true, hasFallback: true })
-      .catch(ifRouteIsMissing(() => topics.info(name, options)));
+    const routes = { paths: topicPaths, resultField: 'partitions' };
+    return fetchDefinition(topics.calls, routes, name, options);
   }
 
   /** Changes only the given options. @throws ChasquiError `topic_not_found`, `forbidden`. */

@@ -46,10 +46,19 @@ export function foreignFailure(answer: HttpAnswer, about: string, hasMetNode: bo
   };
 }
 
-/** Converts a proxy's refusal of a path into `route_not_found`. Undefined for other responses. */
-export function unknownPathFailure(answer: HttpAnswer, about: string): Failure | undefined {
+/**
+ * Converts a proxy's refusal of a path into `route_not_found`. Undefined for other responses. A
+ * proxy may also refuse with its own page or a redirect. That counts only for a read, because a
+ * write may have reached the node.
+ */
+export function unknownPathFailure(
+  answer: HttpAnswer,
+  about: string,
+  isRead: boolean,
+): Failure | undefined {
   const { status } = answer;
-  if (!refusalsOfPath.includes(status)) {
+  const isRefusal = refusalsOfPath.includes(status) || (isRead && status < 400);
+  if (!isRefusal) {
     return undefined;
   }
 

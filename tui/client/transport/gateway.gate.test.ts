@@ -57,6 +57,67 @@ for (const status of [401, 403, 404, 405]) {
     ));
 }
 
+const ownPages = [
+  { status: 200, text: '<title>Welcome</title>' },
+  { status: 200, text: '{"blocked":true}' },
+  { status: 200, text: '[blocked]' },
+  { status: 204, text: '' },
+  { status: 302, text: '' },
+];
+for (const answer of ownPages) {
+  test(`programs start if a gateway answers ${JSON.stringify(answer)} for a definition, but a copy has no fallback`, () =>
+    withNode(inMemory, ({ address, token }) =>
+      withGateway(address, async (gateway) => {
+        gateway.answer = answer;
+        gateway.answeredPaths = /\/definition$/;
+        await using client = await connect({ nodes: gateway.url, token, learnNodes: false });
+        await client.topics.create({ name: 'news' });
+        await client.subscriptions.put('reader', { filter: 'news/#' });
+        await client.queues.create({ name: 'jobs' });
+
+        await client.topic('news').publish('today', { payload: 1 });
+        assert.is((await client.subscription('reader').receive().next()).value!.json(), 1);
+        void client.queue('jobs').work(() => 'done', { results: true });
+        assert.is(await client.queue('jobs').request({ payload: 1 }), 'done');
+        assert.is(gateway.seen.refusals, 3);
+
+        // The copy may be stored, so `queue move` must not send it in another way.
+        gateway.answeredPaths = /\/copy$/;
+        const copied = client.queues.copyMessages(
+          'jobs',
+          { to: 'b', ids: ['1-1'] },
+          { timeoutMs: 100 },
+        );
+        assert.is.not(await copied.catch(({ code }) => code), 'upgrade_needed');
+      }),
+    ));
+}
+
+for (const status of [408, 429, 500, 503]) {
+  test(`a worker asks for its definition again after a gateway's ${status}`, () =>
+    withNode(inMemory, ({ address, token }) =>
+      withGateway(address, async (gateway) => {
+        const backoff = { baseMs: 1, maxMs: 5 };
+        await using client = await connect({
+          nodes: gateway.url,
+          token,
+          learnNodes: false,
+          backoff,
+          onOutage() {},
+        });
+        await client.queues.create({ name: 'jobs' });
+        gateway.answer = { status };
+        gateway.answeredPaths = /\/definition$/;
+
+        void client.queue('jobs').work(() => 'done', { results: true });
+        await waitUntil('it has asked again', () => gateway.seen.refusals >= 3);
+
+        gateway.answer = undefined;
+        assert.is(await client.queue('jobs').request({ payload: 1 }), 'done');
+      }),
+    ));
+}
+
 test('a worker takes no JSON of another server for the answer of a node', () =>
   withNode(inMemory, ({ address, token }) =>
     withGateway(address, async (gateway) => {

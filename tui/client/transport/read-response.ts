@@ -23,7 +23,8 @@ export function readResponse(
   hasMetNode: boolean,
 ): Reading {
   const { status, body: bytes } = answer;
-  const body = parseBody(answer);
+  const isOptionalRead = call.hasFallback === true && call.method === 'GET';
+  const body = isOptionalRead ? parseOrSkip(answer) : parseBody(answer);
   const sentAt = answer.header('date');
   const requestId = answer.header('x-request-id');
 
@@ -36,7 +37,9 @@ export function readResponse(
 
   const about = `${call.method} ${call.path}`;
   if (!isProblem(body)) {
-    const unknownPath = call.hasFallback ? unknownPathFailure(answer, about) : undefined;
+    const unknownPath = call.hasFallback
+      ? unknownPathFailure(answer, about, isOptionalRead)
+      : undefined;
     return { kind: 'foreign', outcome: unknownPath ?? foreignFailure(answer, about, hasMetNode) };
   }
 
@@ -79,4 +82,13 @@ export function parseBody(answer: HttpAnswer): unknown {
   }
   const first = text[0];
   return first === '{' || first === '[' ? JSON.parse(text) : text;
+}
+
+/** Parses like `parseBody`, but takes broken JSON for no body. A proxy's page may begin like JSON. */
+function parseOrSkip(answer: HttpAnswer): unknown {
+  try {
+    return parseBody(answer);
+  } catch {
+    return undefined;
+  }
 }

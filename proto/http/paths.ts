@@ -4,6 +4,14 @@
  */
 const segment = encodeURIComponent;
 
+/** Whether a name is absent. As text, `undefined` and `null` would be valid names. */
+export const isMissingName = (name: unknown): boolean => name === undefined || name === null;
+
+/** Stands in a path for a missing name. The SDK refuses to send such a path. */
+export const missingNameSegment = '{missing name}';
+
+const nameSegment = (name: string) => (isMissingName(name) ? missingNameSegment : segment(name));
+
 export const userPaths = {
   users: '/v1/users',
   user: (username: string) => `/v1/users/${segment(username)}`,
@@ -29,7 +37,7 @@ export const accessPaths = {
 
 /** The paths that queues and subscriptions have in common, below `root`. */
 function groupPaths(root: string) {
-  const one = (name: string) => `${root}/${segment(name)}`;
+  const one = (name: string) => `${root}/${nameSegment(name)}`;
   return {
     all: root,
     one,
@@ -63,17 +71,17 @@ export type GroupPaths = ReturnType<typeof groupPaths>;
 
 export const queuePaths = {
   ...groupPaths('/v1/queues'),
-  job: (name: string) => `/v1/queues/${segment(name)}/job`,
-  cancel: (name: string) => `/v1/queues/${segment(name)}/cancel`,
-  countPrefix: (name: string) => `/v1/queues/${segment(name)}/count-prefix`,
-  copy: (name: string) => `/v1/queues/${segment(name)}/copy`,
-  cancelPrefix: (name: string) => `/v1/queues/${segment(name)}/cancel-prefix`,
+  job: (name: string) => `/v1/queues/${nameSegment(name)}/job`,
+  cancel: (name: string) => `/v1/queues/${nameSegment(name)}/cancel`,
+  countPrefix: (name: string) => `/v1/queues/${nameSegment(name)}/count-prefix`,
+  copy: (name: string) => `/v1/queues/${nameSegment(name)}/copy`,
+  cancelPrefix: (name: string) => `/v1/queues/${nameSegment(name)}/cancel-prefix`,
   correct: (name: string, id: string) =>
-    `/v1/queues/${segment(name)}/messages/${segment(id)}/correct`,
+    `/v1/queues/${nameSegment(name)}/messages/${segment(id)}/correct`,
 } as const;
 export const subscriptionPaths = {
   ...groupPaths('/v1/subscriptions'),
-  seek: (name: string) => `/v1/subscriptions/${segment(name)}/seek`,
+  seek: (name: string) => `/v1/subscriptions/${nameSegment(name)}/seek`,
 } as const;
 
 export const topicPaths = {
@@ -81,20 +89,20 @@ export const topicPaths = {
   retained: '/v1/retained',
   addresses: '/v1/addresses',
   explain: '/v1/route',
-  one: (name: string) => `/v1/topics/${segment(name)}`,
-  definition: (name: string) => `/v1/topics/${segment(name)}/definition`,
-  updatePreview: (name: string) => `/v1/topics/${segment(name)}/update-preview`,
-  deletion: (name: string) => `/v1/topics/${segment(name)}/deletion`,
-  purge: (name: string) => `/v1/topics/${segment(name)}/purge`,
-  history: (name: string) => `/v1/topics/${segment(name)}/history`,
-  messages: (name: string) => `/v1/topics/${segment(name)}/messages`,
+  one: (name: string) => `/v1/topics/${nameSegment(name)}`,
+  definition: (name: string) => `/v1/topics/${nameSegment(name)}/definition`,
+  updatePreview: (name: string) => `/v1/topics/${nameSegment(name)}/update-preview`,
+  deletion: (name: string) => `/v1/topics/${nameSegment(name)}/deletion`,
+  purge: (name: string) => `/v1/topics/${nameSegment(name)}/purge`,
+  history: (name: string) => `/v1/topics/${nameSegment(name)}/history`,
+  messages: (name: string) => `/v1/topics/${nameSegment(name)}/messages`,
 } as const;
 
 export const schedulePaths = {
   all: '/v1/schedules',
   times: '/v1/schedule-times',
-  one: (name: string) => `/v1/schedules/${segment(name)}`,
-  run: (name: string) => `/v1/schedules/${segment(name)}/run`,
+  one: (name: string) => `/v1/schedules/${nameSegment(name)}`,
+  run: (name: string) => `/v1/schedules/${nameSegment(name)}/run`,
 } as const;
 
 const clientPath = (username: string, client: string) =>

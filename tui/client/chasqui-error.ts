@@ -101,6 +101,13 @@ export function closedError(): ChasquiError {
   return new ChasquiError('unreachable', { detail: 'This client is closed.' });
 }
 
+/** The error of a call whose queue, topic, subscription or schedule has no name. */
+export function missingNameError(): ChasquiError {
+  const detail =
+    'The name is undefined or null. If it comes from an environment variable, set that variable.';
+  return new ChasquiError('invalid_name', { detail });
+}
+
 /** Converts a node's HTTP error response to the SDK's error type. */
 export function errorOfProblem(status: number, body: Problem, about: string): ChasquiError {
   const { code, ...options } = withKnownCode(body.code, body.detail, () => codeOfLaterNode(status));

@@ -1,8 +1,8 @@
 import type { FeedMessage as FeedMessageJson, FeedPage } from '../../../proto/http/feeds.ts';
-import { feedPaths } from '../../../proto/http/paths.ts';
+import { feedPaths, isMissingName } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';
-import { ChasquiError } from '../chasqui-error.ts';
+import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import type { Usage } from '../known-options.ts';
 import { type AuthorizedCalls, renewable } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
@@ -98,6 +98,10 @@ export async function* followFeed<Payload>(
   of: FeedOf,
   options: FeedOptions & RetryBudgetOptions,
 ): AsyncGenerator<FeedMessage<Payload>, void, undefined> {
+  if (!('filter' in of) && Object.values(of).some(isMissingName)) {
+    throw missingNameError();
+  }
+
   const { signal, onDropped } = options;
   for await (const { messages, dropped, gap } of pagesOf(calls, of, options)) {
     if (gap === true || dropped > 0) {

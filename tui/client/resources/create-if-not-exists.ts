@@ -1,3 +1,4 @@
+import { isMissingName } from '../../../proto/http/paths.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { fieldsOf, type Item, type Kind, unsetValue } from '../definitions/sections.ts';
@@ -10,7 +11,8 @@ export interface CreateOptions extends CallOptions {
   /**
    * Succeed if the resource already exists with the same options. If an option differs, the error
    * names it. Omitted options, secrets and `paused` are not compared. If your previous token set up
-   * the webhook, `deadTo` or schedule, your current token takes it over.
+   * the webhook, `deadTo` or schedule, your current token takes it over. A caller that may not create
+   * the resource gets it if it may see it, whatever its options.
    */
   readonly ifNotExists?: boolean;
 }
@@ -26,6 +28,10 @@ export function createOptions(options: CreateOptions, kind: Kind, call: string):
     instead: (name) => (Object.hasOwn(fieldsOf[kind], name) ? call.replace('…', name) : undefined),
   });
 }
+
+/** Whether a new resource has the field `name` without a value. The node explains other mistakes. */
+export const lacksName = (resource: { readonly name: string }): boolean =>
+  'name' in Object(resource) && isMissingName(resource.name);
 
 interface Creation<View> {
   readonly kind: Kind;
@@ -57,6 +63,12 @@ export async function createIfNotExists<View extends Item>(
   try {
     return await create();
   } catch (error) {
+    if (refusalOf(error, 'forbidden') !== undefined) {
+      return find().catch((unseen) =>
+        Promise.reject(unseen instanceof ChasquiError ? error : unseen),
+      );
+    }
+
     const refusal = refusalOf(error, `${kind}_exists`);
     if (refusal === undefined) {
       throw error;

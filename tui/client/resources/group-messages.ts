@@ -15,10 +15,15 @@ import type {
   SettleResults,
   TakeBackResult,
 } from '../../../proto/http/messages.ts';
-import { type GroupPaths, messagePaths, queuePaths } from '../../../proto/http/paths.ts';
+import {
+  type GroupPaths,
+  isMissingName,
+  messagePaths,
+  queuePaths,
+} from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';
-import { ChasquiError } from '../chasqui-error.ts';
+import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
 import { noteAcks } from '../receive/own-ends.ts';
 import { processName } from '../receive/process-name.ts';
@@ -446,6 +451,10 @@ export class GroupMessages {
     options: SettleOptions,
     waitMs?: number,
   ) {
+    if (isMissingName(name)) {
+      throw missingNameError();
+    }
+
     const { signal, timeoutMs, requestId, onSent } = options;
     const group =
       this.#paths === queuePaths ? { queue: String(name) } : { subscription: String(name) };

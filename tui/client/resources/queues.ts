@@ -8,14 +8,19 @@ import type { CopyRequest, CopyResults } from '../../../proto/http/messages.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
 import type { MessageEnd } from '../../../proto/http/results.ts';
-import { ChasquiError } from '../chasqui-error.ts';
+import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import { noteCancel, noteCancelPrefix } from '../receive/own-ends.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
+import {
+  type CreateOptions,
+  createIfNotExists,
+  createOptions,
+  lacksName,
+} from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
 import { explainMissingRoute } from './older-node.ts';
 import { decodeEnd } from './results.ts';
@@ -155,6 +160,10 @@ export class Queues extends Groups<Queue> {
       'queue',
       'queues.create({ name, … })',
     );
+    if (lacksName(queue)) {
+      return Promise.reject(missingNameError());
+    }
+
     const body = encodeJson(queue);
     const create = () =>
       this.calls.ask<Queue>({

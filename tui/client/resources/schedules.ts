@@ -1,11 +1,12 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
-import { schedulePaths } from '../../../proto/http/paths.ts';
+import { isMissingName, schedulePaths } from '../../../proto/http/paths.ts';
 import type {
   CreateSchedule,
   ListSchedulesQuery,
   Schedule,
   SchedulePage,
 } from '../../../proto/http/schedules.ts';
+import { missingNameError } from '../chasqui-error.ts';
 import { canonicalMessage } from '../definitions/schedule-message.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
@@ -40,6 +41,10 @@ export class Schedules extends RestCalls {
       'schedule',
       'schedules.create(name, { queue, message, … })',
     );
+    if (isMissingName(name)) {
+      throw missingNameError();
+    }
+
     const call = {
       ...options,
       path: schedulePaths.all,

@@ -1,4 +1,5 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
+import { isMissingName } from '../../../proto/http/paths.ts';
 import type { PurgeResult } from '../../../proto/http/queues.ts';
 import type {
   Topic,
@@ -8,6 +9,7 @@ import type {
 } from '../../../proto/http/topics.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { filterHint, startsWithOneLevel } from '../../../proto/text/topic-filter.ts';
+import { missingNameError } from '../chasqui-error.ts';
 import {
   callOptions,
   knownOptions,
@@ -132,6 +134,10 @@ export class TopicClient<Payload = unknown> {
   }
 
   #retained(path: string, options: CallOptions | undefined) {
+    if (isMissingName(this.name)) {
+      throw missingNameError();
+    }
+
     const filter = path === '' ? this.name : `${this.name}/${path}`;
     return messagesOf<Payload>((page) => this.#topics.latest({ filter, ...page }, options));
   }

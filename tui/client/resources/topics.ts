@@ -20,7 +20,7 @@ import type {
 import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
 import { withTopicName } from '../../../proto/text/topic-filter.ts';
-import { ChasquiError } from '../chasqui-error.ts';
+import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
@@ -48,6 +48,10 @@ export class Topics extends RestCalls {
       'topic',
       'topics.create({ name, … })',
     );
+    if (lacksName(topic)) {
+      return Promise.reject(missingNameError());
+    }
+
     const body = encodeJson(topic);
     const create = () =>
       this.calls.ask<Topic>({

@@ -1,8 +1,9 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
+import { isMissingName } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { nameFault } from '../../../proto/text/pattern-rules.ts';
-import { ChasquiError, closedError } from '../chasqui-error.ts';
+import { ChasquiError, closedError, missingNameError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
 import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -165,6 +166,10 @@ export class Sender {
   }
 
   #newRoute(name: string, isTopic: boolean): SendRoute {
+    if (isMissingName(name)) {
+      throw missingNameError();
+    }
+
     const noun = isTopic ? 'topic' : 'queue';
     // The reserved topic has one partition, and does not exist before its first message.
     const isReserved = isTopic && name === reservedTopic;

@@ -1,6 +1,7 @@
 import type { Deliveries } from '../../../proto/http/messages.ts';
+import { missingNameSegment } from '../../../proto/http/paths.ts';
 import { printThrow } from '../callbacks.ts';
-import { ChasquiError } from '../chasqui-error.ts';
+import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import type { CarriedCall, FirstTry } from './attempts.ts';
 import { isReceive, type MessageAnswer, type MessageCall, restCallOf } from './message-call.ts';
@@ -77,6 +78,10 @@ export class AuthorizedCalls {
    * @throws ChasquiError, or the reason of the call's signal.
    */
   async call(call: CarriedCall, first?: FirstTry): Promise<Answer> {
+    if (call.path.includes(missingNameSegment)) {
+      throw missingNameError();
+    }
+
     try {
       return await this.#callWithToken(call, first);
     } catch (error) {

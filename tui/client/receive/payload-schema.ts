@@ -4,7 +4,6 @@ import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { knownOptions } from '../known-options.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { OutgoingMessage } from '../send/outgoing-message.ts';
-import type { SendOne } from '../send/sender.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { ReceivedMessage } from './received-message.ts';
 import { Reject, settleFailure, type WorkOptions } from './worker.ts';
@@ -36,7 +35,10 @@ export interface HandleOptions<Input = unknown, Output = Input> {
   readonly schema?: PayloadSchema<Input, Output> | undefined;
 }
 
-type Send<T> = (message: OutgoingMessage) => Promise<T>;
+/** The reason why a message is not sent. A schema may throw any value. */
+export interface Refusal {
+  readonly error: unknown;
+}
 
 /** The maximum number of issues in an error. */
 const issuesMax = 10;
@@ -77,29 +79,39 @@ export class PayloadCheck {
   }
 
   /**
-   * Wraps `send` so that it gets only valid messages. They keep their order, even with an
-   * asynchronous schema.
+   * Checks the messages of one call, and passes the refusal of each to `next`. Calls keep their
+   * order, even with an asynchronous schema. Without one, `next` runs at once.
    */
-  before(send: SendOne): SendOne {
-    return (message, turn) => this.#send(message, (valid) => send(valid, turn));
-  }
-
-  async #send<T>(message: OutgoingMessage, send: Send<T>): Promise<T> {
-    const result = this.#schema.validate(asReceived(message));
-    if (this.#latest === undefined && !(result instanceof Promise)) {
-      return send(ifFits(message, result));
+  checkInOrder(
+    messages: readonly OutgoingMessage[],
+    next: (refusals: readonly (Refusal | undefined)[]) => void,
+  ): void {
+    const checks = messages.map((message) => this.#refusalOf(message));
+    if (this.#latest === undefined && !checks.some((check) => check instanceof Promise)) {
+      next(checks as (Refusal | undefined)[]);
+      return;
     }
-    // The receipt is wrapped, so that the next message does not wait for it.
-    const passed = Promise.all([result, this.#latest]).then(([one]) => ({
-      receipt: send(ifFits(message, one)),
-    }));
-    const latest = Promise.allSettled([passed, this.#latest]).then(() => {
+
+    const latest = Promise.all([Promise.all(checks), this.#latest]).then(([refusals]) => {
+      next(refusals);
       if (this.#latest === latest) {
         this.#latest = undefined;
       }
     });
     this.#latest = latest;
-    return (await passed).receipt;
+  }
+
+  #refusalOf(message: OutgoingMessage): Refusal | undefined | Promise<Refusal | undefined> {
+    try {
+      const result = this.#schema.validate(asReceived(message));
+      return 'then' in result
+        ? Promise.resolve(result)
+            .then(refusalIn)
+            .catch((error: unknown) => ({ error }))
+        : refusalIn(result);
+    } catch (error) {
+      return { error };
+    }
   }
 
   /** Returns the messages with a valid payload. The others become dead letters. */
@@ -139,7 +151,9 @@ function asReceived(message: OutgoingMessage | undefined): unknown {
   }
   const isText =
     typeof payload === 'string' && contentType !== undefined && !isJsonContent(contentType);
-  if (isText || ArrayBuffer.isView(payload) || isAnyArrayBuffer(payload)) {
+  const isBytes =
+    ArrayBuffer.isView(payload) || isAnyArrayBuffer(payload) || payload instanceof Blob;
+  if (isText || isBytes) {
     throw wrongField(
       '/payload',
       'is not a JSON value: send bytes and plain text through a handle without a schema',
@@ -148,12 +162,12 @@ function asReceived(message: OutgoingMessage | undefined): unknown {
   return JSON.parse(encodeJson(payload, '/payload'));
 }
 
-function ifFits(message: OutgoingMessage, result: Result): OutgoingMessage {
+function refusalIn(result: Result): Refusal | undefined {
   if (result.issues === undefined) {
-    return message;
+    return undefined;
   }
   const issues = issuesOf(result.issues);
-  throw new ChasquiError('invalid_request', { detail: sentenceOf(issues), issues });
+  return { error: new ChasquiError('invalid_request', { detail: sentenceOf(issues), issues }) };
 }
 
 function parsed(message: ReceivedMessage): unknown {

@@ -13,7 +13,8 @@ import {
   type SendAndWaitOptions,
   withEnds,
 } from '../send/send-and-wait.ts';
-import { afterRoom, type Sender, type SendOne, sendToQueue } from '../send/sender.ts';
+import { afterRoom, type SendOne, sendToQueue } from '../send/send-call.ts';
+import type { Sender } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Messages } from './messages.ts';
@@ -52,9 +53,10 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   /**
    * Sends one message or a list. Resolves when they are durable. Retries never create duplicates.
    * Concurrent sends share a request and keep their order. While a send waits for a `cancel` of its
-   * id, only the later sends with its id or its key stay behind it. A refused message does not stop
-   * the rest of a list: the error's `results` has the outcome of each. With `wait: true` it
-   * resolves when the messages are finished, with their states and results.
+   * id, the rest of its list and the later sends with its id or its key stay behind it. A list
+   * waits for room in the send buffer. A refused message does not stop the rest of a list: the
+   * error's `results` has the outcome of each. With `wait: true` it resolves when the messages are
+   * finished, with their states and results.
    * @throws (rejects with) ChasquiError: `queue_not_found`, `payload_too_large`, `invalid_request`,
    * …; `outcome_unknown` when it may have been accepted, `limit_reached` when the send buffer is
    * full (backpressure).
@@ -75,18 +77,19 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   ): Promise<Receipt | Receipt[]> {
     const options = given && knownOptions(given, sendUsage);
     const { sender, messages } = this.#parts;
-    const cancel = sender.prefixOrder.openCancel(this.name);
-    const unchecked: SendOne = (message, turn) =>
-      sender.send(this.name, message, options, cancel, turn);
-    const send = this.#check?.before(unchecked) ?? unchecked;
+    const prefixCancel = sender.prefixOrder.openCancel(this.name);
+    const send: SendOne = (message, turn, open) =>
+      sender.send(this.name, message, options, { open, turn, prefixCancel });
+    const call = { sender, options, check: this.#check, send };
     if (!(options as SendAndWaitOptions | undefined)?.wait) {
-      return sendToQueue(sender, this.name, one, send);
+      return sendToQueue(call, this.name, one);
     }
 
-    const sendWith = (sendOne: SendOne) => sendToQueue(sender, this.name, one, sendOne);
+    const sendWith = (sendOne: SendOne) => sendToQueue({ ...call, send: sendOne }, this.name, one);
     // The rest of the list may have filled the send buffer.
+    const callAgain = { ...call, send: afterRoom(sender, send) };
     const resend = (message: OutgoingMessage) =>
-      sendToQueue(sender, this.name, message, afterRoom(sender, send)) as Promise<Receipt>;
+      sendToQueue(callAgain, this.name, message) as Promise<Receipt>;
     const keepsIds = async () => (await this.info()).options.keepAckedIds === true;
     return withEnds({ messages, send, resend, keepsIds }, sendWith, options!);
   }

@@ -21,7 +21,8 @@ import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { PublishedMessage } from '../receive/published-message.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
-import { type Sender, sendAll } from '../send/sender.ts';
+import { type SendOne, sendAll } from '../send/send-call.ts';
+import type { Sender } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { removeTopicOptions, type Topics } from './topics.ts';
 
@@ -90,8 +91,9 @@ export class TopicClient<Payload = unknown> {
   ): Promise<Receipt | Receipt[]> {
     const options = given && knownOptions(given, publishUsage);
     const target = { topic: this.name, path };
-    const publish = (message: OutgoingMessage) => this.#sender.publish(target, message, options);
-    return sendAll(this.#sender, one, this.#check?.before(publish) ?? publish);
+    const sender = this.#sender;
+    const send: SendOne = (message, _, open) => sender.publish(target, message, options, open);
+    return sendAll({ sender, options, check: this.#check, send }, one);
   }
 
   /**

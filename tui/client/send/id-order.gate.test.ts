@@ -175,7 +175,7 @@ test('a cancel waits for its own message of a list, and a refused message holds 
     const passCancel = delay(cancelPath);
     const first = queue.cancel('x');
     const refused = { ...job('x'), key: 'k', priority: 99 };
-    const list = rejection(queue.send([refused, { payload: 'valid', key: 'k' }, job('y')]));
+    const list = rejection(queue.send([job('y'), refused, { payload: 'valid', key: 'k' }]));
     assert.is((await queue.cancel('y')).cancelled.length, 1);
 
     passCancel();
@@ -183,6 +183,47 @@ test('a cancel waits for its own message of a list, and a refused message holds 
     assert.is((await list).code, 'invalid_request');
     assert.equal(await stored(), ['valid']);
   }));
+
+for (const [kind, options] of Object.entries({
+  no: {},
+  'an asynchronous': { schema: slowSchema },
+})) {
+  test(`a list with ${kind} schema keeps its order behind a cancel, and holds back its own keys`, () =>
+    withQueue(async ({ client, queue, delay, stored }) => {
+      const passCancel = delay(cancelPath);
+      const calls = Promise.all([
+        queue.cancel('a'),
+        client.queue('q', options).send([job('a'), { payload: 'b', key: 'k' }, job('c')]),
+        queue.send({ payload: 'key of b', key: 'k' }),
+      ]);
+      await queue.send({ payload: 'unrelated' });
+
+      passCancel();
+      await calls;
+      const payloads = await stored();
+      assert.equal(
+        payloads.filter((one) => one !== 'key of b'),
+        ['unrelated', 'a', 'b', 'c'],
+      );
+      assert.ok(payloads.indexOf('key of b') > payloads.indexOf('b'));
+    }));
+}
+
+test('a long list behind a cancel leaves room for the send that this cancel waits for', () =>
+  withQueue(
+    async ({ client, queue, stored }) => {
+      const rest = Array.from({ length: 50 }, (_, payload) => ({ payload }));
+
+      await Promise.all([
+        client.queue('q', { schema: slowSchema }).send([job('x', 'old')]),
+        queue.cancel('x'),
+        queue.send([job('x', 'new'), ...rest]),
+      ]);
+
+      assert.equal(await stored(), ['new', ...rest.map(({ payload }) => payload)]);
+    },
+    { unsentBytesMax: 4_000 },
+  ));
 
 test('a cancel waits until a request is stored, and not for its reply', () =>
   withQueue(async ({ queue }) => {

@@ -10,8 +10,8 @@
 // A cancel starts when the round before it has ended. The sends of a round start when its cancel
 // has ended. Calls of other ids do not wait.
 //
-// A waiting send must not be overtaken by a later send with its key or its id. So that one waits
-// too, and may hold up further sends in turn.
+// A waiting send must not be overtaken by a later send with its key or its id, or from its list. So
+// that one waits too, and may hold up further sends in turn.
 //
 // A send takes its turn when the program calls it, before its payload is read or checked. So a call
 // only ever waits for earlier calls, and no two calls wait for each other.
@@ -37,7 +37,7 @@ interface Round {
 export interface SendWait {
   /** Starts the send, once it is in the send buffer. Undefined when the wait is over. */
   waiting: Set<() => void> | undefined;
-  /** Lets the later sends with its key or id start. Call it when the send has entered its lane. */
+  /** Lets the sends behind it start. Call it when the send has entered its lane. */
   readonly letFollow: () => void;
 }
 
@@ -73,8 +73,8 @@ export class IdOrder {
   #unjoined: Turn[] = [];
   /** The length at which the ended turns are removed from `#unjoined`. */
   #unjoinedMax = spareTurns;
-  /** Resolves when the newest waiting send with a key or an id has started or failed. */
-  readonly #lastWaiting = new Map<string, Promise<unknown>>();
+  /** Resolves when the newest waiting send of a key, an id or a list has started or failed. */
+  readonly #lastWaiting = new Map<string | symbol, Promise<unknown>>();
   /** The open cancels, and the batches that had to wait for one. */
   readonly #calls = new Set<Promise<unknown>>();
 
@@ -82,15 +82,21 @@ export class IdOrder {
     this.#timeoutMs = timeoutMs;
   }
 
+  /** Gives each message of a list its turn, as `takeTurn` does. */
+  takeTurns(queue: string, messages: readonly Ordered[]): (Turn | undefined)[] {
+    const list = Symbol('list');
+    return messages.map((message) => this.takeTurn(queue, message, list));
+  }
+
   /** Gives a send its turn, which `endTurn` must end. Undefined if the send needs none. */
-  takeTurn(queue: string, message: Ordered | undefined): Turn | undefined {
+  takeTurn(queue: string, message: Ordered | undefined, list?: symbol): Turn | undefined {
     const dedupId = message?.dedupId;
     if (this.#rounds.size === 0 && this.#lastWaiting.size === 0) {
       return dedupId === undefined ? undefined : this.#noteForLater(queue, dedupId);
     }
 
     const round = this.#join(queue, dedupId);
-    const wait = this.#lineUp(round, nameOf('key', queue, message?.key));
+    const wait = this.#lineUp(round, nameOf('key', queue, message?.key), list);
     if (round === undefined && wait === undefined) {
       return undefined;
     }
@@ -212,11 +218,15 @@ export class IdOrder {
   }
 
   /**
-   * Puts a send behind the cancel of its round, and behind the waiting sends with its id or its
-   * key. Returns undefined if there are none.
+   * Puts a send behind the cancel of its round, and behind the waiting sends with its id, its
+   * key or its list. Returns undefined if there are none.
    */
-  #lineUp(round: Round | undefined, keyName: string | undefined): SendWait | undefined {
-    const names = [round?.name, keyName].filter((name) => name !== undefined);
+  #lineUp(
+    round: Round | undefined,
+    keyName: string | undefined,
+    list: symbol | undefined,
+  ): SendWait | undefined {
+    const names = [round?.name, keyName, list].filter((name) => name !== undefined);
     const earlier = [round?.cancelEnded, ...names.map((name) => this.#lastWaiting.get(name))];
     if (earlier.every((call) => call === undefined)) {
       return undefined;

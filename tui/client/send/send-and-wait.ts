@@ -8,7 +8,7 @@ import { onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import type { DigestWait, WaitOptions } from './end-waiter.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
-import type { SendOne } from './sender.ts';
+import type { SendOne } from './send-call.ts';
 import { digests } from './unsent.ts';
 
 export interface SendAndWaitOptions extends CallOptions, Pick<WaitOptions, 'onProgress'> {
@@ -61,9 +61,9 @@ export async function withEnds(
     };
     return { ...receipt, ...(await messages.ended(receipt.id, wait)) };
   };
-  const sendAndStartWaiting: SendOne = async (message, turn) => {
+  const sendAndStartWaiting: SendOne = async (message, turn, open) => {
     const sentAt = performance.now();
-    const receipt = await send(message, turn);
+    const receipt = await send(message, turn, open);
     const end = receipt.duplicate
       ? endOfJoined(receipt, { message, sentAt, resend, keepsIds, endOf })
       : endOf(receipt);

@@ -8,6 +8,7 @@ import { traceHeaders } from '../tracing.ts';
 import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { behindCancel, IdOrder, type Turn } from './id-order.ts';
+import { type OpenCall, OpenCalls, type SendCallOptions } from './open-calls.ts';
 import {
   type EncodedMessage,
   encodeMessage,
@@ -15,6 +16,7 @@ import {
   type OutgoingMessage,
 } from './outgoing-message.ts';
 import { type OpenCancel, PrefixOrder } from './prefix-order.ts';
+import { waitedTooLong } from './send-errors.ts';
 import type { Carrier } from './send-lane.ts';
 import { SendLanes, type SendLanesOptions } from './send-lanes.ts';
 import type { SendRoute, Unsent } from './unsent.ts';
@@ -30,8 +32,12 @@ export interface Address {
   readonly path: string;
 }
 
-/** Sends one message of a call. `turn` is its position among the cancels of its client. */
-export type SendOne = (message: OutgoingMessage, turn?: Turn) => Promise<Receipt>;
+/** The call that a message belongs to, and its position among the cancels of its client. */
+interface SendContext {
+  readonly open?: OpenCall | undefined;
+  readonly turn?: Turn | undefined;
+  readonly prefixCancel?: OpenCancel | undefined;
+}
 
 /** A message that waits in the send buffer, outside the lanes. */
 interface HeldMessage {
@@ -39,6 +45,7 @@ interface HeldMessage {
   readonly message: EncodedMessage;
   readonly options: CallOptions | undefined;
   readonly turn: Turn | undefined;
+  readonly open: OpenCall | undefined;
 }
 
 /**
@@ -57,6 +64,7 @@ export class Sender {
   #lanes: SendLanes | undefined;
   #idOrder: IdOrder | undefined;
   #prefixOrder: PrefixOrder | undefined;
+  #openCalls: OpenCalls | undefined;
   #areLanesUsable = () => false;
   readonly #queues = new Map<string, SendRoute>();
   readonly #topics = new Map<string, SendRoute>();
@@ -81,16 +89,32 @@ export class Sender {
     return this.#prefixOrder!;
   }
 
-  /** Whether the send buffer can take another message. */
-  get hasCapacity(): boolean {
-    return this.#unsentBytes < this.#options.unsentBytesMax;
+  /** Runs a call that `close` waits for. A closed sender refuses the messages of a new call. */
+  runCall<T>(
+    options: SendCallOptions | undefined,
+    send: (open: OpenCall | undefined) => Promise<T>,
+  ): Promise<T> {
+    this.#ownLanes();
+    return this.#isClosed ? send(undefined) : this.#openCalls!.run(options, send);
   }
 
-  /** Resolves when the send buffer can take another message. */
-  async room(): Promise<void> {
-    while (!this.hasCapacity) {
-      await new Promise<void>((resolve) => this.#capacityWaiters.push(resolve));
-    }
+  /**
+   * Whether a message of a list must wait for room in the send buffer. Behind a cancel, a list takes
+   * only half of the buffer, because that cancel may wait for an earlier send that needs room.
+   */
+  mustWaitForRoom(turn: Turn | undefined, open: OpenCall | undefined): boolean {
+    const share = turn?.wait?.waiting === undefined ? 1 : 0.5;
+    return this.#unsentBytes >= share * this.#options.unsentBytesMax && !open?.isOverdue;
+  }
+
+  /** Resolves when a message has left the send buffer, or the call is overdue. */
+  async roomFreed(open: OpenCall | undefined): Promise<void> {
+    let stopListening: (() => void) | undefined;
+    await new Promise<void>((resolve) => {
+      this.#capacityWaiters.push(resolve);
+      stopListening = open?.onOverdue(resolve);
+    });
+    stopListening?.();
   }
 
   /**
@@ -101,18 +125,17 @@ export class Sender {
     queue: string,
     message: OutgoingMessage,
     options?: CallOptions,
-    prefixCancel?: OpenCancel,
-    turn?: Turn,
+    { open, turn, prefixCancel }: SendContext = {},
   ): Promise<Receipt> {
     try {
       const route = this.#queues.get(queue) ?? this.#newRoute(queue, false);
       const encoded = encodeMessage(route.start, message, traceHeaders());
-      this.#mustAccept();
+      this.#mustAccept(open);
       if (prefixCancel?.waiting === undefined && turn?.wait === undefined) {
-        return this.#take(route, '', encoded, options);
+        return this.#take(route, '', encoded, options, open);
       }
 
-      const held = { route, message: encoded, options, turn };
+      const held = { route, message: encoded, options, turn, open };
       if (prefixCancel?.waiting === undefined) {
         return this.#takeInTurn(held);
       }
@@ -127,15 +150,22 @@ export class Sender {
     { topic, path }: Address,
     message: OutgoingMessage,
     options?: CallOptions,
+    open?: OpenCall,
   ): Promise<Receipt> {
     try {
       const route = this.#topics.get(topic) ?? this.#newRoute(topic, true);
       const encoded = encodeMessage(route.start + encodePath(path), message, traceHeaders());
-      this.#mustAccept();
-      return this.#take(route, message.key || path, encoded, options);
+      this.#mustAccept(open);
+      return this.#take(route, message.key || path, encoded, options, open);
     } catch (error) {
       return Promise.reject(error);
     }
+  }
+
+  /** Limits the sends with `wait` to the client's timeout. New sends are still taken. */
+  beginClosing(): void {
+    this.#ownLanes();
+    this.#openCalls!.beginClosing();
   }
 
   /**
@@ -144,6 +174,8 @@ export class Sender {
    */
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#ownLanes();
+    await this.#openCalls!.finish();
     await this.prefixOrder.idle();
     await this.idOrder.idle();
     return this.#ownLanes().idle();
@@ -158,11 +190,20 @@ export class Sender {
     this.#areLanesUsable = markRequest();
     this.#idOrder = new IdOrder(this.#options.timeoutMs);
     this.#prefixOrder = new PrefixOrder(this.#options.timeoutMs);
-    this.#lanes = new SendLanes(this.#calls, {
-      ...this.#options,
-      onDone: (item) => this.#release(item),
-    });
+    this.#openCalls = new OpenCalls(this.#options.timeoutMs);
+    this.#lanes = new SendLanes(this.#calls, { ...this.#options, onDone: this.#onDone });
     return this.#lanes;
+  }
+
+  readonly #onDone = (item: Unsent, isConfirmed: boolean): void => {
+    if (isConfirmed) {
+      this.#openCalls!.noteReceipt();
+    }
+    this.#release(item);
+  };
+
+  get #hasCapacity(): boolean {
+    return this.#unsentBytes < this.#options.unsentBytesMax;
   }
 
   #newRoute(name: string, isTopic: boolean): SendRoute {
@@ -196,11 +237,14 @@ export class Sender {
     return route;
   }
 
-  #mustAccept(): void {
-    if (this.#isClosed) {
+  #mustAccept(open: OpenCall | undefined): void {
+    if (this.#isClosed && open === undefined) {
       throw closedError();
     }
-    if (!this.hasCapacity) {
+    if (open?.isOverdue) {
+      throw waitedTooLong();
+    }
+    if (!this.#hasCapacity) {
       throw new ChasquiError('limit_reached', {
         detail: `${this.#options.unsentBytesMax} bytes wait to be sent already: await some sends first.`,
       });
@@ -209,10 +253,10 @@ export class Sender {
 
   /** Adds a message to its lane when its turn has come. The wait counts against its timeout. */
   #takeInTurn(held: HeldMessage): Promise<Receipt> {
-    const { route, message, options, turn } = held;
+    const { route, message, options, turn, open } = held;
     const take = (rest: CallOptions | undefined) => {
       turn?.wait?.letFollow();
-      return this.#take(route, '', message, rest);
+      return this.#take(route, '', message, rest, open);
     };
 
     const waiting = turn?.wait?.waiting;
@@ -230,7 +274,7 @@ export class Sender {
    * `next`. `detail` explains a timeout.
    */
   #hold(
-    { message, options = {} }: HeldMessage,
+    { message, options = {}, open }: HeldMessage,
     waiting: Set<() => void>,
     detail: string,
     next: () => Promise<Receipt>,
@@ -247,6 +291,7 @@ export class Sender {
       const end = (outcome: Promise<Receipt>) => {
         waiting.delete(start);
         cancelTimeout();
+        cancelOverdue?.();
         stopListening?.();
         this.#release({ bytes });
         resolve(outcome);
@@ -255,6 +300,7 @@ export class Sender {
       const timeOut = () => end(Promise.reject(new ChasquiError('timed_out', { detail })));
 
       const cancelTimeout = after(timeoutMs, timeOut);
+      const cancelOverdue = open?.onOverdue(timeOut);
       const stopListening = signal && onAbort(signal, () => end(Promise.reject(signal.reason)));
       waiting.add(start);
     });
@@ -265,6 +311,7 @@ export class Sender {
     key: string,
     message: EncodedMessage,
     options: CallOptions | undefined,
+    open: OpenCall | undefined,
   ): Promise<Receipt> {
     const { fields, payload, size } = message;
     const bytes = fields.length + size;
@@ -292,20 +339,23 @@ export class Sender {
     this.#unsentBytes += bytes + overheadBytes;
     this.#ownLanes().add(item);
 
-    if (options?.signal === undefined && options?.timeoutMs === undefined) {
+    // A plain send that enters its lane before the close times out before its call is overdue.
+    const mayBeOverdue = open !== undefined && (item.isAwaited || this.#isClosed);
+    if (options?.signal === undefined && options?.timeoutMs === undefined && !mayBeOverdue) {
       return promise;
     }
-    return this.#watch(item, promise, options);
+    return this.#watch(item, promise, options, open);
   }
 
   /**
-   * Awaits one message's receipt, and gives up at its own abort signal or timeout. A shared request
-   * continues for the other messages.
+   * Awaits one message's receipt, and gives up at its own abort signal or timeout, or when its call
+   * is overdue. A shared request continues for the other messages.
    */
   async #watch(
     item: Unsent,
     promise: Promise<Receipt>,
-    { signal, timeoutMs }: CallOptions,
+    { signal, timeoutMs }: CallOptions = {},
+    open?: OpenCall,
   ): Promise<Receipt> {
     const lanes = this.#lanes!;
     const abort = () => lanes.giveUp(item, signal!.reason);
@@ -315,6 +365,7 @@ export class Sender {
       lanes.watchDeadlines(item);
     }
     const cancelTimeout = timeoutMs === undefined ? undefined : after(timeoutMs, timeOut);
+    const cancelOverdue = open?.onOverdue(() => lanes.timeOut(item, this.#options.timeoutMs));
 
     const stopListening = signal && onAbort(signal, abort);
     if (signal?.aborted) {
@@ -325,13 +376,14 @@ export class Sender {
       return await promise;
     } finally {
       cancelTimeout?.();
+      cancelOverdue?.();
       stopListening?.();
     }
   }
 
   #release(item: Pick<Unsent, 'bytes'>): void {
     this.#unsentBytes -= item.bytes + overheadBytes;
-    if (this.#capacityWaiters.length > 0 && this.hasCapacity) {
+    if (this.#capacityWaiters.length > 0 && this.#hasCapacity) {
       for (const resolve of this.#capacityWaiters.splice(0)) {
         resolve();
       }
@@ -350,133 +402,6 @@ const decision: { resolve: (receipt: Receipt) => void; reject: (error: unknown) 
 function keepDecision(resolve: (receipt: Receipt) => void, reject: (error: unknown) => void): void {
   decision.resolve = resolve;
   decision.reject = reject;
-}
-
-/** Makes `send` wait while the send buffer is full, instead of failing. */
-export function afterRoom(sender: Sender, send: SendOne): SendOne {
-  return async (message, turn) => {
-    // Another send may take the room first.
-    while (!sender.hasCapacity) {
-      await sender.room();
-    }
-    return send(message, turn);
-  };
-}
-
-/** Sends like `sendAll`, in order with the client's cancels in a queue. */
-export function sendToQueue(
-  sender: Sender,
-  queue: string,
-  one: OutgoingMessage | readonly OutgoingMessage[],
-  send: SendOne,
-): Promise<Receipt | Receipt[]> {
-  const { idOrder, prefixOrder } = sender;
-  const turns = isList(one)
-    ? one.map((message) => idOrder.takeTurn(queue, message))
-    : [idOrder.takeTurn(queue, one)];
-
-  const sent = sendAll(sender, one, send, turns);
-  if (!isList(one) && turns[0] === undefined) {
-    return sent;
-  }
-
-  prefixOrder.track(queue, sent);
-  return sent.finally(() => {
-    prefixOrder.forget(sent);
-    for (const turn of turns) {
-      idOrder.endTurn(turn);
-    }
-  });
-}
-
-/**
- * Sends one message or a list. Tries every message of a list, then rejects with the first refusal,
- * if any. `turns` has the turn of each message, and the caller must end them all afterwards.
- */
-export function sendAll(
-  sender: Sender,
-  one: OutgoingMessage | readonly OutgoingMessage[],
-  send: SendOne,
-  turns?: readonly (Turn | undefined)[],
-): Promise<Receipt | Receipt[]> {
-  if (isList(one)) {
-    return sendList(sender, one, send, turns);
-  }
-
-  const turn = turns?.[0];
-  if (one?.payload instanceof Blob) {
-    return readBlob(one).then((readable) => send(readable, turn));
-  }
-  return send(one, turn);
-}
-
-async function sendList(
-  sender: Sender,
-  messages: readonly OutgoingMessage[],
-  send: SendOne,
-  turns: readonly (Turn | undefined)[] | undefined,
-): Promise<Receipt[]> {
-  const { idOrder } = sender;
-  const sent: Promise<Receipt>[] = [];
-  for (const message of messages) {
-    const readable = message?.payload instanceof Blob ? await readBlob(message) : message;
-    // Another list may take the room first.
-    while (!sender.hasCapacity) {
-      await sender.room();
-    }
-    const turn = turns?.[sent.length];
-    const receipt = send(readable, turn);
-
-    // A cancel waits only for its own message. The result is awaited below, and until then a
-    // rejection must not count as unhandled.
-    const endTurn = () => idOrder.endTurn(turn);
-    receipt.then(endTurn, endTurn);
-    sent.push(receipt);
-  }
-
-  const outcomes = await Promise.allSettled(sent);
-  const refused = outcomes.filter((outcome) => outcome.status === 'rejected');
-  if (refused.length === 0) {
-    return Promise.all(sent);
-  }
-
-  const first: unknown = refused[0]!.reason;
-  if (!(first instanceof ChasquiError)) {
-    throw first;
-  }
-  throw new ChasquiError(first.code, {
-    detail: `${refused.length} of ${messages.length} messages were not accepted; the first: ${first.message}`,
-    retryAfterMs: first.retryAfterMs,
-    requestId: first.requestId,
-    issues: first.issues,
-    results: outcomes.map(receiptOrError),
-    cause: first,
-  });
-}
-
-/**
- * The entry of one message in `results`. An abort's reason can be any value, and must not look like
- * a receipt.
- */
-function receiptOrError(outcome: PromiseSettledResult<Receipt>): Receipt | Error {
-  if (outcome.status === 'fulfilled') {
-    return outcome.value;
-  }
-  if (outcome.reason instanceof Error) {
-    return outcome.reason;
-  }
-  const detail = 'The send was aborted before it was confirmed.';
-  return new ChasquiError('outcome_unknown', { detail, cause: outcome.reason });
-}
-
-async function readBlob(message: OutgoingMessage): Promise<OutgoingMessage> {
-  return { ...message, payload: await (message.payload as Blob).arrayBuffer() };
-}
-
-function isList(
-  one: OutgoingMessage | readonly OutgoingMessage[],
-): one is readonly OutgoingMessage[] {
-  return Array.isArray(one);
 }
 
 /**

@@ -1,0 +1,197 @@
+// Takes the messages of one call of `send` or `publish` to the send buffer.
+
+import type { Receipt } from '../../../proto/http/messages.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import type { PayloadCheck, Refusal } from '../receive/payload-schema.ts';
+import type { Turn } from './id-order.ts';
+import type { OpenCall, SendCallOptions } from './open-calls.ts';
+import type { OutgoingMessage } from './outgoing-message.ts';
+import { waitedTooLong } from './send-errors.ts';
+import type { Sender } from './sender.ts';
+
+/** Adds one message to the send buffer. `turn` is its position among the cancels of its client. */
+export type SendOne = (message: OutgoingMessage, turn?: Turn, open?: OpenCall) => Promise<Receipt>;
+
+export interface SendCall {
+  readonly sender: Sender;
+  readonly options: SendCallOptions | undefined;
+  readonly check: PayloadCheck | undefined;
+  readonly send: SendOne;
+}
+
+type OneOrList = OutgoingMessage | readonly OutgoingMessage[];
+type Refusals = readonly (Refusal | undefined)[];
+
+/** The messages of a call, each with its turn, and with the refusal of its schema check. */
+interface CheckedMessages {
+  readonly messages: readonly OutgoingMessage[];
+  readonly turns: readonly (Turn | undefined)[];
+  readonly refusals: Refusals;
+  readonly open: OpenCall | undefined;
+}
+
+/** Makes `send` wait while the send buffer is full, instead of failing. */
+export function afterRoom(sender: Sender, send: SendOne): SendOne {
+  return async (message, turn, open) => {
+    while (sender.mustWaitForRoom(turn, open)) {
+      await sender.roomFreed(open);
+    }
+    return send(message, turn, open);
+  };
+}
+
+/** Sends like `sendAll`, in order with the client's cancels in a queue. */
+export function sendToQueue(
+  call: SendCall,
+  queue: string,
+  one: OneOrList,
+): Promise<Receipt | Receipt[]> {
+  const { idOrder, prefixOrder } = call.sender;
+  const turns = isList(one) ? idOrder.takeTurns(queue, one) : [idOrder.takeTurn(queue, one)];
+
+  const sent = sendAll(call, one, turns);
+  if (!isList(one) && turns[0] === undefined) {
+    return sent;
+  }
+
+  prefixOrder.track(queue, sent);
+  return sent.finally(() => {
+    prefixOrder.forget(sent);
+    for (const turn of turns) {
+      idOrder.endTurn(turn);
+    }
+  });
+}
+
+/**
+ * Sends one message or a list. Tries every message of a list, then rejects with the first refusal,
+ * if any. `turns` has the turn of each message, and the caller must end them all afterwards.
+ */
+export function sendAll(
+  call: SendCall,
+  one: OneOrList,
+  turns: readonly (Turn | undefined)[] = [],
+): Promise<Receipt | Receipt[]> {
+  const { sender, options, check, send } = call;
+  const isPlain = !isList(one) && !hasBlob(one) && check === undefined && !options?.wait;
+  if (isPlain) {
+    return send(one, turns[0]);
+  }
+
+  // The program may reuse its array as soon as the call returns.
+  const messages = isList(one) ? [...one] : [one];
+  return sender.runCall<Receipt | Receipt[]>(options, (open) => {
+    const sendChecked = (refusals: Refusals) => {
+      const checked = { messages, turns, refusals, open };
+      return isList(one) ? sendList(call, checked) : sendSingle(call, checked);
+    };
+    return check === undefined ? sendChecked([]) : afterCheck(check, messages, open, sendChecked);
+  });
+}
+
+/** Calls `send` with the results of the schema check. An overdue call does not wait for them. */
+function afterCheck(
+  check: PayloadCheck,
+  messages: readonly OutgoingMessage[],
+  open: OpenCall | undefined,
+  send: (refusals: Refusals) => Promise<Receipt | Receipt[]>,
+): Promise<Receipt | Receipt[]> {
+  return new Promise((resolve) => {
+    const refuseAll = () => resolve(send(messages.map(() => ({ error: waitedTooLong() }))));
+    const stopListening = open?.onOverdue(refuseAll);
+
+    check.checkInOrder(messages, (refusals) => {
+      stopListening?.();
+      if (!open?.isOverdue) {
+        resolve(send(refusals));
+      }
+    });
+  });
+}
+
+function sendSingle(
+  { send }: SendCall,
+  { messages, turns, refusals, open }: CheckedMessages,
+): Promise<Receipt> {
+  const message = messages[0]!;
+  if (refusals[0] !== undefined) {
+    return Promise.reject(refusals[0].error);
+  }
+  if (hasBlob(message)) {
+    return readBlob(message).then((readable) => send(readable, turns[0], open));
+  }
+  return send(message, turns[0], open);
+}
+
+async function sendList(
+  { sender, send }: SendCall,
+  { messages, turns, refusals, open }: CheckedMessages,
+): Promise<Receipt[]> {
+  const { idOrder } = sender;
+  const sent: Promise<Receipt>[] = [];
+  for (const message of messages) {
+    const turn = turns[sent.length];
+    const refusal = refusals[sent.length];
+    const readable = hasBlob(message) && !refusal ? await readBlob(message) : message;
+
+    // Another list may take the room first.
+    while (sender.mustWaitForRoom(turn, open)) {
+      await sender.roomFreed(open);
+    }
+    const receipt = refusal ? Promise.reject(refusal.error) : send(readable, turn, open);
+
+    // A cancel waits only for its own message. The result is awaited below, and until then a
+    // rejection must not count as unhandled.
+    const endTurn = () => idOrder.endTurn(turn);
+    receipt.then(endTurn, endTurn);
+    sent.push(receipt);
+  }
+  return receiptsOf(await Promise.allSettled(sent));
+}
+
+/** Returns the receipts of a list. Throws its first refusal, with the outcome of each message. */
+function receiptsOf(outcomes: readonly PromiseSettledResult<Receipt>[]): Receipt[] {
+  const results = outcomes.map(receiptOrError);
+  const refused = outcomes.filter((outcome) => outcome.status === 'rejected');
+  if (refused.length === 0) {
+    return results as Receipt[];
+  }
+
+  const first: unknown = refused[0]!.reason;
+  if (!(first instanceof ChasquiError)) {
+    throw first;
+  }
+  throw new ChasquiError(first.code, {
+    detail: `${refused.length} of ${outcomes.length} messages were not accepted; the first: ${first.message}`,
+    retryAfterMs: first.retryAfterMs,
+    requestId: first.requestId,
+    issues: first.issues,
+    results,
+    cause: first,
+  });
+}
+
+/**
+ * The entry of one message in `results`. An abort's reason can be any value, and must not look like
+ * a receipt.
+ */
+function receiptOrError(outcome: PromiseSettledResult<Receipt>): Receipt | Error {
+  if (outcome.status === 'fulfilled') {
+    return outcome.value;
+  }
+  if (outcome.reason instanceof Error) {
+    return outcome.reason;
+  }
+  const detail = 'The send was aborted before it was confirmed.';
+  return new ChasquiError('outcome_unknown', { detail, cause: outcome.reason });
+}
+
+const hasBlob = (message: OutgoingMessage | undefined): boolean => message?.payload instanceof Blob;
+
+async function readBlob(message: OutgoingMessage): Promise<OutgoingMessage> {
+  return { ...message, payload: await (message.payload as Blob).arrayBuffer() };
+}
+
+function isList(one: OneOrList): one is readonly OutgoingMessage[] {
+  return Array.isArray(one);
+}

@@ -15,6 +15,8 @@ export const stuckAfter = { ms: 10_000, runs: 2 };
 
 const timeLimit = 'set a time limit (timeoutMs in the SDK, --job-timeout of queue work)';
 const restart = `If jobs hang, restart their workers, and ${timeLimit}.`;
+/** The error with which the SDK fails a job at its time limit. */
+const timeLimitError = /^TimeoutError: The job took longer than /;
 
 /** The fact `freeSlots`: 0 if jobs run, no consumer asks for more, and the acks have stopped. */
 export function freeSlotsOf({ symptoms, now }: Health): 0 | undefined {
@@ -24,9 +26,17 @@ export function freeSlotsOf({ symptoms, now }: Health): 0 | undefined {
   return areConsumersBusy && !isAcking ? 0 : undefined;
 }
 
-export function adviseOnNoConsumers({ facts, own }: Asked): Advice {
+/** The advice if no worker polls. The SDK pauses a worker that has abandoned too many handlers. */
+function startWorkersText(verdict: Asked['verdict']): string {
+  const hasTimeouts = verdict.some(({ facts }) => timeLimitError.test(String(facts.error)));
+  return hasTimeouts
+    ? 'Start the workers. If hanging jobs have paused them, restart them.'
+    : 'Start the workers.';
+}
+
+export function adviseOnNoConsumers({ facts, verdict, own }: Asked): Advice {
   if (facts.leased === undefined) {
-    return { look: own('info'), text: 'Start the workers.' };
+    return { look: own('info'), text: startWorkersText(verdict) };
   }
 
   const text = `Start the workers. If they hang, restart them, and ${timeLimit}. The leased messages return when their leases end.`;
@@ -102,7 +112,7 @@ function adviseOnChanges({ facts, reason, verdict, own }: Asked): Advice {
     };
   }
   if (facts.consumers === 0) {
-    return { look: own('consumers'), text: 'Start the workers.' };
+    return { look: own('consumers'), text: startWorkersText(verdict) };
   }
   const awaitsComparison = changes?.arrivalsRoseAt || reason.missingComparison;
   if (awaitsComparison && findingsIn(verdict).length === 0) {

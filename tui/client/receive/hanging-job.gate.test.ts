@@ -2,6 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
 import * as browser from '../browser.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';
@@ -104,5 +105,29 @@ for (const [name, form] of Object.entries(forms)) {
       }),
     ));
 }
+
+test('queue why advises a restart of a worker that too many hanging jobs have paused', () =>
+  withClock((pass) =>
+    withNodeAndClient(async (client) => {
+      await client.queues.create({ name: 'jobs', lateAfterMs: 1_000 });
+      const queue = client.queue('jobs');
+      await queue.send(Array(12).fill({ payload: 'hangs' }));
+      const worker = queue.work(() => new Promise(() => {}), { timeoutMs: 100, onError() {} });
+
+      const findAdvice = async () => {
+        await pass(1_000);
+        const verdict = await queue.why();
+        const reason = verdict.find(({ cause }) => cause === 'no_consumers');
+        return (
+          worker.state === 'paused' && reason && adviceOf(reason, anyQueue, undefined, verdict).text
+        );
+      };
+      const advice = await waitUntil('no worker polls', findAdvice, {
+        everyMs: 1,
+        deadlineMs: 120_000,
+      });
+      assert.is(advice, 'Start the workers. If hanging jobs have paused them, restart them.');
+    }),
+  ));
 
 test.run();

@@ -10,6 +10,7 @@ import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { type ClientRig, withClient } from '../test/with-client.ts';
 import { type Pass, withClock } from '../test/with-clock.ts';
 import { nextTurn } from '../transport/timers.ts';
+import type { CallOptions } from '../transport/transport.ts';
 
 const timeoutMs = 2_000;
 const longTimeout = { timeoutMs: 600_000 };
@@ -194,6 +195,29 @@ test("a request that a handler makes long after the close has the client's whole
     await closed;
     assert.is(code, 'outcome_unknown');
   }));
+
+const obstacles: Record<string, (client: Chasqui, options: CallOptions) => Promise<unknown>> = {
+  'a cancel': (client, options) => client.queue('q').cancel('a', options),
+  'a full buffer': (client, options) =>
+    client.queue('q').send({ payload: 'x'.repeat(3_000) }, options),
+};
+
+for (const [obstacle, start] of Object.entries(obstacles)) {
+  test(`at the close, a send with wait gives up behind ${obstacle} that has a long timeout`, () =>
+    withSlowNode(async ({ client, pass }) => {
+      const aborter = new AbortController();
+      const aborted = start(client, { ...longTimeout, signal: aborter.signal }).catch(() => {});
+      const list = [{ payload: 1, dedupId: 'a' }];
+      const error = rejection(client.queue('q').send(list, { ...longTimeout, wait: true }));
+      const closed = client.close();
+
+      await pass(timeoutMs);
+      assert.is((await error).code, 'timed_out');
+
+      aborter.abort();
+      await Promise.all([aborted, closed]);
+    }));
+}
 
 test('close waits for a plain send as long as its own timeout allows', () =>
   withSlowNode(async ({ client, sends, pass, respond }) => {

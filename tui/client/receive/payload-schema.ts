@@ -36,9 +36,12 @@ export interface HandleOptions<Input = unknown, Output = Input> {
 }
 
 /** The reason why a message is not sent. A schema may throw any value. */
-export interface Refusal {
+interface Refusal {
   readonly error: unknown;
 }
+
+/** The refusal of each message of a call. A valid message has none. */
+export type Refusals = readonly (Refusal | undefined)[];
 
 /** The maximum number of issues in an error. */
 const issuesMax = 10;
@@ -79,26 +82,23 @@ export class PayloadCheck {
   }
 
   /**
-   * Checks the messages of one call, and passes the refusal of each to `next`. Calls keep their
-   * order, even with an asynchronous schema. Without one, `next` runs at once.
+   * Checks the messages of one call. The result is a promise while this or an earlier check is
+   * asynchronous. These promises resolve in the order of their calls.
    */
-  checkInOrder(
-    messages: readonly OutgoingMessage[],
-    next: (refusals: readonly (Refusal | undefined)[]) => void,
-  ): void {
+  refusalsOf(messages: readonly OutgoingMessage[]): Refusals | Promise<Refusals> {
     const checks = messages.map((message) => this.#refusalOf(message));
     if (this.#latest === undefined && !checks.some((check) => check instanceof Promise)) {
-      next(checks as (Refusal | undefined)[]);
-      return;
+      return checks as Refusals;
     }
 
-    const latest = Promise.all([Promise.all(checks), this.#latest]).then(([refusals]) => {
-      next(refusals);
+    const latest = Promise.all([Promise.all(checks), this.#latest]).then(([refusals]) => refusals);
+    this.#latest = latest;
+    void latest.then(() => {
       if (this.#latest === latest) {
         this.#latest = undefined;
       }
     });
-    this.#latest = latest;
+    return latest;
   }
 
   #refusalOf(message: OutgoingMessage): Refusal | undefined | Promise<Refusal | undefined> {

@@ -66,6 +66,29 @@ for (const [kind, schema] of Object.entries(schemas)) {
   }
 }
 
+test('single sends and lists of one handle keep their order, however long each check takes', () => {
+  const log = new ScriptedLog();
+  return withClient(
+    (asked) => log.accept(asked),
+    async ({ client }) => {
+      const queue = client.queue('q', { schema: schemas['a partly asynchronous'] });
+      const messages = longList();
+
+      const calls: Promise<unknown>[] = [];
+      while (messages.length > 0) {
+        calls.push(queue.send(messages.shift()!), queue.send(messages.splice(0, 3)));
+        await (calls.length % 3 === 0 ? nextTurn() : undefined);
+      }
+
+      await Promise.all(calls);
+      assert.equal(
+        log.accepted.map(({ payload }) => ({ payload })),
+        longList(),
+      );
+    },
+  );
+});
+
 test('close waits for a single send whose schema check or Blob is not ready', () => {
   const log = new ScriptedLog();
   return withClient(

@@ -2,7 +2,7 @@
 
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import type { PayloadCheck, Refusal } from '../receive/payload-schema.ts';
+import type { PayloadCheck, Refusals } from '../receive/payload-schema.ts';
 import type { Turn } from './id-order.ts';
 import type { OpenCall, SendCallOptions } from './open-calls.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
@@ -20,7 +20,6 @@ export interface SendCall {
 }
 
 type OneOrList = OutgoingMessage | readonly OutgoingMessage[];
-type Refusals = readonly (Refusal | undefined)[];
 
 /** The messages of a call, each with its turn, and with the refusal of its schema check. */
 interface CheckedMessages {
@@ -72,26 +71,28 @@ export function sendAll(
   one: OneOrList,
   turns: readonly (Turn | undefined)[] = [],
 ): Promise<Receipt | Receipt[]> {
-  const { sender, options, check, send } = call;
-  const isPlain = !isList(one) && !hasBlob(one) && check === undefined && !options?.wait;
-  if (isPlain) {
-    return send(one, turns[0]);
-  }
-
+  const { sender, options, check } = call;
   // The program may reuse its array as soon as the call returns.
   const messages = isList(one) ? [...one] : [one];
+  const checked = check?.refusalsOf(messages) ?? [];
+
+  const mayEnterLate = isList(one) || hasBlob(one) || checked instanceof Promise;
+  if (!mayEnterLate && !options?.wait) {
+    return sendSingle(call, { messages, turns, refusals: checked, open: undefined });
+  }
+
   return sender.runCall<Receipt | Receipt[]>(options, (open) => {
-    const sendChecked = (refusals: Refusals) => {
-      const checked = { messages, turns, refusals, open };
-      return isList(one) ? sendList(call, checked) : sendSingle(call, checked);
-    };
-    return check === undefined ? sendChecked([]) : afterCheck(check, messages, open, sendChecked);
+    const sendChecked = (refusals: Refusals) =>
+      (isList(one) ? sendList : sendSingle)(call, { messages, turns, refusals, open });
+    return checked instanceof Promise
+      ? afterCheck(checked, messages, open, sendChecked)
+      : sendChecked(checked);
   });
 }
 
-/** Calls `send` with the results of the schema check. An overdue call does not wait for them. */
+/** Calls `send` with the results of a schema check. An overdue call does not wait for them. */
 function afterCheck(
-  check: PayloadCheck,
+  checked: Promise<Refusals>,
   messages: readonly OutgoingMessage[],
   open: OpenCall | undefined,
   send: (refusals: Refusals) => Promise<Receipt | Receipt[]>,
@@ -100,7 +101,7 @@ function afterCheck(
     const refuseAll = () => resolve(send(messages.map(() => ({ error: waitedTooLong() }))));
     const stopListening = open?.onOverdue(refuseAll);
 
-    check.checkInOrder(messages, (refusals) => {
+    void checked.then((refusals) => {
       stopListening?.();
       if (!open?.isOverdue) {
         resolve(send(refusals));

@@ -11,8 +11,8 @@ export interface CreateOptions extends CallOptions {
   /**
    * Succeed if the resource already exists with the same options. If an option differs, the error
    * names it. Omitted options, secrets and `paused` are not compared. If your previous token set up
-   * the webhook, `deadTo` or schedule, your current token takes it over. A caller that may not create
-   * the resource gets it if it may see it, whatever its options.
+   * the webhook, `deadTo` or schedule, your current token takes it over. Without permission to create
+   * it, you get the existing resource if you may see it. Its options are then not compared.
    */
   readonly ifNotExists?: boolean;
 }

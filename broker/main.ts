@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { Logger } from 'pino';
 import { eventHelp } from '../proto/event-table.ts';
 import { limits } from '../proto/limits.ts';
+import { catalogPartition } from '../proto/log/partition-hash.ts';
 import { clusterDefaults, type SettingFields } from '../proto/node-settings.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapters/storage-adapter.ts';
 import { findAdmin } from './auth/accounts.ts';
@@ -24,6 +25,7 @@ import { queueFigures } from './runtime/figures/queue-figures.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
 import { processCpuMs } from './runtime/queries/work-meter.ts';
 import { RecordsDistrusted } from './runtime/recovery/admission.ts';
+import { awaitedMembersText } from './runtime/recovery/wait-text.ts';
 import { prepareDataFolder, removeNodeFiles, writeNodeFile } from './runtime/store/data-folder.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
 import { outageText } from './runtime/store/space-watch.ts';
@@ -400,8 +402,14 @@ async function startRuntime({
   runtime,
   log,
   failed,
+  waitingPages,
 }: NodeParts): Promise<void> {
-  const stopLogging = clock.every(waitingMs, () => log.info(waitingFor(settings, runtime)));
+  const stopLogging = clock.every(waitingMs, () => {
+    log.info(waitingFor(settings, runtime));
+    if (awaitedCatalogMembers(runtime).length > 0) {
+      waitingPages.show(() => waitingFor(settings, runtime));
+    }
+  });
   try {
     await Promise.race([runtime.start(), failed.then((error) => Promise.reject(error))]);
     refuseOtherPartitions(settings.partitions, runtime.cluster.partitions);
@@ -422,10 +430,8 @@ function refuseOtherPartitions(wanted: number | undefined, actual: number): void
   );
 }
 
-function waitingFor(
-  { cluster, store }: NodeSettings,
-  { membership, storage }: NodeRuntime,
-): string {
+function waitingFor({ cluster, store }: NodeSettings, runtime: NodeRuntime): string {
+  const { membership, storage } = runtime;
   if (storage.outage !== undefined) {
     return outageText(storage.outage);
   }
@@ -434,6 +440,10 @@ function waitingFor(
   }
   if (membership.admission?.waiting !== undefined) {
     return membership.admission.waiting;
+  }
+  const awaited = awaitedCatalogMembers(runtime);
+  if (awaited.length > 0) {
+    return awaitedMembersText(awaited);
   }
   if (membership.clusterIdentity !== undefined) {
     return 'waiting for the catalog; if all its in-sync replicas are lost, run chasqui cluster recover';
@@ -444,6 +454,13 @@ function waitingFor(
     return `waiting for ${cluster.coordinator}`;
   }
   return `waiting for nodes: ${size} of the ${cluster.expectNodes} that a new cluster needs are running`;
+}
+
+/** The catalog's members, if they are all down. Only they can lead it (replication.md, rule 5). */
+function awaitedCatalogMembers({ membership }: NodeRuntime): string[] {
+  const { inSync = [] } = membership.remembered(catalogPartition) ?? {};
+  const members = inSync.map(({ node }) => node);
+  return members.some((node) => membership.nodes.has(node)) ? [] : members.sort();
 }
 
 /** Stops waiting for `work` when `signal` aborts. The work itself continues. */

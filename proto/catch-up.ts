@@ -12,7 +12,15 @@ export interface CatchUpProgress {
   readonly stalledMs: number;
   /** The reason why the leader sends the replica nothing, if there is one. */
   readonly stopped?: StopReason | undefined;
+  /**
+   * The offset from which a diverged replica and its leader both have committed entries of their
+   * own. Undefined while the leader has none, and in releases before 0.9.0.
+   */
+  readonly divergedFrom?: number | undefined;
 }
+
+/** The part of a replica's progress that says why it copies nothing. */
+export type Stop = Pick<CatchUpProgress, 'stopped' | 'divergedFrom'>;
 
 /** The progress of the replica on one node. */
 export interface ReplicaCatchUp extends CatchUpProgress {

@@ -50,7 +50,7 @@ export const eventTable = {
   },
   replica_diverged: {
     level: 'error',
-    text: 'This node has {entries} confirmed entries of partition {partition} that the leader {leader} lacks, because a store has gone back. It keeps them, and does not follow {leader}. Do not delete the data of this node.',
+    text: 'This node has {entries} confirmed entries of partition {partition} that the leader {leader} lacks, because a store has gone back. They begin at offset {offset}. The node keeps them, and does not follow {leader}. Do not delete the data of this node.',
   },
   counts_estimated: {
     level: 'warn',

@@ -172,8 +172,8 @@ export class NodeRuntime {
       // The free space is reported every second, also to idle partitions.
       onInput: (type) => type === 'room' || this.#ticker.wake(),
       onLoaded: (partition) => this.hooks.partitionLoaded?.(partition),
-      onDiverged: (partition, leader, entries) =>
-        this.events.note('replica_diverged', { partition, leader, entries }),
+      onDiverged: (partition, { leader, from, entries }) =>
+        this.events.note('replica_diverged', { partition, leader, entries, offset: from }),
       onFull: () => this.#startup.diskIsFull(),
       onFailure,
     });

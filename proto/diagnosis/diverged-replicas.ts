@@ -12,24 +12,97 @@ import { partitionsWords } from './stalled-replicas.ts';
 export const hasDivergedCatalog = (name: string, { partitions }: ClusterHealth): boolean =>
   stoppedOn(name, 'diverged', partitions).some(({ partition }) => partition === catalogPartition);
 
-/** Finds the nodes with diverged replicas. `node` is the one that has kept the confirmed messages. */
-function findDiverged(cluster: ClusterHealth) {
+type Partition = ClusterHealth['partitions'][number];
+
+type Divergence = {
+  /** The node that has kept the confirmed messages. */
+  node: string;
+  leaders: string;
+  partitions: string;
+  /** The same partitions without the catalog. */
+  dataPartitions?: string | undefined;
+  catalog?: string;
+  drainFirst?: string;
+  /** The running nodes that follow the leaders' logs. */
+  others?: string | undefined;
+  /** The members that are down, and may still take over without a loss. */
+  startFirst?: string | undefined;
+};
+
+const listOf = (items: readonly (string | number)[]): string | undefined =>
+  listText([...new Set(items)]) || undefined;
+
+function findDiverged(cluster: ClusterHealth): Divergence[] {
   return cluster.nodes.flatMap(({ name }) => {
     const diverged = stoppedOn(name, 'diverged', cluster.partitions);
     if (diverged.length === 0) {
       return [];
     }
 
-    const leaders = new Set(diverged.map(({ leader }) => leader));
+    const numbers = diverged.map(({ partition }) => partition);
     const isOnlyMember = cluster.partitions.some(({ inSync }) => inSync.join() === name);
     return {
       node: name,
-      leaders: listText([...leaders].sort()),
-      partitions: listText(diverged.map(({ partition }) => partition)),
+      leaders: listOf(diverged.map(({ leader }) => leader).sort())!,
+      partitions: listText(numbers),
+      dataPartitions: listOf(numbers.filter((partition) => partition !== catalogPartition)),
       ...(hasDivergedCatalog(name, cluster) && { catalog: 'diverged' }),
       ...(isOnlyMember && { drainFirst: name }),
+      others: listOf(
+        diverged.flatMap((partition) => nodesWithLeaderLog(partition, cluster)).sort(),
+      ),
+      startFirst: listOf(diverged.flatMap((one) => awaitedMembers(name, one, cluster)).sort()),
     };
   });
+}
+
+/** The running nodes that have the leader's log. Every node follows the catalog. */
+function nodesWithLeaderLog(partition: Partition, { nodes }: ClusterHealth): string[] {
+  const follows = (name: string) =>
+    partition.partition === catalogPartition || partition.replicas.includes(name);
+  const hasDiverged = (name: string) => stoppedOn(name, 'diverged', [partition]).length > 0;
+
+  const running = nodes.filter(({ live }) => live).map(({ name }) => name);
+  return running.filter((name) => follows(name) && !hasDiverged(name));
+}
+
+/**
+ * The members that are down while the leader may have committed nothing of its own. A leader of
+ * 0.8.0 reports a diverged replica in that state too.
+ */
+function awaitedMembers(name: string, partition: Partition, { nodes }: ClusterHealth): string[] {
+  const { divergedFrom } = partition.catchUps!.find(({ node }) => node === name)!;
+  if (divergedFrom !== undefined || !partition.tooFewCopies) {
+    return [];
+  }
+  return partition.inSync.filter((member) => !nodes.some((one) => one.name === member && one.live));
+}
+
+/** The advice while a member can still take over. */
+function waitWords({ startFirst, others }: Partial<Divergence>): string {
+  return `Start ${startFirst}, which may take over without a loss. If that is impossible, stop ${others}, and run chasqui cluster recover.`;
+}
+
+/** The advice for two logs that both have committed entries of their own. */
+function choiceWords(facts: Partial<Divergence>): string {
+  const { node = 'the node', leaders = 'the leader', others = 'the other nodes' } = facts;
+  const { dataPartitions, catalog, drainFirst } = facts;
+  const losses = [
+    dataPartitions && `the confirmed messages of ${partitionsWords(dataPartitions)}`,
+    catalog && 'the users, permissions and queues',
+  ];
+  const lost = losses.filter(Boolean).join(', and ') || 'the confirmed messages';
+
+  return [
+    drainFirst && 'Drain it, because some partitions have no other replica.',
+    'Stop it, and save its store with chasqui storage backup. Then choose one log.',
+    `To keep the log of ${leaders}, run chasqui storage renew on ${node}, and start it.`,
+    `That loses ${lost} that only ${node} may have, until you resend them from the saved store.`,
+    `To keep the log of ${node}, stop ${others}, start ${node}, and run chasqui cluster recover.`,
+    'That loses what was confirmed since the store went back.',
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 export const divergedReplicaRow = nodeRow({
@@ -42,8 +115,11 @@ export const divergedReplicaRow = nodeRow({
     node: 'public',
     leaders: 'public',
     partitions: 'public',
+    dataPartitions: 'public',
     catalog: 'public',
     drainFirst: 'public',
+    others: 'public',
+    startFirst: 'public',
   },
   title: ({ node, leaders }) => `${node} has confirmed messages that are missing on ${leaders}`,
   state: 'diverged',
@@ -51,11 +127,9 @@ export const divergedReplicaRow = nodeRow({
     `Another node's store has gone back, as after restoring a disk image. Both logs of ${partitionsWords(partitions)} are kept.`,
     ...(catalog ? [`The catalog differs too, so ${node} serves no clients.`] : []),
   ],
-  advise({ node = 'the node', drainFirst }) {
-    const drain = drainFirst ? ' Drain it, because some partitions have no other replica.' : '';
-    return checkNodes(
-      `Delete nothing on ${node}.${drain} Stop it, save its store with chasqui storage backup, run chasqui storage renew, and start it. Then resend the missing messages from the saved store.`,
-    );
+  advise(facts) {
+    const next = facts.startFirst ? waitWords(facts) : choiceWords(facts);
+    return checkNodes(`Delete nothing on ${facts.node ?? 'the node'}. ${next}`);
   },
   breaks: 'node',
 });

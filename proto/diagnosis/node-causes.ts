@@ -269,6 +269,8 @@ export interface FoundCause {
   readonly missingCopies: number;
   /** The number of partitions that have no leader or too few copies because of it. */
   readonly refusing: number;
+  /** The number of partitions that have no leader until its node or another member returns. */
+  readonly leaderless: number;
   /** The partitions whose move cannot finish because of it. */
   readonly blockedMoves: readonly number[];
 }
@@ -308,6 +310,7 @@ export function findNodeCauses(cluster: ClusterHealth): FoundCause[] {
     ...cause,
     missingCopies: effects.filter(({ lacksBy }) => lacksBy.includes(cause)).length,
     refusing: effects.filter(({ refusedBy }) => refusedBy.includes(cause)).length,
+    leaderless: effects.filter(({ awaits }) => awaits.includes(cause)).length,
     blockedMoves: effects
       .filter(({ blockedBy }) => blockedBy.includes(cause))
       .map(({ partition }) => partition.partition),
@@ -356,11 +359,22 @@ function effectsOn(
     refuses,
     refusedBy: refuses ? blamedFor(causes, wanted, false, cluster) : [],
     lacksBy: missing.map(causeOf),
+    awaits: awaitedMembers(partition, cluster, serving).map(causeOf),
     blockedBy: target.filter(isIncomplete).map(causeOf),
     lags: !isShaken && complete + new Set(missing.filter(isExplained)).size < planned,
     // Without ZooKeeper, no replica can join an in-sync set.
     canCatchUp: cluster.coordinatorReachable,
   };
+}
+
+/** The members of a partition that has no leader because all of them are absent (rule 5). */
+function awaitedMembers(
+  { leader, inSync }: Partition,
+  { coordinatorReachable }: ClusterHealth,
+  serving: readonly string[],
+): readonly string[] {
+  const areAllAbsent = inSync.every((node) => !serving.includes(node));
+  return leader === '' && coordinatorReachable && areAllAbsent ? inSync : [];
 }
 
 /**
@@ -411,6 +425,7 @@ export function describeCause(found: FoundCause, maySeePrivate: boolean) {
   const details = [
     ...(row.details?.(facts) ?? []),
     ...lackWords(found),
+    ...leaderlessWords(found),
     ...blockedMoveWords(found),
   ];
   return {
@@ -432,6 +447,19 @@ function lackWords({ missingCopies, refusing }: FoundCause): string[] {
     refusing > 0 && `${are(refusing)} refusing writes.`,
   ].filter(Boolean);
   return sentences.length === 0 ? [] : [sentences.join(' ')];
+}
+
+function leaderlessWords({ row, nodes: [node], facts, leaderless }: FoundCause): string[] {
+  const canBeStarted = ['node_down', 'node_stopped'].includes(row.cause) && !facts.waiting;
+  if (leaderless === 0 || !canBeStarted) {
+    return [];
+  }
+
+  const partitions = leaderless === 1 ? '1 partition' : `${countWords(leaderless)} partitions`;
+  return [
+    `Start ${node} first: it has an in-sync replica of ${partitions} without a leader.`,
+    'If no such replica can return, run chasqui cluster recover.',
+  ];
 }
 
 function blockedMoveWords({ row, nodes: [node], blockedMoves }: FoundCause): string[] {

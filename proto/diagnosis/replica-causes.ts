@@ -31,6 +31,12 @@ export const refusesWrites = (lack: string | undefined): boolean =>
 const findUnexplained = ({ partitions }: ClusterHealth) =>
   partitions.length === 0 ? [] : [{ partitions: listText(partitions.map((one) => one.partition)) }];
 
+/** Lists the partitions whose members have all given up their stores. */
+function lostIn({ partitions }: ClusterHealth): string | undefined {
+  const lost = partitions.filter(({ replicas, inSync }) => replicas.length > 0 && !inSync.length);
+  return listText(lost.map(({ partition }) => partition)) || undefined;
+}
+
 const awaitCopies = () =>
   checkNodes('Wait until the replicas have caught up, and stop no node until then.');
 
@@ -40,14 +46,18 @@ export const noLeaderRow = nodeRow({
   cause: 'no_leader',
   severity: 'failure',
   meaning: 'Partitions have no leader for no known reason.',
-  find: findUnexplained,
-  facts: { partitions: 'public' },
+  find: (cluster) => findUnexplained(cluster).map((facts) => ({ ...facts, lost: lostIn(cluster) })),
+  facts: { partitions: 'public', lost: 'public' },
   identity: () => 'no_leader',
   title: () => 'No leader',
   short: () => 'no leader',
   details: ({ partitions }) => [`Nothing is sent or received in ${partitionsWords(partitions)}.`],
-  advise: () =>
-    checkNodes('Wait a few seconds for the election. If it takes longer, check the nodes.'),
+  advise: ({ lost }) =>
+    checkNodes(
+      lost
+        ? `No in-sync replica of ${partitionsWords(lost)} is left. Run chasqui cluster recover, which shows its plan first.`
+        : 'Wait a few seconds for the election. If it takes longer, check the nodes.',
+    ),
 });
 
 export const tooFewCopiesRow = nodeRow({

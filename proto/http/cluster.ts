@@ -61,6 +61,9 @@ const CatchUp = exact({
       'The reason why it copies nothing. paused: its disk lacks the space. diverged: it has confirmed entries that its leader lacks',
     ),
   ),
+  divergedFrom: optionalCount(
+    'The offset from which it and its leader both have confirmed entries that the other lacks',
+  ),
 });
 
 const Disk = exact({

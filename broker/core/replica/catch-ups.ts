@@ -1,4 +1,4 @@
-import type { ReplicaCatchUp, StopReason } from '../../../proto/catch-up.ts';
+import type { ReplicaCatchUp, Stop } from '../../../proto/catch-up.ts';
 import { CatchUp } from './catch-up.ts';
 import type { Followers } from './followers.ts';
 import type { InSyncView } from './in-sync-view.ts';
@@ -14,14 +14,14 @@ export class CatchUps {
   readonly #view: InSyncView;
   readonly #followers: Followers;
   /** Returns the nodes to which the leader sends nothing, and the reason for each. */
-  readonly #stopped: () => ReadonlyMap<string, StopReason>;
+  readonly #stopped: () => ReadonlyMap<string, Stop>;
   readonly #byNode = new Map<string, CatchUp>();
 
   constructor(
     context: ReplicaContext,
     view: InSyncView,
     followers: Followers,
-    stopped: () => ReadonlyMap<string, StopReason>,
+    stopped: () => ReadonlyMap<string, Stop>,
   ) {
     this.#stopped = stopped;
     this.#context = context;
@@ -43,7 +43,7 @@ export class CatchUps {
     return Array.from(new Set([...copying, ...stopped.keys()]), (node) => ({
       node,
       ...(this.#byNode.get(node)?.progress ?? { stalledMs: 0 }),
-      ...(stopped.has(node) && { stopped: stopped.get(node) }),
+      ...stopped.get(node),
     }));
   }
 

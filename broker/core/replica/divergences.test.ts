@@ -18,18 +18,24 @@ function restoredLeader(members = ['a', 'b']): ReplicaRig {
 const helloOf = (node: string, changes: Partial<Hello>) =>
   helloFrom(node, { leaderEpoch: 2, end: 8, starts, ...changes });
 
+/** Shows the leader a retired replica of `c`, with 8 committed entries of the first epoch. */
+const showRetired = ({ machine }: ReplicaRig) =>
+  machine.leading!.divergences.compare('c', { starts, committed: 8 });
+
 const divergedAt = ({ machine }: ReplicaRig) =>
   machine.leading!.catchUps.progress.flatMap(({ node, stopped }) =>
     stopped === 'diverged' ? [node] : [],
   );
 
-test('a leader gives up its store if a member has committed entries that it lacks', () => {
-  assert.equal(restoredLeader().hear('b', helloOf('b', { committed: 4 })), [
-    {
-      type: 'rotateStorage',
-      reason: 'this store has gone back: it lacks committed entries that b has',
-    },
-  ]);
+test('a leader gives up its store if any follower has committed entries that it lacks', () => {
+  for (const node of ['b', 'c']) {
+    assert.equal(restoredLeader().hear(node, helloOf(node, { committed: 4 })), [
+      {
+        type: 'rotateStorage',
+        reason: `this store has gone back: it lacks committed entries that ${node} has`,
+      },
+    ]);
+  }
 });
 
 test('a member whose further entries are not known to be committed is told to truncate', () => {
@@ -40,8 +46,8 @@ test('a member whose further entries are not known to be committed is told to tr
   }
 });
 
-test('a replica outside the set that has such entries is reported, and gets no entries', () => {
-  const rig = restoredLeader();
+test('a replica that has diverged from a committed log is reported, and gets no entries', () => {
+  const rig = restoredLeader(['a']);
   const effects = rig.hear('c', helloOf('c', { committed: 8 }));
   assert.equal(
     effects.map(({ type }) => type),
@@ -51,9 +57,19 @@ test('a replica outside the set that has such entries is reported, and gets no e
   assert.equal(sent(rig.tell({ type: 'append', batch: batch(4, 2) })), []);
 });
 
-test('a member takes over with entries that only another replica knows to be committed', () => {
+test('a leader tells where two logs differ only once it has committed an entry of its own', () => {
+  const reportedBy = (rig: ReplicaRig) => {
+    showRetired(rig);
+    return rig.machine.leading!.catchUps.progress.find(({ node }) => node === 'c')!.divergedFrom;
+  };
+
+  assert.is(reportedBy(restoredLeader(['a', 'b'])), undefined);
+  assert.is(reportedBy(restoredLeader(['a'])), 3);
+});
+
+test('a member takes over with entries that only a retired replica knows to be committed', () => {
   const rig = restoredLeader();
-  rig.hear('c', helloOf('c', { committed: 8 }));
+  showRetired(rig);
   assert.is(of(rig.hear('b', helloOf('b', { committed: 3 })), 'rotateStorage').length, 1);
 });
 
@@ -72,7 +88,7 @@ test('a leader that has committed since keeps its store, whoever has the other l
 test('no replica joins while a member with the lost entries may still take over', () => {
   const proposals = (rig: ReplicaRig) => {
     rig.read({ ...rig.machine.leading!.view.record, replicas: ['a', 'b', 'c', 'd'] });
-    rig.hear('c', helloOf('c', { committed: 8 }));
+    showRetired(rig);
     rig.hear('d', helloOf('d', { end: 3 }));
     rig.hear('d', ackFrom('d', 4, 2));
     return of(rig.pass(1), 'propose').length;

@@ -29,8 +29,16 @@ export class Divergences {
    * that has the lost entries may then still return.
    */
   get mayBeTakenOver(): boolean {
-    const { knownCommitted } = this.#context.log;
-    return [...this.#logs.values()].some((other) => knownCommitted <= this.#partingOf(other));
+    return this.nodes.some((node) => this.divergedFrom(node) === undefined);
+  }
+
+  /**
+   * The offset from which a diverged replica and this leader both have committed entries of their
+   * own. Undefined while the leader has none.
+   */
+  divergedFrom(node: string): number | undefined {
+    const parting = this.#partingOf(this.#logs.get(node)!);
+    return parting < this.#context.log.knownCommitted ? parting : undefined;
   }
 
   /** Whether the leader has all committed entries of a node's replica. Remembers it if not. */

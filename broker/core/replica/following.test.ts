@@ -89,7 +89,7 @@ function afterRestart(
 }
 
 const refusedCut = [
-  { type: 'diverged', leader: 'c', entries: 1 },
+  { type: 'diverged', leader: 'c', from: 3, entries: 1 },
   { type: 'commit', highWatermark: 4 },
 ];
 

@@ -269,7 +269,8 @@ export class Following {
     }
 
     if (!this.hasDiverged) {
-      this.#context.emit({ type: 'diverged', leader: this.#leader!, entries: committed - end });
+      const entries = committed - end;
+      this.#context.emit({ type: 'diverged', leader: this.#leader!, from: end, entries });
     }
     this.hasDiverged = true;
     this.#stage = 'detached';

@@ -1,4 +1,4 @@
-import type { StopReason } from '../../../proto/catch-up.ts';
+import type { Stop } from '../../../proto/catch-up.ts';
 import { EpochStarts } from '../log/epoch-starts.ts';
 import { CatchUps } from './catch-ups.ts';
 import { ConfirmRounds } from './confirm-rounds.ts';
@@ -131,10 +131,9 @@ export class Leading {
     const { log } = this.#context;
     const { attempt, storageId, starts, committed = 0 } = hello;
     const end = log.epochs.matchEnd(log.writeEnd, new EpochStarts(starts), hello.end);
-    const isInSyncMember = this.view.holds({ node: from, storageId });
 
     const lacksCommitted = end < this.divergences.committedIn(hello);
-    if (lacksCommitted && isInSyncMember && log.knownCommitted <= end) {
+    if (lacksCommitted && log.knownCommitted <= end) {
       const reason = `this store has gone back: it lacks committed entries that ${from} has`;
       this.#context.emit({ type: 'rotateStorage', reason });
       return;
@@ -147,6 +146,7 @@ export class Leading {
       return;
     }
 
+    const isInSyncMember = this.view.holds({ node: from, storageId });
     this.followers.hello(from, hello, end, isInSyncMember, this.#planFor(from, hello, end));
   }
 
@@ -314,11 +314,15 @@ export class Leading {
   }
 
   /** The nodes to which this leader sends nothing, and the reason for each. */
-  #stopped(): Map<string, StopReason> {
-    return new Map([
-      ...this.pauses.nodes.map((node) => [node, 'paused'] as const),
-      ...this.divergences.nodes.map((node) => [node, 'diverged'] as const),
-    ]);
+  #stopped(): Map<string, Stop> {
+    const stops = new Map<string, Stop>();
+    for (const node of this.pauses.nodes) {
+      stops.set(node, { stopped: 'paused' });
+    }
+    for (const node of this.divergences.nodes) {
+      stops.set(node, { stopped: 'diverged', divergedFrom: this.divergences.divergedFrom(node) });
+    }
+    return stops;
   }
 
   #changeInSync(): void {

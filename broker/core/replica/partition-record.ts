@@ -54,6 +54,20 @@ export function isMember(members: readonly Member[], { node, storageId }: Member
   return members.some((member) => member.node === node && member.storageId === storageId);
 }
 
+/**
+ * The members that can lead now or after their return. A node that is registered with another store
+ * has given up the member's store (docs/internals/replication.md, rule 22).
+ */
+export function remainingMembers(
+  { inSync }: PartitionRecord,
+  registered: ReadonlyMap<string, { readonly storageId: string }>,
+): Member[] {
+  return inSync.filter(({ node, storageId }) => {
+    const store = registered.get(node);
+    return store === undefined || store.storageId === storageId;
+  });
+}
+
 /** Whether a record names the node anywhere: as leader, member, replica or target of a move. */
 export function namesNode(record: PartitionRecord, name: string): boolean {
   const { leader, inSync, replicas, target = [] } = record;

@@ -139,7 +139,13 @@ export type ReplicaEffect =
    * Tell the operator that this replica keeps committed entries which its leader lacks
    * (docs/internals/replication.md, rules 12 and 70).
    */
-  | { readonly type: 'diverged'; readonly leader: string; readonly entries: number }
+  | {
+      readonly type: 'diverged';
+      readonly leader: string;
+      /** The offset of the first of these entries. */
+      readonly from: number;
+      readonly entries: number;
+    }
   /** Stop this node and keep its log for the operator (docs/internals/replication.md, rule 4). */
   | { readonly type: 'quarantine'; readonly reason: string };
 

@@ -110,6 +110,45 @@ test('a node whose catalog has diverged is named as the one to keep, and its net
   assert.not.match(cause!, /network|Drain/);
 });
 
+test('the advice to give up a store names both choices, and what each loses', () => {
+  const adviceFor = (...numbers: number[]) =>
+    causesOf(
+      {},
+      numbers.map((partition) => stoppedOnN3('diverged', partition)),
+    )[0]!;
+
+  assert.match(adviceFor(1, 4), 'To keep the log of n1, run chasqui storage renew on n3');
+  assert.match(adviceFor(1, 4), 'loses the confirmed messages of partitions 1 and 4 that only n3');
+  assert.match(adviceFor(1, 4), 'To keep the log of n3, stop n1 and n2, start n3, and run chasqui');
+  assert.match(adviceFor(0, 4), 'messages of partition 4, and the users, permissions and queues');
+  assert.match(adviceFor(0), 'loses the users, permissions and queues that only n3');
+});
+
+test('no store is given up while its leader may have committed nothing, and a member is down', () => {
+  const adviceFor = (proof: object) => {
+    const { catchUps, ...partition } = stoppedOnN3('diverged');
+    const stuck = { ...partition, tooFewCopies: true, catchUps: [{ ...catchUps[0], ...proof }] };
+    return causesOf({ n2: { live: false } }, [stuck]).find((cause) => cause.startsWith('n3'))!;
+  };
+
+  assert.match(adviceFor({}), /Delete nothing on n3. Start n2, .* stop n1, and run chasqui/);
+  assert.not.match(adviceFor({}), 'renew');
+  assert.match(adviceFor({ divergedFrom: 7 }), 'storage renew');
+});
+
+test('a partition without a leader names the member to start, or else the recovery', () => {
+  const leaderless = (...inSync: string[]) => [
+    { partition: 1, leader: '', replicas: three, inSync },
+  ];
+  const down = { n1: { live: false }, n2: { live: false } };
+
+  const [member, other] = causesOf(down, leaderless('n1'));
+  assert.match(member!, /Start n1 first: .* 1 partition without a leader.* cluster recover/);
+  assert.not.match(other!, /first|recover/);
+  assert.not.match(causesOf(down, leaderless('n1', 'n3')).join(), /first|recover/);
+  assert.match(causesOf({}, leaderless())[0]!, /No in-sync replica of partition 1 .* recover/);
+});
+
 test('a node that keeps a diverged replica after a move must first give away its only replicas', () => {
   const only = (node: string) => ({ leader: node, replicas: [node], inSync: [node], minInSync: 1 });
   const moved = { ...stoppedOnN3('diverged'), ...only('n1') };

@@ -15,7 +15,11 @@ import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Decision, NodeReport } from '../../core/controller/controller-view.ts';
 import { missingNodes, wantedCopies } from '../../core/controller/counted-nodes.ts';
-import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import {
+  type PartitionRecord,
+  remainingMembers,
+  type VersionedRecord,
+} from '../../core/replica/partition-record.ts';
 import { roomForEntries } from '../../core/replica/room-for-entries.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
@@ -389,8 +393,14 @@ export class Membership {
       absent: this.#absent,
       nodes: [{ name, isDraining, zone, description: own }, ...(await Promise.all(nodes))],
       bridged: this.reach.brokenLinks,
-      remembered: (partition) => this.leaders.record(partition)?.record,
+      remembered: (partition) => this.remembered(partition),
     };
+  }
+
+  /** A partition's last known record, without the members whose stores were given up. */
+  remembered(partition: number): PartitionRecord | undefined {
+    const record = this.leaders.record(partition)?.record;
+    return record && { ...record, inSync: remainingMembers(record, this.#nodes) };
   }
 
   /**

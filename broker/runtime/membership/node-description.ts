@@ -116,7 +116,7 @@ export interface ClusterDescription {
   }[];
   /** The nodes that this node cannot reach, although its peers can. */
   readonly bridged: readonly string[];
-  /** Returns the last known leader and replicas of a partition. */
+  /** Returns a partition's last known record, without the members whose stores were given up. */
   remembered(partition: number): PartitionRecord | undefined;
 }
 

@@ -98,12 +98,25 @@ export class ReplicaOpener {
     });
   }
 
+  /** Reads a record, and remembers it. A node that waits can then name the members. */
+  async #read(partition: number): Promise<VersionedRecord | undefined> {
+    const versioned = await this.#tools.read(partition);
+    if (versioned !== undefined) {
+      this.#tools.leaders.heard(partition, versioned);
+    }
+    return versioned;
+  }
+
   async #open(partition: number): Promise<void> {
-    const { hosted, name, storage, leaders, connected, registration, watch, read, isClosed } =
+    const { hosted, name, storage, leaders, connected, registration, watch, isClosed } =
       this.#tools;
     const store = this.#tools.store();
     if (store?.note.doubtful.includes(partition)) {
-      await replaceDoubtful(partition, { ...this.#tools, store, read: () => read(partition) });
+      await replaceDoubtful(partition, {
+        ...this.#tools,
+        store,
+        read: () => this.#read(partition),
+      });
       if (isClosed()) {
         return;
       }

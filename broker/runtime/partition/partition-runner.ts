@@ -578,7 +578,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
         this.#install(effect.from).catch(this.#failed);
         return;
       case 'diverged':
-        this.#tools.onDiverged(this.partition, effect.leader, effect.entries);
+        this.#tools.onDiverged(this.partition, effect);
         return;
       case 'rotateStorage':
       case 'quarantine':

@@ -4,6 +4,7 @@ import type { Fold } from '../../core/log/fold.ts';
 import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
 import type { ClockSet, InputOf, PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
+import type { EffectOf } from '../../core/replica/replica-input.ts';
 import type { ReplicaSettings } from '../../core/replica/replica-settings.ts';
 import type { FeedHub } from '../feed/feed-hub.ts';
 import type { Clock } from '../time/clock.ts';
@@ -79,8 +80,8 @@ export interface RunnerTools extends StoreTools, ReadTools {
    * Called for each input of the leader's state machine, because any of them may set a deadline.
    */
   onInput?(type: string): void;
-  /** Called when a replica finds that it has committed `entries` which its leader lacks. */
-  onDiverged(partition: number, leader: string, entries: number): void;
+  /** Called when a replica finds that it has committed entries which its leader lacks. */
+  onDiverged(partition: number, divergence: EffectOf<'diverged'>): void;
   /** Called when a write has failed because the disk is full. */
   onFull(): void;
   /** Called at a fatal error in a partition, to stop the node. */

@@ -18,6 +18,10 @@ export function notKeptText(partitions: readonly number[], failure: string): str
 export const catalogText =
   'This store was restored, is empty or has failed, so the node waits for a leader of the catalog. If no node has a sound store, as after a restore of the whole cluster, start all nodes and run chasqui cluster recover.';
 
+/** The line for a node whose catalog has no leader, because these members are all down. */
+export const awaitedMembersText = (nodes: readonly string[]): string =>
+  `The node waits for a leader of the catalog. Start ${nodes.join(' or ')}, whose replica of it is in sync. If no such replica can return, start all other nodes and run chasqui cluster recover.`;
+
 /** The line for a restored store where the usual advice would harm, or undefined. */
 export function restoredText(
   reason: WaitReason,

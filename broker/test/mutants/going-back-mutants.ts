@@ -84,9 +84,16 @@ export const goingBackMutants: readonly Mutant[] = [
     killer: { seams: 'revival' },
   },
   {
-    name: 'going back: a leader gives up its store for a replica that is no member',
-    find: 'lacksCommitted && isInSyncMember &&',
-    replace: 'lacksCommitted &&',
+    name: 'going back: a leader gives up its store only for a member',
+    find: 'if (lacksCommitted && log.knownCommitted',
+    replace:
+      'if (lacksCommitted && this.view.holds({ node: from, storageId }) && log.knownCommitted',
+    killer: { test: 'scenarios/running-images.gate' },
+  },
+  {
+    name: 'going back: a leader that has committed nothing reports two committed logs',
+    find: 'parting < this.#context.log.knownCommitted',
+    replace: 'parting <= this.#context.log.knownCommitted',
     killer: { test: 'replica/divergences.test' },
   },
   {

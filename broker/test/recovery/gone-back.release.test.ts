@@ -27,11 +27,33 @@ function takeImage(operator: Operator, name: string): () => void {
   };
 }
 
+/** Sends in two rounds. The second tells the followers that the first is committed. */
+async function sendWithProof(operator: Operator): Promise<void> {
+  await operator.send(4);
+  await operator.send(1);
+}
+
 /** Stops a node last, so that it is a member of every in-sync set when it returns. */
 async function stopAll(operator: Operator, last: string): Promise<void> {
   const others = operator.names.filter((name) => name !== last);
   await operator.stop(others);
   await operator.stop([last]);
+}
+
+/** A lone node is elected 5 s after its start. It then serves cut off, or waits for its catalog. */
+const isElected = ({ output }: Served) => /"serving"|(waiting for the catalog.*){3}/s.test(output);
+
+/** Runs `cluster recover`, and accepts the loss that its plan names. */
+async function recoverWithLoss(operator: Operator): Promise<void> {
+  const [plan] = (await operator.recover('--dry-run', '--wait', '5s')).rows;
+  const recovered = await operator.recover('--accept-loss', plan.code, '--wait', '5s');
+  assert.is(recovered.exitCode, 0, recovered.errors);
+}
+
+async function failuresAt(operator: Operator, name: string) {
+  await using client = await connect({ nodes: operator.node(name).address, token: operator.token });
+  const { causes } = await client.why();
+  return causes.filter(({ severity }) => severity === 'failure');
 }
 
 async function clusterAt(operator: Operator, name: string) {
@@ -44,11 +66,8 @@ async function clusterAt(operator: Operator, name: string) {
  * some partitions, and on a busy machine these have no leader for a moment.
  */
 async function untilFailures(operator: Operator, name: string, titles: readonly string[]) {
-  await using client = await connect({ nodes: operator.node(name).address, token: operator.token });
   await waitUntil(`${name} reports only [${titles}]`, async () => {
-    const { causes } = await client.why();
-    const failures = causes.filter(({ severity }) => severity === 'failure');
-    const reported = failures.map(({ title }) => title);
+    const reported = (await failuresAt(operator, name)).map(({ title }) => title);
     assert.equal(reported, titles);
     return true;
   });
@@ -89,14 +108,12 @@ test('a member takes over from a restored node that was elected first, and no so
     await operator.found(3);
     await operator.send(2);
     const restore = takeImage(operator, 'n1');
-    await operator.send(5);
+    await sendWithProof(operator);
     await stopAll(operator, 'n1');
 
     restore();
     const restored = await operator.launch('n1');
-    // Its election comes 5 s after its start. It then serves cut off, or waits for its catalog.
-    const isElected = () => /"serving"|(waiting for the catalog.*){3}/s.test(restored.output);
-    await waitUntil('n1 is elected', isElected, slowly);
+    await waitUntil('n1 is elected', () => isElected(restored), slowly);
     await Promise.all([operator.launch('n2'), operator.launch('n3')]);
 
     await restored.ended();
@@ -108,29 +125,110 @@ test('a member takes over from a restored node that was elected first, and no so
     await operator.expectAll();
   }));
 
+/**
+ * Restores n3, and starts it before n2, which has left the in-sync sets.
+ * Resolves when n3 has given way and runs again, while n1 is still down.
+ */
+async function giveWayToFollower(operator: Operator): Promise<void> {
+  await operator.found(3);
+  await operator.send(2);
+  const restore = takeImage(operator, 'n3');
+  await sendWithProof(operator);
+  {
+    await using client = await operator.client();
+    await client.queues.create({ name: 'late' });
+  }
+  await operator.stop(['n2']);
+  await waitUntil('n2 has left the in-sync sets', async () => {
+    const { partitions } = await clusterAt(operator, 'n1');
+    const replicas = partitions.flatMap((partition) => partition.replicas);
+    return !replicas.some(({ node, inSync }) => node === 'n2' && inSync);
+  });
+  await stopAll(operator, 'n3');
+
+  restore();
+  const restored = await operator.launch('n3');
+  await waitUntil('n3 is elected', () => isElected(restored), slowly);
+  await operator.launch('n2');
+  await restored.ended();
+  assert.match(restored.output, 'this store has gone back: it lacks committed entries that n2');
+
+  const waiting = await operator.launch('n3');
+  await waiting.waits(/Start n1, whose replica of it is in sync.* chasqui cluster recover/);
+}
+
+test('a restored leader gives way to a follower outside the in-sync set, and names the node to start', () =>
+  withOperator(async (operator) => {
+    await giveWayToFollower(operator);
+
+    await operator.start(['n1']);
+    await operator.ready();
+    await operator.inSync();
+    await operator.expectAll();
+    await untilFailures(operator, 'n1', []);
+  }));
+
+test("a recovery continues with that follower's log if the member is gone for good", () =>
+  withOperator(async (operator) => {
+    await giveWayToFollower(operator);
+
+    await recoverWithLoss(operator);
+    await operator.ready(['n2', 'n3']);
+    await operator.expectAll();
+    await operator.send(1, ['q0']);
+  }));
+
+/**
+ * Lets the restored n1 confirm a message before n2 returns. Resolves with the payloads of q0 that
+ * were confirmed before the restore.
+ */
+async function diverge(operator: Operator): Promise<string[]> {
+  await operator.found(2, '--copies', '2', '--min-in-sync', '1');
+  await operator.send(2);
+  const restore = takeImage(operator, 'n1');
+  const inImage = [...operator.confirmed.get('q0')!];
+  await sendWithProof(operator);
+  {
+    await using client = await operator.client();
+    await client.queues.create({ name: 'late' });
+  }
+  const beforeRestore = [...operator.confirmed.get('q0')!];
+  await stopAll(operator, 'n1');
+
+  restore();
+  await operator.start(['n1']);
+  operator.confirmed.set('q0', inImage);
+  await operator.send(1, ['q0']);
+
+  const sound = await operator.launch('n2');
+  await sound.waits(/catalog has confirmed changes that the catalog's leader lacks/);
+  await untilFailures(operator, 'n1', ['n2 has confirmed messages that are missing on n1']);
+  assert.match(sound.output, 'replica_diverged');
+  return beforeRestore;
+}
+
+test('the sound log wins if the operator stops the leader and recovers, as why advises', () =>
+  withOperator(async (operator) => {
+    const beforeRestore = await diverge(operator);
+    const { advice } = (await failuresAt(operator, 'n1'))[0]!;
+    assert.match(advice, /loses the confirmed messages of partitions [\d, and]+, and the users,/);
+    assert.match(
+      advice,
+      'To keep the log of n2, stop n1, start n2, and run chasqui cluster recover',
+    );
+
+    await operator.stop(['n2']);
+    await operator.stop(['n1']);
+    await operator.launch('n2');
+    await recoverWithLoss(operator);
+    await operator.ready(['n2']);
+    assert.equal(await operator.waiting('q0'), beforeRestore.sort());
+    assert.equal(await operator.waiting('late'), []);
+  }));
+
 test('a leader that has committed since keeps its log, and the sound node keeps the other', () =>
   withOperator(async (operator) => {
-    await operator.found(2, '--copies', '2', '--min-in-sync', '1');
-    await operator.send(2);
-    const restore = takeImage(operator, 'n1');
-    const inImage = [...operator.confirmed.get('q0')!];
-    await operator.send(5);
-    {
-      await using client = await operator.client();
-      await client.queues.create({ name: 'late' });
-    }
-    const beforeRestore = [...operator.confirmed.get('q0')!];
-    await stopAll(operator, 'n1');
-
-    restore();
-    await operator.start(['n1']);
-    operator.confirmed.set('q0', inImage);
-    await operator.send(1, ['q0']);
-
-    const sound = await operator.launch('n2');
-    await sound.waits(/catalog has confirmed changes that the catalog's leader lacks/);
-    await untilFailures(operator, 'n1', ['n2 has confirmed messages that are missing on n1']);
-    assert.match(sound.output, 'replica_diverged');
+    const beforeRestore = await diverge(operator);
     await operator.node('n1').ready();
     await operator.send(1, ['q0']);
 

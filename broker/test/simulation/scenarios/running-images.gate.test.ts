@@ -6,6 +6,7 @@ import { backUp } from '../disaster.ts';
 import type { DiskCopy } from '../simulated-disk.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { keepMs, MovedPartition } from './moved-partition.ts';
+import { RestoredImage } from './restored-image.ts';
 
 const divergedNodes = (cluster: MovedPartition) =>
   cluster.node(cluster.record.leader!).runtime?.runner(1)?.leading?.divergences.nodes ?? [];
@@ -66,6 +67,17 @@ test('both logs are kept and both nodes stay up if the restored leader has commi
   assert.ok(hasMessage(sound, 'orders 10') && hasMessage(restored, 'orders 11'));
   assert.ok(sound.isUp && restored.isUp);
   assert.not.match(cluster.trace.join('\n'), 'gives up');
+});
+
+test('a restored leader gives way to a stale follower, and the partition waits for its member', async () => {
+  const cluster = await RestoredImage.of('n3', 'stale');
+  await cluster.bringBack('restored');
+  await cluster.bringBack('follower');
+  assert.match(cluster.trace.join('\n'), 'gives up');
+  assert.is(cluster.record.leader, undefined);
+
+  await cluster.bringBack('member');
+  await cluster.audit();
 });
 
 test('the old node keeps a moved replica whose new node has gone back', async () => {

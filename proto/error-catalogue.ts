@@ -220,7 +220,7 @@ export const errorCatalogue = {
   not_enough_replicas: kind(
     503,
     9,
-    'Too few replicas are available to store a message safely. Receiving still works. Try again.',
+    'Too few replicas are available to store a message safely. Try again.',
     true,
   ),
   storage_full: kind(

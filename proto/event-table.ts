@@ -114,7 +114,7 @@ export const eventTable = {
   overload_ended: { level: 'info', text: 'This node is no longer overloaded.' },
   sends_refused: {
     level: 'error',
-    text: 'Partitions that refuse sends: {partitions}. Too few replicas respond. Receiving still works.',
+    text: 'Partitions that refuse sends: {partitions}. Too few replicas respond, so acks fail too.',
   },
   sends_accepted: {
     level: 'info',
@@ -131,7 +131,7 @@ export const eventTable = {
   store_back: { level: 'info', text: 'The store responds again, after {seconds} s.' },
   disk_full: {
     level: 'error',
-    text: 'The disk is full: {freeMiB} MiB are free. This node takes no more messages, and replicas with free space take over as leaders. Receiving still works.',
+    text: 'The disk is full: {freeMiB} MiB are free. This node takes no more messages, and replicas with free space take over as leaders.',
   },
   disk_largest_part: {
     level: 'warn',

@@ -120,7 +120,7 @@ export interface StorageStats {
    * without the reserve of a database server. Undefined if the store cannot tell.
    */
   readonly freeBytes: number | undefined;
-  /** The facts behind `freeBytes`. They only explain it: no decision depends on them. */
+  /** The facts behind `freeBytes`. A store that leaves them out is taken to have no binary log. */
   readonly disk?: DiskFacts | undefined;
   /** The reason why `freeBytes` is undefined, as a sentence without its full stop. */
   readonly spaceUnknown?: string | undefined;

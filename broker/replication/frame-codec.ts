@@ -203,7 +203,12 @@ function toPeerMessage(message: IPartitionMessage): PeerMessage {
     };
   }
   if (hello) {
-    return { type: 'hello', ...scalarsOf(hello), starts: (hello.starts ?? []).map(scalarsOf) };
+    return {
+      type: 'hello',
+      ...scalarsOf(hello),
+      starts: (hello.starts ?? []).map(scalarsOf),
+      ...(hello.cancelled && { cancelled: scalarsOf(hello.cancelled) }),
+    };
   }
   const type = flatTypes.find((known) => message[known]);
   if (type === undefined) {

@@ -585,8 +585,9 @@ export class NodeRuntime {
     const ownBytes = freeBytes ?? Number.POSITIVE_INFINITY;
     this.#maintenance.isLowOnSpace = isLowOnSpace(freeBytes);
 
+    const { deletionFreesSpace } = this.#spaceWatch;
     for (const runner of this.#hosted.data) {
-      runner.tellReplica({ type: 'space', freeBytes });
+      runner.tellReplica({ type: 'space', freeBytes, deletionFreesSpace });
       runner.tell({ type: 'room', freeBytes: this.membership.roomFor(runner.partition, ownBytes) });
     }
   }

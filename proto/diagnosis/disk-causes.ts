@@ -4,8 +4,10 @@ import { replacedAfterMs, stoppedOn } from '../catch-up.ts';
 import { isLowOnSpace, lacksDiskSpace, limits } from '../limits.ts';
 import { pausedReplicasFeatureLevel } from '../log/feature-level.ts';
 import { catalogPartition } from '../log/partition-hash.ts';
+import { listText } from '../text/list-words.ts';
 import { type Advice, type ClusterHealth, nodeRow } from './cause-row.ts';
 import { checkNodes } from './sick-nodes.ts';
+import { partitionsWords } from './stalled-replicas.ts';
 import { countWords } from './words.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];
@@ -63,9 +65,9 @@ function fillerWords({ binaryLog, binaryLogBytes, otherBytes }: Fillers): string
 }
 
 /** The way to make room. `hint` follows the advice to purge a backlog. */
-function roomWords({ binaryLog, otherBytes }: Fillers, hint = ''): string {
+function roomWords({ binaryLog, otherBytes, blocked }: Partial<FullDisk>, hint = ''): string {
   const makeRoom =
-    otherBytes === undefined
+    otherBytes === undefined && blocked === undefined
       ? `Enlarge the disk, or consume or purge a backlog.${hint}`
       : 'Enlarge the disk, or delete other files from it.';
   if (binaryLog === undefined) {
@@ -101,6 +103,11 @@ const isFull = ({ freeBytes = Infinity }: ClusterNode): boolean => lacksDiskSpac
 const countPaused = ({ name }: ClusterNode, { partitions }: ClusterHealth): number =>
   stoppedOn(name, 'paused', partitions).length;
 
+function blockedBy({ name }: ClusterNode, { partitions }: ClusterHealth): string | undefined {
+  const blocked = stoppedOn(name, 'paused', partitions).filter(({ tooFewCopies }) => tooFewCopies);
+  return listText(blocked.map(({ partition }) => partition)) || undefined;
+}
+
 type FullDisk = Fillers & {
   node: string;
   /** Set only above the minimum, where the backlog of the paused replicas is the reason. */
@@ -108,6 +115,8 @@ type FullDisk = Fillers & {
   /** The number of paused replicas. */
   paused?: number;
   replacedAfterMs?: number;
+  /** The partitions that cannot commit without a paused replica, not even an ack or a purge. */
+  blocked?: string | undefined;
   /** The node's name, if a drain would help. */
   spare?: string;
 };
@@ -115,9 +124,12 @@ type FullDisk = Fillers & {
 function fullDiskFacts(node: ClusterNode, cluster: ClusterHealth): FullDisk {
   const paused = countPaused(node, cluster);
   const isReplacing = (cluster.featureLevel ?? 0) >= pausedReplicasFeatureLevel && !node.draining;
+  const { otherBytes, ...binaryLog } = fillersOf(node);
   return {
     node: node.name,
-    ...(isFull(node) ? fillersOf(node) : { freeBytes: node.freeBytes }),
+    ...binaryLog,
+    ...(isFull(node) ? { otherBytes } : { freeBytes: node.freeBytes }),
+    blocked: blockedBy(node, cluster),
     ...(paused > 0 && { paused }),
     ...(paused > 0 && isReplacing && { replacedAfterMs }),
     ...(canBeDrained(node, cluster) && { spare: node.name }),
@@ -152,13 +164,18 @@ export const diskFullRow = nodeRow({
     freeBytes: 'public',
     paused: 'public',
     replacedAfterMs: 'public',
+    blocked: 'public',
     spare: 'public',
     ...fillerFacts,
   },
   title: ({ node, freeBytes }) =>
     `The disk of ${node} is ${freeBytes === undefined ? 'full' : 'too full for the backlog'}`,
   state: 'disk full',
-  details: (facts) => [...fillerWords(facts), ...pausedWords(facts.paused, facts.replacedAfterMs)],
+  details: ({ paused, replacedAfterMs, blocked, ...fillers }) => [
+    ...fillerWords(fillers),
+    ...pausedWords(paused, replacedAfterMs),
+    ...(blocked ? [`Without them, acks and purges fail in ${partitionsWords(blocked)}.`] : []),
+  ],
   advise(facts): Advice {
     const makeRoom = roomWords(facts, ' The events name the largest one.');
     const drain = facts.spare

@@ -57,6 +57,16 @@ for (const [interruption, interrupt] of Object.entries(interruptions)) {
   });
 }
 
+test('a replica on a full node counts as paused, even if it says no hello to its leader', () => {
+  const world = laggingWorld();
+  world.report('n3', { freeBytes: 0 });
+
+  pass(world, 14 * minute, []);
+  assert.not(isReplaced(world));
+  pass(world, 2 * minute, []);
+  assert.ok(isReplaced(world));
+});
+
 const ends: Record<string, (world: World) => void> = {
   'has been copying for a minute': (world) => pass(world, 70_000, []),
   'was in sync': (world) => {

@@ -74,14 +74,16 @@ function reportedAsPaused(
   { leader, replicas }: PartitionRecord,
   now: number,
 ): readonly string[] | undefined {
-  // No leader pauses the catalog, but another program may take the last byte of a follower's disk.
+  // No leader pauses the catalog. And a follower says no hello while its disk is too full to delete
+  // a cancelled snapshot.
+  const full = replicas.filter((node) => lacksDiskSpace(freeBytes.get(node) ?? Infinity));
   if (partition === catalogPartition) {
-    return replicas.filter((node) => lacksDiskSpace(freeBytes.get(node) ?? Infinity));
+    return full;
   }
 
   const report = leader === undefined ? undefined : reports.get(leader);
   if (report === undefined || now - report.at > settings.reportMaxAgeMs) {
     return undefined;
   }
-  return report.paused?.get(partition) ?? [];
+  return [...full, ...(report.paused?.get(partition) ?? [])];
 }

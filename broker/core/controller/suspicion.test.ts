@@ -16,6 +16,21 @@ test('a leader that its members cannot reach is replaced, and is in sync no more
   assert.not(world.records.get(led[0]!)!.record.inSync.some(({ node }) => node === 'n1'));
 });
 
+test('a leader that refuses sends hands over to nodes that have room, but still count as full', () => {
+  const leadsAfter = (leaderMiB: number, othersMiB: number) => {
+    const world = bornWorld(['n1', 'n2', 'n3']);
+    for (const [node, freeMiB] of Object.entries({ n1: leaderMiB, n2: othersMiB, n3: othersMiB })) {
+      world.report(node, { isFull: true, freeBytes: freeMiB * 2 ** 20 });
+    }
+    world.round();
+    return [...world.records.values()].some(({ record }) => record.leader === 'n1');
+  };
+
+  assert.not(leadsAfter(63, 72));
+  assert.ok(leadsAfter(63, 71));
+  assert.ok(leadsAfter(64, 100));
+});
+
 test('a new controller waits for enough reports before it elects on suspicion', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   world.now += minute;

@@ -1,3 +1,4 @@
+import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { backoffMs } from '../backoff.ts';
 import { isMember, type PartitionRecord } from '../replica/partition-record.ts';
@@ -6,6 +7,8 @@ import type { LiveNode, LiveNodes } from './elect-leader.ts';
 import { isInMinority, peerGroups, type Zones } from './zones.ts';
 
 const longestBackoffMs = 60_000;
+/** The free space with which a node relieves a full leader. The margin keeps them from alternating. */
+const relievingBytes = limits.freeBytesReserve + 8 * 1024 * 1024;
 
 type NamedReport = [node: string, report: NodeReport];
 
@@ -48,7 +51,7 @@ export function nodesAsSeen(
     const isStuck =
       node === record.leader &&
       reports.some(([from, report]) => from === node && report.cannotCommit.has(partition));
-    const isDraining = live.isDraining || mustNotLead(view, node, now);
+    const isDraining = live.isDraining || mustNotLead(view, node, now, record.leader);
     return [node, { ...live, isDraining, isSuspected: isUnreachable || isStuck }];
   };
   return new Map([...view.nodes].map(asSeen));
@@ -63,11 +66,22 @@ function isApartFrom(
   return unreachable.size > 0 && isInMinority(peerGroups(node, nodes, zones), unreachable);
 }
 
-/** Whether a node is reported to have a wrong clock, a full disk, a slow store or a broken link. */
-export function mustNotLead(view: ControllerView, node: string, now: number): boolean {
+/**
+ * Whether a node is reported to have a wrong clock, a full disk, a slow store or a broken link. A
+ * disk counts as full until it has twice the minimum, but not beside a `leader` that refuses sends.
+ */
+export function mustNotLead(
+  view: ControllerView,
+  node: string,
+  now: number,
+  leader?: string,
+): boolean {
+  const isLeaderFull = lacksDiskSpace(view.freeBytes.get(leader ?? '') ?? Infinity);
+  const relievesLeader = isLeaderFull && (view.freeBytes.get(node) ?? 0) >= relievingBytes;
+  const isUnfit = ({ isClockOff, isFull }: NodeReport) => isClockOff || (isFull && !relievesLeader);
+
   return freshReports(view, now, view.settings.mustNotLeadMs).some(
-    ([from, report]) =>
-      report.mustNotLead?.has(node) || (from === node && (report.isClockOff || report.isFull)),
+    ([from, report]) => report.mustNotLead?.has(node) || (from === node && isUnfit(report)),
   );
 }
 

@@ -42,7 +42,7 @@ import { IncidentTable } from './incident-table.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
 import { KnownOffsets, type OffsetBlock } from './known-offsets.ts';
 import { decodePostponeRule } from './postpone-rule.ts';
-import { retainedBytesOf } from './retained-bytes.ts';
+import { retainedBytesMaxOf, retainedBytesOf } from './retained-bytes.ts';
 
 /**
  * The version of the rules that compute state from the log. Raise it when they change. A log entry
@@ -118,6 +118,10 @@ export class GroupFold implements Fold {
 
   get retainedBytes(): number {
     return retainedBytesOf(this.groups.values(), this.topics.values());
+  }
+
+  get retainedBytesMax(): number {
+    return retainedBytesMaxOf(this.groups.values(), this.topics.values());
   }
 
   // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one flat list of all kinds, the frequent ones first

@@ -15,18 +15,31 @@ export function retainedBytesOf(
 ): number {
   let inQueues = 0;
   let inLargestSubscription = 0;
-  for (const { isSubscription, live, liveBytes, dead } of groups) {
-    const bytes = liveBytes + dead.bytes + (live + dead.count) * entryOverheadBytes;
-    if (isSubscription) {
-      inLargestSubscription = Math.max(inLargestSubscription, bytes);
+  for (const group of groups) {
+    if (group.isSubscription) {
+      inLargestSubscription = Math.max(inLargestSubscription, bytesOfGroup(group));
     } else {
-      inQueues += bytes;
+      inQueues += bytesOfGroup(group);
     }
   }
 
-  const inTopics = sumOf(
-    [...topics],
-    ({ kept, keptBytes }) => keptBytes + kept * entryOverheadBytes,
-  );
+  const inTopics = sumOf([...topics], bytesOfTopic);
   return inQueues + Math.max(inTopics, inLargestSubscription);
 }
+
+/**
+ * Estimates the same bytes as if no message were shared. This may be far too high, but it falls with
+ * every backlog.
+ */
+export function retainedBytesMaxOf(
+  groups: Iterable<DeliveryGroup>,
+  topics: Iterable<TopicStream>,
+): number {
+  return sumOf([...groups], bytesOfGroup) + sumOf([...topics], bytesOfTopic);
+}
+
+const bytesOfGroup = ({ live, liveBytes, dead }: DeliveryGroup): number =>
+  liveBytes + dead.bytes + (live + dead.count) * entryOverheadBytes;
+
+const bytesOfTopic = ({ kept, keptBytes }: TopicStream): number =>
+  keptBytes + kept * entryOverheadBytes;

@@ -20,6 +20,8 @@ export interface FoldPart {
 export interface Fold {
   /** An estimate of the bytes of the entries that a snapshot must contain. Absent if it has none. */
   readonly retainedBytes?: number;
+  /** An upper estimate of the same bytes. */
+  readonly retainedBytesMax?: number;
   apply(offset: number, entry: IEntry): void;
   /**
    * Serialises the objects, such as queues, that changed since the last call, for a checkpoint.

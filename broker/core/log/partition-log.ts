@@ -202,6 +202,11 @@ export class PartitionLog<F extends Fold = Fold> {
     return this.fold.retainedBytes ?? 0;
   }
 
+  /** An upper estimate of the same bytes. It shows whether the backlog has shrunk. */
+  get retainedBytesMax(): number {
+    return this.fold.retainedBytesMax ?? this.retainedBytes;
+  }
+
   /** An estimate of the bytes of the stored entries: the backlog and the history, which overlap. */
   get storedBytes(): number {
     return Math.max(this.retainedBytes, this.span.bytesFrom(this.floor));

@@ -117,7 +117,8 @@ export class Followers {
       // empty.
       this.#peers.delete(from);
       const differsFrom = end < hello.end ? end + 1 : 0;
-      this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch, differsFrom });
+      const snapshot = { differsFrom, partitionBytes: log.retainedBytesMax };
+      this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch, ...snapshot });
       return;
     }
 

@@ -1,7 +1,7 @@
 import type { PartitionLog } from '../log/partition-log.ts';
 import { endOf, rowsFrom } from '../log/row-batch.ts';
 import type { PartitionRecord } from './partition-record.ts';
-import type { Append, PeerMessage } from './peer-message.ts';
+import type { Append, CancelledSnapshot, Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 
 type HelloAnswer = Extract<PeerMessage, { type: 'matched' | 'tooFarBehind' | 'lostData' }>;
@@ -40,6 +40,9 @@ export class Following {
    * (docs/internals/replication.md, rule 15).
    */
   #committed = 0;
+  /** The partition's size when the last snapshot began, if the leader told it. */
+  #partitionBytes: number | undefined;
+  #cancelled: CancelledSnapshot | undefined;
 
   constructor(context: ReplicaContext) {
     this.#context = context;
@@ -165,6 +168,7 @@ export class Following {
       }
       this.hasDiverged = false;
       this.#stage = 'installing';
+      this.#partitionBytes = answer.partitionBytes;
       this.#context.emit({ type: 'install', from });
     } else if (answer.storageId === self.storageId) {
       this.#context.emit({
@@ -178,7 +182,9 @@ export class Following {
    * Switches to the log of an installed snapshot, if there is one, and repeats the handshake with
    * the leader.
    */
-  installed(log: PartitionLog | undefined): void {
+  installed(log: PartitionLog | undefined, cancelledFreeBytes?: number): void {
+    this.#cancelled = cancelledSnapshot(cancelledFreeBytes, this.#partitionBytes);
+
     const hasFailed = log !== undefined && log.writeEnd <= this.#context.log.writeEnd;
     log?.keepEpochOf(this.#context.log);
     this.#context.log = log ?? this.#context.log;
@@ -291,6 +297,7 @@ export class Following {
     }
 
     this.hasDiverged = false;
+    this.#cancelled = undefined;
     this.#stage = 'streaming';
     this.#committed = 0;
     this.#heardAt = this.#context.now;
@@ -333,7 +340,7 @@ export class Following {
       return;
     }
 
-    const { log, self, incarnation, freeBytes } = this.#context;
+    const { log, self, incarnation } = this.#context;
     const opening = self.closedBefore ? `${incarnation}.${self.closedBefore}` : incarnation;
     this.#attempts += 1;
     this.#attempt = `${opening}:${this.#attempts}`;
@@ -353,7 +360,31 @@ export class Following {
       end: log.writeEnd,
       starts: [...log.epochs.starts],
       committed: log.knownCommitted,
-      ...(freeBytes !== undefined && { freeBytes, storedBytes: log.storedBytes }),
+      ...this.#space(),
     });
   }
+
+  /** The fields of a hello from which the leader decides what fits. */
+  #space(): Partial<Hello> {
+    const { log, freeBytes, deletionFreesSpace } = this.#context;
+    if (freeBytes === undefined) {
+      return {};
+    }
+
+    const { storedBytes } = log;
+    const freedBytes = deletionFreesSpace ? storedBytes : 0;
+    const cancelled = this.#cancelled;
+    return { freeBytes, storedBytes, freedBytes, ...(cancelled && { cancelled }) };
+  }
+}
+
+/** Describes a cancelled snapshot. Undefined if either number is unknown. */
+function cancelledSnapshot(
+  freeBytes: number | undefined,
+  partitionBytes: number | undefined,
+): CancelledSnapshot | undefined {
+  if (freeBytes === undefined || partitionBytes === undefined) {
+    return undefined;
+  }
+  return { freeBytes, partitionBytes };
 }

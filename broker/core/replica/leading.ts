@@ -153,8 +153,15 @@ export class Leading {
   #planFor(node: string, hello: Hello, end: number): HelloPlan {
     const plan = this.pauses.plan(node, hello, end, this.isServing);
     const needsSnapshot = plan === 'replace' || end < this.#context.log.floor;
-    const mayFetch = this.lacksReplicas || this.catchUps.mayFetch(node);
-    return needsSnapshot && !mayFetch ? 'wait' : plan;
+    if (plan === 'wait' || !needsSnapshot) {
+      return plan;
+    }
+
+    if (!this.lacksReplicas && !this.catchUps.mayFetch(node)) {
+      return 'wait';
+    }
+    this.pauses.snapshotBegins(node);
+    return plan;
   }
 
   heard(from: string, message: Extract<PeerMessage, { type: 'acked' | 'confirmed' }>): void {

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { emptyLog } from '../log/partition-log.ts';
 import type { Hello } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-input.ts';
 import { replicaSettings } from './replica-settings.ts';
@@ -9,6 +10,7 @@ import {
   followingRig,
   helloFrom,
   helloIn,
+  logOf,
   member,
   of,
   ReplicaRig,
@@ -58,7 +60,8 @@ class Leader extends ReplicaRig {
 
   /** Lets `c` say hello with its first entry, and returns the types of the answers to it. */
   greet(freeMiB: number, storedMiB = 0, changes: Partial<Hello> = {}): string[] {
-    const space = { freeBytes: freeMiB * MiB, storedBytes: storedMiB * MiB };
+    const storedBytes = storedMiB * MiB;
+    const space = { freeBytes: freeMiB * MiB, storedBytes, freedBytes: storedBytes };
     const effects = this.hear('c', helloFrom('c', { end: 1, starts, ...space, ...changes }));
     this.round = roundIn(effects) ?? this.round;
     return sent(effects).flatMap(([to, type]) => (to === 'c' ? [type!] : []));
@@ -92,11 +95,35 @@ test('a follower tells its free space and its size, once it knows them', () => {
   assert.not.ok('freeBytes' in helloIn(rig.tell({ type: 'connected', node: 'a' })));
 
   rig.tell({ type: 'space', freeBytes: 5 });
-  const { attempt, freeBytes, storedBytes } = helloIn(rig.tell({ type: 'connected', node: 'a' }));
-  assert.equal({ freeBytes, storedBytes }, { freeBytes: 5, storedBytes: 7 });
+  const { attempt, ...hello } = helloIn(rig.tell({ type: 'connected', node: 'a' }));
+  assert.equal([hello.freeBytes, hello.storedBytes, hello.freedBytes], [5, 7, 7]);
 
   const effects = rig.hear('a', { type: 'matched', attempt, leaderEpoch: 1, end: 1 });
   assert.equal(of(effects, 'send')[0]!.message, { ...ackFrom('b', 1), freeBytes: 5 });
+});
+
+test('a follower with a binary log tells that a deletion would free nothing', () => {
+  const rig = followingRig(1);
+  Object.assign(rig.machine.log.fold, { retainedBytes: 7 });
+  rig.tell({ type: 'space', freeBytes: 5, deletionFreesSpace: false });
+
+  const { storedBytes, freedBytes } = helloIn(rig.tell({ type: 'connected', node: 'a' }));
+  assert.equal([storedBytes, freedBytes], [7, 0]);
+});
+
+test('a follower tells every leader of its cancelled snapshot, until it copies the log again', () => {
+  const rig = followingRig(1);
+  const greet = () => helloIn(rig.tell({ type: 'connected', node: 'a' }));
+  rig.tell({ type: 'space', freeBytes: 5 });
+  const snapshot = { attempt: greet().attempt, leaderEpoch: 1, differsFrom: 0, partitionBytes: 9 };
+  rig.hear('a', { type: 'tooFarBehind', ...snapshot });
+  rig.tell({ type: 'installed', log: logOf(emptyLog), cancelledFreeBytes: 4 });
+
+  const { attempt, cancelled } = helloIn(rig.read({ leaderEpoch: 2 }));
+  assert.equal(cancelled, { freeBytes: 4, partitionBytes: 9 });
+
+  rig.hear('a', { type: 'matched', attempt, leaderEpoch: 2, end: 0 });
+  assert.is(greet().cancelled, undefined);
 });
 
 test('a restarted follower that gets no answer folds what it knows to be committed', () => {
@@ -265,12 +292,23 @@ test("the coordinator's proof of leadership allows no replacement", () => {
   assert.equal(rig.greet(60, 40), []);
 });
 
-test('no replica is replaced after a member has failed', () => {
-  const rig = afterPurge();
-  rig.greet(60, 40);
+test('no replica is replaced only to shrink it after a member has failed', () => {
+  const rig = afterPurge(['a', 'b'], 20);
+  rig.greet(0, 40, { freedBytes: 0 });
   rig.confirm();
   rig.tell({ type: 'disconnected', node: 'b' });
-  assert.equal(rig.greet(60, 40), []);
+  assert.equal(rig.greet(0, 40, { freedBytes: 0 }), []);
+});
+
+test('a partition that cannot commit gets a snapshot that fits, without a second member', () => {
+  const outcome = (rig: Leader, freeMiB: number) => {
+    rig.tell({ type: 'disconnected', node: 'b' });
+    return rig.greet(freeMiB, 40);
+  };
+
+  assert.equal(outcome(afterPurge(['a', 'b'], 48), 40), ['tooFarBehind']);
+  assert.equal(outcome(afterPurge(['a', 'b'], 49), 40), []);
+  assert.equal(outcome(new Leader(['a', 'b']).commit(101, []), 40), ['tooFarBehind']);
 });
 
 test('a leader that does not serve yet replaces no replica', () => {
@@ -296,7 +334,7 @@ test('a member is never replaced, even while its removal or its return is pendin
   }
 });
 
-test('a replica is replaced only if the snapshot fits, or halves it', () => {
+test('a replica is replaced only if the snapshot halves it', () => {
   const outcome = (retainedMiB: number, freeMiB: number, storedMiB: number) => {
     const rig = afterPurge(['a', 'b'], retainedMiB);
     rig.greet(0);
@@ -306,19 +344,83 @@ test('a replica is replaced only if the snapshot fits, or halves it', () => {
     return [...rig.greet(freeMiB, storedMiB), ...rig.paused];
   };
 
-  assert.equal(outcome(36, 60, 40), ['tooFarBehind']);
-  assert.equal(outcome(37, 60, 40), ['c']);
+  assert.equal(outcome(20, 60, 40), ['tooFarBehind']);
+  assert.equal(outcome(21, 60, 40), ['c']);
   assert.equal(outcome(20, 0, 40), ['tooFarBehind', 'c']);
   assert.equal(outcome(21, 0, 40), ['c']);
+
+  // A replica below 256 KiB cannot be halved to any effect.
   assert.equal(outcome(0, 0, 0.1), ['c']);
+  assert.equal(outcome(5, 70, 0.1), ['tooFarBehind']);
 });
 
-test('a follower below the floor gets a snapshot at once if that fits, and otherwise none', () => {
-  const rig = afterPurge(['a', 'b'], 100);
+/** A leader that has deleted the entries which `c` lacks. */
+function belowFloor(retainedMiB = 100): Leader {
+  const rig = afterPurge(['a', 'b'], retainedMiB);
   rig.machine.log.floor = 50;
+  return rig;
+}
+
+test('a follower below the floor gets a snapshot at once if that fits, and otherwise none', () => {
+  const rig = belowFloor();
   assert.equal(rig.greet(163), []);
   rig.wait(10_000);
   assert.equal(rig.greet(164), ['tooFarBehind']);
+});
+
+test('the old replica counts as free space only if its deletion frees that', () => {
+  const outcome = (changes: Partial<Hello>) => belowFloor().greet(100, 90, changes);
+
+  assert.equal(outcome({}), ['tooFarBehind']);
+  assert.equal(outcome({ freedBytes: 0 }), []);
+});
+
+test('the replica of a follower of 0.8.0 counts as free space only below the floor', () => {
+  const outcome = (rig: Leader) => {
+    rig.tell({ type: 'disconnected', node: 'b' });
+    const space = { freeBytes: 40 * MiB, storedBytes: 40 * MiB };
+    return sent(rig.hear('c', helloFrom('c', { end: 1, starts, ...space })));
+  };
+
+  assert.equal(outcome(afterPurge(['a', 'b'], 8)), [['c', 'tooFarBehind']]);
+  assert.equal(outcome(afterPurge(['a', 'b'], 9)), []);
+  assert.equal(outcome(belowFloor(48)), [['c', 'tooFarBehind']]);
+});
+
+const cancelled = { freeBytes: 200 * MiB, partitionBytes: 100 * MiB };
+
+test('a cancelled snapshot counts as a pause, until 64 MiB more are free', () => {
+  const rig = belowFloor();
+  assert.equal(rig.greet(263, 0, { cancelled }), []);
+  rig.wait(10_000);
+  assert.equal(rig.greet(263, 0, { cancelled }), []);
+  assert.equal(rig.paused, ['c']);
+
+  assert.equal(rig.greet(264, 0, { cancelled }), ['tooFarBehind']);
+});
+
+test('a cancelled snapshot is tried again when all backlogs together have halved', () => {
+  const outcome = (summedMiB: number) => {
+    const rig = belowFloor(20);
+    Object.assign(rig.machine.log.fold, { retainedBytesMax: summedMiB * MiB });
+    return rig.greet(200, 0, { cancelled });
+  };
+
+  assert.equal(outcome(51), []);
+  assert.equal(outcome(49), ['tooFarBehind']);
+});
+
+test('a cancelled snapshot is tried once more each time that the partition cannot commit', () => {
+  const rig = belowFloor();
+  for (let outage = 0; outage < 2; outage++) {
+    rig.tell({ type: 'disconnected', node: 'b' });
+    assert.equal(rig.greet(200, 0, { cancelled }), ['tooFarBehind']);
+    rig.pass(1);
+    assert.equal(rig.greet(200, 0, { cancelled }), []);
+
+    rig.hear('b', helloFrom('b', { end: 101, starts }));
+    rig.pass(1);
+  }
 });
 
 test('a paused replica that has lost acknowledged entries is told so', () => {

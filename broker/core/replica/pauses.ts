@@ -8,11 +8,14 @@
 //
 //     member ──below the minimum──▶ paused ──the missing entries fit──▶ copies the log ──▶ member
 //                                    │  ▲                                     ▲
-//                  a snapshot halves ▼  │ still short                         │
-//                  the replica, or   replaces its replica ──has room again────┘
-//                  fits
+//       a snapshot halves the        │  │ still short, or                     │
+//       replica, or the partition    ▼  │ cancelled                           │
+//       cannot commit without it   replaces its replica ──has room again──────┘
 //
-// A paused follower knows nothing of this. Its hello gets no response, so it repeats the hello, and
+// Sizes are estimates, so the follower may cancel the snapshot. It then says so in each hello, and
+// stays paused until the conditions have changed.
+//
+// A follower does not know that it is paused. Its hello gets no response, so it repeats the hello, and
 // each one brings its current free space. The leader decides anew each time.
 import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
 import type { ConfirmRounds } from './confirm-rounds.ts';
@@ -25,8 +28,10 @@ import { emergencyBytes, emergencyFloorBytes } from './room-for-entries.ts';
 
 /** The shortest pause. A follower near its minimum would otherwise join and leave all the time. */
 const pauseMsMin = 10_000;
-/** A smaller replica is not replaced only to shrink it. */
+/** Halving a smaller replica gains nothing. It is replaced if the snapshot fits. */
 const shrinkableBytesMin = 256 * 1024;
+/** The further free space with which a cancelled snapshot is tried again. */
+const retryBytes = limits.freeBytesReserve;
 
 /** The leader's decisions about followers that lack disk space. */
 export class Pauses {
@@ -38,6 +43,8 @@ export class Pauses {
   readonly #pausedAt = new Map<string, number>();
   /** Node → the confirm round that must end before its replica is replaced. */
   readonly #asked = new Map<string, { readonly round: number; readonly at: number }>();
+  /** The nodes that have begun a snapshot since the partition can no longer commit. */
+  readonly #triedUrgently = new Set<string>();
 
   constructor(
     context: ReplicaContext,
@@ -82,7 +89,7 @@ export class Pauses {
    */
   plan(node: string, hello: Hello, end: number, isServing: boolean): HelloPlan {
     const { log, now } = this.#context;
-    const { storageId, freeBytes, storedBytes = 0 } = hello;
+    const { storageId, freeBytes } = hello;
     const pausedAt = this.#pausedAt.get(node);
     this.#pausedAt.delete(node);
     if (freeBytes === undefined || this.#view.holds({ node, storageId })) {
@@ -91,18 +98,29 @@ export class Pauses {
 
     const mustStay = pausedAt !== undefined && now - pausedAt < pauseMsMin && !this.#lacksMembers;
     const room = mustStay ? Number.NEGATIVE_INFINITY : this.#roomOf(freeBytes);
-    const snapshotBytes = log.retainedBytes;
-    const snapshotFits = snapshotBytes - storedBytes <= room;
-    if (end < log.floor ? snapshotFits : log.span.bytesFrom(end) <= room) {
+    const isBelowFloor = end < log.floor;
+    if (!isBelowFloor && log.span.bytesFrom(end) <= room) {
       return 'resume';
     }
 
-    const halves = storedBytes >= shrinkableBytesMin && 2 * snapshotBytes <= storedBytes;
-    const mayReplace = (snapshotFits || halves) && isServing && this.#areMembersConfirmed(node);
-    if (!(mayReplace && snapshotFits)) {
+    const growthBytes = log.retainedBytes - freedBytesOf(hello, isBelowFloor);
+    const fits = growthBytes <= room && this.#mayTrySnapshot(node, hello);
+    if (fits && (isBelowFloor || this.#lacksMembers)) {
+      return 'replace';
+    }
+
+    const mayReplace =
+      this.#isWorthReplacing(hello, fits) && isServing && this.#areMembersConfirmed(node);
+    if (!(mayReplace && fits)) {
       this.#pausedAt.set(node, pausedAt ?? now);
     }
     return mayReplace ? 'replace' : 'wait';
+  }
+
+  snapshotBegins(node: string): void {
+    if (this.#lacksMembers) {
+      this.#triedUrgently.add(node);
+    }
   }
 
   /** Pauses the followers outside the in-sync set whose missing entries no longer fit. */
@@ -112,6 +130,10 @@ export class Pauses {
         this.#followers.stopSending(peer.node);
         this.#pausedAt.set(peer.node, this.#context.now);
       }
+    }
+
+    if (this.#triedUrgently.size > 0 && !this.#lacksMembers) {
+      this.#triedUrgently.clear();
     }
 
     // A replica that has moved away says no further hello.
@@ -125,6 +147,26 @@ export class Pauses {
   forget(node: string): void {
     this.#pausedAt.delete(node);
     this.#asked.delete(node);
+  }
+
+  /** Whether a snapshot halves a replica. Copying all of it to skip a few entries is not worth it. */
+  #isWorthReplacing({ storedBytes = 0 }: Hello, fits: boolean): boolean {
+    if (storedBytes < shrinkableBytesMin) {
+      return fits;
+    }
+    return 2 * this.#context.log.retainedBytes <= storedBytes;
+  }
+
+  /** Whether a follower has cancelled no snapshot, or the conditions have changed since. */
+  #mayTrySnapshot(node: string, { cancelled, freeBytes = 0 }: Hello): boolean {
+    if (cancelled === undefined) {
+      return true;
+    }
+
+    const hasMoreSpace = freeBytes >= cancelled.freeBytes + retryBytes;
+    const hasHalved = 2 * this.#context.log.retainedBytesMax < cancelled.partitionBytes;
+    const isNewlyUrgent = this.#lacksMembers && !this.#triedUrgently.has(node);
+    return hasMoreSpace || hasHalved || isNewlyUrgent;
   }
 
   #canCatchUp({ freeBytes, acked, next }: FollowerState): boolean {
@@ -173,4 +215,12 @@ export class Pauses {
   get #workingMembers(): Member[] {
     return this.#followers.working(this.#view.record.inSync);
   }
+}
+
+/**
+ * The space that the deletion of a follower's replica frees. A follower of 0.8.0 hides a binary log,
+ * and would fill its disk. So its replica counts only if the snapshot is its only way to catch up.
+ */
+function freedBytesOf({ freedBytes, storedBytes = 0 }: Hello, isBelowFloor: boolean): number {
+  return freedBytes ?? (isBelowFloor ? storedBytes : 0);
 }

@@ -26,6 +26,8 @@ export type PeerMessage =
        * there is none.
        */
       readonly differsFrom: number;
+      /** The partition's size, for `CancelledSnapshot`. Releases before 0.9.0 leave it out. */
+      readonly partitionBytes?: number;
     }
   /** The follower lacks entries that it once acknowledged. */
   | {
@@ -80,6 +82,21 @@ export interface Hello {
   readonly freeBytes?: number;
   /** The estimated size of the follower's replica. It comes with `freeBytes`. */
   readonly storedBytes?: number;
+  /** The space that the deletion of that replica would free. Releases before 0.9.0 leave it out. */
+  readonly freedBytes?: number;
+  /** The follower's last snapshot, if that did not fit. Releases before 0.9.0 leave it out. */
+  readonly cancelled?: CancelledSnapshot;
+}
+
+/**
+ * The conditions under which a snapshot did not fit. The follower keeps them, so that they survive a
+ * leader change (docs/internals/replication.md, rule 66).
+ */
+export interface CancelledSnapshot {
+  /** The follower's free space before the copy. */
+  readonly freeBytes: number;
+  /** The leader's `retainedBytesMax` at that time. */
+  readonly partitionBytes: number;
 }
 
 export interface Append {

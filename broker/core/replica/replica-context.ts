@@ -44,6 +44,8 @@ export class ReplicaContext {
   now = 0;
   /** The free space of this node's store. Undefined if it is unknown, and in the catalog. */
   freeBytes: number | undefined;
+  /** Whether deleting this replica would make room for a snapshot. */
+  deletionFreesSpace = true;
   /** Whether a leader may remove failed replicas from the in-sync set. */
   mayShrink = true;
   /** The nodes whose stores are slow. A leader waits for them only where it must. */

@@ -74,7 +74,12 @@ export type ReplicaInput =
       readonly slowest: ReadonlySet<string>;
     }
   /** The free space of this node's store, if known. The catalog is never told. */
-  | { readonly type: 'space'; readonly freeBytes: number | undefined }
+  | {
+      readonly type: 'space';
+      readonly freeBytes: number | undefined;
+      /** False if deleting a replica makes no room for a snapshot, as with a binary log. */
+      readonly deletionFreesSpace?: boolean;
+    }
   /** New timeouts (docs/internals/replication.md, rule 62). */
   | { readonly type: 'settings'; readonly settings: ReplicaSettings }
   /** New log entries to store and replicate. Ignored if this replica no longer leads. */
@@ -93,7 +98,12 @@ export type ReplicaInput =
    * The result of installing a snapshot: the log that replaces the old one, or undefined if the old
    * one is untouched.
    */
-  | { readonly type: 'installed'; readonly log: PartitionLog | undefined }
+  | {
+      readonly type: 'installed';
+      readonly log: PartitionLog | undefined;
+      /** The free space before the copy, if the snapshot was cancelled because it did not fit. */
+      readonly cancelledFreeBytes?: number | undefined;
+    }
   /**
    * Asks whether this replica still leads and may deliver messages. Answered with `confirmed`.
    * `logEnd` is the log's end when a waiting request arrived, in this leader's term.

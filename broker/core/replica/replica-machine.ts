@@ -122,6 +122,7 @@ export class ReplicaMachine {
         return;
       case 'space':
         this.#context.freeBytes = input.freeBytes;
+        this.#context.deletionFreesSpace = input.deletionFreesSpace ?? true;
         return;
       case 'settings':
         this.#context.settings = input.settings;
@@ -146,7 +147,7 @@ export class ReplicaMachine {
         this.leading?.catchUps.fetched(input.to, input.progress);
         return;
       case 'installed':
-        this.#following.installed(input.log);
+        this.#following.installed(input.log, input.cancelledFreeBytes);
         return;
       case 'confirm':
         if (this.leading?.isServing) {

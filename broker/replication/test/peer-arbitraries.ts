@@ -46,8 +46,14 @@ const acked = { type: of('acked'), leaderEpoch: natural, ...follower };
 export const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
   record(hello),
   record({ ...hello, committed: natural, freeBytes: natural, storedBytes: natural }),
+  record({
+    ...hello,
+    freedBytes: natural,
+    cancelled: record({ freeBytes: natural, partitionBytes: natural }),
+  }),
   record({ type: of('matched'), ...answering, end: natural }),
   record({ type: of('tooFarBehind'), ...answering, differsFrom: natural }),
+  record({ type: of('tooFarBehind'), ...answering, differsFrom: natural, partitionBytes: natural }),
   record({ type: of('lostData'), ...answering, storageId: text }),
   record({
     type: of('append'),

@@ -100,6 +100,22 @@ test('a binary log is named with the statements that purge it, and is not taken 
   }
 });
 
+test('a binary log is also named while only the backlog does not fit', () => {
+  const sizes = { totalBytes: 900 * mebibyte, freeBytes: 300 * mebibyte, reusableBytes: 0 };
+  const disk = { ...sizes, usedBytes: 0, hasBinaryLog: true, binaryLogBytes: 200 * mebibyte };
+  const [cause] = causesOf({ n3: { freeBytes: 170 * mebibyte, disk } }, [stoppedOnN3('paused')]);
+
+  assert.match(cause!, /too full for the backlog.*purge a backlog.*PURGE BINARY LOGS/);
+});
+
+test('no purge is advised while the partition cannot commit without its paused replica', () => {
+  const blocked = { ...stoppedOnN3('paused'), tooFewCopies: true };
+  const [, cause] = causesOf({ n2: { live: false }, n3: { freeBytes: 0 } }, [blocked]);
+
+  assert.match(cause!, 'acks and purges fail in partition 1. ');
+  assert.not.match(cause!, 'purge a backlog');
+});
+
 test('a node whose catalog has diverged is named as the one to keep, and its network is not blamed', () => {
   const partitions = [stoppedOnN3('diverged', 0), stoppedOnN3('diverged', 1)];
   const [cause, ...others] = causesOf({ n3: { cutOff: true } }, partitions);

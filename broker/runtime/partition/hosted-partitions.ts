@@ -29,8 +29,9 @@ import { RecordingFold } from '../charts/partition-charts.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
-import { type SnapshotChunk, takeSnapshot, whileItFits } from '../store/snapshot.ts';
+import type { SnapshotChunk } from '../store/snapshot.ts';
 import type { SpaceWatch } from '../store/space-watch.ts';
+import { type InstalledLog, takeSnapshot } from '../store/take-snapshot.ts';
 import { afterOn } from '../time/clock.ts';
 import { FollowerReads } from './follower-reads.ts';
 import { type CatalogRunner, PartitionRunner, type QueueRunner } from './partition-runner.ts';
@@ -143,7 +144,8 @@ export class HostedPartitions {
     runner.tellReplica(this.#settings);
 
     if (partition !== catalogPartition) {
-      runner.tellReplica({ type: 'space', freeBytes: this.#space.freeBytes });
+      const { freeBytes, deletionFreesSpace } = this.#space;
+      runner.tellReplica({ type: 'space', freeBytes, deletionFreesSpace });
       this.data.push(runner as QueueRunner);
       this.data.sort((a, b) => a.partition - b.partition);
     }
@@ -243,7 +245,7 @@ export class HostedPartitions {
     network: PeerNetwork,
     from: string,
     partition: number,
-  ): Promise<StoredLog | undefined> {
+  ): Promise<InstalledLog | undefined> {
     const { storage, clock } = this.#tools;
     const runner = this.runnerOf(partition)!;
 
@@ -251,9 +253,10 @@ export class HostedPartitions {
     try {
       await this.#maintenance.remove(runner);
 
-      const sent = network.snapshot(from, partition);
-      const chunks = whileItFits(sent, runner.log.storedBytes, this.#space);
-      const stored = await takeSnapshot(storage, partition, chunks, afterOn(clock));
+      const chunks = network.snapshot(from, partition);
+      const stored = await this.#space.reservingFreedSpace(() =>
+        takeSnapshot(storage, partition, chunks, this.#space, afterOn(clock)),
+      );
       if (stored !== undefined && stored.end > 0) {
         this.fetched += 1;
       }

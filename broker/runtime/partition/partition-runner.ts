@@ -735,7 +735,8 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     }
     this.#tools.onLoaded(this.partition, this.log.highWatermark);
 
-    this.tellReplica({ type: 'installed', log: this.log });
+    const { cancelledFreeBytes } = installed ?? {};
+    this.tellReplica({ type: 'installed', log: this.log, cancelledFreeBytes });
     this.#store.resume(this.log);
     this.#tools.onChange(this.partition);
   }

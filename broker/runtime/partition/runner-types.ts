@@ -7,6 +7,7 @@ import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf } from '../../core/replica/replica-input.ts';
 import type { ReplicaSettings } from '../../core/replica/replica-settings.ts';
 import type { FeedHub } from '../feed/feed-hub.ts';
+import type { InstalledLog } from '../store/take-snapshot.ts';
 import type { Clock } from '../time/clock.ts';
 import type { BacklogNotices } from '../waiting/backlog-notices.ts';
 import type { ReadTools } from './leader-reads.ts';
@@ -71,7 +72,7 @@ export interface RunnerTools extends StoreTools, ReadTools {
    * Replaces the stored partition with a snapshot from node `from`. An incomplete snapshot leaves
    * it empty. Resolves with undefined if the store has refused to begin.
    */
-  install(from: string, partition: number): Promise<StoredLog | undefined>;
+  install(from: string, partition: number): Promise<InstalledLog | undefined>;
   /** Called when a replica has loaded its log, at recovery or after a snapshot. */
   onLoaded(partition: number, checkpointOffset: number): void;
   /** Called when the state of a partition has changed. */

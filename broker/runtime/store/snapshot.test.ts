@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
@@ -7,8 +6,8 @@ import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { contents, maintenance, makeHistory } from '../test/pruned-history.ts';
 import { withRuntime } from '../test/with-runtime.ts';
 import type { After } from '../time/clock.ts';
-import { ignoreFullDisk } from './journal.ts';
-import { installSnapshot, type SnapshotChunk, takeSnapshot, whileItFits } from './snapshot.ts';
+import { installSnapshot, type SnapshotChunk } from './snapshot.ts';
+import { takeSnapshot } from './take-snapshot.ts';
 
 const MiB = 1024 * 1024;
 const full = new StorageError('full', 'The disk is full.');
@@ -17,6 +16,8 @@ const atOnce: After = (_, callback) => {
   queueMicrotask(callback);
   return () => {};
 };
+
+const withFree = (freeBytes?: number) => ({ freeBytes, noteWritten() {} });
 
 test('a store filled from snapshots holds what the first one held: every retained row, dead letters with their reasons', async () => {
   const copy = new MemoryStorageAdapter();
@@ -92,7 +93,13 @@ test('an interrupted snapshot leaves the partition empty, and a later one is ins
         ({ log }) => log.fold.liveTotal > 5,
       )!.partition;
       const take = (count: number) =>
-        takeSnapshot(copy, partition, brokenOff(rig.runtime.snapshot(partition), count), atOnce);
+        takeSnapshot(
+          copy,
+          partition,
+          brokenOff(rig.runtime.snapshot(partition), count),
+          withFree(),
+          atOnce,
+        );
       const whole = await take(Number.POSITIVE_INFINITY);
       assert.ok(whole!.end > 50);
       for (const count of [0, 1, 2, 3]) {
@@ -127,7 +134,7 @@ test('a snapshot that a full disk does not let begin leaves the replica as it wa
   const store = await storeWithOneEntry();
   store.beginInstall = () => Promise.reject(full);
 
-  assert.is(await takeSnapshot(store, 1, largeRows(0), atOnce), undefined);
+  assert.is(await takeSnapshot(store, 1, largeRows(0), withFree(), atOnce), undefined);
   assert.is((await store.readState(1))!.end, 1);
 });
 
@@ -137,28 +144,51 @@ test('an interrupted snapshot is cancelled as soon as a full disk allows that', 
   let refusals = 2;
   store.truncate = (...call) => (refusals-- > 0 ? Promise.reject(full) : truncate(...call));
 
-  assert.is((await takeSnapshot(store, 1, largeRows(0), atOnce))!.end, 0);
+  assert.is((await takeSnapshot(store, 1, largeRows(0), withFree(), atOnce))!.end, 0);
   assert.is(refusals, -1);
 });
 
-test('a snapshot ends when it outgrows the old replica on a disk below half the minimum', async () => {
-  const storedMiB = async (freeMiB: number, replacedMiB: number) => {
-    let written = 0;
-    const space = {
-      freeBytes: freeMiB * MiB,
-      noteWritten(bytes: number) {
-        written += bytes;
-        space.freeBytes -= bytes;
-      },
-    };
-    const chunks = whileItFits(largeRows(20), replacedMiB * MiB, space);
-    await Readable.from(chunks).toArray().catch(ignoreFullDisk);
-    return written / MiB;
-  };
+/** Offers 20 MiB to a store whose deletion frees `freedMiB`. Returns what happened, in MiB. */
+async function copyOnto(freeMiB: number, freedMiB: number, totalMiB = 20) {
+  const store = await storeWithOneEntry();
+  let writtenMiB = 0;
+  store.installRows = async () => void writtenMiB++;
+  const freeBytes = () => Math.max(0, freeMiB + freedMiB - writtenMiB) * MiB;
+  store.stats = async () => ({ bytes: 0, freeBytes: freeBytes(), durability: {} });
 
-  assert.is(await storedMiB(100, 0), 20);
-  assert.is(await storedMiB(40, 0), 9);
-  assert.is(await storedMiB(10, 5), 5);
+  const space = withFree(freeMiB * MiB);
+  const installed = await takeSnapshot(store, 1, largeRows(totalMiB), space, atOnce);
+  const { cancelledFreeBytes } = installed!;
+  return { writtenMiB, cancelledAt: cancelledFreeBytes && cancelledFreeBytes / MiB };
+}
+
+test('a snapshot is cancelled at half the minimum, whatever its deletion should have freed', async () => {
+  assert.equal(await copyOnto(100, 0), { writtenMiB: 20, cancelledAt: undefined });
+  assert.equal(await copyOnto(40, 0), { writtenMiB: 8, cancelledAt: 40 });
+  assert.equal(await copyOnto(40, 5), { writtenMiB: 13, cancelledAt: 40 });
+});
+
+test('below half the minimum, a snapshot may take what its deletion has freed', async () => {
+  assert.equal(await copyOnto(10, 5), { writtenMiB: 6, cancelledAt: 10 });
+  assert.equal(await copyOnto(0, 5), { writtenMiB: 5, cancelledAt: 0 });
+  assert.equal(await copyOnto(10, 20), { writtenMiB: 20, cancelledAt: undefined });
+});
+
+test('a deletion that takes space lowers the free space that a retry must exceed', async () => {
+  assert.equal(await copyOnto(140, -100), { writtenMiB: 8, cancelledAt: 40 });
+});
+
+test('a snapshot without rows, such as that of the catalog, is not cancelled on any disk', async () => {
+  assert.equal(await copyOnto(0, 0, 0), { writtenMiB: 0, cancelledAt: undefined });
+});
+
+test('a deletion that a full disk has stopped does not count as a cancelled snapshot', async () => {
+  const store = await storeWithOneEntry();
+  const beginInstall = store.beginInstall.bind(store);
+  store.beginInstall = (partition) => beginInstall(partition).then(() => Promise.reject(full));
+
+  const installed = await takeSnapshot(store, 1, largeRows(1), withFree(0), atOnce);
+  assert.equal([installed!.end, installed!.cancelledFreeBytes], [0, undefined]);
 });
 
 test('a snapshot stops the pruning of its own partition only, and fails when it is not read for five minutes', () =>

@@ -11,12 +11,8 @@ import {
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
 import { GroupFold } from '../../core/groups/group-fold.ts';
-import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
-import { emergencyBytes, emergencyFloorBytes } from '../../core/replica/room-for-entries.ts';
-import { type After, pause } from '../time/clock.ts';
-import { ignoreFullDisk } from './journal.ts';
+import type { PartitionLog } from '../../core/log/partition-log.ts';
 import { isRowRetained } from './prune.ts';
-import type { SpaceWatch } from './space-watch.ts';
 import { storedLog } from './stored-rows.ts';
 
 /**
@@ -34,7 +30,6 @@ export const emptyChunk: SnapshotChunk = { type: 'blocks', blocks: [] };
 
 const chunkLimit = { rows: 1_000, bytes: 512 * 1024 };
 const blocksAtOnce = 32;
-const cancelAgainMs = 1_000;
 
 /**
  * Streams a partition's newest checkpoint and every earlier log entry that is still needed. Pruning
@@ -84,6 +79,15 @@ export async function installSnapshot(
   chunks: AsyncIterable<SnapshotChunk>,
 ): Promise<SnapshotManifest> {
   await storage.beginInstall(partition);
+  return storeChunks(storage, partition, chunks);
+}
+
+/** Stores a snapshot in a partition whose installation has begun. */
+export async function storeChunks(
+  storage: StorageAdapter,
+  partition: number,
+  chunks: AsyncIterable<SnapshotChunk>,
+): Promise<SnapshotManifest> {
   const blocks: IndexBlock[] = [];
   let checkpoint: Checkpoint | undefined;
   for await (const chunk of chunks) {
@@ -102,61 +106,6 @@ export async function installSnapshot(
     'invalid',
     `The snapshot of partition ${partition} ended before its manifest.`,
   );
-}
-
-/**
- * Installs a snapshot received from another node, and returns the new log's offsets and epochs. The
- * log is empty if the snapshot was incomplete or the disk is full. Resolves with undefined if a full
- * disk has left the old replica untouched. Rejects only if the store fails.
- */
-export async function takeSnapshot(
-  storage: StorageAdapter,
-  partition: number,
-  chunks: AsyncIterable<SnapshotChunk>,
-  after: After,
-): Promise<StoredLog | undefined> {
-  try {
-    const { floor, end, epochs } = await installSnapshot(storage, partition, chunks);
-    return { floor, end, highWatermark: end, starts: epochs };
-  } catch (error) {
-    if (error instanceof StorageError && error.code !== 'invalid' && error.code !== 'full') {
-      throw error;
-    }
-  }
-
-  const { end = 0 } = (await storage.readState(partition)) ?? {};
-  if (end > 0) {
-    return undefined;
-  }
-
-  // The store refuses other writes to the partition until the installation is cancelled.
-  while (!(await storage.truncate(partition, 0).then(() => true, ignoreFullDisk))) {
-    await pause(after, cancelAgainMs);
-  }
-  return { floor: 0, end: 0, highWatermark: 0, starts: [] };
-}
-
-/**
- * Passes a snapshot on, and fails it when it takes space that the follower must keep
- * (docs/internals/replication.md, rule 66). `replacedBytes` is the size of the old replica.
- */
-export async function* whileItFits(
-  chunks: AsyncIterable<SnapshotChunk>,
-  replacedBytes: number,
-  space: Pick<SpaceWatch, 'freeBytes' | 'noteWritten'>,
-): AsyncGenerator<SnapshotChunk> {
-  let grownBytes = -replacedBytes;
-  for await (const chunk of chunks) {
-    const bytes = chunk.type === 'rows' ? sumOf(chunk.rows, (row) => row.bytes.length) : 0;
-    const isShort = (space.freeBytes ?? Number.POSITIVE_INFINITY) < emergencyFloorBytes;
-    grownBytes += bytes;
-    if (bytes > 0 && isShort && grownBytes > emergencyBytes) {
-      throw new StorageError('full', 'The snapshot does not fit.');
-    }
-
-    yield chunk;
-    space.noteWritten(bytes);
-  }
 }
 
 /** Reads a partition's stored index blocks, which list the message offsets of each group. */

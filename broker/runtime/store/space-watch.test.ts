@@ -66,6 +66,22 @@ test('a store that cannot tell its free space is never full, and is still polled
   assert.is(await watch.measure(2_000), Number.POSITIVE_INFINITY);
 });
 
+test('the space that a low disk has freed for a snapshot counts only after the copy', async () => {
+  const duringAndAfter = async (startMiB: number) => {
+    let freeBytes = startMiB * mebibyte;
+    const storage = { stats: async () => ({ bytes: 0, freeBytes, durability: {} }) };
+    const watch = new SpaceWatch(storage as StorageAdapter, { handedInBytes: 0 } as Journal);
+    const measure = async (now: number) => [(await watch.measure(now))! / mebibyte, watch.isFull];
+    await measure(1_000);
+
+    freeBytes = 300 * mebibyte;
+    return [await watch.reservingFreedSpace(() => measure(2_000)), await measure(3_000)].flat();
+  };
+
+  assert.equal(await duringAndAfter(60), [60, true, 300, false]);
+  assert.equal(await duringAndAfter(128), [300, false, 300, false]);
+});
+
 test('a disk counts as full until clearly more space is free', async () => {
   const room = { freeBytes: 0 };
   const stats = () => Promise.resolve({ bytes: 0, ...room, durability: {} });

@@ -1,4 +1,4 @@
-import { lacksDiskSpace } from '../../../proto/limits.ts';
+import { isLowOnSpace, lacksDiskSpace } from '../../../proto/limits.ts';
 import type { StorageAdapter, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { Journal } from './journal.ts';
 
@@ -13,7 +13,7 @@ const resting = { checkMs: 5_000, freeBytes: 1024 ** 3 };
  * Free disk space is rechecked early once appends used this fraction of it. A check costs more than
  * a message.
  */
-const remeasureFraction = 1 / 64;
+export const remeasureFraction = 1 / 64;
 
 /**
  * A store that takes longer than this to answer counts as unavailable. An overloaded node reads
@@ -38,6 +38,8 @@ export class SpaceWatch {
   #measuredBytes = 0;
   /** The total bytes that were written without the journal. */
   #notedBytes = 0;
+  /** The free space before each snapshot that is being copied onto a low disk. */
+  readonly #freeBeforeSnapshots: number[] = [];
   /**
    * Whether the disk is too full for sends. It clears only when twice the required space is free,
    * because each change moves partition leaders.
@@ -47,11 +49,35 @@ export class SpaceWatch {
   stats: StorageStats = { bytes: 0, freeBytes: undefined, durability: {} };
 
   /**
-   * The free space at the last measurement. Undefined if the store cannot tell or has not answered
-   * yet.
+   * The free space at the last measurement, without what was freed for a running snapshot. Undefined
+   * if the store cannot tell or has not answered yet.
    */
   get freeBytes(): number | undefined {
-    return this.stats.freeBytes;
+    const { freeBytes } = this.stats;
+    return freeBytes && Math.min(freeBytes, ...this.#freeBeforeSnapshots);
+  }
+
+  /** Whether a deletion makes room for new rows. A binary log gets a copy of each of them. */
+  get deletionFreesSpace(): boolean {
+    return this.stats.disk?.hasBinaryLog !== true;
+  }
+
+  /**
+   * Runs the copy of a snapshot. On a low disk, the space that its deletion frees is reserved for it.
+   * So that space attracts neither leaders nor other replicas.
+   */
+  async reservingFreedSpace<T>(copy: () => Promise<T>): Promise<T> {
+    const { freeBytes } = this;
+    if (!isLowOnSpace(freeBytes)) {
+      return copy();
+    }
+
+    this.#freeBeforeSnapshots.push(freeBytes!);
+    try {
+      return await copy();
+    } finally {
+      this.#freeBeforeSnapshots.splice(this.#freeBeforeSnapshots.indexOf(freeBytes!), 1);
+    }
   }
 
   /**

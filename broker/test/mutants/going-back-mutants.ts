@@ -109,6 +109,12 @@ export const goingBackMutants: readonly Mutant[] = [
     killer: { test: 'replica/divergences.test' },
   },
   {
+    name: 'going back: why advises giving up a store that may still take over',
+    find: 'facts.startFirst ? waitWords(facts) : choiceWords(facts)',
+    replace: 'choiceWords(facts)',
+    killer: { test: 'diagnosis/disk-causes.test' },
+  },
+  {
     name: 'going back: a follower truncates committed entries',
     find: 'if (this.#refusesCut(end)) { return; }',
     replace: '',

@@ -1,12 +1,11 @@
 import { ControllerDriver } from '../../cluster/controller-driver.ts';
 import type { CoordinatorEvent } from '../../cluster/coordinator.ts';
 import { assert } from '../../core/assert.ts';
-import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
 import { ReplicaMachine } from '../../core/replica/replica-machine.ts';
-import { logOf } from '../../core/replica/test/replica-rig.ts';
 import type { Random } from '../simulation/random.ts';
 import type { VirtualTime } from '../simulation/virtual-time.ts';
+import { estimatedLog } from './estimated-log.ts';
 import type { ModelCoordinator } from './model-coordinator.ts';
 import { ModelCoordinatorClient } from './model-coordinator-client.ts';
 import { batchOf, type DiskState, ModelDisk, type ReplicaRow } from './model-disk.ts';
@@ -245,7 +244,8 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   setFreeBytes(freeBytes: number): void {
     this.#freeBytes = freeBytes;
     if (this.#life !== undefined) {
-      this.#tell(this.#life, { type: 'space', freeBytes });
+      const deletionFreesSpace = this.disk.state.end % 3 > 0;
+      this.#tell(this.#life, { type: 'space', freeBytes, deletionFreesSpace });
     }
   }
 
@@ -358,7 +358,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const { storageId } = this.disk.state;
     life.machine = new ReplicaMachine(
       { node: this.name, storageId, incarnation },
-      this.#logOf(this.disk.state),
+      estimatedLog(this.disk.state),
     );
     this.#step(life, { type: 'space', freeBytes: this.#freeBytes });
     this.disk.hasLost = false;
@@ -442,14 +442,6 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     }
   }
 
-  /** A log that always seems twice as large as the leader's, so that a snapshot may replace it. */
-  #logOf(stored: StoredLog): PartitionLog {
-    const log = logOf(stored);
-    const get = () => (this.machine?.leading === undefined ? 2 : 1) * 2 ** 20;
-    Object.defineProperty(log.fold, 'retainedBytes', { get });
-    return log;
-  }
-
   #row(offset: number, leaderEpoch: number): ReplicaRow {
     return { offset, leaderEpoch, crc: this.#world.fresh() };
   }
@@ -503,13 +495,14 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const { state } = leader.disk;
     // A snapshot that is cancelled leaves the replica empty.
     const isCancelled = this.#freeBytes === 0 && random.chance(0.5);
+    const cancelledFreeBytes = isCancelled ? 0 : undefined;
     const end = isCancelled ? 0 : Math.min(log.committed, state.end);
     const rows = new Map([...state.rows].filter(([offset]) => offset < end));
     const starts = state.starts.filter(({ startOffset }) => startOffset < end);
     const installed = { floor: Math.min(state.floor, end), end, highWatermark: end, starts };
     trace(() => `${this.name} installs [${state.floor}, ${end}) of ${from}`);
     this.disk.install(installed, rows);
-    this.#tell(life, { type: 'installed', log: this.#logOf(installed) });
+    this.#tell(life, { type: 'installed', log: estimatedLog(installed), cancelledFreeBytes });
   }
 
   #committed(life: Life, highWatermark: number): void {

@@ -1,4 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
+import { GroupFold } from '../../core/groups/group-fold.ts';
 import type { DiskMishap, StruckCluster } from './disk-mishap.ts';
 import type { Profile } from './profile.ts';
 import type { Random } from './random.ts';
@@ -23,9 +24,28 @@ export function forFullDisks(profile: Profile): Profile {
   };
 }
 
+/** Makes the nodes estimate each snapshot at `factor` times its size, until `isOver`. */
+export async function distortEstimates(
+  { nodes, world }: Pick<StruckCluster, 'nodes' | 'world'>,
+  factor: number,
+  isOver: () => boolean,
+): Promise<void> {
+  while (!isOver()) {
+    // A restart or a snapshot creates a new fold.
+    const runners = [...nodes.values()].flatMap(({ runtime }) => runtime?.queueRunners ?? []);
+    for (const { fold } of runners.map(({ log }) => log)) {
+      const get = () =>
+        Math.round(factor * Reflect.get(GroupFold.prototype, 'retainedBytes', fold)!);
+      Object.defineProperty(fold, 'retainedBytes', { get, configurable: true });
+    }
+    await world.time.wait(100);
+  }
+}
+
 /**
  * Disks that stay full. A backlog fills some small disks, and another program may fill one more.
- * After a purge every partition must regain its replicas, although no disk grows
+ * The size estimates may be wrong, and a binary log may keep what is deleted. After a purge every
+ * partition must regain its replicas, although no disk grows
  * (docs/internals/replication.md, rules 64 to 68).
  */
 export class FullDisks implements DiskMishap {
@@ -51,6 +71,12 @@ export class FullDisks implements DiskMishap {
 
   async run(): Promise<void> {
     const { world } = this.#cluster;
+    const factor = this.#random.pick([0.1, 1, 1, 3]);
+    if (factor !== 1) {
+      this.#cluster.count('wrong size estimates');
+      void distortEstimates(this.#cluster, factor, () => world.isEnding);
+    }
+
     await this.#fillDisks();
     while (!world.isEnding) {
       await world.time.wait(100);
@@ -64,7 +90,12 @@ export class FullDisks implements DiskMishap {
   }
 
   async finish(): Promise<void> {
-    await this.#cluster.pass('replicas that return on small disks', () => this.#hasAllReplicas());
+    await this.#cluster.pass('replicas that return on small disks', () => {
+      for (const { disk } of this.#nodes) {
+        disk.purgeBinaryLog();
+      }
+      return this.#hasAllReplicas();
+    });
 
     for (const { disk } of this.#nodes) {
       await disk.fill(Number.POSITIVE_INFINITY);
@@ -77,6 +108,10 @@ export class FullDisks implements DiskMishap {
     const share = random.pick([0.3, 0.6, 1]);
     for (const node of this.#nodes.filter(() => random.chance(share))) {
       await this.#fill(node, smallDiskBytes + random.between(0, 4 * mebibyte), 'small disk');
+      if (random.chance(0.3)) {
+        node.disk.hasBinaryLog = true;
+        this.#cluster.count('binary log');
+      }
     }
 
     const crowdedAt = random.between(0, backlogMessages / 2);

@@ -1,6 +1,7 @@
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type {
   AppendBatch,
+  DiskFacts,
   LogRow,
   StorageAdapter,
   StorageIdentity,
@@ -38,6 +39,11 @@ export class SimulatedDisk {
    */
   #capacity = Number.POSITIVE_INFINITY;
   #storedBytes = 0;
+  /** Whether deleted entries keep their space until `purgeBinaryLog`. */
+  hasBinaryLog = false;
+  #binaryLogBytes = 0;
+  /** The number of times that a log was removed, for a snapshot or after a move. */
+  deletions = 0;
   /** The least space that was left since the last `fill`. */
   leastSpace = Number.POSITIVE_INFINITY;
   /** The extra time that each write takes. */
@@ -94,7 +100,20 @@ export class SimulatedDisk {
 
   /** The unused part of the disk's capacity. */
   get space(): number {
-    return Math.max(0, this.#capacity - this.#storedBytes);
+    return Math.max(0, this.#capacity - this.#storedBytes - this.#binaryLogBytes);
+  }
+
+  /** The facts that a database server with a binary log reports. */
+  get facts(): DiskFacts | undefined {
+    if (!this.hasBinaryLog || !Number.isFinite(this.#capacity)) {
+      return undefined;
+    }
+    const sizes = { totalBytes: this.#capacity, freeBytes: this.space, reusableBytes: 0 };
+    return { ...sizes, usedBytes: this.#storedBytes, hasBinaryLog: true };
+  }
+
+  purgeBinaryLog(): void {
+    this.#binaryLogBytes = 0;
   }
 
   /** Lets another program take all but `space` bytes. Infinity makes the disk unlimited again. */
@@ -103,7 +122,7 @@ export class SimulatedDisk {
     const copy = this.store.copy();
     await copy.open();
     this.#storedBytes = (await copy.stats()).bytes;
-    this.#capacity = this.#storedBytes + space;
+    this.#capacity = this.#storedBytes + this.#binaryLogBytes + space;
     this.leastSpace = space;
   }
 
@@ -111,6 +130,9 @@ export class SimulatedDisk {
   measure(): void {
     if (Number.isFinite(this.#capacity)) {
       const note = ({ bytes }: StorageStats) => {
+        if (this.hasBinaryLog) {
+          this.#binaryLogBytes += Math.max(0, this.#storedBytes - bytes);
+        }
         this.#storedBytes = bytes;
         this.leastSpace = Math.min(this.leastSpace, this.space);
       };
@@ -218,6 +240,7 @@ export class SimulatedDisk {
     this.#logs.set(partition, []);
     this.installedAt.delete(partition);
     this.emptied.add(partition);
+    this.deletions += 1;
   }
 
   installed(partition: number, rows: readonly LogRow[]): void {

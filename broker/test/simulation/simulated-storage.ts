@@ -227,7 +227,8 @@ export class SimulatedStorage implements StorageAdapter {
     return this.#read(async () => {
       const stats = await this.#disk.store.stats();
       const freeBytes = Math.min(this.#disk.freeBytes, this.#disk.space);
-      return { ...stats, freeBytes: Number.isFinite(freeBytes) ? freeBytes : undefined };
+      const disk = this.#disk.facts;
+      return { ...stats, disk, freeBytes: Number.isFinite(freeBytes) ? freeBytes : undefined };
     });
   }
 

@@ -10,7 +10,9 @@ import { ScenarioClient } from './scenario-client.ts';
 
 export const keepMs = 5_000;
 
-export type Changes = Partial<CalmShape> & { readonly controller?: Partial<ControllerSettings> };
+export type Changes = Partial<CalmShape & Pick<Profile, 'historyBytes' | 'historyMs'>> & {
+  readonly controller?: Partial<ControllerSettings>;
+};
 
 /** A simulated cluster whose only data partition, with five messages, moves between its nodes. */
 export class MovedPartition {
@@ -33,6 +35,7 @@ export class MovedPartition {
       const calm = calmCluster(shape)(drawn);
       return {
         ...calm,
+        ...ofShape,
         controller: { ...calm.controller!, drainReplicasAfterMs: 0, ...controller },
       };
     };

@@ -48,14 +48,22 @@ export class SmallDisks extends MovedPartition {
     }
   }
 
-  /** Sends twice as much as a small disk takes. Resolves with the last response. */
-  async flood(): Promise<string> {
-    const messages = (2 * (smallDiskBytes - limits.freeBytesReserve)) / fillingBytes;
+  /** Sends twice as much as a small disk takes, or `bytes`. Resolves with the last response. */
+  async flood(bytes = 2 * (smallDiskBytes - limits.freeBytesReserve)): Promise<string> {
+    const messages = bytes / fillingBytes;
     for (let sent = 0; sent < messages; sent++) {
       await this.wait(this.#filler.send(1, 'backlog', this.leader));
       await this.pass(20);
     }
     return this.lastResponse;
+  }
+
+  consume(bytes: number): Promise<void> {
+    return this.wait(this.#filler.take(bytes / fillingBytes, 'backlog', this.leader));
+  }
+
+  isPaused({ name }: SimulatedNode): boolean {
+    return this.leader.runtime!.runner(1)!.leading!.pauses.nodes.includes(name);
   }
 
   /** The outcome of the latest send, such as `confirmed`. */

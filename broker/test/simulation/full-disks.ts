@@ -87,15 +87,11 @@ export class FullDisks implements DiskMishap {
       await this.#fill(crowded, Number.POSITIVE_INFINITY, 'disk freed by an operator');
     }
     await this.#purge();
+    void this.#purgeBinaryLogs();
   }
 
   async finish(): Promise<void> {
-    await this.#cluster.pass('replicas that return on small disks', () => {
-      for (const { disk } of this.#nodes) {
-        disk.purgeBinaryLog();
-      }
-      return this.#hasAllReplicas();
-    });
+    await this.#cluster.pass('replicas that return on small disks', () => this.#hasAllReplicas());
 
     for (const { disk } of this.#nodes) {
       await disk.fill(Number.POSITIVE_INFINITY);
@@ -155,6 +151,16 @@ export class FullDisks implements DiskMishap {
     const { actor } = this.#cluster.world;
     const creating = node.call((router) => router.createQueue(actor, busyQueueName, {}));
     this.#hasQueue = await creating.then(Boolean, () => false);
+  }
+
+  /** Purges the binary logs as often as deletions fill them, as `why` advises. */
+  async #purgeBinaryLogs(): Promise<void> {
+    while (this.#nodes.some(({ disk }) => disk.facts !== undefined)) {
+      for (const { disk } of this.#nodes) {
+        disk.purgeBinaryLog();
+      }
+      await this.#cluster.world.time.wait(2_000);
+    }
   }
 
   async #purge(): Promise<void> {

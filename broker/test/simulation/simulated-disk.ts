@@ -63,6 +63,8 @@ export class SimulatedDisk {
   readonly installedAt = new Map<number, number>();
   /** Partitions whose log was removed, for example to install a snapshot. */
   readonly emptied = new Set<number>();
+  /** Partitions whose log has the rows of an unfinished snapshot. */
+  readonly #installing = new Set<number>();
   /**
    * The unpruned logs. `replace` creates a new map, so writes in progress do not reach the new
    * disk.
@@ -158,6 +160,7 @@ export class SimulatedDisk {
     if (log !== undefined) {
       log.length = Math.min(log.length, end);
     }
+    this.#installing.delete(partition);
     this.#onTruncate(partition, end);
   }
 
@@ -167,6 +170,7 @@ export class SimulatedDisk {
     if (store === this.store) {
       this.storageId = identity.storageId;
       this.measure();
+      this.#forgetUnfinished();
     }
     return identity;
   }
@@ -199,6 +203,7 @@ export class SimulatedDisk {
   /** Replaces the contents with an old copy or an empty disk. The store must be closed. */
   replace({ store, logs, installedAt, emptied, isDamaged }: DiskCopy): void {
     this.store = store.copy();
+    this.#installing.clear();
     this.storageId = '';
     this.hasLost = true;
     this.isDamaged = isDamaged;
@@ -245,6 +250,7 @@ export class SimulatedDisk {
 
   installed(partition: number, rows: readonly LogRow[]): void {
     const log = this.#logs.get(partition)!;
+    this.#installing.add(partition);
     for (const { offset, leaderEpoch, stream, bytes } of rows) {
       log[offset] = { offset, leaderEpoch, stream, bytes };
     }
@@ -258,8 +264,17 @@ export class SimulatedDisk {
       return;
     }
     this.#logs.get(partition)!.length = end;
+    this.#installing.delete(partition);
     this.installedAt.set(partition, end);
     this.#onInstall(partition);
+  }
+
+  /** Drops the rows of the snapshots that a crash has interrupted, as the store does. */
+  #forgetUnfinished(): void {
+    for (const partition of this.#installing) {
+      this.#logs.set(partition, []);
+    }
+    this.#installing.clear();
   }
 
   #record(logs: Map<number, CommittedRow[]>, batch: AppendBatch): void {

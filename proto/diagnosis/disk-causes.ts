@@ -177,7 +177,9 @@ export const diskFullRow = nodeRow({
     ...(blocked ? [`Without them, acks and purges fail in ${partitionsWords(blocked)}.`] : []),
   ],
   advise(facts): Advice {
-    const makeRoom = roomWords(facts, ' The events name the largest one.');
+    // That event exists only for a disk below the minimum.
+    const hint = facts.freeBytes === undefined ? ' The events name the largest one.' : '';
+    const makeRoom = roomWords(facts, hint);
     const drain = facts.spare
       ? ` Other nodes have room, so an admin can also run: chasqui cluster drain ${facts.spare}`
       : '';

@@ -97,7 +97,7 @@ function choiceWords(facts: Partial<Divergence>): string {
     drainFirst && 'Drain it, because some partitions have no other replica.',
     'Stop it, and save its store with chasqui storage backup. Then choose one log.',
     `To keep the log of ${leaders}, run chasqui storage renew on ${node}, and start it.`,
-    `That loses ${lost} that only ${node} may have, until you resend them from the saved store.`,
+    `That loses ${lost} that only ${node} may have. You can resend messages from the saved store.`,
     `To keep the log of ${node}, stop ${others}, start ${node}, and run chasqui cluster recover.`,
     'That loses what was confirmed since the store went back.',
   ]

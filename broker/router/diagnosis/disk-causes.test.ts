@@ -57,6 +57,7 @@ test('a paused replica on a node above the minimum is one cause, which names the
 
   assert.is(causes.length, 1);
   assert.match(causes[0]!, /^The disk of n3 is too full for the backlog.*purge a backlog/);
+  assert.not.match(causes[0]!, 'The events');
 });
 
 test('below feature level 11, no replacement of a paused replica is promised', () => {

@@ -7,7 +7,7 @@ import type { LiveNode, LiveNodes } from './elect-leader.ts';
 import { isInMinority, peerGroups, type Zones } from './zones.ts';
 
 const longestBackoffMs = 60_000;
-/** The free space with which a node relieves a full leader. The margin keeps them from alternating. */
+/** The free space with which a node relieves a full leader. The margin prevents flapping. */
 const relievingBytes = limits.freeBytesReserve + 8 * 1024 * 1024;
 
 type NamedReport = [node: string, report: NodeReport];

@@ -28,8 +28,8 @@ export function retainedBytesOf(
 }
 
 /**
- * Estimates the same bytes as if no message were shared. This may be far too high, but it falls with
- * every backlog.
+ * Estimates the same bytes as if no message were shared. This may be far too high, but it falls
+ * with every backlog.
  */
 export function retainedBytesMaxOf(
   groups: Iterable<DeliveryGroup>,

@@ -15,8 +15,8 @@
 // Sizes are estimates, so the follower may cancel the snapshot. It then says so in each hello, and
 // stays paused until the conditions have changed.
 //
-// A follower does not know that it is paused. Its hello gets no response, so it repeats the hello, and
-// each one brings its current free space. The leader decides anew each time.
+// A follower does not know that it is paused. Its hello gets no response, so it repeats the hello,
+// and each one brings its current free space. The leader decides anew each time.
 import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
 import type { ConfirmRounds } from './confirm-rounds.ts';
 import type { FollowerState, Followers, HelloPlan } from './followers.ts';
@@ -117,6 +117,7 @@ export class Pauses {
     return mayReplace ? 'replace' : 'wait';
   }
 
+  /** Notes that a follower was told to fetch a snapshot. */
   snapshotBegins(node: string): void {
     if (this.#lacksMembers) {
       this.#triedUrgently.add(node);
@@ -149,7 +150,7 @@ export class Pauses {
     this.#asked.delete(node);
   }
 
-  /** Whether a snapshot halves a replica. Copying all of it to skip a few entries is not worth it. */
+  /** Whether a snapshot halves a replica. A new copy only to skip a few entries is too costly. */
   #isWorthReplacing({ storedBytes = 0 }: Hello, fits: boolean): boolean {
     if (storedBytes < shrinkableBytesMin) {
       return fits;
@@ -218,8 +219,8 @@ export class Pauses {
 }
 
 /**
- * The space that the deletion of a follower's replica frees. A follower of 0.8.0 hides a binary log,
- * and would fill its disk. So its replica counts only if the snapshot is its only way to catch up.
+ * The space that the deletion of a follower's replica frees. A follower of 0.8.0 does not tell
+ * whether it has a binary log. So its replica counts only if it needs a snapshot anyway.
  */
 function freedBytesOf({ freedBytes, storedBytes = 0 }: Hello, isBelowFloor: boolean): number {
   return freedBytes ?? (isBelowFloor ? storedBytes : 0);

@@ -89,8 +89,8 @@ export interface Hello {
 }
 
 /**
- * The conditions under which a snapshot did not fit. The follower keeps them, so that they survive a
- * leader change (docs/internals/replication.md, rule 66).
+ * The conditions under which a snapshot did not fit. The follower keeps them, so that they survive
+ * a leader change (docs/internals/replication.md, rule 66).
  */
 export interface CancelledSnapshot {
   /** The follower's free space before the copy. */

@@ -49,8 +49,8 @@ export class SpaceWatch {
   stats: StorageStats = { bytes: 0, freeBytes: undefined, durability: {} };
 
   /**
-   * The free space at the last measurement, without what was freed for a running snapshot. Undefined
-   * if the store cannot tell or has not answered yet.
+   * The free space at the last measurement, without what was freed for a running snapshot.
+   * Undefined if the store cannot tell or has not answered yet.
    */
   get freeBytes(): number | undefined {
     const { freeBytes } = this.stats;
@@ -63,8 +63,8 @@ export class SpaceWatch {
   }
 
   /**
-   * Runs the copy of a snapshot. On a low disk, the space that its deletion frees is reserved for it.
-   * So that space attracts neither leaders nor other replicas.
+   * Runs the copy of a snapshot. On a low disk, the space that its deletion frees is reserved for
+   * it, and attracts neither leaders nor other replicas.
    */
   async reservingFreedSpace<T>(copy: () => Promise<T>): Promise<T> {
     const { freeBytes } = this;

@@ -20,8 +20,8 @@ export interface InstalledLog extends StoredLog {
 }
 
 /**
- * Installs a snapshot received from another node. Resolves with undefined if a full disk has left the
- * old replica untouched. Rejects only if the store fails.
+ * Installs a snapshot received from another node. Resolves with undefined if a full disk has left
+ * the old replica untouched. Rejects only if the store fails.
  */
 export async function takeSnapshot(
   storage: StorageAdapter,
@@ -80,8 +80,8 @@ class SpaceGuard {
   }
 
   /**
-   * The free space before the copy, if known. A deletion that goes into a binary log lowers it, and the next
-   * attempt has nothing to delete.
+   * The free space before the copy, if known. A deletion that goes into a binary log lowers it,
+   * and the next attempt has nothing to delete.
    */
   get freeBytesAtStart(): number | undefined {
     const freeBytes = Math.min(this.#freeBeforeDeletion, this.#freeAfterDeletion ?? Infinity);

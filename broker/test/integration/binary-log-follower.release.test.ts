@@ -96,7 +96,7 @@ class FullFollower {
 
 const whyText = async () => (await type('why', '--by-cause')).text;
 
-/** Runs `body`, and checks that the disk keeps at least half of its floor of 64 MiB all the time. */
+/** Runs `body`, and checks that the disk always keeps at least half of its floor of 64 MiB. */
 async function guardingDisk(disk: string, body: () => Promise<void>): Promise<void> {
   let leastBytes = Number.POSITIVE_INFINITY;
   const timer = setInterval(() => {

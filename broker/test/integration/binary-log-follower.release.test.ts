@@ -156,13 +156,12 @@ test('consuming a twentieth of the backlog fills no binary log of MySQL, and the
     await follower.followAdvice();
   }));
 
-// MySQL logs each deleted row, so the deletion reaches the floor. With MariaDB, the copy does.
+// MySQL logs each deleted row, so the deletion would pass the floor. With MariaDB, the copy would.
 for (const [name, withServer] of Object.entries({ MySQL: withMysql, MariaDB: withMariadb })) {
-  test(`a snapshot that halves the replica stops at the floor of ${name}, and the advice completes it`, () =>
+  test(`a snapshot that halves the replica keeps the floor of ${name}, and the advice completes it`, () =>
     withFullFollower(withServer, '1100m', async (follower) => {
       await follower.consume(0.55);
-      const isAtFloor = async () => (await whyText()).includes('Deletions grow that log');
-      await waitUntil('n3 is at the floor', isAtFloor, { ...slowly, everyMs: 500, seen: whyText });
+      await follower.untilPausedForLong();
 
       await follower.followAdvice();
     }));

@@ -174,7 +174,7 @@ export const diskFullRow = nodeRow({
   details: ({ paused, replacedAfterMs, blocked, ...fillers }) => [
     ...fillerWords(fillers),
     ...pausedWords(paused, replacedAfterMs),
-    ...(blocked ? [`Without them, acks and purges fail in ${partitionsWords(blocked)}.`] : []),
+    ...(blocked ? [`Meanwhile, acks and purges fail in ${partitionsWords(blocked)}.`] : []),
   ],
   advise(facts): Advice {
     // That event exists only for a disk below the minimum.

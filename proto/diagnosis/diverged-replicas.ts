@@ -19,7 +19,7 @@ type Divergence = {
   node: string;
   leaders: string;
   partitions: string;
-  /** The same partitions without the catalog. */
+  /** The diverged partitions, without the catalog. */
   dataPartitions?: string | undefined;
   catalog?: string;
   drainFirst?: string;

@@ -1,4 +1,4 @@
-import { copyFileSync, existsSync, statSync, truncateSync } from 'node:fs';
+import { copyFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { test } from 'uvu';
@@ -76,9 +76,7 @@ test('a backup ends when the write-ahead log has grown too large for the free sp
     // SQLite ignores the zeros, which take no space.
     truncateSync(`${path}-wal`, 2 * diskFreeBytesSync(path) + walFileBytesMax + 1);
     assert.match(await copying.then(String, String), 'would fill its disk');
-    for (const file of [backup, `${backup}.unfinished`]) {
-      assert.not(existsSync(file), file);
-    }
+    assert.not.match(readdirSync(folder).join(), 'backup.db');
     await backUpSqlite(path, backup, quietly); // A long log that no longer grows is no reason.
     await adapter.append([sampleBatch({ partition: 1, from: 1 })]);
     await adapter.close();
@@ -94,9 +92,7 @@ test('a backup that is given up leaves nothing behind', () =>
     const signal = AbortSignal.abort(new Error('enough'));
     const refused = await backUpSqlite(path, backup, { ...quietly, signal }).then(String, String);
     assert.match(refused, 'enough');
-    for (const file of [backup, `${backup}.unfinished`]) {
-      assert.not(existsSync(file), file);
-    }
+    assert.not.match(readdirSync(folder).join(), 'backup.db');
   }));
 
 test.run();

@@ -1,11 +1,12 @@
-import { closeSync, existsSync, openSync, rmSync, statSync } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
+import { existsSync, renameSync, statSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import Database from 'better-sqlite3';
 import { sqliteError, syncFolder } from '../dialects/sqlite-connection.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { BackupRoom, type StoreDisk } from './backup-room.ts';
+import { createDraft, deleteKilledDrafts } from './draft.ts';
 
 const checkEveryMs = 25;
 const syncEveryMs = 5;
@@ -59,45 +60,24 @@ export async function writeBackup(
   to: string,
   options: BackupOptions,
 ): Promise<void> {
+  options.signal.throwIfAborted();
+  deleteKilledDrafts(to);
   const room = await BackupRoom.measure(to, source.disk);
-  const draft = `${to}.unfinished`;
-  try {
-    options.signal.throwIfAborted();
-    beginDraft(draft);
-    room.check(source.isSizeKnown ? source.bytes : 0);
+  using draft = createDraft(to);
+  room.check(source.isSizeKnown ? source.bytes : 0);
 
-    await syncWhile(draft, copyWatched(source, draft, room, options));
-    if (options.edit !== undefined) {
-      await editDraft(draft, options.edit);
-    }
-
-    const file = await open(draft, 'r+');
-    await file.sync().finally(() => file.close());
-    options.signal.throwIfAborted();
-    await rename(draft, to);
-    syncFolder(dirname(to));
-  } finally {
-    for (const rest of ['', '-journal', '-wal', '-shm', '.lock']) {
-      await rm(`${draft}${rest}`, { force: true });
-    }
+  await syncWhile(draft.path, copyWatched(source, draft.path, room, options));
+  if (options.edit !== undefined) {
+    await editDraft(draft.path, options.edit);
   }
-}
 
-/**
- * Creates the temporary backup file, owner-only because it will hold password hashes and
- * keys. @throws StorageError
- */
-function beginDraft(path: string): void {
-  try {
-    rmSync(path, { force: true }); // A killed backup may have left one.
-    closeSync(openSync(path, 'wx', 0o600));
-  } catch (error) {
-    throw new StorageError(
-      'invalid',
-      `${path} cannot be written: ${(error as Error).message}`,
-      error,
-    );
-  }
+  const file = await open(draft.path, 'r+');
+  await file.sync().finally(() => file.close());
+  options.signal.throwIfAborted();
+
+  requireNewFile(to); // Another backup to this name may have ended meanwhile.
+  renameSync(draft.path, to);
+  syncFolder(dirname(to));
 }
 
 /** Runs the copy, reports its progress, and ends it when a check fails. */

@@ -145,7 +145,9 @@ test('SIGINT, SIGTERM and SIGHUP end a backup that waits for its database, and r
           '--data',
           folder,
         ]);
-        await waitUntil('the draft exists', () => existsSync(`${file}.unfinished`));
+        await waitUntil('the draft exists', () =>
+          readdirSync(folder).join().includes('.unfinished'),
+        );
         backup.child.kill(signal);
 
         assert.is.not(await backup.ended, 0);

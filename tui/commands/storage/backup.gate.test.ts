@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -100,7 +100,7 @@ test('a backup that is made under load has every message that was confirmed befo
     } finally {
       await node.close();
     }
-    assert.not(existsSync(`${file}.unfinished`));
+    assert.not.match(readdirSync(folder).join(), '.draft-');
   }));
 
 test('a backup comes to the same state as the store that it was made of while messages were sent and settled', () =>

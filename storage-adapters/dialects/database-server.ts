@@ -8,7 +8,7 @@ import { StorageError, type StorageStats } from '../storage-adapter.ts';
 import type { StorageOptions } from './dialect.ts';
 import type { Endpoint, ServerFiles } from './local-server.ts';
 import { type ServerAddress, tlsOptions } from './server-address.ts';
-import { ServerError, saysNoTls, serverError } from './server-errors.ts';
+import { hasKind, ServerError, saysNoTls, serverError } from './server-errors.ts';
 
 /** The longest time for one statement, also while its data is still flowing. */
 export const queryTimeoutMs = 30_000;
@@ -79,6 +79,11 @@ export abstract class ServerConnection {
   /** Gives a new session its settings. */
   abstract setUp(statements: readonly string[]): Promise<void>;
   /**
+   * Stops the wait for a replication group with which each transaction of a new session begins.
+   * The session then sees its own commits and all earlier ones, but maybe not those of others.
+   */
+  stopWaitingForGroup?(): Promise<void>;
+  /**
    * Runs a statement, and returns its rows. Each `?` takes one value. `allowsHex` lets bytes go into
    * the SQL text.
    */
@@ -143,6 +148,13 @@ export abstract class ServerConnection {
     this.#socket.destroy(new Error(reason));
   }
 
+  /** Drops the connection if a call that has failed with this error is retried on a new one. */
+  dropAfter(error: unknown): void {
+    if (hasKind(error, 'lost') || hasKind(error, 'unlisted')) {
+      this.destroy();
+    }
+  }
+
   /**
    * Awaits a call of the driver, and rethrows its error as a `ServerError`. Drops the connection if
    * only a new one can help.
@@ -152,7 +164,7 @@ export abstract class ServerConnection {
     try {
       return await call;
     } catch (cause) {
-      const error = serverError(cause, this.place);
+      const error = this.classify(cause);
       if (error.kind === 'lost' || error.kind === 'missing') {
         this.destroy();
       }
@@ -160,6 +172,10 @@ export abstract class ServerConnection {
     } finally {
       this.#unanswered -= 1;
     }
+  }
+
+  protected classify(cause: unknown): ServerError {
+    return serverError(cause, this.place);
   }
 
   #markLost(): void {
@@ -283,14 +299,18 @@ export abstract class DatabaseServer {
    */
   requireOwnSession?(connection: ServerConnection): Promise<void>;
   /**
-   * Rejects with a StorageError if the server is too old or cannot store the largest row, and with
-   * a `temporary` ServerError if it is read-only, as during a switch-over. Call it before
-   * `takeLock`.
+   * Rejects with a StorageError if the server is too old or cannot store the largest row, and as
+   * `requireWritable` does.
    */
   abstract requirePrimary(connection: ServerConnection): Promise<void>;
+  /**
+   * Rejects with a `lost` ServerError if the server is read-only, as during a switch-over. That
+   * includes settings that the session's user could override.
+   */
+  abstract requireWritable(connection: ServerConnection): Promise<void>;
   abstract readDurability(connection: ServerConnection): Promise<ServerSettings>;
-  /** SQL that selects each table's `name`. */
-  protected abstract readonly tablesQuery: string;
+  /** Reads the names of the database's tables. */
+  abstract readTables(connection: ServerConnection): Promise<string[]>;
   /**
    * Tries to lock the database and returns whether it succeeded. The lock lasts until the session
    * ends.
@@ -321,6 +341,8 @@ export abstract class DatabaseServer {
   abstract readonly systemDatabases: readonly string[];
   /** SQL that creates the store's database. */
   abstract readonly createDatabaseSql: string;
+  /** Reads the SQL that replaces the store's database with an empty one of the same owner. */
+  abstract readRecreateSql(connection: ServerConnection): Promise<string>;
   /** Reads which SQL an administrator must run after `createDatabaseSql`, such as a grant. */
   readSetUpSql?(connection: ServerConnection): Promise<string[]>;
 
@@ -335,14 +357,8 @@ export abstract class DatabaseServer {
     }
   }
 
-  /** Reads the names of the database's tables. */
-  async readTables(connection: ServerConnection): Promise<string[]> {
-    const rows = await connection.run(this.tablesQuery, []);
-    return rows.map(({ name }) => String(name));
-  }
-
   protected takesNoWrites(why: string): ServerError {
-    return new ServerError('temporary', `${this.place} ${why}`);
+    return new ServerError('lost', `${this.place} ${why}`);
   }
 
   protected unfit(why: string): StorageError {

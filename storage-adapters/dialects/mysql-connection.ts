@@ -23,6 +23,29 @@ const scriptLengthMax = 256;
  */
 const requireOneRow = 'select (select 1 union all select 2 from dual where row_count() <> 1)';
 
+/** SQL that shows whether the server may be in a group. It skips variables that the server lacks. */
+const showGroup = `show session variables where variable_name in
+  ('wsrep_on', 'group_replication_group_name') and value not in ('OFF', '')`;
+
+/**
+ * The settings that start and stop the wait for a group, by the variable that shows the group. A
+ * member of Galera or Group Replication applies the commits of other members late. Without the
+ * wait, it would seem to have lost them.
+ */
+const groupWaits: Readonly<Record<string, { readonly start: string; readonly stop: string }>> = {
+  wsrep_on: {
+    start: 'wsrep_sync_wait = 1, wsrep_dirty_reads = 0',
+    stop: 'wsrep_sync_wait = default',
+  },
+  group_replication_group_name: {
+    start: "group_replication_consistency = 'BEFORE'",
+    stop: 'group_replication_consistency = default',
+  },
+};
+
+/** The error code of a commit on a failed disk. Galera uses it for each failure of its cluster. */
+const commitError = 1180;
+
 /** The connection of the driver's callback API behind one of its promise API. */
 const driverOf = (connection: unknown): Driver => (connection as { connection: Driver }).connection;
 
@@ -51,6 +74,8 @@ export class MysqlConnection extends ServerConnection {
   /** The last request, if it is a script that still takes statements. */
   #script: Script | undefined;
   #takesScripts = false;
+  /** Undefined unless the server is a member of a group. */
+  #groupWait: (typeof groupWaits)[string] | undefined;
 
   constructor(connection: Connection, place: string, asInteger: AsInteger) {
     super(connection, socketOf(driverOf(connection)), place);
@@ -66,9 +91,7 @@ export class MysqlConnection extends ServerConnection {
   async tryScripts(): Promise<void> {
     const sql = 'select 1;select 2';
     try {
-      const [results] = await this.#send(() =>
-        this.#connection.query({ sql, timeout: queryTimeoutMs }),
-      );
+      const [results] = await this.#send(() => this.#connection.query(sql));
       // A proxy may run only the first statement.
       this.#takesScripts = (results as unknown[]).length === 2;
     } catch (error) {
@@ -82,7 +105,19 @@ export class MysqlConnection extends ServerConnection {
   }
 
   async setUp(statements: readonly string[]): Promise<void> {
-    await Promise.all(statements.map((sql) => this.command(sql)));
+    const settings = statements.map((sql) => this.command(sql));
+    const [groups] = await Promise.all([this.run(showGroup, []), ...settings]);
+
+    this.#groupWait = groupWaits[String(groups[0]?.Variable_name)];
+    if (this.#groupWait !== undefined) {
+      await this.command(`set session ${this.#groupWait.start}`);
+    }
+  }
+
+  override async stopWaitingForGroup(): Promise<void> {
+    if (this.#groupWait !== undefined) {
+      await this.command(`set session ${this.#groupWait.stop}`);
+    }
   }
 
   async run(sql: string, values: readonly SqlValue[], allowsHex = false): Promise<SqlRow[]> {
@@ -103,7 +138,7 @@ export class MysqlConnection extends ServerConnection {
     }
 
     await this.#send(async () => {
-      const query = { sql: withValues(sql, values), timeout: queryTimeoutMs };
+      const query = withValues(sql, values);
       const [{ affectedRows }] = await this.#connection.query<ResultSetHeader>(query);
       if (affectedRows !== 1) {
         throw new ServerError('fenced', `${this.place} lacks the row that a write must update`);
@@ -132,6 +167,14 @@ export class MysqlConnection extends ServerConnection {
     await promise.finally(() => driver.off('error', reject));
   }
 
+  protected override classify(cause: unknown): ServerError {
+    const error = super.classify(cause);
+    const isOfGalera =
+      this.#groupWait === groupWaits.wsrep_on &&
+      (cause as { errno?: number }).errno === commitError;
+    return isOfGalera ? new ServerError('unlisted', error.message, error.cause) : error;
+  }
+
   protected end(): Promise<void> {
     return this.#connection.end();
   }
@@ -142,9 +185,7 @@ export class MysqlConnection extends ServerConnection {
     ) as never;
 
     this.#script = undefined;
-    const [result] = await this.#send(() =>
-      this.#connection.execute({ sql, values, timeout: queryTimeoutMs }),
-    );
+    const [result] = await this.#send(() => this.#connection.execute(sql, values));
     return result;
   }
 
@@ -168,7 +209,7 @@ export class MysqlConnection extends ServerConnection {
     const statements: string[] = [];
     const results = this.#send(async () => {
       const sql = statements.join(';');
-      const [result] = await this.#connection.query({ sql, timeout: queryTimeoutMs });
+      const [result] = await this.#connection.query(sql);
       if (statements.length === 1) {
         return [result];
       }
@@ -185,7 +226,7 @@ export class MysqlConnection extends ServerConnection {
 
   /** Sends a request when those queued before it have succeeded. */
   async #send<T>(request: () => Promise<T>): Promise<T> {
-    const result = this.answer((this.#last ?? Promise.resolve()).then(request));
+    const result = this.answer((this.#last ?? Promise.resolve()).then(() => this.#inTime(request)));
     this.#last = result;
     try {
       return await result;
@@ -194,6 +235,14 @@ export class MysqlConnection extends ServerConnection {
         this.#last = undefined;
       }
     }
+  }
+
+  /** Gives a request its deadline. The driver's own timer would outlive an error response. */
+  #inTime<T>(request: () => Promise<T>): Promise<T> {
+    const expire = () => this.destroy(`no result after ${queryTimeoutMs / 1000} s`);
+    const result = request();
+    const timer = setTimeout(expire, queryTimeoutMs);
+    return result.finally(() => clearTimeout(timer));
   }
 }
 

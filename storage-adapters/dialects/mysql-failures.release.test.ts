@@ -3,6 +3,6 @@ import { mysqlServer } from '../test/server-stores.ts';
 
 const server = mysqlServer('mysql');
 
-registerMysqlFailures(server, 'sql-require-primary-key', 'ANSI');
+registerMysqlFailures(server, 'sql-require-primary-key', 'ANSI', 'transaction_read_only');
 
 server.test.run();

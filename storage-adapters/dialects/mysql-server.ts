@@ -61,9 +61,19 @@ const ownSettings = {
  */
 const lockName = `concat('chasqui-', left(sha2(database(), 256), 40))`;
 
+/** The variables that make a server read-only. An administrator's session ignores most of them. */
+const readOnlyVariables = [
+  'read_only',
+  'innodb_read_only',
+  'transaction_read_only',
+  'tx_read_only',
+];
+
+/** Global variables of a server, by name. */
+type Variables = Readonly<Record<string, string | undefined>>;
+
 interface Reported {
   readonly version: string;
-  readonly readOnly: number | string;
   readonly packetBytes: number;
 }
 
@@ -109,8 +119,6 @@ export class MysqlServer extends DatabaseServer {
     sum(if(table_name = 'log_segments', data_free, 0)) as "logFreeBytes"
     from information_schema.tables where table_schema = database()`;
   protected readonly socketPath = this.address.socket;
-  protected readonly tablesQuery =
-    'select table_name as "name" from information_schema.tables where table_schema = database()';
   readonly systemDatabases = ['information_schema'];
   readonly createDatabaseSql = `CREATE DATABASE IF NOT EXISTS ${quoted(this.address.database)}`;
 
@@ -144,25 +152,49 @@ export class MysqlServer extends DatabaseServer {
   }
 
   async requirePrimary(connection: ServerConnection): Promise<void> {
-    const rows = await connection.run(
-      `select version() as "version", @@global.read_only as "readOnly", @@global.max_allowed_packet as "packetBytes"`,
-      [],
-    );
-    const { version, readOnly, packetBytes } = rows[0] as unknown as Reported;
+    const [rows, readOnly] = await Promise.all([
+      connection.run(
+        'select version() as "version", @@global.max_allowed_packet as "packetBytes"',
+        [],
+      ),
+      readVariables(connection, readOnlyVariables),
+    ]);
+
+    const { version, packetBytes } = rows[0] as unknown as Reported;
     const [major = 0, minor = 0] = version.split('.').map(Number.parseFloat);
     const isMariadb = version.includes('MariaDB');
     const isOld = isMariadb ? major < 10 || (major === 10 && minor < 11) : major < 8;
     if (isOld) {
       throw this.unfit(`is version ${version}; MySQL 8 or MariaDB 10.11 is needed, or newer`);
     }
-    if (!isOff(readOnly)) {
-      throw this.takesNoWrites('is read-only, as replicas are; name the primary server');
-    }
+    this.#refuseReadOnly(readOnly);
     if (packetBytes < packetBytesMin) {
       throw this.unfit(
         `has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more. As the database's root user, run: ${raisePacketSize}; To keep that after a restart, write max_allowed_packet=64M under [mysqld] in the server's settings, such as /etc/mysql/conf.d/chasqui.cnf`,
       );
     }
+  }
+
+  async requireWritable(connection: ServerConnection): Promise<void> {
+    this.#refuseReadOnly(await readVariables(connection, readOnlyVariables));
+  }
+
+  #refuseReadOnly(variables: Variables): void {
+    const name = readOnlyVariables.find((name) => !isOff(variables[name] ?? 'OFF'));
+    if (name === 'read_only') {
+      throw this.takesNoWrites('is read-only, as replicas are; name the primary server');
+    }
+    if (name !== undefined) {
+      throw this.takesNoWrites(`is read-only (${name} is on)`);
+    }
+  }
+
+  async readTables(connection: ServerConnection): Promise<string[]> {
+    const rows = await connection.run(
+      'select table_name as "name" from information_schema.tables where table_schema = database()',
+      [],
+    );
+    return rows.map(({ name }) => String(name));
   }
 
   async readDurability(connection: ServerConnection): Promise<ServerSettings> {
@@ -199,13 +231,12 @@ export class MysqlServer extends DatabaseServer {
   }
 
   override async describeBinaryLog(connection: ServerConnection): Promise<string | undefined> {
-    // Unlike a select, `show` skips the variables that a version lacks.
-    const rows = await connection.run(
-      `show global variables where variable_name in
-        ('log_bin', 'binlog_expire_logs_seconds', 'expire_logs_days', 'binlog_expire_logs_auto_purge')`,
-      [],
-    );
-    const variables = Object.fromEntries(rows.map((row) => [row.Variable_name, row.Value]));
+    const variables = await readVariables(connection, [
+      'log_bin',
+      'binlog_expire_logs_seconds',
+      'expire_logs_days',
+      'binlog_expire_logs_auto_purge',
+    ]);
     if (variables.log_bin !== 'ON') {
       return undefined;
     }
@@ -227,6 +258,11 @@ export class MysqlServer extends DatabaseServer {
     return Math.ceil(pages * pageBytes * (8 / 7));
   }
 
+  async readRecreateSql(): Promise<string> {
+    const name = quoted(this.address.database);
+    return `DROP DATABASE ${name}; CREATE DATABASE ${name};`;
+  }
+
   override async readSetUpSql(connection: ServerConnection): Promise<string[]> {
     const rows = await connection.run(
       'select current_user() as "account", @@global.max_allowed_packet as "packetBytes"',
@@ -245,10 +281,10 @@ export class MysqlServer extends DatabaseServer {
    * `partial_revokes`. Their escapes count towards the length of the name.
    */
   async #readGrantName(connection: ServerConnection): Promise<string> {
-    const rows = await connection.run("show global variables like 'partial_revokes'", []);
+    const { partial_revokes } = await readVariables(connection, ['partial_revokes']);
     const { database } = this.address;
     const escaped = database.replace(/[\\_%]/g, '\\$&');
-    return rows[0]?.Value === 'ON' || escaped.length > nameBytesMax ? database : escaped;
+    return partial_revokes === 'ON' || escaped.length > nameBytesMax ? database : escaped;
   }
 
   async takeLock(connection: ServerConnection): Promise<boolean> {
@@ -300,6 +336,16 @@ export class MysqlServer extends DatabaseServer {
   }
 }
 
+/** Reads global variables. Unlike a select, it skips those that the server's version lacks. */
+async function readVariables(
+  connection: ServerConnection,
+  names: readonly string[],
+): Promise<Variables> {
+  const list = names.map((name) => `'${name}'`).join(', ');
+  const rows = await connection.run(`show global variables where variable_name in (${list})`, []);
+  return Object.fromEntries(rows.map((row) => [row.Variable_name, row.Value]));
+}
+
 /**
  * The name of a database's directory, in which `-` is `@002d`, for example. Empty for a name that
  * is not ASCII, because such letters have codes from a table.
@@ -317,7 +363,7 @@ const isOff = (value: number | string): boolean =>
   ['0', 'OFF'].includes(String(value).toUpperCase());
 
 /** The age at which the server deletes a file of its binary log. 0 if it never does. */
-function binaryLogSecondsOf(variables: Readonly<Record<string, string>>): number {
+function binaryLogSecondsOf(variables: Variables): number {
   if (variables.binlog_expire_logs_auto_purge === 'OFF') {
     return 0;
   }

@@ -4,6 +4,11 @@ import { registerScripts } from '../test/mysql-scripts.ts';
 import { registerPipelinedCommits } from '../test/pipelined-commits.ts';
 import { registerRefusedScripts } from '../test/refused-scripts.ts';
 import { mysqlStores } from '../test/server-stores.ts';
+import {
+  protocols,
+  registerMysqlFailovers,
+  registerUnlistedErrors,
+} from '../test/unlisted-errors.ts';
 import { MysqlServer } from './mysql-server.ts';
 
 const { kind, server, test } = mysqlStores('mysql');
@@ -13,5 +18,7 @@ registerLongLog('mysql', test, server, MysqlServer);
 registerPipelinedCommits(test, server);
 registerScripts(test, server);
 registerRefusedScripts(test, server);
+registerUnlistedErrors(test, server, protocols.mysql);
+registerMysqlFailovers(test, server);
 
 test.run();

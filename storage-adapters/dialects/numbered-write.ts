@@ -1,8 +1,13 @@
-import { numberWrite, readWriteMark, type WriteMark } from '../queries/node-row.ts';
+import {
+  numberWrite,
+  OpenedByAnother,
+  readWriteMark,
+  type WriteMark,
+} from '../queries/node-row.ts';
 import type { Query } from '../queries/query.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import { runTransaction } from './run-transaction.ts';
-import { hasKind } from './server-errors.ts';
+import { hasKind, ServerError } from './server-errors.ts';
 
 /** The result of a write, and the number under which it is stored. */
 interface Numbered<Result> {
@@ -17,6 +22,10 @@ interface Numbered<Result> {
  * process has opened the store. `commit` travels with the statements, so almost any failure leaves
  * the outcome unknown. The next attempt then reads the number, which tells whether the write happened.
  *
+ * In a replication group, an earlier attempt can still take effect after that read, on another
+ * member. Only one of the two guards succeeds then. So a failed guard also leads to a new attempt,
+ * on a new connection: its checks find a takeover or a loss, and the number tells the rest.
+ *
  * A write that is visible is not yet durable: a commit that waits for a synchronous replica becomes
  * visible when its session ends. So only the answer to a commit that changes a row confirms a
  * write. For a visible write, that is a commit of the guard alone. Replicas get commits in order,
@@ -28,8 +37,9 @@ export class NumberedWrite<Result> {
   readonly #server: DatabaseServer;
   readonly #before: WriteMark;
   readonly #make: (guard: Query<void>) => Query<Result>;
-  /** The result and the highest number of the attempts that have sent their commit. */
+  /** The result and the highest number of the attempts that may have committed. */
   #sent: Numbered<Result> | undefined;
+  #isRetry = false;
 
   /** `before` is the last confirmed write. `make` builds the statements, beginning with `guard`. */
   constructor(
@@ -42,32 +52,47 @@ export class NumberedWrite<Result> {
     this.#make = make;
   }
 
-  /** Resolves when the write is durable. No session of an earlier attempt may still be committing. */
+  /** Resolves when the write is durable. */
   async attempt(connection: ServerConnection): Promise<Numbered<Result>> {
-    const visibleAs = await this.#readVisibleNumber(connection);
+    const visibleAs = this.#isRetry ? await this.#readVisibleNumber(connection) : undefined;
+    this.#isRetry = true;
     this.isVisible = visibleAs !== undefined;
-    const number = (visibleAs ?? this.#before.lastWrite) + 1;
 
-    const commit = () => runTransaction(connection, this.#server.beginWrite, this.#query(number));
-    const result = await commit().catch((error) => {
-      // Nothing was committed, so the number is not read. It might be that of another process.
-      if (hasKind(error, 'moved')) {
-        return commit();
+    const number = (visibleAs ?? this.#before.lastWrite) + 1;
+    return { number, result: await this.#commit(connection, number) };
+  }
+
+  async #commit(connection: ServerConnection, number: number): Promise<Result> {
+    const sentBefore = this.#sent;
+    try {
+      return await runTransaction(connection, this.#server.beginWrite, this.#query(number));
+    } catch (error) {
+      if (!hasKind(error, 'moved') && !hasKind(error, 'fenced')) {
+        throw error;
       }
-      throw error;
-    });
-    return { number, result };
+
+      // This transaction has not committed, so its number may be that of another process.
+      this.#sent = sentBefore;
+      if (hasKind(error, 'moved')) {
+        return this.#commit(connection, number);
+      }
+      const message = `${this.#server.place} lacks the row that a write must update`;
+      throw new ServerError('unlisted', message, error);
+    }
   }
 
   /** Reads the number that an earlier attempt has stored. Undefined if none took effect. */
   async #readVisibleNumber(connection: ServerConnection): Promise<number | undefined> {
-    if (this.#sent === undefined) {
+    const mark = await runTransaction(connection, this.#server.beginRead, readWriteMark());
+    const { bootSequence, lastWrite } = this.#before;
+    if (mark.bootSequence !== bootSequence || mark.lastWrite <= lastWrite) {
       return undefined;
     }
 
-    const { lastWrite } = await runTransaction(connection, this.#server.beginRead, readWriteMark());
-    const isOwn = lastWrite > this.#before.lastWrite && lastWrite <= this.#sent.number;
-    return isOwn ? lastWrite : undefined;
+    if (mark.lastWrite > (this.#sent?.number ?? lastWrite)) {
+      throw new OpenedByAnother();
+    }
+    return mark.lastWrite;
   }
 
   *#query(number: number): Query<Result> {

@@ -7,6 +7,19 @@ import { emptyDatabase, refusal, withProxiedStore, withStore } from '../test/wit
 
 const { server, test } = postgresServer();
 
+const readOnly = 'default_transaction_read_only';
+
+/** A blocker that makes only new sessions read-only. */
+const readOnlyFor = (name: string, targetIn: (database: string) => string) => ({
+  name,
+  says: 'is read-only',
+  async set(isOn: boolean, database: string) {
+    const change = isOn ? `set ${readOnly} = true` : `reset ${readOnly}`;
+    const sql = `begin read write; alter ${targetIn(database)} ${change}; commit`;
+    await (await server()).ask('postgres', sql);
+  },
+});
+
 registerServerFailures(test, server, {
   weak: {
     args: ['-c', 'fsync=off', '-c', 'full_page_writes=off'],
@@ -14,10 +27,19 @@ registerServerFailures(test, server, {
   },
   blockers: [
     {
+      name: 'fsync',
       set: async (isOn) => (await server()).configure('fsync', isOn ? 'off' : 'on'),
       says: 'fsync is off and must be on',
     },
+    {
+      name: 'the server',
+      set: async (isOn) => (await server()).configure(readOnly, isOn ? 'on' : 'off'),
+      says: 'is read-only',
+    },
+    readOnlyFor('the database', (database) => `database ${database}`),
+    readOnlyFor('the user', () => 'role chasqui'),
   ],
+  asAdministrator: (url) => url,
   readOnly: ['-c', 'default_transaction_read_only=on'],
   oddDefaults: [['-c', 'bytea_output=escape', '-c', 'default_transaction_isolation=serializable']],
   otherCharset: "encoding 'LATIN1' template template0",
@@ -55,6 +77,47 @@ test('a user who may not create tables gets advice, and no SQL', async () => {
     await refusal(url.replace('chasqui', 'guest')),
     /^\S+ says: permission denied for schema public; the user of the store must own/,
   );
+});
+
+const newSchemas = {
+  "the user's own schema": () => 'create schema authorization chasqui',
+  'another search path': (database: string) =>
+    `create schema other; alter database ${database} set search_path = other`,
+};
+
+for (const [name, sqlFor] of Object.entries(newSchemas)) {
+  test(`an open store keeps its tables after it gets ${name}`, async () => {
+    const { rig, database, url } = await emptyDatabase(server);
+    await withStore(url, async (adapter) => {
+      await adapter.append([sampleBatch({ partition: 1, from: 0 })]);
+      await rig.ask(database, sqlFor(database));
+      await rig.endSessions(database);
+
+      await adapter.append([sampleBatch({ partition: 1, from: 1 })]);
+      assert.is((await adapter.read(1, 0, 9, unlimited)).length, 2);
+    });
+  });
+}
+
+test('a start finds its store behind a new, empty schema of the search path', async () => {
+  const { rig, database, url } = await emptyDatabase(server);
+  await withStore(url, (adapter) => adapter.append([sampleBatch({ partition: 1, from: 0 })]));
+  await rig.ask(database, 'create schema authorization chasqui');
+
+  const rows = await withStore(url, (adapter) => adapter.read(1, 0, 9, unlimited));
+  assert.is(rows.length, 1);
+});
+
+test("a store in the user's own schema ignores another program's tables in the search path", async () => {
+  const { rig, database, url } = await emptyDatabase(server);
+  await rig.ask(
+    database,
+    'create table node (name text); create table knex_migrations (name text)',
+  );
+  await rig.ask(database, 'create schema authorization chasqui');
+
+  await withStore(url, (adapter) => adapter.append([sampleBatch({ partition: 1, from: 0 })]));
+  assert.is((await rig.ask(database, 'select 1 from chasqui.log_segments')).length, 1);
 });
 
 test('a write whose `begin` is cancelled is stored once', () =>

@@ -65,13 +65,41 @@ const setIfKnown = ([name, value]: [string, unknown]): string =>
 const raiseSynchronousCommit = `select set_config('synchronous_commit',
   case current_setting('synchronous_commit') when 'remote_apply' then 'remote_apply' else 'on' end, false)`;
 
-type DriverConfig = ClientConfig & { readonly connection?: Connection };
+/**
+ * SQL for whether a new session would be read-only. The session's own setting cannot tell, because
+ * `takeLock` turns it on, and `alter database` and `alter role` reach only new sessions.
+ */
+const isReadOnly = `coalesce(
+  (select split_part(setting, '=', 2) from pg_db_role_setting, unnest(setconfig) as setting
+    where split_part(setting, '=', 1) = 'default_transaction_read_only'
+      and setdatabase in (0, (select oid from pg_database where datname = current_database()))
+      and setrole in (0, (select oid from pg_roles where rolname = session_user))
+    order by setrole desc, setdatabase desc limit 1),
+  (select reset_val from pg_settings where name = 'default_transaction_read_only'))::boolean`;
 
-interface Reported {
-  readonly version: number;
-  readonly isReplica: number;
-  readonly readOnly: string;
-}
+/** SQL for any text. In hex, it needs no escaping. */
+const literalOf = (text: string): string =>
+  `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'utf8')`;
+
+/**
+ * SQL that selects the `name` of the store's schema. The candidates are the schema `last` and those
+ * of the search path. It is the first one with a store, or else the first one. So a changed search
+ * path hides no store from its node.
+ */
+const selectSchema = (last: string): string =>
+  `select nspname::text as name
+    from unnest(${literalOf(last)}::name || current_schemas(false)) with ordinality as path (name, rank)
+    join pg_namespace on nspname = path.name
+    left join pg_class on relnamespace = pg_namespace.oid and relname = 'log_segments'
+      and has_table_privilege(pg_class.oid, 'select')
+    order by pg_class.oid is null, rank limit 1`;
+
+/** SQL that puts the store's schema first in the search path, unless it is there already. */
+const putSchemaFirst = (last: string): string =>
+  `select set_config('search_path', quote_ident(name) || ',' || current_setting('search_path'), false)
+    from (${selectSchema(last)}) as store where name is distinct from current_schema()`;
+
+type DriverConfig = ClientConfig & { readonly connection?: Connection };
 
 interface ReportedFiles {
   /** Null for a user who may not read all settings. */
@@ -100,20 +128,24 @@ export class PostgresServer extends DatabaseServer {
   readonly beginWrite = 'begin isolation level read committed read write';
   readonly beginRead = 'begin isolation level repeatable read read only';
   readonly knowsSize = true;
-  protected readonly setUpSession = [
-    ...Object.entries(sessionSettings).map(setIfKnown),
-    ...(this.acceptsWeakDurability ? [] : [raiseSynchronousCommit]),
-  ];
   readonly sizeQuery = `select pg_database_size(current_database()) as "bytes",
     pg_table_size(to_regclass('log_segments')) as "logBytes", 0 as "logFreeBytes",
     pg_size_bytes(current_setting('max_wal_size')) as "walBytesMax"`;
   protected readonly socketPath =
     this.address.socket && `${this.address.socket}/.s.PGSQL.${this.address.port}`;
-  protected readonly tablesQuery =
-    'select tablename::text as "name" from pg_tables where schemaname = current_schema()';
   readonly systemDatabases = ['postgres', 'template1'];
   readonly createDatabaseSql =
     `CREATE DATABASE ${quoted(this.address.database)} OWNER ${quoted(this.address.user)}`;
+  /** The schema in which this process has last seen tables. Empty before that. */
+  #schema = '';
+
+  protected get setUpSession(): string[] {
+    return [
+      ...Object.entries(sessionSettings).map(setIfKnown),
+      ...(this.acceptsWeakDurability ? [] : [raiseSynchronousCommit]),
+      putSchemaFirst(this.#schema),
+    ];
+  }
 
   protected knexConfig(tls: ConnectionOptions | undefined): Knex.Config {
     const connection = async () => {
@@ -165,22 +197,41 @@ export class PostgresServer extends DatabaseServer {
   }
 
   async requirePrimary(connection: ServerConnection): Promise<void> {
+    await Promise.all([this.#requireVersion(connection), this.requireWritable(connection)]);
+  }
+
+  async #requireVersion(connection: ServerConnection): Promise<void> {
     const rows = await connection.run(
-      `select current_setting('server_version_num')::int as "version", pg_is_in_recovery()::int as "isReplica",
-        current_setting('transaction_read_only') as "readOnly"`,
+      `select current_setting('server_version_num')::int as "version"`,
       [],
     );
-    const { version, isReplica, readOnly } = rows[0] as unknown as Reported;
-    const major = Math.floor(version / 10_000);
+    const major = Math.floor(Number(rows[0]!.version) / 10_000);
     if (major < oldestVersion) {
       throw this.unfit(`is PostgreSQL ${major}; ${oldestVersion} or newer is needed`);
     }
-    if (isReplica === 1) {
+  }
+
+  async requireWritable(connection: ServerConnection): Promise<void> {
+    const [row] = await connection.run(
+      `select pg_is_in_recovery()::int as "isReplica", ${isReadOnly}::int as "isReadOnly"`,
+      [],
+    );
+    if (row!.isReplica === 1) {
       throw this.takesNoWrites('is a replica, which takes no writes; name the primary server');
     }
-    if (readOnly === 'on') {
+    if (row!.isReadOnly === 1) {
       throw this.takesNoWrites('is read-only (default_transaction_read_only is on)');
     }
+  }
+
+  async readTables(connection: ServerConnection): Promise<string[]> {
+    const rows = await connection.run(
+      `select tablename::text as "name", schemaname::text as "schema" from pg_tables
+        where schemaname = (${selectSchema(this.#schema)})`,
+      [],
+    );
+    this.#schema = String(rows[0]?.schema ?? this.#schema);
+    return rows.map(({ name }) => String(name));
   }
 
   async readDurability(connection: ServerConnection): Promise<ServerSettings> {
@@ -240,6 +291,15 @@ export class PostgresServer extends DatabaseServer {
       signal.removeEventListener('abort', drop);
       await connection.close();
     }
+  }
+
+  async readRecreateSql(connection: ServerConnection): Promise<string> {
+    const rows = await connection.run(
+      `select format('DROP DATABASE %1$I; CREATE DATABASE %1$I OWNER %2$s;', datname, datdba::regrole)
+        as "sql" from pg_database where datname = current_database()`,
+      [],
+    );
+    return String(rows[0]!.sql);
   }
 
   /**

@@ -10,7 +10,25 @@ const commandWaitsMs = 30_000;
  * stopping node waits no longer than this.
  */
 const outageMs = 2_000;
+/** How long a call is retried for errors with unlisted codes: enough for a failover. */
+const unlistedWaitsMs = 60_000;
 const pauseMsMax = 500;
+
+/** The time for which one call has been failing. */
+class Wait {
+  totalMs = 0;
+  /** The part that has ended in unlisted errors. An outage with a known cause does not count. */
+  unlistedMs = 0;
+  readonly #startedAt = performance.now();
+
+  addFailure(error: unknown): void {
+    const attemptMs = performance.now() - this.#startedAt - this.totalMs;
+    this.totalMs += attemptMs;
+    if (hasKind(error, 'unlisted')) {
+      this.unlistedMs += attemptMs;
+    }
+  }
+}
 
 /**
  * Retries temporary database failures. Only the writer's failures count as an outage, because a
@@ -37,7 +55,7 @@ export class Retries {
     attempt: () => Promise<T>,
     { mayPass = mayPassWhileOpen, isRead = false } = {},
   ): Promise<T> {
-    const startedAt = performance.now();
+    const wait = new Wait();
     try {
       for (
         let pauseMs = 5;
@@ -47,12 +65,12 @@ export class Retries {
         try {
           return await attempt();
         } catch (error) {
-          if (!mayPass(error)) {
+          wait.addFailure(error);
+          if (!mayPass(error) || wait.unlistedMs > unlistedWaitsMs) {
             throw storageError(error);
           }
-          const waitedMs = performance.now() - startedAt;
-          this.#endIfOverdue(error, waitedMs);
-          if (waitedMs >= outageMs && !isRead) {
+          this.#endIfOverdue(error, wait.totalMs);
+          if (wait.totalMs >= outageMs && !isRead) {
             this.#noteOutage(attempt, error);
           }
         }
@@ -89,9 +107,14 @@ export class Retries {
 }
 
 /**
- * Whether an open store waits after this error. It also waits for a missing database, so that it
- * can check the copy that an operator puts in its place.
+ * Whether this error is known to mean an outage for an open store. A missing database counts, so
+ * that the store can check the copy that an operator puts in its place.
  */
-export function mayPassWhileOpen(error: unknown): error is ServerError {
+export function isOutage(error: unknown): error is ServerError {
   return isRetryable(error) || hasKind(error, 'missing');
+}
+
+/** Whether an open store retries after this error. A failover may cause an unlisted one. */
+export function mayPassWhileOpen(error: unknown): error is ServerError {
+  return isOutage(error) || hasKind(error, 'unlisted');
 }

@@ -11,7 +11,7 @@ import {
   readLoss,
   recordLoss,
 } from '../queries/loss-rows.ts';
-import { beginBoot, OpenedByAnother, readIdentity, readWriteMark } from '../queries/node-row.ts';
+import { beginBoot, readIdentity, readWriteMark } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import { type Query, withChanges } from '../queries/query.ts';
 import {
@@ -29,14 +29,20 @@ import {
 import type { DatabaseServer, ServerConnection, StoreSize } from './database-server.ts';
 import type { Dialect, StorageOptions } from './dialect.ts';
 import { NumberedWrite } from './numbered-write.ts';
-import { mayPassWhileOpen, Retries } from './retries.ts';
+import { isOutage, mayPassWhileOpen, Retries } from './retries.ts';
 import { ReusableSpace } from './reusable-space.ts';
 import { runTransaction } from './run-transaction.ts';
 import { readSize, ServerDisk } from './server-disk.ts';
 import { hasKind, isRetryable, ServerError, storageError } from './server-errors.ts';
 import { ServerLock } from './server-lock.ts';
 import { ServerReaders } from './server-readers.ts';
-import { addLossTables, checkSchema, hasAllTables, migrate } from './server-schema.ts';
+import {
+  addLossTables,
+  checkSchema,
+  hasAllTables,
+  hasLostTable,
+  migrate,
+} from './server-schema.ts';
 
 /** The longest time that `stats` waits for a reading session. */
 const sizeWaitsMs = 1_000;
@@ -75,7 +81,7 @@ export class ServerDialect implements Dialect {
   #knownLoss: SeenLoss | undefined;
   /** The loss that this process has found. It resolves when the database has recorded it. */
   #foundLoss: Promise<SeenLoss> | undefined;
-  /** The error that the last check of the writing session ended with. */
+  /** The error that a check or a write has given up with. The store then writes no more. */
   #failure: StorageError | undefined;
   #checkTimer: NodeJS.Timeout | undefined;
   #checking: Promise<void> | undefined;
@@ -263,6 +269,7 @@ export class ServerDialect implements Dialect {
     this.#boot = { ...mark, name };
     this.#knownLoss = loss;
 
+    await connection.stopWaitingForGroup?.();
     connection.onLost = this.#check;
     await this.#dropLeftovers();
     await this.#write((guard) => store.dropIncompleteCheckpoints(guard));
@@ -282,9 +289,11 @@ export class ServerDialect implements Dialect {
    * reusable space, because sends would be refused without it.
    */
   async #watchSpace(store: LogStore): Promise<void> {
+    // A refused count is ignored, so it must not hold up the writes with retries.
     const read = <T>(createQuery: () => Query<T>) =>
-      this.#retries.run(async () =>
-        runTransaction(await this.#connected(), this.#server.beginRead, createQuery()),
+      this.#retries.run(
+        async () => runTransaction(await this.#connected(), this.#server.beginRead, createQuery()),
+        { mayPass: isOutage },
       );
     this.#reusable = new ReusableSpace({
       server: this.#server,
@@ -327,7 +336,7 @@ export class ServerDialect implements Dialect {
   readonly #checkAndTidy = async (): Promise<void> => {
     await this.#check();
     if (this.#failure === undefined && this.#store!.hasLeftovers) {
-      await this.#dropLeftovers().catch(() => {}); // The next write or check meets the same error.
+      await this.#dropLeftovers().catch(() => {}); // `stats` reports a lasting failure.
     }
   };
 
@@ -347,17 +356,17 @@ export class ServerDialect implements Dialect {
 
   /**
    * Checks the writing session of an open store. If it broke, this retakes the lock before another
-   * node can. It also finds weakened settings, and a loss that the previous holder of the lock has
-   * recorded since.
+   * node can. It also finds a read-only server, weakened settings, and a loss that the previous
+   * holder of the lock has recorded since.
    */
   readonly #check = async (): Promise<void> => {
     if (this.#checkTimer === undefined || this.#failure !== undefined) {
       return;
     }
-    const look = async () => {
-      const connection = await this.#connected();
+    const look = async (connection: ServerConnection) => {
       const [rows] = await Promise.all([
         connection.run(sql.readLoss().sql, []),
+        this.#server.requireWritable(connection),
         this.#checkDurability(connection),
       ]);
       // A reader may have found a loss on a server that the writer does not use yet.
@@ -367,7 +376,7 @@ export class ServerDialect implements Dialect {
       }
     };
 
-    this.#checking ??= this.#inTurn(() => this.#retries.run(look));
+    this.#checking ??= this.#inTurn(() => this.#retries.run(() => this.#attempt(look)));
     try {
       await this.#checking;
     } catch (error) {
@@ -382,15 +391,15 @@ export class ServerDialect implements Dialect {
    * statements, which must begin with `guard`: the check that this process still owns the store.
    */
   async #write<Result>(make: (guard: Query<void>) => Query<Result>): Promise<Result> {
+    if (this.#failure !== undefined) {
+      throw this.#failure;
+    }
+
     const boot = this.#boot!;
     const write = new NumberedWrite(this.#server, boot, make);
 
     const attempt = async () => {
-      const connection = await this.#connected();
-      const { number, result } = await write
-        .attempt(connection)
-        .catch((error) => this.#explainRefusal(connection, error));
-
+      const { number, result } = await this.#attempt((connection) => write.attempt(connection));
       this.#boot = { ...boot, lastWrite: number };
       return result;
     };
@@ -398,17 +407,24 @@ export class ServerDialect implements Dialect {
     // A visible write waits for a full disk, because `full` would say that nothing was stored.
     const mayPass = (error: unknown): error is ServerError =>
       mayPassWhileOpen(error) || (write.isVisible && hasKind(error, 'full'));
-    return this.#retries.run(attempt, { mayPass });
+    return this.#retries.run(attempt, { mayPass }).catch((error: StorageError) => {
+      // The write may still take effect, and the next one would take its number for its own.
+      if (error.code === 'unavailable') {
+        this.#failure ??= error;
+      }
+      throw error;
+    });
   }
 
-  /** Rethrows the error of a write. If its guard refused it, finds out why. */
-  async #explainRefusal(connection: ServerConnection, error: unknown): Promise<never> {
-    if (!hasKind(error, 'fenced')) {
+  /** Runs one attempt of a call on the writer's connection. */
+  async #attempt<T>(call: (connection: ServerConnection) => Promise<T>): Promise<T> {
+    const connection = await this.#connected();
+    try {
+      return await call(connection);
+    } catch (error) {
+      connection.dropAfter(error);
       throw error;
     }
-
-    await this.#requireOwnStore(connection);
-    throw new OpenedByAnother();
   }
 
   /**
@@ -427,6 +443,8 @@ export class ServerDialect implements Dialect {
       // Another node may have come and gone since the first check.
       await this.#requireOwnStore(connection);
       await this.#disk.locate(connection);
+      // From here on, all writes are this session's own. The wait would only slow its commits down.
+      await connection.stopWaitingForGroup?.();
     });
     this.#connection.onLost = this.#check;
     // Another server may be the primary now. The readers must see what is written there.
@@ -444,7 +462,8 @@ export class ServerDialect implements Dialect {
 
   /**
    * Rejects with `LostWrites` if the database lacks writes that it had confirmed, and with
-   * `unavailable` if another node has taken it over.
+   * `unavailable` if another node has taken it over. The connection must be new, so that its reads
+   * are current.
    */
   async #requireOwnStore(connection: ServerConnection): Promise<void> {
     const server = this.#server;
@@ -453,9 +472,9 @@ export class ServerDialect implements Dialect {
       return;
     }
 
-    const { missing, isTakenOver } = (await hasAllTables(server, connection))
-      ? await runTransaction(connection, server.beginRead, checkBoot(boot))
-      : { missing: missingStart, isTakenOver: false };
+    const { missing, isTakenOver } = (await hasLostTable(server, connection))
+      ? { missing: missingStart, isTakenOver: false }
+      : await runTransaction(connection, server.beginRead, checkBoot(boot));
     if (missing !== undefined) {
       this.#foundLoss ??= this.#recordLoss(boot, missing);
     }
@@ -482,7 +501,7 @@ export class ServerDialect implements Dialect {
       await connection.close();
     };
     // If this fails, the node's data folder still remembers the loss.
-    await this.#retries.run(record).catch(() => {});
+    await this.#retries.run(record, { mayPass: isOutage }).catch(() => {});
     return loss;
   }
 

@@ -2,8 +2,8 @@ import { StorageError, type StorageErrorCode } from '../storage-adapter.ts';
 
 /**
  * The kind of an error, which says what happened to the transaction:
- * - `lost`: the connection is unusable. The transaction was rolled back, unless it was already
- *   committing: then it is unknown.
+ * - `lost`: only a new connection can help. The transaction was rolled back, unless it was already
+ *   committing: then its outcome is unknown.
  * - `temporary`: rolled back, and a retry may succeed (deadlock, lock timeout, too many
  *   connections).
  * - `missing`: the database or a table does not exist, as in the middle of a restore.
@@ -11,7 +11,9 @@ import { StorageError, type StorageErrorCode } from '../storage-adapter.ts';
  * - `damaged`: the server's disk has failed, or its files are damaged.
  * - `fenced`: rolled back, because the guard of a write did not find its row.
  * - `moved`: the same, but the guard has only looked at the row's last address.
- * - `refused`: a retry will not help, but the stored data is not in doubt.
+ * - `refused`: the login, a privilege or TLS is wrong. The stored data is not in doubt.
+ * - `unlisted`: the cause and the outcome are unknown, as for a code that the table below lacks. It
+ *   may be a failover, so an open store retries for a limited time.
  */
 export type ServerErrorKind =
   | 'lost'
@@ -21,7 +23,8 @@ export type ServerErrorKind =
   | 'damaged'
   | 'fenced'
   | 'moved'
-  | 'refused';
+  | 'refused'
+  | 'unlisted';
 
 /** An error of a database server. The message is one sentence for the operator. */
 export class ServerError extends Error {
@@ -42,15 +45,35 @@ interface Row {
   readonly mysql: readonly number[];
 }
 
-/** The known database error codes, by cause. All others count as `refused`. */
+/** The known database error codes, by cause. */
 const rows: Readonly<Record<string, Row>> = {
-  'the connection broke': { kind: 'lost', postgres: ['08'], mysql: [1158, 1159, 1160, 1161] },
+  'the connection broke': {
+    kind: 'lost',
+    postgres: ['08', '40003'],
+    mysql: [1152, 1158, 1159, 1160, 1161],
+  },
+  // The codes from 2000 on are those of a client, which MySQL Router and MaxScale pass on.
+  // ProxySQL and Amazon RDS Proxy have codes from 9000 on.
+  'a proxy cannot reach the server': {
+    kind: 'lost',
+    postgres: [],
+    mysql: [2002, 2003, 2005, 2006, 2013, 2055, 9001, 9002, 9004, 9501],
+  },
+  'the server has left its replication group, or the group has no primary yet': {
+    kind: 'lost',
+    postgres: [],
+    mysql: [1047, 3100, 3781, 3782, 3783, 3796, 3797, 3798, 3799],
+  },
   'the server stops or has crashed': {
     kind: 'lost',
     postgres: ['57P01', '57P02'],
     mysql: [1053, 1079],
   },
-  'an administrator ended the session': { kind: 'lost', postgres: ['57P01'], mysql: [1927] },
+  'an administrator ended the session': {
+    kind: 'lost',
+    postgres: ['57P01', '57P04'],
+    mysql: [1927, 3169],
+  },
   'the session was idle for too long': {
     kind: 'lost',
     postgres: ['57P05', '25P03', '25P04'],
@@ -61,14 +84,14 @@ const rows: Readonly<Record<string, Row>> = {
   'the server takes no writes now': {
     kind: 'lost',
     postgres: ['25006'],
-    mysql: [1047, 1290, 1792, 1836, 3032],
+    mysql: [1290, 1792, 1836, 1874, 3032, 3989],
   },
   'the server starts': { kind: 'temporary', postgres: ['57P03'], mysql: [] },
   'the database is closed for maintenance': { kind: 'temporary', postgres: ['55000'], mysql: [] },
   'another transaction was in the way': {
     kind: 'temporary',
     postgres: ['40001', '40P01', '55P03'],
-    mysql: [1205, 1213, 3101],
+    mysql: [1020, 1205, 1213, 3101],
   },
   'the statement was cancelled': {
     kind: 'temporary',
@@ -95,7 +118,17 @@ const rows: Readonly<Record<string, Row>> = {
   'a file cannot be read, written or synced': {
     kind: 'damaged',
     postgres: ['58', 'XX001', 'XX002'],
-    mysql: [1024, 1026, 1030, 1034, 1180, 1194, 1195, 1598, 1712, 1877, 1932],
+    mysql: [1024, 1026, 1030, 1034, 1180, 1194, 1195, 1598, 1712, 1812, 1814, 1877, 1932],
+  },
+  'the login is refused': {
+    kind: 'refused',
+    postgres: ['28'],
+    mysql: [1045, 1130, 1251, 1524, 1698, 1820, 1862, 3118, 3159, 3955, 4151],
+  },
+  'the user lacks a privilege': {
+    kind: 'refused',
+    postgres: ['42501'],
+    mysql: [1044, 1095, 1142, 1143, 1227],
   },
 };
 
@@ -152,7 +185,7 @@ export function serverError(error: unknown, place: string): ServerError {
   const cause = Object.assign(new Error(text), { code, errno });
   const create = (kind: ServerErrorKind | undefined, verb: string, advice: string | undefined) =>
     new ServerError(
-      kind ?? 'refused',
+      kind ?? 'unlisted',
       `${place} ${verb}: ${text}${advice ? `; ${advice}` : ''}`,
       cause,
     );

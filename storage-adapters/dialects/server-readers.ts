@@ -146,6 +146,7 @@ export class ServerReaders {
       // The next transaction need not wait for this commit.
       session.command('commit').catch(() => session.destroy());
     } catch (error) {
+      session.dropAfter(error);
       rejectAll(reads, error);
     }
 

@@ -8,13 +8,16 @@ import {
   requireOwnDatabase,
   requireUpToDate,
 } from '../migrate-store.ts';
-import { lossTables } from '../queries/loss-rows.ts';
+import { createLossTableSql, lossTables } from '../queries/loss-rows.ts';
 import type { Query } from '../queries/query.ts';
 import { StorageError } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import type { StorageOptions } from './dialect.ts';
 import { runTransaction } from './run-transaction.ts';
-import { serverError } from './server-errors.ts';
+import { hasKind, ServerError, serverError } from './server-errors.ts';
+
+/** The tables of an open store, without those of Knex. */
+export const allTables = [...tablesOfStore, ...Object.keys(lossTables)];
 
 /**
  * Checks that this release can use the database's tables, and changes nothing. Resolves with
@@ -73,7 +76,8 @@ export async function migrate(
   try {
     await change(database);
   } catch (error) {
-    throw error instanceof StorageError ? error : serverError(cause ?? error, server.place);
+    const isOwn = error instanceof StorageError || error instanceof ServerError;
+    throw isOwn ? error : serverError(cause ?? error, server.place);
   } finally {
     await database.destroy();
   }
@@ -92,19 +96,45 @@ export async function addLossTables(
 }
 
 function* createLossTables(names: readonly string[]): Query<void> {
-  // Only MySQL and MariaDB read this kind of comment.
-  const options = '/*! engine = InnoDB charset = utf8mb4 */';
   for (const name of names) {
-    const sql = `create table ${name} (${lossTables[name]}) ${options}`;
-    yield { sql, values: [], returnsRows: false };
+    yield { sql: createLossTableSql(name), values: [], returnsRows: false };
   }
 }
 
-/** Whether the database has all the tables that an open store has. */
+/** Reads which of the tables that an open store has are not listed in the database. */
+async function readAbsentTables(
+  server: DatabaseServer,
+  connection: ServerConnection,
+): Promise<string[]> {
+  const tables = await server.readTables(connection);
+  return allTables.filter((name) => !tables.includes(name));
+}
+
+/** Whether the database lists all the tables that an open store has. */
 export async function hasAllTables(
   server: DatabaseServer,
   connection: ServerConnection,
 ): Promise<boolean> {
-  const tables = await server.readTables(connection);
-  return [...tablesOfStore, ...Object.keys(lossTables)].every((name) => tables.includes(name));
+  return (await readAbsentTables(server, connection)).length === 0;
+}
+
+/**
+ * Whether a table of an open store is gone. That ends the connection. MySQL also leaves a table out
+ * of its list if the user has lost all privileges on it: then this rejects.
+ */
+export async function hasLostTable(
+  server: DatabaseServer,
+  connection: ServerConnection,
+): Promise<boolean> {
+  try {
+    for (const name of await readAbsentTables(server, connection)) {
+      await connection.command(`select 1 from "${name}" limit 0`);
+    }
+    return false;
+  } catch (error) {
+    if (hasKind(error, 'missing')) {
+      return true;
+    }
+    throw error;
+  }
 }

@@ -14,7 +14,7 @@ const postgres = {
   sound: {
     version: 140_000,
     isReplica: 0,
-    readOnly: 'off',
+    isReadOnly: 0,
     fsync: 'on',
     full_page_writes: 'on',
     synchronous_commit: 'on',
@@ -24,7 +24,7 @@ const mysql = {
   server: new MysqlServer(address),
   sound: {
     version: '10.11.0-MariaDB',
-    readOnly: 0,
+    readOnly: 'OFF',
     packetBytes: 67_108_864,
     logBin: 1,
     sync_binlog: 1,
@@ -41,9 +41,13 @@ async function judge(
   { server, sound }: { server: DatabaseServer; sound: SqlRow },
   differs: SqlRow,
 ): Promise<string> {
-  const answering = (row: SqlRow) => ({ run: async () => [row] }) as unknown as ServerConnection;
+  const answering = (row: SqlRow) => {
+    const shown = { Variable_name: 'read_only', Value: row.readOnly };
+    const run = async (sql: string) => [sql.startsWith('show') ? shown : row];
+    return { run } as unknown as ServerConnection;
+  };
   const reported = { ...sound, ...differs };
-  const { version, isReplica, readOnly, ...durability } = reported;
+  const { version, isReplica, isReadOnly, readOnly, ...durability } = reported;
   const settings = server
     .requirePrimary(answering(reported))
     .then(() => server.readDurability(answering(durability)));
@@ -138,14 +142,16 @@ test('temporary and permanent errors are told apart on each server', () => {
     severity: 'ERROR',
     message: '',
   }));
-  assert.equal(kindsOf(said), ['temporary', 'lost', 'lost', 'refused']);
+  assert.equal(kindsOf(said), ['temporary', 'lost', 'lost', 'unlisted']);
   assert.equal(mysqlKinds([1969, 3024, 1290, 1836, 1064]), [
     'temporary',
     'temporary',
     'lost',
     'lost',
-    'refused',
+    'unlisted',
   ]);
+  assert.equal(new Set(mysqlKinds([3100, 3796, 2003, 9001, 3989])), new Set(['lost']));
+  assert.equal(new Set(mysqlKinds([1045, 1044, 1142, 3118, 3159])), new Set(['refused']));
 });
 
 test('only an error about damaged files puts a store in doubt', () => {

@@ -5,6 +5,10 @@
 // records at which write the previous process ended, in `ended_boots`. The previous process can
 // then still tell a takeover from a loss. It stores a loss in `seen_loss`, because the next process
 // may have another data folder.
+//
+// A false alarm does harm, because its advice is a restore. So both numbers must be current. A start
+// locks the row before it reads its number, and a node compares only on a new session, which waits
+// for a lagging replication group.
 import { sql } from '../generated/sql.ts';
 import { bootsMax } from '../known-boots.ts';
 import type { SeenLoss } from '../storage-adapter.ts';
@@ -21,6 +25,10 @@ export const lossTables: Readonly<Record<string, string>> = {
   seen_loss:
     'id integer primary key, code varchar(64) not null, seen_at bigint not null, reason text not null',
 };
+
+/** SQL that creates one of those tables. Only MySQL and MariaDB read the comment in it. */
+export const createLossTableSql = (name: string): string =>
+  `create table ${name} (${lossTables[name]}) /*! engine = InnoDB charset = utf8mb4 */`;
 
 /** A process's start in a store, and the last write that the store has confirmed to it. */
 export interface Boot extends WriteMark {
@@ -39,8 +47,14 @@ function* readCurrentBoot(): Query<Boot | undefined> {
   return { ...mark, name: node.boots.at(-1) ?? '' };
 }
 
-/** Records at which write the previous process ended. Run it just before `beginBoot`. */
+/**
+ * Records at which write the previous process ended. Run it first in its transaction, and then
+ * `beginBoot`.
+ */
 export function* endPreviousBoot(): Query<void> {
+  // That process may still be writing, if it has lost its lock or uses another member of a group.
+  yield sql.lockNode();
+
   const previous = yield* readCurrentBoot();
   if (previous === undefined) {
     return;

@@ -32,6 +32,7 @@ const nodeStatements = {
   readBootSequence: node().select({ bootSequence: 'boot_sequence' }),
   readWriteMark: node().select({ bootSequence: 'boot_sequence', lastWrite: 'last_write' }),
   insertNode: db('node').insert({ id: 1, storage_id: parameter('storageId'), boot_sequence: 1 }),
+  lockNode: node().update({ boot_sequence: db.ref('boot_sequence') }),
   setBootSequence: node().update({ boot_sequence: bootSequence }),
   setStorageId: node().update({ storage_id: parameter('storageId') }),
   setLastWrite: node()

@@ -1,9 +1,18 @@
 import * as assert from 'uvu/assert';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { withProxy } from '../../broker/test/rig/with-proxy.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
+import { allTables } from '../dialects/server-schema.ts';
 import { registerServerFailures } from './server-failures.ts';
 import type { mysqlServer, TestServer } from './server-stores.ts';
-import { emptyDatabase, refusal, withProxiedStore, withStore } from './with-store.ts';
+import {
+  emptyDatabase,
+  lastingFailure,
+  refusal,
+  withProxiedStore,
+  withStore,
+} from './with-store.ts';
 
 /** Registers the failure tests for MySQL and MariaDB. */
 export function registerMysqlFailures(
@@ -12,18 +21,24 @@ export function registerMysqlFailures(
   requirePrimaryKey: string,
   /** An SQL mode that changes the server's grammar. */
   oddMode: string,
+  /** The variable that makes transactions read-only by default. */
+  transactionReadOnly: string,
 ): void {
-  const setGlobal = (name: string, value: number) => async (isOn: boolean) =>
-    (await server()).ask('mysql', `set global ${name} = ${isOn ? value : 'default'}`);
+  const blocker = (name: string, value: number, says: string) => ({
+    name,
+    says,
+    set: async (isOn: boolean) =>
+      (await server()).ask('mysql', `set global ${name} = ${isOn ? value : 'default'}`),
+  });
 
   registerServerFailures(test, server, {
     blockers: [
-      { set: setGlobal('max_prepared_stmt_count', 0), says: 'raise max_prepared_stmt_count' },
-      {
-        set: setGlobal('innodb_flush_log_at_trx_commit', 2),
-        says: 'innodb_flush_log_at_trx_commit is 2 and must be 1',
-      },
+      blocker('max_prepared_stmt_count', 0, 'raise max_prepared_stmt_count'),
+      blocker('innodb_flush_log_at_trx_commit', 2, 'flush_log_at_trx_commit is 2 and must be 1'),
+      blocker('read_only', 1, 'is read-only'),
+      blocker(transactionReadOnly, 1, `is read-only (${transactionReadOnly} is on)`),
     ],
+    asAdministrator: (url) => url.replace(/\/\/.*@/, '//root@'),
     weak: {
       args: ['--innodb-flush-log-at-trx-commit=2', '--log-bin', '--sync-binlog=0'],
       says: 'innodb_flush_log_at_trx_commit is 2 and must be 1, sync_binlog is 0 and must be 1',
@@ -62,6 +77,37 @@ function registerOwnFailures(
     assert.match(
       await refusal(url.replace('chasqui', 'guest')),
       /^\S+ says: CREATE command denied .*; give the user all privileges/,
+    );
+  });
+
+  test('a table on which the user has lost all privileges is not reported as lost', async () => {
+    const { rig, database, url } = await emptyDatabase(server);
+    await withStore(url, async () => {});
+    const user = "clerk@'127.0.0.1'";
+    await rig.ask(database, `create user ${user} identified by 'of a test'`);
+    for (const table of [...allTables, 'knex_migrations']) {
+      await rig.ask(database, `grant all on ${table} to ${user}`);
+    }
+
+    await withStore(url.replace('chasqui', 'clerk'), async (adapter) => {
+      await rig.ask(database, `revoke all on epochs from ${user}`);
+      await rig.endSessions(database);
+      const appended = adapter.append([sampleBatch({ partition: 1, from: 0 })]);
+      assert.match(await appended.then(String, String), /command denied .*epochs/);
+    });
+    assert.equal(await rig.ask(database, 'select * from seen_loss'), []);
+  });
+
+  test('a running store is not ended by a lower max_allowed_packet for new sessions', async () => {
+    const { rig, url } = await emptyDatabase(server);
+    const setSize = (bytes: number) => rig.ask('mysql', `set global max_allowed_packet = ${bytes}`);
+    await withProxy(`http://127.0.0.1:${rig.port}`, (proxy) =>
+      withStore(url.replace(`:${rig.port}`, `:${new URL(proxy.address).port}`), async (adapter) => {
+        await setSize(16 * 1024 * 1024);
+        proxy.replaceOnce('seen_loss', 'seen_loss');
+        await waitUntil('the store checks its session', () => proxy.hasMatched);
+        await adapter.append([sampleBatch({ partition: 1, from: 0 })]);
+      }).finally(() => setSize(64 * 1024 * 1024)),
     );
   });
 
@@ -111,11 +157,10 @@ function registerOwnFailures(
     } finally {
       await rig.process.restart();
     }
-    await withStore(url, async (adapter) => {
+    await lastingFailure(url, /raise max_allowed_packet/, async (adapter) => {
       await adapter.append([sampleBatch({ partition: 1, from: 0 })]);
       const part = { group: 1, state: new Uint8Array(65 * 1024 * 1024) };
-      const saved = adapter.saveCheckpointSlice(1, 1, [part], []).then(() => 'saved', String);
-      assert.match(await saved, 'raise max_allowed_packet');
+      await adapter.saveCheckpointSlice(1, 1, [part], []);
     });
     await withStore(url, async (adapter) =>
       assert.is((await adapter.read(1, 0, 9, unlimited)).length, 1),

@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib';
 import * as assert from 'uvu/assert';
+import { withInjectedErrors } from '../../broker/test/rig/with-injected-errors.ts';
 import { type FaultProxy, withProxy } from '../../broker/test/rig/with-proxy.ts';
 import { encodeEntries } from '../../proto/log/encode-entries.ts';
 import type { IEntry } from '../../proto/log/log-messages.ts';
@@ -16,7 +17,7 @@ import {
   takeovers,
 } from './pipelined-commits.ts';
 import type { TestServer } from './server-stores.ts';
-import { emptyDatabase, withProxiedStore, withStore } from './with-store.ts';
+import { emptyDatabase, lastingFailure, withProxiedStore, withStore } from './with-store.ts';
 
 /** A message of a new partition, followed by this entry. */
 function batchWith(partition: number, entry: IEntry): AppendBatch {
@@ -94,15 +95,19 @@ export function registerScripts(test: RegisterTest, server: () => Promise<TestSe
       hasty,
     ));
 
-  test('an error that quotes the statement has no payload', () =>
-    withProxiedStore(
-      server,
-      async (adapter, proxy) => {
-        proxy.replaceOnce("values (x'", "values )x'");
-        const error = await failureOf(appendToTwo(adapter, 0));
-        assert.match(error.message, 'SQL syntax');
-        assertNoPayload(error, sampleBytes(1, 0));
-      },
-      hasty,
-    ));
+  test('an error that quotes the statement has no payload', async () => {
+    const { rig, database } = await emptyDatabase(server);
+    await withInjectedErrors(rig.port, async (injector) => {
+      const text = "values (x'";
+      const garble = async (request: Buffer) => {
+        request.write("values )x'", request.indexOf(text));
+        injector.planned.push({ text, before: garble });
+      };
+      injector.planned.push({ text, before: garble });
+
+      const url = rig.url(database, injector.host);
+      const error = await lastingFailure(url, /SQL syntax/, (adapter) => appendToTwo(adapter, 0));
+      assertNoPayload(error, sampleBytes(1, 0));
+    });
+  });
 }

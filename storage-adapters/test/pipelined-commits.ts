@@ -6,7 +6,7 @@ import type { RegisterTest } from '../conformance/suite.ts';
 import { OpenedByAnother } from '../queries/node-row.ts';
 import type { AppendBatch, StorageAdapter } from '../storage-adapter.ts';
 import type { TestServer } from './server-stores.ts';
-import { emptyDatabase, withStore } from './with-store.ts';
+import { emptyDatabase, lastingFailure, withStore } from './with-store.ts';
 
 export const hasty = { acceptWeakDurability: true };
 
@@ -93,17 +93,16 @@ export function registerPipelinedCommits(
 
   test('a write with a refused statement commits none of the others, and its error has no payload', async () => {
     const { rig, database, url } = await emptyDatabase(server);
-    const use = async (adapter: StorageAdapter) => {
+    let before = 0;
+    const error = await lastingFailure(url, /constraint/i, async (adapter) => {
       await rig.ask(database, 'alter table log_segments add check (partition_id <> 2)');
-      const before = await countIn(rig, database, 'select last_write from node');
-      const error = await failureOf(appendToTwo(adapter, 0));
+      before = await countIn(rig, database, 'select last_write from node');
+      await appendToTwo(adapter, 0);
+    });
 
-      assert.is(await countIn(rig, database, 'select last_write from node'), before);
-      assert.is(await countIn(rig, database, 'select count(*) from partitions'), 0);
-      assert.match(error.message, /constraint/i);
-      assertNoPayload(error, sampleBytes(2, 0));
-    };
-    await withStore(url, use, hasty);
+    assert.is(await countIn(rig, database, 'select last_write from node'), before);
+    assert.is(await countIn(rig, database, 'select count(*) from partitions'), 0);
+    assertNoPayload(error, sampleBytes(2, 0));
   });
 }
 

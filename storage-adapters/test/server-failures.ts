@@ -18,7 +18,13 @@ export interface ServerTraits {
   /** Server arguments that weaken durability, and the refusal that they must cause. */
   readonly weak: { readonly args: readonly string[]; readonly says: string };
   /** Changes of a running server under which a store must wait, and the reason that it gives. */
-  readonly blockers: readonly { set(isOn: boolean): Promise<unknown>; readonly says: string }[];
+  readonly blockers: readonly {
+    readonly name: string;
+    set(isOn: boolean, database: string): Promise<unknown>;
+    readonly says: string;
+  }[];
+  /** Turns a URL into that of an administrator, whom a read-only server may let write. */
+  asAdministrator(url: string): string;
   readonly readOnly: readonly string[];
   /** Options for `create database` that select an encoding other than UTF-8. */
   readonly otherCharset: string;
@@ -136,15 +142,15 @@ function registerChangedSettings(
   server: () => Promise<TestServer>,
   traits: ServerTraits,
 ): void {
-  for (const { set, says } of traits.blockers) {
-    test(`an open store says "${says}", and waits until that is done`, async () => {
-      const { url } = await emptyDatabase(server);
-      await withStore(url, async (adapter) => {
-        await set(true);
+  for (const { name, set, says } of traits.blockers) {
+    test(`after a change of ${name}, an open store says "${says}" and waits`, async () => {
+      const { url, database } = await emptyDatabase(server);
+      await withStore(traits.asAdministrator(url), async (adapter) => {
+        await set(true, database);
         // The catalog's writes are prepared on all servers.
         await appendThrough(adapter, catalogPartition, async () => {
           const saysIt = () => adapter.outage?.includes(says);
-          await waitUntil('the store waits', saysIt).finally(() => set(false));
+          await waitUntil('the store waits', saysIt).finally(() => set(false, database));
         });
       });
     });

@@ -5,6 +5,7 @@ import { sampleBatch } from '../conformance/sample-rows.ts';
 import { assertCode, type RegisterTest } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter, StorageError } from '../storage-adapter.ts';
+import { countIn } from './pipelined-commits.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, withStore } from './with-store.ts';
 
@@ -76,6 +77,22 @@ export function registerLosses(test: RegisterTest, server: () => Promise<TestSer
       await second.close();
       assert.is(await lossIn(url), undefined);
     }));
+
+  test('a takeover records a write that the first holder commits during its start', async () => {
+    const { url, database, rig } = await emptyDatabase(server);
+    await withStore(url, async () => {});
+
+    // This session stands in for a holder that has lost its lock.
+    const holder = await rig.openSession(database);
+    await holder.ask('begin');
+    await holder.ask('update node set last_write = 1000');
+    const started = withStore(url, async () => {});
+    await waitUntil('the start waits', () => rig.waitingTransaction(database), { everyMs: 200 });
+    await holder.ask('commit');
+    await Promise.all([started, holder.end()]);
+
+    assert.is(await countIn(rig, database, 'select max(last_write) from ended_boots'), 1000);
+  });
 
   test('a store that is told to stop during an outage gives its calls up, and is not in doubt', async () => {
     const { database, rig } = await emptyDatabase(server);

@@ -1,4 +1,5 @@
 import * as assert from 'uvu/assert';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type FaultProxy, withProxy } from '../../broker/test/rig/with-proxy.ts';
 import type { StorageOptions } from '../dialects/dialect.ts';
 import { openStorage } from '../open-storage.ts';
@@ -49,4 +50,26 @@ export async function refusal(url: string): Promise<string> {
   assert.not.match(message, 'of a test'); // The password.
   assert.not.match(message, '\n');
   return message;
+}
+
+/**
+ * Runs a write that the server refuses again and again, until the store's outage has this reason.
+ * Then it stops the store, and resolves with the write's error.
+ */
+export async function lastingFailure(
+  url: string,
+  reason: RegExp,
+  write: (adapter: StorageAdapter) => Promise<unknown>,
+): Promise<Error> {
+  const stopping = new AbortController();
+  const use = async (adapter: StorageAdapter) => {
+    const outcome = write(adapter).catch((error: Error) => error);
+    const hasReason = () => reason.test(adapter.outage ?? '');
+    await waitUntil(`the store says ${reason}`, hasReason).finally(() => stopping.abort());
+
+    const error = await outcome;
+    assert.instance(error, Error);
+    return error as Error;
+  };
+  return withStore(url, use, { acceptWeakDurability: true, waitsUntil: stopping.signal });
 }

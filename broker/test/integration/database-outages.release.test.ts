@@ -1,5 +1,6 @@
+import { basename } from 'node:path';
 import * as assert from 'uvu/assert';
-import { type Chasqui, connect } from '../../../tui/client/client.ts';
+import type { Chasqui } from '../../../tui/client/client.ts';
 import {
   type DatabaseRig,
   databasePackages,
@@ -9,10 +10,12 @@ import {
   type ServeProcess,
   withServe,
 } from '../rig/database-nodes.ts';
+import { keepSending, patientClient, receiveAll } from '../rig/send-ledger.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { type ClusterRig, withEmptyCluster } from '../rig/with-cluster.ts';
+import { withPostgres } from '../rig/with-postgres.ts';
 import { type FaultProxy, withProxy } from '../rig/with-proxy.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 
@@ -32,9 +35,6 @@ interface Single {
   readonly chasqui: Chasqui;
 }
 
-const patientClient = (nodes: string | string[], token: string) =>
-  connect({ nodes, token, timeoutMs: slowly.deadlineMs, onOutage() {} });
-
 /** Runs `body` with one node on the database, and a client that has the queue `jobs`. */
 const withSingle = (server: DatabaseRig, body: (single: Single) => Promise<void>) =>
   withServe(async (serve) => {
@@ -45,49 +45,6 @@ const withSingle = (server: DatabaseRig, body: (single: Single) => Promise<void>
     await chasqui.queues.create({ name: 'jobs' });
     await body({ server, store, serve, node, token, chasqui });
   });
-
-/** Sends from several lanes, so that an outage cuts a commit. `end` resolves with the payloads. */
-function keepSending(chasqui: Chasqui) {
-  const confirmed: string[] = [];
-  let isOver = false;
-  const lane = async (number: number) => {
-    for (let count = 0; !isOver; count++) {
-      await chasqui.queue('jobs').send({ payload: `${number}-${count}` });
-      confirmed.push(`${number}-${count}`);
-    }
-  };
-  const lanes = Promise.all([0, 1, 2, 3].map(lane));
-  lanes.catch(() => {}); // A failed test closes the client, which must not hide the first error.
-  const progress = async (deadlineMs = slowly.deadlineMs) => {
-    const goal = confirmed.length + 50;
-    await waitUntil('sends are confirmed', () => confirmed.length >= goal, { deadlineMs });
-  };
-  const end = async () => {
-    isOver = true;
-    await lanes;
-    return confirmed.sort();
-  };
-  return { progress, end };
-}
-
-/** Empties the queue. A node that pauses may lose a receive, whose messages return after their lease. */
-async function receiveAll(chasqui: Chasqui): Promise<string[]> {
-  const jobs = chasqui.queue('jobs');
-  const payloadsById = new Map<string, string>();
-  const isEmptied = async () => {
-    const messages = await jobs.receiveBatch({ max: 500 });
-    for (const message of messages) {
-      payloadsById.set(message.id, String(message.json()));
-    }
-    await Promise.all(messages.map((message) => message.ack()));
-
-    const { accepted, acked } = (await jobs.info()).counts;
-    return accepted === acked;
-  };
-
-  await waitUntil('all messages are acked', isEmptied, slowly);
-  return [...payloadsById.values()].sort();
-}
 
 /** Calls `check` again and again for the length of a maintenance. */
 async function throughMaintenance(check: () => Promise<void>): Promise<void> {
@@ -334,5 +291,32 @@ for (const [name, withServer] of Object.entries(databases)) {
       withServer((server) => withThree(server, check)));
   }
 }
+
+test('a node waits 60 s for an error that it does not know, and then ends', () =>
+  withPostgres((server) =>
+    withSingle(server, async ({ store, serve, node, chasqui }) => {
+      const ask = (sql: string) => server.ask(basename(store), sql);
+      await ask(`create function refuse() returns trigger language plpgsql
+        as $$ begin raise 'not today'; end $$`);
+      const refuse =
+        'create trigger refuse before insert on log_segments execute function refuse()';
+      const allow = 'drop trigger refuse on log_segments';
+
+      const sends = keepSending(chasqui);
+      await ask(refuse);
+      await node.waitsFor(/not today/);
+      await ask(allow);
+      await sends.progress();
+
+      const refusedAt = performance.now();
+      await ask(refuse);
+      await waitUntil('the node ends', () => !node.runs, slowly);
+      assert.ok(performance.now() - refusedAt >= 60_000);
+      assert.match((await node.exit()).said, 'not today');
+
+      await ask(allow);
+      await (await serve(store, [], node)).ready();
+    }),
+  ));
 
 test.run();

@@ -188,14 +188,14 @@ function unfinishedText(before: string | undefined): string {
   return `The restore is unfinished, and no node starts until you run it again.${saved}`;
 }
 
-/** Checks for room, and saves a database's old contents. Returns their file, if there are any. */
+/** Checks a database, and saves its old contents. Returns their file, if there are any. */
 async function prepareDatabase(
   backup: string,
   database: LockedDatabase,
   options: RestoreOptions,
 ): Promise<string | undefined> {
   const { data, now } = options;
-  await database.requireRoom(backup);
+  await database.requireReady(backup);
 
   // After an interruption, the first attempt has saved all that is worth saving.
   if (database.earlierMark !== undefined) {
@@ -219,15 +219,15 @@ async function prepareDatabase(
   }
   giveToOwner(data, [before]);
 
-  // The saved file may have taken the room.
-  await database.requireRoom(backup).catch((error) => {
+  // The saved file may have taken the room, and a transaction may have begun meanwhile.
+  await database.requireReady(backup).catch((error) => {
     rmSync(before);
     throw error;
   });
   return before;
 }
 
-/** Deletes the files in which killed restores have begun to save old contents. */
+/** Deletes the drafts of killed restores, including those of releases whose drafts had no lock. */
 function removeKilledDrafts(data: string): void {
   const drafts = readdirSync(data).filter((name) =>
     /^chasqui\.db\.before-.*\.unfinished$/.test(name),

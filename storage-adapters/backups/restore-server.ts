@@ -1,25 +1,27 @@
 import { addAbortListener } from 'node:events';
 import { statSync } from 'node:fs';
-import type { Knex } from 'knex';
 import { migrations, tablesOfStore } from '../../migrations/migrations.ts';
 import { sumOf } from '../../proto/sum.ts';
 import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
 import { diskFreeBytesSync } from '../dialects/disk-space.ts';
+import { PostgresServer } from '../dialects/postgres-server.ts';
 import { bytesOf, runTransaction } from '../dialects/run-transaction.ts';
 import { floorBytes } from '../dialects/server-disk.ts';
-import { ServerError } from '../dialects/server-errors.ts';
+import { hasKind, ServerError, storageError } from '../dialects/server-errors.ts';
 import { ServerLock } from '../dialects/server-lock.ts';
-import { migrate, readSchema } from '../dialects/server-schema.ts';
+import { readSchema } from '../dialects/server-schema.ts';
 import { sql } from '../generated/sql.ts';
-import { migrateStore, migrationsTable, requireReplaceable } from '../migrate-store.ts';
-import { lossTables } from '../queries/loss-rows.ts';
+import { migrationsTable, requireReplaceable } from '../migrate-store.ts';
 import type { Query, Step } from '../queries/query.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapter.ts';
 import { measureServer, type ServerSpace, withSession } from './back-up-server.ts';
 import { mebibytesText } from './backup-room.ts';
 import { readBackup } from './backup-rows.ts';
 import { DraftTables } from './draft-tables.ts';
+import { MysqlReplacement } from './mysql-replacement.ts';
+import { PostgresReplacement } from './postgres-replacement.ts';
 import { storeInSession } from './session-store.ts';
+import type { TableReplacement } from './table-replacement.ts';
 import { isRestoreMark, restoreMark } from './unfinished-restore.ts';
 import { type BackupOptions, type BackupSource, writeBackup } from './write-backup.ts';
 
@@ -34,11 +36,38 @@ export function withLockedDatabase<T>(
   return withSession(server, async (connection) => {
     await server.requireOwnSession?.(connection);
     await new ServerLock(server).take(connection);
+    const recreateSql = await server.readRecreateSql(connection);
 
-    const { tables, applied } = await readSchema(server, connection);
-    requireReplaceable(tables, applied, server.place);
-    return body(new LockedDatabase(server, connection, tables, applied.find(isRestoreMark)));
+    let database: LockedDatabase | undefined;
+    try {
+      const { tables, applied } = await readSchema(server, connection);
+      requireReplaceable(tables, applied, server.place);
+      database = new LockedDatabase(server, connection, tables, applied.find(isRestoreMark));
+      return await body(database);
+    } catch (error) {
+      throw database?.hasBegun ? error : withWayAroundDamage(error, recreateSql);
+    }
   });
+}
+
+/**
+ * Adds advice to an error that a damaged store may have caused. MySQL crashes when it reads a
+ * damaged page, which looks like any other broken connection.
+ */
+function withWayAroundDamage(error: unknown, recreateSql: string): unknown {
+  const kinds = ['damaged', 'lost', 'unlisted'] as const;
+  if (!kinds.some((kind) => hasKind(error, kind))) {
+    return error;
+  }
+
+  const { code, message } = storageError(error);
+  const sentences = [
+    `The old contents could not be saved, so nothing was restored: ${message}.`,
+    'Run the restore again when the server is up.',
+    "If a damaged table stops it again, delete the database with all its tables, and then restore. As the database's administrator, run:",
+    recreateSql,
+  ];
+  return new StorageError(code, sentences.join(' '), error);
 }
 
 /**
@@ -48,10 +77,13 @@ export function withLockedDatabase<T>(
 export class LockedDatabase {
   /** The mark that an interrupted restore has left. */
   readonly earlierMark: string | undefined;
+  /** Whether the restore has begun to change the database. */
+  hasBegun = false;
   readonly #server: DatabaseServer;
   readonly #connection: ServerConnection;
   /** The tables that the database had before the restore. */
   readonly #tables: readonly string[];
+  readonly #replacement: TableReplacement;
 
   constructor(
     server: DatabaseServer,
@@ -63,6 +95,9 @@ export class LockedDatabase {
     this.#connection = connection;
     this.#tables = tables;
     this.earlierMark = earlierMark;
+
+    const Replacement = server instanceof PostgresServer ? PostgresReplacement : MysqlReplacement;
+    this.#replacement = new Replacement(server, connection);
   }
 
   get hasContents(): boolean {
@@ -107,8 +142,16 @@ export class LockedDatabase {
     return errors;
   }
 
+  /** Rejects if the restore would fail halfway, as far as that can be known. Changes nothing. */
+  async requireReady(backup: string): Promise<void> {
+    await this.#requireRoom(backup);
+    await this.#replacement.rehearse().catch((error) => {
+      throw explainObstacle(error);
+    });
+  }
+
   /** Rejects with `full` if the database's disk is known, and has no room for the backup. */
-  async requireRoom(backup: string): Promise<void> {
+  async #requireRoom(backup: string): Promise<void> {
     const { size, disk } = await this.#measure();
     if (disk === undefined) {
       return;
@@ -129,8 +172,9 @@ export class LockedDatabase {
 
   /** Marks the store as unfinished. `saved` is the name of the file with its old contents. */
   async begin(saved: string | undefined): Promise<void> {
+    this.hasBegun = true;
     if (!this.#tables.includes(migrationsTable)) {
-      await migrate(this.#server, (database) => migrateStore(database, []));
+      await this.#replacement.createMigrationsTable();
     }
     await this.#listMigrations(restoreMark(saved));
   }
@@ -138,7 +182,7 @@ export class LockedDatabase {
   /** Replaces the tables of the store with those of a backup file. */
   async load(path: string, { signal, onProgress }: BackupOptions): Promise<void> {
     const { disk } = await this.#measure();
-    await this.#emptyTables();
+    await this.#replacement.run();
 
     const { size } = statSync(path);
     let loadedBytes = 0;
@@ -164,20 +208,6 @@ export class LockedDatabase {
     await this.#listMigrations();
   }
 
-  /** Creates the tables anew, because they may be damaged or missing. */
-  async #emptyTables(): Promise<void> {
-    for (const table of [...tablesOfStore, ...Object.keys(lossTables)]) {
-      await this.#write({ sql: `drop table if exists "${table}"`, values: [], returnsRows: false });
-    }
-
-    const createTables = async (database: Knex) => {
-      for (const { up } of migrations) {
-        await up(database);
-      }
-    };
-    await migrate(this.#server, createTables);
-  }
-
   /** Lists all migrations as applied, and then the mark if there is one. */
   #listMigrations(...mark: string[]): Promise<void> {
     const names = [...migrations.map(({ name }) => name), ...mark];
@@ -197,4 +227,26 @@ export class LockedDatabase {
   #measure(): Promise<ServerSpace> {
     return measureServer(this.#server, this.#connection);
   }
+}
+
+/** Says what to do about an error of the rehearsal. */
+function explainObstacle(error: unknown): unknown {
+  if (
+    !(error instanceof ServerError) ||
+    !(error.kind === 'refused' || error.kind === 'temporary')
+  ) {
+    return error;
+  }
+
+  // The usual advice for a missing privilege is meant for a node, which needs fewer.
+  const { message } = (error.cause ?? error) as Error;
+  const advice =
+    error.kind === 'refused'
+      ? "Restore as a user who may drop and create them: their owner, or the database's administrator."
+      : 'End the open transactions that have read them, such as a backup or an SQL client, and restore again.';
+  return new StorageError(
+    'unavailable',
+    `The store is unchanged, because its tables cannot be replaced: ${message}. ${advice}`,
+    error,
+  );
 }

@@ -1,0 +1,57 @@
+import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
+import { hasKind, isRetryable, serverError } from '../dialects/server-errors.ts';
+import { allTables, migrate } from '../dialects/server-schema.ts';
+import { migrateStore } from '../migrate-store.ts';
+import { createTables, type TableReplacement } from './table-replacement.ts';
+
+/**
+ * Statements that change nothing, but need all that a restore needs for a table. The server checks
+ * privileges first, also for a missing table or column. A rename needs CREATE, ALTER, DROP and
+ * INSERT. Like a drop, it waits for open transactions. It then fails because its target exists.
+ */
+const probesOf = (table: string) => [
+  `rename table "${table}" to "${table}"`,
+  `select 1 from "${table}" where false`,
+  `update "${table}" set id = 0 where false`,
+  `delete from "${table}" where false`,
+];
+
+/**
+ * Replaces the tables in MySQL or MariaDB, which cannot roll that back. Their grants belong to a
+ * table's name, so they stay.
+ */
+export class MysqlReplacement implements TableReplacement {
+  readonly #server: DatabaseServer;
+  readonly #lockHolder: ServerConnection;
+
+  constructor(server: DatabaseServer, lockHolder: ServerConnection) {
+    this.#server = server;
+    this.#lockHolder = lockHolder;
+  }
+
+  rehearse(): Promise<void> {
+    const rethrowObstacle = (cause: unknown) => {
+      const error = serverError(cause, this.#server.place);
+      if (hasKind(error, 'refused') || isRetryable(error)) {
+        throw error;
+      }
+    };
+
+    return migrate(this.#server, async (database) => {
+      for (const probe of allTables.flatMap(probesOf)) {
+        await database.raw(probe).catch(rethrowObstacle);
+      }
+    });
+  }
+
+  createMigrationsTable(): Promise<void> {
+    return migrate(this.#server, (database) => migrateStore(database, []));
+  }
+
+  async run(): Promise<void> {
+    for (const table of allTables) {
+      await this.#lockHolder.command(`drop table if exists "${table}"`);
+    }
+    await migrate(this.#server, createTables);
+  }
+}

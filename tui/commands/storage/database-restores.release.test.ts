@@ -1,0 +1,181 @@
+// Restores by other users than the node's, and of stores that MySQL cannot read.
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { type DatabaseRig, databasePackages } from '../../../broker/test/rig/database-nodes.ts';
+import { SharedServer } from '../../../broker/test/rig/shared-server.ts';
+import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
+import { mysqlPackages, withMariadb, withMysql } from '../../../broker/test/rig/with-mysql.ts';
+import { withPostgres } from '../../../broker/test/rig/with-postgres.ts';
+import {
+  type BackedUp,
+  hasLaterQueue,
+  interruptRestore,
+  storage,
+  succeed,
+  withBackup,
+} from './test/database-backups.ts';
+
+const test = testUnless(missingPackage(...databasePackages, ...mysqlPackages));
+
+const servers = {
+  PostgreSQL: new SharedServer<DatabaseRig>(withPostgres),
+  MariaDB: new SharedServer<DatabaseRig>(withMariadb),
+  MySQL: new SharedServer<DatabaseRig>(withMysql),
+};
+
+const rowPrivileges = 'select, insert, update, delete';
+let users = 0;
+
+/** Creates a user with these privileges on the store's tables, and returns its URL of the store. */
+async function createUser({ server, database, store }: BackedUp, privileges: string) {
+  const name = `user${++users}`;
+  const sql = store.startsWith('postgres')
+    ? `create user ${name} password 'of a test';
+       grant ${privileges} on all tables in schema public to ${name};
+       grant usage on all sequences in schema public to ${name}`
+    : `create user ${name}@'127.0.0.1' identified by 'of a test';
+       grant ${privileges} on ${database}.* to ${name}@'127.0.0.1'`;
+  await server.ask(database, sql);
+  return { name, url: store.replace('chasqui', name) };
+}
+
+/** Checks that a restore is refused with this advice, and that a node still finds the old store. */
+async function assertRefused({ store, data, file }: BackedUp, url: string, advice: string) {
+  const { exitCode, err } = await storage('restore', file, '--store', url, '--data', data);
+  assert.is.not(exitCode, 0);
+  assert.match(err, 'The store is unchanged');
+  assert.match(err, advice);
+  assert.not(existsSync(data));
+  await succeed('verify', '--store', store);
+}
+
+for (const [name, shared] of Object.entries(servers)) {
+  test(`${name}: a user who may only change rows cannot restore, but runs a node after a restore`, async () =>
+    withBackup(await shared.get(), async (backedUp) => {
+      const { url } = await createUser(backedUp, rowPrivileges);
+      await assertRefused(backedUp, url, 'Restore as a user who may drop and create them');
+      assert.ok(await hasLaterQueue(url));
+
+      await succeed('restore', backedUp.file, ...backedUp.place);
+      assert.not(await hasLaterQueue(url));
+    }));
+
+  test(`${name}: a restore changes nothing while another transaction has read a table`, async () =>
+    withBackup(await shared.get(), async (backedUp) => {
+      const { server, database, store, file, place } = backedUp;
+      const idle = await server.openSession(database);
+      await idle.ask('begin');
+      await idle.ask('select count(*) from boots');
+      await assertRefused(backedUp, store, 'End the open transactions').finally(() => idle.end());
+
+      await succeed('restore', file, ...place);
+    }));
+}
+
+for (const name of ['MariaDB', 'MySQL'] as const) {
+  test(`${name}: a restore finds each missing privilege before it changes anything`, async () =>
+    withBackup(await servers[name].get(), async (backedUp) => {
+      const needed = [...rowPrivileges.split(', '), 'create', 'alter', 'drop'];
+      for (const missing of needed.slice(1)) {
+        const others = needed.filter((privilege) => privilege !== missing);
+        const { url } = await createUser(backedUp, others.join(', '));
+        await assertRefused(backedUp, url, missing.toUpperCase());
+      }
+
+      const { url } = await createUser(backedUp, needed.join(', '));
+      await succeed('restore', backedUp.file, '--store', url, '--data', backedUp.data);
+    }));
+}
+
+/** Reads the owner of each table and sequence, and all grants. */
+async function readPermissions({ server, database }: BackedUp) {
+  const queries = [
+    `select relname, relowner::regrole::text from pg_class
+      where relnamespace = 'public'::regnamespace and relkind in ('r', 'S')`,
+    `select table_name, column_name, grantee, privilege_type, is_grantable
+      from information_schema.column_privileges where table_schema = 'public'`,
+  ];
+  const rows = await Promise.all(queries.map((sql) => server.ask(database, sql)));
+  return rows
+    .flat()
+    .map((row) => JSON.stringify(row))
+    .sort();
+}
+
+test("PostgreSQL: an administrator's restore keeps owners and grants, also across an interruption", async () =>
+  withBackup(await servers.PostgreSQL.get(), async (backedUp) => {
+    const { server, folder, file, data } = backedUp;
+    const owner = await createUser(backedUp, 'select');
+    const database = await server.createDatabase(`owner ${owner.name}`);
+    const store = server.url(database);
+    const ofNode = { ...backedUp, database, store };
+    const nodeUrl = store.replace('chasqui', owner.name);
+
+    // The database is empty, so the tables go to its owner.
+    await succeed('restore', file, '--store', store, '--data', data);
+    assert.not(await hasLaterQueue(nodeUrl));
+
+    const reader = await createUser(ofNode, 'select');
+    await server.ask(
+      database,
+      `create role "Who?"; create role stranger;
+       grant select (partition_id) on log_segments to "Who?" with grant option;
+       grant select on partitions to public;
+       alter default privileges grant all on tables to stranger`,
+    );
+    const before = await readPermissions(ofNode);
+
+    await interruptRestore(ofNode);
+    await succeed('restore', file, '--store', store, '--data', data);
+    assert.equal(await readPermissions(ofNode), before);
+
+    await succeed('backup', join(folder, 'by-reader.db'), '--store', reader.url);
+    await succeed('restore', file, '--store', nodeUrl, '--data', data);
+  }));
+
+/** Changes the file of the log's table while the server is stopped. */
+async function damageLog({ server, database }: BackedUp, change: (path: string) => void) {
+  await server.process.stop();
+  change(join(server.data, database, 'log_segments.ibd'));
+  await server.process.start();
+}
+
+test('MySQL: a restore replaces a store that lacks the file of a table', () =>
+  withMysql((server) =>
+    withBackup(server, async (backedUp) => {
+      await damageLog(backedUp, rmSync);
+
+      const { exitCode, err } = await storage('restore', backedUp.file, ...backedUp.place);
+      assert.is(exitCode, 0, err);
+      assert.match(err, 'The table log_segments is saved only in part');
+      assert.not(await hasLaterQueue(backedUp.store));
+    }),
+  ));
+
+test('MySQL: if a damaged page crashes the server, the steps in the error of a restore work', () =>
+  withMysql((server) =>
+    withBackup(server, async (backedUp) => {
+      const { store, file, place } = backedUp;
+      await damageLog(backedUp, (path) => {
+        const bytes = readFileSync(path);
+        const at = bytes.lastIndexOf('a79');
+        writeFileSync(path, bytes.fill('Z', at, at + 200));
+      });
+
+      const { err } = await storage('restore', file, ...place);
+      const [steps] = /DROP DATABASE .*;/.exec(err) ?? assert.unreachable(err)!;
+      await server.process.stop('SIGKILL');
+      await server.process.start();
+
+      await server.ask('mysql', steps!);
+      await succeed('restore', file, ...place);
+      assert.not(await hasLaterQueue(store));
+    }),
+  ));
+
+test.after(async () => {
+  await Promise.all(Object.values(servers).map((server) => server.end()));
+});
+
+test.run();

@@ -27,6 +27,7 @@ jobs:
           - operations
           - packages
           - manual
+          - database-outages
           - storage
           - protocols
           - security

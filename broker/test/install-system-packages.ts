@@ -26,6 +26,7 @@ interface SystemPackage {
 
 export const mysqlFolder = '/opt/chasqui-test/mysql';
 export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';
+export const galeraLibrary = '/usr/lib/libgalera_smm.so';
 export const prometheusFolder = '/opt/chasqui-test/prometheus';
 export const serverImages = '/opt/chasqui-test/server-disks';
 const celeryFolder = '/opt/chasqui-test/celery';
@@ -86,6 +87,12 @@ export const systemPackages: readonly SystemPackage[] = [
     brings: { file: '/usr/sbin/mariadbd' },
     tier: 'gate',
     why: 'the tests of stores run it',
+  },
+  {
+    package: 'galera-4',
+    brings: { file: galeraLibrary },
+    tier: 'release',
+    why: 'three MariaDB servers replicate a store with it',
   },
   {
     package: 'mysql-server=8.4',

@@ -15,6 +15,7 @@ const patterns = {
   operations: /\/deploy\/|\/commands\/(?:up|serve)\/|up-cluster|integration\/start/,
   packages: /\/test\/release\/|^examples\/|plugins/,
   manual: /guides|tutorial|bullmq-port/,
+  'database-outages': /database-(?:groups|outages|replicas|standby)/,
   storage: /^storage-adapters\/|storage|database|(?:full|only)-disk|\/aging\//,
   protocols: /mqtt|mosquitto|sqs|webhooks|listeners/,
   security: /\/attacks\/|\/auth\/|\/fuzz\/|closed-broker|replace-key|certificates/,

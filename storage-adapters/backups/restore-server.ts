@@ -7,7 +7,7 @@ import { diskFreeBytesSync } from '../dialects/disk-space.ts';
 import { PostgresServer } from '../dialects/postgres-server.ts';
 import { bytesOf, runTransaction } from '../dialects/run-transaction.ts';
 import { floorBytes } from '../dialects/server-disk.ts';
-import { hasKind, ServerError, storageError } from '../dialects/server-errors.ts';
+import { hasKind, isLockTimeout, ServerError, storageError } from '../dialects/server-errors.ts';
 import { ServerLock } from '../dialects/server-lock.ts';
 import { readSchema } from '../dialects/server-schema.ts';
 import { sql } from '../generated/sql.ts';
@@ -229,24 +229,23 @@ export class LockedDatabase {
   }
 }
 
-/** Says what to do about an error of the rehearsal. */
+/** Explains an error of the rehearsal. One that damage may have caused stays as it is. */
 function explainObstacle(error: unknown): unknown {
-  if (
-    !(error instanceof ServerError) ||
-    !(error.kind === 'refused' || error.kind === 'temporary')
-  ) {
+  if (!(error instanceof ServerError) || error.kind === 'lost' || error.kind === 'damaged') {
     return error;
   }
 
-  // The usual advice for a missing privilege is meant for a node, which needs fewer.
+  // The error's own advice is meant for a node, which needs fewer privileges.
   const { message } = (error.cause ?? error) as Error;
-  const advice =
-    error.kind === 'refused'
-      ? "Restore as a user who may drop and create them: their owner, or the database's administrator."
-      : 'End the open transactions that have read them, such as a backup or an SQL client, and restore again.';
-  return new StorageError(
-    'unavailable',
-    `The store is unchanged, because its tables cannot be replaced: ${message}. ${advice}`,
-    error,
-  );
+  const cause = `The store is unchanged, because its tables cannot be replaced: ${message}.`;
+  return new StorageError('unavailable', `${cause} ${adviceFor(error)}`, error);
+}
+
+function adviceFor(obstacle: ServerError): string {
+  if (obstacle.kind === 'refused') {
+    return "Restore as a user who may drop and create them: their owner, or the database's administrator.";
+  }
+  return isLockTimeout(obstacle)
+    ? 'End the open transactions that have read them, as of a backup or an SQL client. Then restore again.'
+    : 'Remove that cause, and restore again.';
 }

@@ -231,11 +231,16 @@ export function isRetryable(error: unknown): error is ServerError {
 export const hasKind = (error: unknown, kind: ServerErrorKind): boolean =>
   error instanceof ServerError && error.kind === kind;
 
-/** Whether the server refused a database or a statement because the user lacks a privilege. */
-export function isDenied(error: unknown): boolean {
+function hasCode(error: unknown, postgres: string, mysql: number): boolean {
   const cause = error instanceof ServerError ? (error.cause as DriverError | undefined) : undefined;
-  return cause?.code === '42501' || cause?.errno === 1044;
+  return cause?.code === postgres || cause?.errno === mysql;
 }
+
+/** Whether the server refused a database or a statement because the user lacks a privilege. */
+export const isDenied = (error: unknown): boolean => hasCode(error, '42501', 1044);
+
+/** Whether a statement has waited too long for another transaction's lock. */
+export const isLockTimeout = (error: unknown): boolean => hasCode(error, '55P03', 1205);
 
 /** Converts the error that ends a call. Only the kind `damaged` puts the stored data in doubt. */
 export function storageError(error: unknown): StorageError {

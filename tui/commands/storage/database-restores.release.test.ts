@@ -134,6 +134,12 @@ test("PostgreSQL: an administrator's restore keeps owners and grants, also acros
     await succeed('restore', file, '--store', nodeUrl, '--data', data);
   }));
 
+test('PostgreSQL: a view of a table stops a restore before it changes anything', async () =>
+  withBackup(await servers.PostgreSQL.get(), async (backedUp) => {
+    await backedUp.server.ask(backedUp.database, 'create view starts as select * from boots');
+    await assertRefused(backedUp, backedUp.store, 'other objects depend on it. Remove that cause');
+  }));
+
 /** Changes the file of the log's table while the server is stopped. */
 async function damageLog({ server, database }: BackedUp, change: (path: string) => void) {
   await server.process.stop();

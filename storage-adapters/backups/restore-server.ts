@@ -62,7 +62,7 @@ function withWayAroundDamage(error: unknown, recreateSql: string): unknown {
 
   const { code, message } = storageError(error);
   const sentences = [
-    `The old contents could not be saved, so nothing was restored: ${message}.`,
+    `The old contents could not be saved, so nothing was restored: ${withPeriod(message)}`,
     'Run the restore again when the server is up.',
     "If a damaged table stops it again, delete the database with all its tables, and then restore. As the database's administrator, run:",
     recreateSql,
@@ -237,7 +237,7 @@ function explainObstacle(error: unknown): unknown {
 
   // The error's own advice is meant for a node, which needs fewer privileges.
   const { message } = (error.cause ?? error) as Error;
-  const cause = `The store is unchanged, because its tables cannot be replaced: ${message}.`;
+  const cause = `The store is unchanged, because its tables cannot be replaced: ${withPeriod(message)}`;
   return new StorageError('unavailable', `${cause} ${adviceFor(error)}`, error);
 }
 
@@ -246,6 +246,8 @@ function adviceFor(obstacle: ServerError): string {
     return "Restore as a user who may drop and create them: their owner, or the database's administrator.";
   }
   return isLockTimeout(obstacle)
-    ? 'End the open transactions that have read them, as of a backup or an SQL client. Then restore again.'
+    ? 'End the open transactions that have read them, such as those of a backup or an SQL client. Then restore again.'
     : 'Remove that cause, and restore again.';
 }
+
+const withPeriod = (message: string): string => message.replace(/\.?$/, '.');

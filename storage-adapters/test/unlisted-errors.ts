@@ -155,7 +155,9 @@ export function registerMysqlFailovers(
     withInjector(server, 3, async ({ adapter, injector, rig, database }) => {
       // Another session stands in for the member of a group on which the commit is stuck.
       let script = '';
-      const hold = async (request: Buffer) => (script = request.toString('latin1', 5));
+      const hold = async (request: Buffer) => {
+        script = request.toString('latin1', request.indexOf('start transaction'));
+      };
       const land = () => rig.ask(database, `set sql_mode = 'ANSI_QUOTES'; ${script}`);
       injector.planned.push({ text: beginOfWrite, before: hold, error: mysqlError(3100) });
       injector.planned.push({ text: beginOfWrite, before: land });

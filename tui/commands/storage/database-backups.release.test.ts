@@ -217,8 +217,11 @@ testEach(
       }
 
       await interruptRestore({ ...backedUp, store, file });
-      const { said } = await (await serve(store, [], { program })).exit();
-      assert.match(said, 'a restore is unfinished: run chasqui storage restore');
+      // Release 0.7.0 does not know the mark, and quotes it as the name of a migration.
+      for (const release of [unpackRelease(newestRelease), unpackRelease('87ad01de')]) {
+        const { said } = await (await serve(store, [], { program: release.program })).exit();
+        assert.match(said, /restore .*is unfinished.* run chasqui storage restore/);
+      }
 
       await succeed('restore', old, ...place);
       await (await serve(store, [], { data, program })).ready();

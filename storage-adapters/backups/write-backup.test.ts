@@ -9,7 +9,8 @@ const quietly = { signal: new AbortController().signal, onProgress: () => {} };
 
 /** Starts a backup of this text, which stays unfinished until `finish` is called. */
 async function beginBackup(to: string, text: string) {
-  const [begun, mayEnd] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const begun = Promise.withResolvers<void>();
+  const mayEnd = Promise.withResolvers<void>();
   const copy = (draft: string) => {
     writeFileSync(draft, text);
     begun.resolve();

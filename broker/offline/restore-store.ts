@@ -227,7 +227,7 @@ async function prepareDatabase(
   return before;
 }
 
-/** Deletes the drafts of killed restores, including those of releases whose drafts had no lock. */
+/** Deletes the drafts of killed restores. Those of release 0.8.0 have no lock file to find them by. */
 function removeKilledDrafts(data: string): void {
   const drafts = readdirSync(data).filter((name) =>
     /^chasqui\.db\.before-.*\.unfinished$/.test(name),

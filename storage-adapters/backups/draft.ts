@@ -1,79 +1,91 @@
 // The temporary file of a backup, which gets the backup's name when it is complete.
 //
-// Each draft has a name of its own, so overlapping backups cannot publish each other's. Its writer
-// holds a lock file beside it. The operating system releases the lock of a killed process, and the
+// Only the holder of a draft's lock file may write, rename or delete the draft. So a second backup
+// to the same name is refused. The operating system releases the lock of a killed process, and the
 // next backup into that directory then deletes the draft.
-import { randomBytes } from 'node:crypto';
-import { closeSync, openSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { takeLock } from '../dialects/sqlite-connection.ts';
 import { StorageError } from '../storage-adapter.ts';
 
-const extension = '.unfinished';
-/** The name of a draft. The group is its stem, which its lock file shares. */
-const draftName = /^(.+\.draft-[\da-f]{8})\.unfinished$/;
-/** The endings of the files that SQLite and a store keep beside a database. */
-const companions = ['-journal', '-wal', '-shm', '.lock'];
+/** The ending of a draft's lock file. `.unfinished.lock` is the lock of the draft as a store. */
+const lockEnding = '.unfinished.writer.lock';
+/** The endings of a draft, and of the files that SQLite and a store keep beside it. */
+const draftEndings = ['', '-journal', '-wal', '-shm', '.lock'].map((rest) => `.unfinished${rest}`);
 
-/** An empty file for a backup. Disposing of it deletes all that is left of it. */
-export interface Draft extends Disposable {
+/** A locked draft. Disposing of it deletes its files, and releases the lock. */
+interface Draft extends Disposable {
   readonly path: string;
 }
 
-/** Creates a draft for the backup `to`. Throws `invalid` if its directory is not writable. */
+/** Creates the empty draft of the backup `to`. Throws `in_use` if another backup writes it. */
 export function createDraft(to: string): Draft {
-  const stem = `${to}.draft-${randomBytes(4).toString('hex')}`;
-  const path = `${stem}${extension}`;
-
-  let lock: { close(): unknown } | undefined;
-  const dispose = () => {
-    lock?.close();
-    deleteDraft(stem);
-  };
-
+  let draft: Draft | undefined;
   try {
-    closeSync(openSync(`${stem}.lock`, 'wx', 0o644));
-    lock = takeLock(stem);
-    closeSync(openSync(path, 'wx', 0o600)); // It will hold password hashes and keys.
+    draft = lockDraft(to);
+    deleteDraft(to);
+    writeFileSync(draft.path, '', { flag: 'wx', mode: 0o600 }); // It will hold keys.
+    return draft;
   } catch (error) {
-    ignoringErrors(dispose);
-    throw new StorageError(
-      'invalid',
-      `${to} cannot be written: ${(error as Error).message}`,
-      error,
-    );
+    draft?.[Symbol.dispose]();
+    const { code, message } = error as StorageError;
+    throw code === 'in_use'
+      ? new StorageError(
+          code,
+          `Another backup is writing ${to}. Wait for it, or name another file.`,
+        )
+      : new StorageError('invalid', `${to}.unfinished cannot be written: ${message}`, error);
   }
-  return { path, [Symbol.dispose]: dispose };
 }
 
-/** Deletes the drafts of killed backups in the directory of the backup `to`, as far as it may. */
+/** Deletes the drafts of killed backups in the directory of the backup `to`. */
 export function deleteKilledDrafts(to: string): void {
   const directory = dirname(to);
-  const deleteUnlessLocked = (stem: string) => {
-    takeLock(stem).close();
-    deleteDraft(stem);
-  };
-
-  ignoringErrors(() => rmSync(`${to}${extension}`)); // The draft of release 0.8.0 or older.
-  ignoringErrors(() => {
-    const stems = readdirSync(directory).flatMap((name) => draftName.exec(name)?.[1] ?? []);
-    for (const stem of stems) {
-      ignoringErrors(() => deleteUnlessLocked(join(directory, stem)));
+  for (const name of listLockFiles(directory)) {
+    try {
+      lockDraft(join(directory, name.slice(0, -lockEnding.length)))[Symbol.dispose]();
+    } catch {
+      // The draft is in use, or belongs to another user.
     }
-  });
-}
-
-function deleteDraft(stem: string): void {
-  const path = `${stem}${extension}`;
-  for (const file of [...companions.map((ending) => `${path}${ending}`), path, `${stem}.lock`]) {
-    rmSync(file, { force: true });
   }
 }
 
-function ignoringErrors(action: () => void): void {
+function listLockFiles(directory: string): string[] {
   try {
-    action();
+    return readdirSync(directory).filter((name) => name.endsWith(lockEnding));
   } catch {
-    // A draft that stays only takes space.
+    return []; // A directory can be writable without being readable.
+  }
+}
+
+function lockDraft(to: string): Draft {
+  const lockFile = `${to}${lockEnding}`;
+  const readInode = () => statSync(lockFile, { throwIfNoEntry: false })?.ino;
+  if (!existsSync(lockFile)) {
+    writeFileSync(lockFile, '');
+  }
+
+  // A holder deletes the lock file before it releases the lock, and a deleted file locks nothing.
+  const inode = readInode();
+  const lock = takeLock(lockFile.slice(0, -'.lock'.length));
+  if (readInode() !== inode) {
+    lock.close();
+    throw new StorageError('in_use', `${lockFile} was replaced`);
+  }
+
+  const release = () => {
+    try {
+      deleteDraft(to);
+      rmSync(lockFile, { force: true });
+    } finally {
+      lock.close();
+    }
+  };
+  return { path: `${to}.unfinished`, [Symbol.dispose]: release };
+}
+
+function deleteDraft(to: string): void {
+  for (const ending of draftEndings) {
+    rmSync(`${to}${ending}`, { force: true });
   }
 }

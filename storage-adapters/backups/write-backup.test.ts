@@ -18,7 +18,7 @@ async function beginBackup(to: string, text: string) {
   };
   const done = writeBackup({ bytes: 1, isSizeKnown: true, disk: undefined, copy }, to, quietly);
 
-  await begun.promise;
+  await Promise.race([begun.promise, done]);
   return {
     finish() {
       mayEnd.resolve();
@@ -27,26 +27,26 @@ async function beginBackup(to: string, text: string) {
   };
 }
 
-test('of two overlapping backups to one name, the first to end publishes its own draft, and stays', () =>
+test('a second backup to the same name is refused, and the first publishes its own draft', () =>
   withTemporaryFolder(async (folder) => {
     const to = join(folder, 'new.db');
     const first = await beginBackup(to, 'first');
-    const second = await beginBackup(to, 'second');
+    assert.match(await beginBackup(to, 'second').then(String, String), 'Another backup is writing');
+    await (await beginBackup(join(folder, 'other.db'), 'other')).finish();
+    assert.is(readFileSync(`${to}.unfinished`, 'utf8'), 'first');
 
     await first.finish();
-    assert.match(await second.finish().then(String, String), 'There is a file at');
     assert.is(readFileSync(to, 'utf8'), 'first');
-    assert.equal(readdirSync(folder), ['new.db']);
+    assert.equal(readdirSync(folder).sort(), ['new.db', 'other.db']);
   }));
 
 test('a backup deletes the killed drafts in its directory, whatever their names, and nothing else', () =>
   withTemporaryFolder(async (folder) => {
     const others = ['monday.db', 'notes.20270104.unfinished', 'other.db.unfinished'];
     const killed = [
-      'monday.db.draft-0123abcd.unfinished',
-      'monday.db.draft-0123abcd.unfinished-journal',
-      'monday.db.draft-0123abcd.lock',
-      'today.db.draft-ffffffff.unfinished',
+      'monday.db.unfinished',
+      'monday.db.unfinished-journal',
+      'monday.db.unfinished.writer.lock',
       'today.db.unfinished',
     ];
     for (const name of [...others, ...killed]) {

@@ -64,6 +64,7 @@ export async function writeBackup(
   deleteKilledDrafts(to);
   const room = await BackupRoom.measure(to, source.disk);
   using draft = createDraft(to);
+  requireNewFile(to); // Another backup to this name may just have ended.
   room.check(source.isSizeKnown ? source.bytes : 0);
 
   await syncWhile(draft.path, copyWatched(source, draft.path, room, options));
@@ -75,7 +76,6 @@ export async function writeBackup(
   await file.sync().finally(() => file.close());
   options.signal.throwIfAborted();
 
-  requireNewFile(to); // Another backup to this name may have ended meanwhile.
   renameSync(draft.path, to);
   syncFolder(dirname(to));
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { backUpStore } from '../../../broker/offline/backups.ts';
@@ -64,7 +64,11 @@ async function checkLowDisk(store: string, disk: string): Promise<void> {
       leaveFree(disk, 50 * mebibyte);
       await backUpStore(store, join(elsewhere, 'low.db'), options);
 
-      const takeSpace = () => writeFileSync(join(disk, 'more'), new Uint8Array(10 * mebibyte));
+      // The store may shrink its log at any moment, so a fixed amount would not be enough.
+      const takeSpace = () => {
+        const surplusBytes = Math.max(0, diskFreeBytesSync(disk) - 40 * mebibyte);
+        appendFileSync(join(disk, 'more'), new Uint8Array(surplusBytes));
+      };
       const backup = backUpStore(store, join(elsewhere, 'lower.db'), {
         ...options,
         onProgress: takeSpace,
@@ -145,9 +149,7 @@ test('SIGINT, SIGTERM and SIGHUP end a backup that waits for its database, and r
           '--data',
           folder,
         ]);
-        await waitUntil('the draft exists', () =>
-          readdirSync(folder).join().includes('.unfinished'),
-        );
+        await waitUntil('the draft exists', () => existsSync(`${file}.unfinished`));
         backup.child.kill(signal);
 
         assert.is.not(await backup.ended, 0);

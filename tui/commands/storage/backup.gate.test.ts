@@ -100,7 +100,7 @@ test('a backup that is made under load has every message that was confirmed befo
     } finally {
       await node.close();
     }
-    assert.not.match(readdirSync(folder).join(), '.draft-');
+    assert.not.match(readdirSync(folder).join(), '.unfinished');
   }));
 
 test('a backup comes to the same state as the store that it was made of while messages were sent and settled', () =>

@@ -39,7 +39,7 @@ const selectDatabaseOwner = `select datdba::regrole::text as "owner" from pg_dat
 
 /**
  * Replaces the tables in PostgreSQL, where owners and grants are lost with a table. One transaction
- * drops the tables, creates them and gives them those back, so no interruption loses them.
+ * drops the tables, creates them and restores their permissions, so no interruption loses those.
  */
 export class PostgresReplacement implements TableReplacement {
   readonly #server: DatabaseServer;

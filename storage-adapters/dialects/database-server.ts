@@ -79,8 +79,8 @@ export abstract class ServerConnection {
   /** Gives a new session its settings. */
   abstract setUp(statements: readonly string[]): Promise<void>;
   /**
-   * Stops the wait for a replication group with which each transaction of a new session begins.
-   * The session then sees its own commits and all earlier ones, but maybe not those of others.
+   * Lets transactions begin at once. In a new session, each one first waits until the server has
+   * applied all commits of its replication group.
    */
   stopWaitingForGroup?(): Promise<void>;
   /**
@@ -148,7 +148,7 @@ export abstract class ServerConnection {
     this.#socket.destroy(new Error(reason));
   }
 
-  /** Drops the connection if a call that has failed with this error is retried on a new one. */
+  /** Drops the connection if the retry after this error needs a new one. */
   dropAfter(error: unknown): void {
     if (hasKind(error, 'lost') || hasKind(error, 'unlisted')) {
       this.destroy();
@@ -299,8 +299,8 @@ export abstract class DatabaseServer {
    */
   requireOwnSession?(connection: ServerConnection): Promise<void>;
   /**
-   * Rejects with a StorageError if the server is too old or cannot store the largest row, and as
-   * `requireWritable` does.
+   * Rejects with a StorageError if the server is too old or cannot store the largest row, and with
+   * a `lost` ServerError if it may be a replica. Call it before `takeLock`.
    */
   abstract requirePrimary(connection: ServerConnection): Promise<void>;
   /**

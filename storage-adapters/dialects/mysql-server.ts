@@ -61,7 +61,7 @@ const ownSettings = {
  */
 const lockName = `concat('chasqui-', left(sha2(database(), 256), 40))`;
 
-/** The variables that make a server read-only. An administrator's session ignores most of them. */
+/** The variables that make a server read-only. */
 const readOnlyVariables = [
   'read_only',
   'innodb_read_only',
@@ -74,6 +74,7 @@ type Variables = Readonly<Record<string, string | undefined>>;
 
 interface Reported {
   readonly version: string;
+  readonly readOnly: number | string;
   readonly packetBytes: number;
 }
 
@@ -152,22 +153,20 @@ export class MysqlServer extends DatabaseServer {
   }
 
   async requirePrimary(connection: ServerConnection): Promise<void> {
-    const [rows, readOnly] = await Promise.all([
-      connection.run(
-        'select version() as "version", @@global.max_allowed_packet as "packetBytes"',
-        [],
-      ),
-      readVariables(connection, readOnlyVariables),
-    ]);
-
-    const { version, packetBytes } = rows[0] as unknown as Reported;
+    const rows = await connection.run(
+      `select version() as "version", @@global.read_only as "readOnly", @@global.max_allowed_packet as "packetBytes"`,
+      [],
+    );
+    const { version, readOnly, packetBytes } = rows[0] as unknown as Reported;
     const [major = 0, minor = 0] = version.split('.').map(Number.parseFloat);
     const isMariadb = version.includes('MariaDB');
     const isOld = isMariadb ? major < 10 || (major === 10 && minor < 11) : major < 8;
     if (isOld) {
       throw this.unfit(`is version ${version}; MySQL 8 or MariaDB 10.11 is needed, or newer`);
     }
-    this.#refuseReadOnly(readOnly);
+    if (!isOff(readOnly)) {
+      throw this.takesNoWrites('is read-only, as replicas are; name the primary server');
+    }
     if (packetBytes < packetBytesMin) {
       throw this.unfit(
         `has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more. As the database's root user, run: ${raisePacketSize}; To keep that after a restart, write max_allowed_packet=64M under [mysqld] in the server's settings, such as /etc/mysql/conf.d/chasqui.cnf`,
@@ -176,14 +175,8 @@ export class MysqlServer extends DatabaseServer {
   }
 
   async requireWritable(connection: ServerConnection): Promise<void> {
-    this.#refuseReadOnly(await readVariables(connection, readOnlyVariables));
-  }
-
-  #refuseReadOnly(variables: Variables): void {
+    const variables = await readVariables(connection, readOnlyVariables);
     const name = readOnlyVariables.find((name) => !isOff(variables[name] ?? 'OFF'));
-    if (name === 'read_only') {
-      throw this.takesNoWrites('is read-only, as replicas are; name the primary server');
-    }
     if (name !== undefined) {
       throw this.takesNoWrites(`is read-only (${name} is on)`);
     }

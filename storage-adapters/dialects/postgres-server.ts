@@ -77,29 +77,36 @@ const isReadOnly = `coalesce(
     order by setrole desc, setdatabase desc limit 1),
   (select reset_val from pg_settings where name = 'default_transaction_read_only'))::boolean`;
 
+const readOnlyText = 'is read-only (default_transaction_read_only is on)';
+
 /** SQL for any text. In hex, it needs no escaping. */
 const literalOf = (text: string): string =>
   `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'utf8')`;
 
 /**
- * SQL that selects the `name` of the store's schema. The candidates are the schema `last` and those
- * of the search path. It is the first one with a store, or else the first one. So a changed search
- * path hides no store from its node.
+ * SQL that selects the `name` of the store's schema. It looks at `lastUsed`, and then at the search
+ * path. It takes the first schema that has a store, or else the first that exists.
  */
-const selectSchema = (last: string): string =>
+const selectSchema = (lastUsed: string): string =>
   `select nspname::text as name
-    from unnest(${literalOf(last)}::name || current_schemas(false)) with ordinality as path (name, rank)
+    from unnest(${literalOf(lastUsed)}::name || current_schemas(false)) with ordinality as path (name, rank)
     join pg_namespace on nspname = path.name
     left join pg_class on relnamespace = pg_namespace.oid and relname = 'log_segments'
       and has_table_privilege(pg_class.oid, 'select')
     order by pg_class.oid is null, rank limit 1`;
 
 /** SQL that puts the store's schema first in the search path, unless it is there already. */
-const putSchemaFirst = (last: string): string =>
+const putSchemaFirst = (lastUsed: string): string =>
   `select set_config('search_path', quote_ident(name) || ',' || current_setting('search_path'), false)
-    from (${selectSchema(last)}) as store where name is distinct from current_schema()`;
+    from (${selectSchema(lastUsed)}) as store where name is distinct from current_schema()`;
 
 type DriverConfig = ClientConfig & { readonly connection?: Connection };
+
+interface Reported {
+  readonly version: number;
+  readonly isReplica: number;
+  readonly readOnly: string;
+}
 
 interface ReportedFiles {
   /** Null for a user who may not read all settings. */
@@ -197,30 +204,28 @@ export class PostgresServer extends DatabaseServer {
   }
 
   async requirePrimary(connection: ServerConnection): Promise<void> {
-    await Promise.all([this.#requireVersion(connection), this.requireWritable(connection)]);
-  }
-
-  async #requireVersion(connection: ServerConnection): Promise<void> {
     const rows = await connection.run(
-      `select current_setting('server_version_num')::int as "version"`,
+      `select current_setting('server_version_num')::int as "version", pg_is_in_recovery()::int as "isReplica",
+        current_setting('transaction_read_only') as "readOnly"`,
       [],
     );
-    const major = Math.floor(Number(rows[0]!.version) / 10_000);
+    const { version, isReplica, readOnly } = rows[0] as unknown as Reported;
+    const major = Math.floor(version / 10_000);
     if (major < oldestVersion) {
       throw this.unfit(`is PostgreSQL ${major}; ${oldestVersion} or newer is needed`);
+    }
+    if (isReplica === 1) {
+      throw this.takesNoWrites('is a replica, which takes no writes; name the primary server');
+    }
+    if (readOnly === 'on') {
+      throw this.takesNoWrites(readOnlyText);
     }
   }
 
   async requireWritable(connection: ServerConnection): Promise<void> {
-    const [row] = await connection.run(
-      `select pg_is_in_recovery()::int as "isReplica", ${isReadOnly}::int as "isReadOnly"`,
-      [],
-    );
-    if (row!.isReplica === 1) {
-      throw this.takesNoWrites('is a replica, which takes no writes; name the primary server');
-    }
+    const [row] = await connection.run(`select ${isReadOnly}::int as "isReadOnly"`, []);
     if (row!.isReadOnly === 1) {
-      throw this.takesNoWrites('is read-only (default_transaction_read_only is on)');
+      throw this.takesNoWrites(readOnlyText);
     }
   }
 

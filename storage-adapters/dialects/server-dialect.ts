@@ -408,7 +408,7 @@ export class ServerDialect implements Dialect {
     const mayPass = (error: unknown): error is ServerError =>
       mayPassWhileOpen(error) || (write.isVisible && hasKind(error, 'full'));
     return this.#retries.run(attempt, { mayPass }).catch((error: StorageError) => {
-      // The write may still take effect, and the next one would take its number for its own.
+      // This write may still commit. A later write would then mistake that commit for its own.
       if (error.code === 'unavailable') {
         this.#failure ??= error;
       }
@@ -506,12 +506,16 @@ export class ServerDialect implements Dialect {
   }
 
   /**
-   * Rejects if writes on this database connection would be unsafe: a shared session, or weak
-   * durability settings.
+   * Rejects if writes on this database connection would be unsafe: a shared session, a read-only
+   * server, or weak durability settings.
    */
   async #checkSettings(connection: ServerConnection): Promise<void> {
     await this.#server.requireOwnSession?.(connection);
-    await Promise.all([this.#server.requirePrimary(connection), this.#checkDurability(connection)]);
+    await Promise.all([
+      this.#server.requirePrimary(connection),
+      this.#options.readOnly ? undefined : this.#server.requireWritable(connection),
+      this.#checkDurability(connection),
+    ]);
   }
 
   /** Rejects for weak settings. A start then fails, and an open store waits for their repair. */

@@ -85,7 +85,7 @@ export class ServerLock {
     const leftUntil = performance.now() + leftToHolderMs;
     for (;;) {
       // A read-only server is an outage too: the holder drops its session then.
-      await this.#server.requirePrimary(connection);
+      await this.#server.requireWritable(connection);
       const holder = await this.#server.readLockHolder(connection);
       if (holder !== undefined) {
         onWaiting(`${place} is in use by another node`);

@@ -14,7 +14,7 @@ const postgres = {
   sound: {
     version: 140_000,
     isReplica: 0,
-    isReadOnly: 0,
+    readOnly: 'off',
     fsync: 'on',
     full_page_writes: 'on',
     synchronous_commit: 'on',
@@ -24,7 +24,7 @@ const mysql = {
   server: new MysqlServer(address),
   sound: {
     version: '10.11.0-MariaDB',
-    readOnly: 'OFF',
+    readOnly: 0,
     packetBytes: 67_108_864,
     logBin: 1,
     sync_binlog: 1,
@@ -41,16 +41,12 @@ async function judge(
   { server, sound }: { server: DatabaseServer; sound: SqlRow },
   differs: SqlRow,
 ): Promise<string> {
-  const answering = (row: SqlRow) => {
-    const shown = { Variable_name: 'read_only', Value: row.readOnly };
-    const run = async (sql: string) => [sql.startsWith('show') ? shown : row];
-    return { run } as unknown as ServerConnection;
-  };
+  const responding = (row: SqlRow) => ({ run: async () => [row] }) as unknown as ServerConnection;
   const reported = { ...sound, ...differs };
-  const { version, isReplica, isReadOnly, readOnly, ...durability } = reported;
+  const { version, isReplica, readOnly, ...durability } = reported;
   const settings = server
-    .requirePrimary(answering(reported))
-    .then(() => server.readDurability(answering(durability)));
+    .requirePrimary(responding(reported))
+    .then(() => server.readDurability(responding(durability)));
   return settings.then(({ weak }) => weak.join(', '), String);
 }
 

@@ -51,10 +51,10 @@ test('a leader tells a follower that needs a snapshot where their logs differ', 
   rig.machine.log.floor = 1;
   const answerTo = (hello: Parameters<typeof helloFrom>[1]) =>
     of(rig.hear('c', helloFrom('c', hello)), 'send')[0]!.message;
-  const answer = { type: 'tooFarBehind', attempt: 'c-1:1', leaderEpoch: 1, partitionBytes: 0 };
-  assert.equal(answerTo({}), { ...answer, differsFrom: 0 });
+  const response = { type: 'tooFarBehind', attempt: 'c-1:1', leaderEpoch: 1, partitionBytes: 0 };
+  assert.equal(answerTo({}), { ...response, differsFrom: 0 });
   assert.equal(answerTo({ end: 3, starts: [{ leaderEpoch: 0, startOffset: 0 }] }), {
-    ...answer,
+    ...response,
     differsFrom: 1,
   });
 });

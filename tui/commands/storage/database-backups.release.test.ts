@@ -14,17 +14,9 @@ import * as assert from 'uvu/assert';
 import { restoreStore } from '../../../broker/offline/restore-store.ts';
 import { readStorageId } from '../../../broker/offline/stopped-store.ts';
 import { newestRelease, unpackRelease } from '../../../broker/test/compat/releases.ts';
-import {
-  type DatabaseRig,
-  databasePackages,
-  withServe,
-} from '../../../broker/test/rig/database-nodes.ts';
-import { SharedServer } from '../../../broker/test/rig/shared-server.ts';
+import { withServe } from '../../../broker/test/rig/database-nodes.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
-import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { mysqlPackages, withMariadb, withMysql } from '../../../broker/test/rig/with-mysql.ts';
-import { withPostgres } from '../../../broker/test/rig/with-postgres.ts';
 import { tablesOfStore } from '../../../migrations/migrations.ts';
 import { backUpServer } from '../../../storage-adapters/backups/back-up-server.ts';
 import {
@@ -42,19 +34,14 @@ import {
   hasLaterQueue,
   interruptRestore,
   open,
+  serversOfFile,
   storage,
   succeed,
   withBackup,
   writeHistory,
 } from './test/database-backups.ts';
 
-const test = testUnless(missingPackage(...databasePackages, ...mysqlPackages));
-
-const servers = {
-  PostgreSQL: new SharedServer<DatabaseRig>(withPostgres),
-  MariaDB: new SharedServer<DatabaseRig>(withMariadb),
-  MySQL: new SharedServer<DatabaseRig>(withMysql),
-};
+const { test, servers } = serversOfFile();
 
 /** Registers a test for each server. `body` gets a new database with a backup. */
 function testEach(title: string, body: (backedUp: BackedUp) => Promise<void>): void {
@@ -370,9 +357,5 @@ test('a backup of SQLite is restored into each database, and comes back from the
       assert.equal((await storage('verify', file)).rows, rows);
     }
   }));
-
-test.after(async () => {
-  await Promise.all(Object.values(servers).map((server) => server.end()));
-});
 
 test.run();

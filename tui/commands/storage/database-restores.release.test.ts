@@ -2,27 +2,18 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { type DatabaseRig, databasePackages } from '../../../broker/test/rig/database-nodes.ts';
-import { SharedServer } from '../../../broker/test/rig/shared-server.ts';
-import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
-import { mysqlPackages, withMariadb, withMysql } from '../../../broker/test/rig/with-mysql.ts';
-import { withPostgres } from '../../../broker/test/rig/with-postgres.ts';
+import { withMysql } from '../../../broker/test/rig/with-mysql.ts';
 import {
   type BackedUp,
   hasLaterQueue,
   interruptRestore,
+  serversOfFile,
   storage,
   succeed,
   withBackup,
 } from './test/database-backups.ts';
 
-const test = testUnless(missingPackage(...databasePackages, ...mysqlPackages));
-
-const servers = {
-  PostgreSQL: new SharedServer<DatabaseRig>(withPostgres),
-  MariaDB: new SharedServer<DatabaseRig>(withMariadb),
-  MySQL: new SharedServer<DatabaseRig>(withMysql),
-};
+const { test, servers } = serversOfFile();
 
 const rowPrivileges = 'select, insert, update, delete';
 let users = 0;
@@ -140,6 +131,21 @@ test('PostgreSQL: a view of a table stops a restore before it changes anything',
     await assertRefused(backedUp, backedUp.store, 'other objects depend on it. Remove that cause');
   }));
 
+test('MySQL: read-only transactions stop a restore, but no backup and no verification', async () =>
+  withBackup(await servers.MySQL.get(), async ({ server, folder, file, place }) => {
+    await server.ask('mysql', 'set global transaction_read_only = 1');
+    try {
+      await succeed('backup', join(folder, 'read-only.db'), ...place);
+      await succeed('verify', ...place);
+
+      const { err } = await storage('restore', file, ...place);
+      assert.match(err, 'is read-only (transaction_read_only is on)');
+      assert.not.match(err, 'DROP DATABASE');
+    } finally {
+      await server.ask('mysql', 'set global transaction_read_only = 0');
+    }
+  }));
+
 /** Changes the file of the log's table while the server is stopped. */
 async function damageLog({ server, database }: BackedUp, change: (path: string) => void) {
   await server.process.stop();
@@ -179,9 +185,5 @@ test('MySQL: if a damaged page crashes the server, the steps in the error of a r
       assert.not(await hasLaterQueue(store));
     }),
   ));
-
-test.after(async () => {
-  await Promise.all(Object.values(servers).map((server) => server.end()));
-});
 
 test.run();

@@ -10,12 +10,31 @@ import {
   makeHistory,
 } from '../../../../broker/runtime/test/pruned-history.ts';
 import { withRuntime } from '../../../../broker/runtime/test/with-runtime.ts';
-import type { DatabaseRig } from '../../../../broker/test/rig/database-nodes.ts';
+import { type DatabaseRig, databasePackages } from '../../../../broker/test/rig/database-nodes.ts';
+import { SharedServer } from '../../../../broker/test/rig/shared-server.ts';
 import { withTemporaryFolder } from '../../../../broker/test/rig/temporary-folder.ts';
+import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
+import { mysqlPackages, withMariadb, withMysql } from '../../../../broker/test/rig/with-mysql.ts';
+import { withPostgres } from '../../../../broker/test/rig/with-postgres.ts';
 import { openStorage } from '../../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../../test/with-commands.ts';
 
 const ann = { user: 'ann', admin: false };
+
+/** Returns a test file's `test`, and one server of each kind for all its tests. */
+export function serversOfFile() {
+  const test = testUnless(missingPackage(...databasePackages, ...mysqlPackages));
+  const servers = {
+    PostgreSQL: new SharedServer<DatabaseRig>(withPostgres),
+    MariaDB: new SharedServer<DatabaseRig>(withMariadb),
+    MySQL: new SharedServer<DatabaseRig>(withMysql),
+  };
+
+  test.after(async () => {
+    await Promise.all(Object.values(servers).map((server) => server.end()));
+  });
+  return { test, servers };
+}
 
 export const open = (store: string) => openStorage(store, { acceptWeakDurability: true });
 

@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { backUpStore } from '../../../broker/offline/backups.ts';
@@ -46,8 +46,9 @@ async function checkLowDisk(store: string, disk: string): Promise<void> {
   const target = join(disk, 'backups');
   mkdirSync(target);
 
+  // Closing the store deletes SQLite's write-ahead log, which could otherwise shrink later.
+  await withStore(store, (adapter) => fill(adapter, 200));
   await withStore(store, async (adapter) => {
-    await fill(adapter, 200);
     const refusalBytes = await refusalBytesOf(adapter, disk);
     leaveFree(disk, refusalBytes + 170 * mebibyte);
 
@@ -64,11 +65,7 @@ async function checkLowDisk(store: string, disk: string): Promise<void> {
       leaveFree(disk, 50 * mebibyte);
       await backUpStore(store, join(elsewhere, 'low.db'), options);
 
-      // The store may shrink its log at any moment, so a fixed amount would not be enough.
-      const takeSpace = () => {
-        const surplusBytes = Math.max(0, diskFreeBytesSync(disk) - 40 * mebibyte);
-        appendFileSync(join(disk, 'more'), new Uint8Array(surplusBytes));
-      };
+      const takeSpace = () => writeFileSync(join(disk, 'more'), new Uint8Array(10 * mebibyte));
       const backup = backUpStore(store, join(elsewhere, 'lower.db'), {
         ...options,
         onProgress: takeSpace,

@@ -24,6 +24,7 @@ export interface TmuxTerminal {
   readonly type: (text: string) => Promise<void>;
   /** Pastes text, as a bracketed paste if the program has enabled that. */
   readonly paste: (text: string) => Promise<void>;
+  /** Resizes the terminal, and waits until its program can read the new size. */
   readonly resize: (size: TerminalSize) => Promise<void>;
   /** Clears the screen without telling the program, which shows what it draws afterwards. */
   readonly wipe: () => Promise<void>;
@@ -43,6 +44,8 @@ export interface TmuxTerminal {
   /** Evaluates a tmux format, such as `#{alternate_on}`. */
   readonly format: (format: string) => Promise<string>;
 }
+
+const patienceMs = () => Number(process.env.CHASQUI_TEST_PATIENCE_MS ?? 30_000);
 
 let count = 0;
 
@@ -72,6 +75,9 @@ export async function withTmuxTerminal<T>(
 
 function terminalOn(tmux: (...args: readonly string[]) => Promise<string>): TmuxTerminal {
   const screen = () => tmux('capture-pane', '-p', '-t', 'main');
+  const format = async (text: string) =>
+    (await tmux('display-message', '-p', '-t', 'main', text)).trim();
+
   return {
     press: async (...keys) => void (await tmux('send-keys', '-t', 'main', ...keys)),
     type: async (text) => void (await tmux('send-keys', '-t', 'main', '-l', text)),
@@ -79,15 +85,20 @@ function terminalOn(tmux: (...args: readonly string[]) => Promise<string>): Tmux
       await tmux('set-buffer', '-b', 'paste', text);
       await tmux('paste-buffer', '-p', '-r', '-b', 'paste', '-t', 'main');
     },
-    resize: async ({ columns, rows }) =>
-      void (await tmux('resize-window', '-t', 'main', '-x', String(columns), '-y', String(rows))),
+    resize: async ({ columns, rows }) => {
+      await tmux('resize-window', '-t', 'main', '-x', String(columns), '-y', String(rows));
+
+      // tmux passes on at most one size per 250 ms.
+      const device = await format('#{pane_tty}');
+      const readSize = async () => (await run('sh', ['-c', 'stty size < "$0"', device])).stdout;
+      await until(readSize, new RegExp(`^${rows} ${columns}\\n`), patienceMs());
+    },
     wipe: async () => void (await tmux('send-keys', '-R', '-t', 'main')),
     screen,
     unwrapped: () => tmux('capture-pane', '-p', '-J', '-t', 'main'),
     styled: () => tmux('capture-pane', '-p', '-e', '-t', 'main'),
-    until: (what, deadlineMs = Number(process.env.CHASQUI_TEST_PATIENCE_MS ?? 30_000)) =>
-      until(screen, what, deadlineMs),
-    format: async (format) => (await tmux('display-message', '-p', '-t', 'main', format)).trim(),
+    until: (what, deadlineMs = patienceMs()) => until(screen, what, deadlineMs),
+    format,
   };
 }
 

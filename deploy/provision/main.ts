@@ -7,7 +7,9 @@ import { backUp } from './backups/back-up.ts';
 import { restore } from './backups/restore.ts';
 import { openCluster } from './cluster.ts';
 import { Failure, Refusal } from './errors.ts';
+import { reportInterruption } from './interruption.ts';
 import { provisionMachine } from './prepared-machine.ts';
+import { closeConnections } from './ssh-options.ts';
 import { finalize, rollBack, upgrade } from './upgrade.ts';
 
 interface Call {
@@ -88,6 +90,11 @@ async function main(): Promise<void> {
     return;
   }
 
+  // A backup stops no service, and deletes its unfinished files before it ends.
+  if (first !== 'backup') {
+    reportInterruption();
+  }
+
   if (listFile === undefined) {
     if (first === undefined || second === undefined || positionals.length > 3) {
       throw new Refusal(usage);
@@ -110,6 +117,7 @@ async function main(): Promise<void> {
 }
 
 process.umask(0o077);
+process.on('exit', closeConnections);
 try {
   await main();
 } catch (error) {

@@ -1,6 +1,7 @@
-// Restarts nodes, and waits until they are healthy.
+// Stops and restarts services, and waits until the nodes are healthy.
 import { Failure } from './errors.ts';
 import type { Server } from './inspect.ts';
+import { noteStarted, noteStopped } from './interruption.ts';
 import { RemoteFailure } from './remote.ts';
 import { say } from './terminal.ts';
 
@@ -20,6 +21,19 @@ export async function restart(server: Server, service = 'chasqui'): Promise<void
   const verb = (await isTrue(server, 'is_running', service)) ? 'restarting' : 'starting';
   say(server, `${verb} ${service}`);
   await server.remote.step('restart', service);
+  noteStarted(server, service);
+}
+
+/** Starts the node, unless it runs. */
+export async function start(server: Server): Promise<void> {
+  if (!(await isTrue(server, 'is_running', 'chasqui'))) {
+    await restart(server);
+  }
+}
+
+export async function stop(server: Server, service = 'chasqui'): Promise<void> {
+  noteStopped(server, service);
+  await server.remote.step('stop', service);
 }
 
 /** Waits until the node listens. In a cluster, it is ready only when the others run too. */

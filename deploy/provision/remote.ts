@@ -1,19 +1,38 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { addAbortListener } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { Failure, Refusal } from './errors.ts';
 import { deployPath, readText } from './laptop-files.ts';
+import { sshOptionsFor } from './ssh-options.ts';
 
-const stepFiles = ['server.sh', 'inspect.sh', 'install.sh', 'releases.sh', 'services.sh'];
+const stepFiles = [
+  'server.sh',
+  'inspect.sh',
+  'install.sh',
+  'releases.sh',
+  'services.sh',
+  'stores.sh',
+];
 /** The line that precedes a script's output. A login script may print other text before it. */
 const outputMark = 'chasqui-output\n';
-const sshOptions = ['-o', 'ConnectTimeout=20', '-o', 'ServerAliveInterval=15'];
 const sshFailed = 255;
 
 /** Quotes a word for the shell. */
 export const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+
+export const base64 = (content: Uint8Array | string): string =>
+  Buffer.from(content).toString('base64');
+
+/** Ends an ssh at once. A shared connection would keep its pipes open until the command ends. */
+export function killSsh(ssh: ChildProcessWithoutNullStreams): void {
+  ssh.kill('SIGKILL');
+  for (const pipe of [ssh.stdin, ssh.stdout, ssh.stderr]) {
+    pipe.destroy();
+  }
+}
 
 /** A command that has failed on a server. */
 export class RemoteFailure extends Failure {
@@ -44,7 +63,7 @@ export class Remote {
   readonly #login: string;
   readonly #signal: AbortSignal | undefined;
 
-  /** When `signal` aborts, all commands end, and reject with its reason. */
+  /** When `signal` aborts, all commands end, and reject. */
   constructor({ name, login }: Record<'name' | 'login', string>, signal?: AbortSignal) {
     this.#signal = signal;
     this.#name = name;
@@ -84,18 +103,17 @@ export class Remote {
   /** Starts a command. Its text is visible to the server's users, so it must contain no secret. */
   spawn(command: string): ChildProcessWithoutNullStreams {
     const sudo = this.#login.startsWith('root@') ? '' : 'sudo -n ';
-    const args = [...sshOptions, this.#login, `${sudo}sh -c ${quote(command)}`];
-    return spawn('ssh', args, { signal: this.#signal });
+    const options = sshOptionsFor(this.#login);
+    return spawn('ssh', [...options, this.#login, `${sudo}sh -c ${quote(command)}`]);
   }
 
   /** Waits for a command of `spawn`, and reads its stderr. Rejects with `RemoteFailure`. */
   async untilDone(child: ChildProcessWithoutNullStreams): Promise<void> {
     const exit = new Promise<number | null>((resolve, reject) => {
       child.once('close', resolve);
-      child.on('error', ({ message }) => {
-        reject(this.#signal?.reason ?? new Refusal(`cannot run ssh: ${message}`));
-      });
+      child.on('error', ({ message }) => reject(new Refusal(`cannot run ssh: ${message}`)));
     });
+    using _abort = this.#signal && addAbortListener(this.#signal, () => killSsh(child));
 
     const [status, errors] = await Promise.all([exit, text(child.stderr)]);
     if (status !== 0) {

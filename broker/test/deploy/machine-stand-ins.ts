@@ -6,13 +6,16 @@ const findMachine = `machine=$MACHINES/\${1#root@}
 [ -d "$machine" ] || { echo "ssh: connect to host \${1#root@} port 22: No route to host" >&2; exit 255; }
 `;
 
+const skipOptions = 'while [ "$1" = -o ]; do shift 2; done\n';
+
 /**
  * A fake ssh. It runs the command locally, with paths and home inside the machine's folder. Only
  * `-qt` gives it the terminal.
  */
 const ssh = `#!/bin/bash
 set -o pipefail
-[ "$1" = -qt ] && shift || { [ -t 1 ] && { "$0" "$@" | cat; exit; }; }
+[ "$1" != -G ] && [ "$3" != -O ] || exit 0
+${skipOptions}[ "$1" = -qt ] && shift || { [ -t 1 ] && { "$0" "$@" | cat; exit; }; }
 ${findMachine}shift
 command=$(printf '%s' "$*" | sed "s#/opt/chasqui#$PROGRAM#g; s#/etc/chasqui#$machine/etc/chasqui#g; s#/var/lib/#$machine/var/lib/#g")
 cd "$machine/root" && HOME=$machine/root MACHINE=$machine exec sh -c "$command"
@@ -20,7 +23,7 @@ cd "$machine/root" && HOME=$machine/root MACHINE=$machine exec sh -c "$command"
 
 /** A fake scp. It takes options, files and `root@ADDRESS:PATH`. */
 const scp = `#!/bin/sh
-shift
+${skipOptions}shift
 for target; do :; done
 set -- "\${target%%:*}" "$@"
 ${findMachine}shift

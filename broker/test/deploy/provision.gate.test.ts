@@ -14,14 +14,18 @@ const test = testUnless(lacksLinux('a shell script'));
 /**
  * A fake ssh. It reports a fresh server with Chasqui, below a greeting, and keeps the steps of
  * server N in steps-N. For a prepared machine, the file `installed` stands for its settings.
+ * `ssh-settings` stands for the user's settings, as `ssh -G` prints them.
  */
 const ssh = `#!/bin/sh
+[ "$1" != -G ] || exec cat ssh-settings
 echo "$*" >> calls
+while [ "$1" = -o ]; do shift 2; done
+case $1 in -O) [ -e master-runs ]; exit ;; esac
 case $2 in
   test*) cat installed 2> /dev/null; exit 0 ;;
   cat*) exec cat > installed ;;
 esac
-number=\${5##*.}
+number=\${1##*.}
 script=$(sed -n '/^{$/,$p')
 echo "$script" >> steps-$number
 printf 'Welcome\\nchasqui-output\\n'
@@ -41,13 +45,15 @@ const listOf = (store: string) =>
 const usualFiles = {
   'deploy/provision/zookeeper.sha512': `${createHash('sha512').update('release').digest('hex')}  ${zookeeper}\n`,
   'servers.txt': listOf('mariadb'),
+  'ssh-settings': 'controlmaster false\nconnecttimeout none\nserveraliveinterval 0\n',
   calls: '',
 };
 
-/** Runs the script beside these files. */
+/** Runs the script beside these files. With `tools`, its PATH has only Node and these programs. */
 function provision(
   files: Readonly<Record<string, string | Buffer>>,
   args: readonly string[] = ['--servers', 'servers.txt'],
+  tools?: readonly string[],
 ) {
   return withTemporaryFolder((folder) => {
     const path = (name: string) => join(folder, name);
@@ -64,9 +70,14 @@ function provision(
       writeFileSync(path(name), text);
     }
 
+    symlinkSync(process.execPath, path('node'));
+    for (const tool of tools ?? []) {
+      symlinkSync(`/usr/bin/${tool}`, path(tool));
+    }
+
     const { status, stderr } = spawnSync('sh', ['deploy/provision.sh', ...args], {
       cwd: folder,
-      env: { PATH: [folder, dirname(process.execPath), process.env.PATH].join(':') },
+      env: { PATH: tools === undefined ? `${folder}:${process.env.PATH}` : folder },
       encoding: 'utf8',
     });
 
@@ -107,11 +118,43 @@ test('a node gets its own database and its public address, and no secret is an a
   assert.not.match(calls, secret);
 });
 
+test('all calls to a server share one connection, which is closed at the end', async () => {
+  const { calls } = await provision({});
+
+  const socketsOf = (pattern: RegExp) => [...new Set(calls.match(pattern))];
+  const opened = socketsOf(/(?<=^-o ConnectTimeout=20 .*ControlPath=)\S+/gm);
+  assert.is(opened.length, 3);
+  assert.equal(socketsOf(/(?<=ControlPath=)\S+(?= -O exit)/g), opened);
+  assert.not(opened.some((socket) => existsSync(dirname(socket))));
+});
+
+test("the user's own timeouts and shared connections stay in force", async () => {
+  const timeouts = 'connecttimeout 90\nserveraliveinterval 5\ncontrolpath /mine\n';
+  const automatic = `${timeouts}controlmaster auto\ncontrolpersist 60\n`;
+
+  assert.not.match((await provision({ 'ssh-settings': automatic })).calls, /^-o |-O exit/m);
+  const opened = await provision({ 'ssh-settings': timeouts, 'master-runs': '' });
+  assert.not.match(opened.calls, /^-o |-O exit/m);
+
+  const { calls } = await provision({ 'ssh-settings': timeouts });
+  assert.match(calls, 'ControlMaster=auto');
+  assert.not.match(calls, /ConnectTimeout|ServerAlive/);
+});
+
+test('without npm, a backup uses the last build, and other commands ask for a new one', async () => {
+  const pulled = { 'package-lock.json': '{}', 'deploy/provision/main.ts': '', 'servers.txt': '' };
+  const runWithoutNpm = (command: string) =>
+    provision(pulled, ['--servers', 'servers.txt', command], ['dirname', 'find', 'sh']);
+
+  assert.match((await runWithoutNpm('backup')).stderr, /^servers.txt has 0 servers/);
+  assert.match((await runWithoutNpm('upgrade')).stderr, /^provision.sh needs a new build/);
+});
+
 test('a ZooKeeper with the wrong checksum is refused before a server changes', async () => {
   const { status, stderr, calls } = await provision({ [zookeeper]: 'damaged' });
 
   assert.match(stderr, 'has the wrong checksum');
-  assert.equal([status, calls.trim().split('\n').length], [2, 3]);
+  assert.equal([status, calls.match(/sh -s/g)!.length], [2, 3]);
 });
 
 test('a prepared machine gets its settings, and keeps a held feature level', async () => {

@@ -21,7 +21,6 @@ import {
   restoreOntoNewServers,
   runWithServerDown,
 } from './year/server-events.ts';
-import { SharedLogins } from './year/shared-logins.ts';
 import type { Year } from './year/year.ts';
 
 const test = testUnless(missingServers());
@@ -43,9 +42,8 @@ async function liveThrough(year: Year, event: (year: Year) => Promise<unknown>):
 
 test('servers of 0.7.0 live through a year of upgrades, certificates and losses, and keep every message', () =>
   withServers(['prepared', 'prepared', 'prepared'], async (laptop) => {
-    using logins = new SharedLogins(laptop);
     await setUpOldRelease(laptop);
-    const year = { laptop, logins, ledger: await Ledger.open(laptop) };
+    const year = { laptop, ledger: await Ledger.open(laptop) };
 
     await liveThrough(year, takeOverServers);
 

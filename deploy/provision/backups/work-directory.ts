@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Server } from '../inspect.ts';
-import { quote } from '../remote.ts';
+import { killSsh, quote } from '../remote.ts';
 import { nodeSettingsOnly } from '../settings.ts';
 
 /** /run and /tmp may be in memory. */
@@ -72,9 +72,10 @@ function readValues(output: Readable, onValue: (value: string) => void): void {
 
 export class WorkDirectory {
   readonly server: Server;
+  /** The directory's path on the server. */
+  readonly path: Promise<string>;
   readonly #owner: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<void>;
-  readonly #path: Promise<string>;
   readonly #heartbeats: NodeJS.Timeout;
   #tool = '';
 
@@ -83,12 +84,12 @@ export class WorkDirectory {
     this.#owner = server.remote.spawn(ownerScript);
     this.#closed = server.remote.untilDone(this.#owner);
 
-    this.#path = new Promise((resolve, reject) => {
+    this.path = new Promise((resolve, reject) => {
       readValues(this.#owner.stdout, resolve);
       this.#closed.catch(reject);
     });
     // The next call in the directory reports a lost connection.
-    this.#path.catch(() => {});
+    this.path.catch(() => {});
     this.#owner.stdin.on('error', () => {});
 
     this.#heartbeats = setInterval(() => this.#owner.stdin.write('.'), heartbeatMs);
@@ -98,7 +99,7 @@ export class WorkDirectory {
   async prepare(tool: string, settings: string): Promise<void> {
     this.#tool = tool;
     const text = quote(nodeSettingsOnly(settings));
-    const path = await this.#path;
+    const path = await this.path;
     await this.server.remote.run(`printf %s ${text} | with_password > ${path}/settings`);
   }
 
@@ -116,6 +117,12 @@ export class WorkDirectory {
 
   async fileSize(signal: AbortSignal): Promise<number> {
     return Number(await this.#valueOf(`stat -c %s ${fileName}`, signal));
+  }
+
+  /** The id of the cluster whose data the file has. Undefined if the store was empty. */
+  async fileCluster(signal: AbortSignal): Promise<string | undefined> {
+    const command = `${this.#tool} storage info --config none --store sqlite:${fileName} --json`;
+    return JSON.parse(await this.#valueOf(command, signal)).cluster;
   }
 
   async fileChecksum(signal: AbortSignal): Promise<string> {
@@ -143,14 +150,14 @@ export class WorkDirectory {
     clearInterval(this.#heartbeats);
     this.#owner.stdin.end();
 
-    const timer = setTimeout(() => this.#owner.kill('SIGKILL'), closingMs);
+    const timer = setTimeout(() => killSsh(this.#owner), closingMs);
     await this.#closed.catch(() => {});
     clearTimeout(timer);
   }
 
   async #valueOf(command: string, signal: AbortSignal): Promise<string> {
     let result = '';
-    await this.#call(`value=$(${command}); echo "${mark}$value"`, signal, ({ stdout }) =>
+    await this.#call(`value=$(${command}); printf '%s\\n' "${mark}$value"`, signal, ({ stdout }) =>
       readValues(stdout, (value) => {
         result = value;
       }),
@@ -165,14 +172,16 @@ export class WorkDirectory {
     use: (ssh: ChildProcessWithoutNullStreams) => Promise<void> | void,
   ): Promise<void> {
     const { remote } = this.server;
-    const enter = `cd ${await this.#path} 2> /dev/null || { echo ${quote(lostText)} >&2; exit 1; }`;
+    const enter = `cd ${await this.path} 2> /dev/null || { echo ${quote(lostText)} >&2; exit 1; }`;
+    signal.throwIfAborted();
+
     const ssh = remote.spawn(`set -eu; umask 077; ${enter}; ${script}`);
-    using _abort = addAbortListener(signal, () => ssh.kill('SIGKILL'));
+    using _abort = addAbortListener(signal, () => killSsh(ssh));
 
     try {
       await Promise.all([remote.untilDone(ssh), use(ssh)]);
     } finally {
-      ssh.kill('SIGKILL');
+      killSsh(ssh);
     }
   }
 }

@@ -14,12 +14,11 @@ const firstServers = [1, 2, 3];
 
 /** Follows a section, and gives these servers the addresses that servers.txt has at each run. */
 async function followWithAddresses(
-  { laptop, logins }: Year,
+  { laptop }: Year,
   heading: string,
   servers: readonly number[],
 ): Promise<void> {
   await followAround(laptop, heading, (run) => {
-    logins.close();
     for (const [index, address] of listedAddresses(laptop).entries()) {
       laptop.network.setPublicAddress(servers[index]!, address);
     }
@@ -42,14 +41,13 @@ export async function changeAddresses(year: Year): Promise<void> {
 }
 
 /** Changes a setting while the third server is unplugged, and applies it when the server is back. */
-export async function runWithServerDown({ laptop, logins }: Year): Promise<void> {
+export async function runWithServerDown({ laptop }: Year): Promise<void> {
   const { shell, network } = laptop;
   // The handles of the firewall's rules change whenever they are loaded.
   const printState = `${printProcesses}; nft --handle list ruleset; cat /opt/zookeeper/conf/zoo.cfg`;
   const readState = () => onServers(laptop, printState, listedAddresses(laptop).slice(0, 2));
   const before = await readState();
 
-  logins.close();
   network.unplug(3);
   await onLaptop(laptop, 'echo CHASQUI_NODE_LOG_LEVEL=warn >> deploy/chasqui.env');
   const { output, exitCode } = await shell.run(provision, installing);

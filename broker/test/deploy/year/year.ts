@@ -3,12 +3,10 @@ import { runCommands } from '../../readme/run-commands.ts';
 import { commandsOf, installing } from '../follow-guide.ts';
 import type { Laptop } from '../with-servers.ts';
 import type { Ledger } from './ledger.ts';
-import type { SharedLogins } from './shared-logins.ts';
 
 /** The operator's laptop, and the record of the messages that the cluster has confirmed. */
 export interface Year {
   readonly laptop: Laptop;
-  readonly logins: SharedLogins;
   readonly ledger: Ledger;
 }
 

@@ -1,4 +1,4 @@
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { apply } from './apply.ts';
@@ -39,6 +39,49 @@ test('a new setting restarts one node at a time, each after the replicas are in 
     ]);
     assert.equal(steps, expected);
     assert.not.match(laptop.changes.join(), 'save_settings');
+  }));
+
+test('a server gets its settings in the syntax of systemd, with all variables', () =>
+  withLaptop(async (laptop) => {
+    const cluster = laptop.cluster();
+    addSetting('# A comment that ends in \\');
+    addSetting('export CHASQUI_NODE_RATE_LIMIT=100');
+    addSetting('  CHASQUI_NODE_LOG_LEVEL = "warn" # Quiet');
+    addSetting("NODE_OPTIONS='--a --b'");
+
+    await apply(cluster);
+
+    const lines = ['CHASQUI_NODE_RATE_LIMIT=100', 'CHASQUI_NODE_LOG_LEVEL=warn'];
+    assert.match(laptop.written.get('n1')!, `\n${lines.join('\n')}\nNODE_OPTIONS="--a --b"\n`);
+    assert.not.match(laptop.written.get('n1')!, '#');
+  }));
+
+test('a line that systemd has skipped on a server is rewritten', () =>
+  withLaptop(async (laptop) => {
+    const line = 'export CHASQUI_NODE_RATE_LIMIT=100';
+    addSetting(line);
+    const asTyped = ({ settings }: Server) => ({
+      settings: settings!.replace('CHASQUI_NODE_RATE_LIMIT=100', line),
+    });
+
+    await apply(laptop.cluster(only('n2', asTyped)));
+
+    assert.equal(laptop.changes, ['n2 put_settings', 'n2 restart chasqui']);
+  }));
+
+test('the settings beside the list replace those in deploy/', () =>
+  withLaptop(async (laptop) => {
+    const cluster = { ...laptop.cluster(), directory: 'staging' };
+    mkdirSync('staging');
+    writeFileSync('staging/chasqui.env', 'CHASQUI_NODE_RATE_LIMIT=5\n');
+    assert.match(await errorOf(apply(cluster)), /in staging.chasqui.env .* a copy of deploy/);
+
+    appendFileSync('staging/chasqui.env', readFileSync('deploy/chasqui.env'));
+    addSetting('CHASQUI_NODE_LOG_LEVEL=warn');
+    await apply(cluster);
+
+    assert.match(laptop.written.get('n1')!, 'RATE_LIMIT=5');
+    assert.not.match(laptop.written.get('n1')!, 'LOG_LEVEL');
   }));
 
 test('settings that the release refuses replace nothing', () =>

@@ -5,7 +5,7 @@
 // together, and those that serve restart one at a time. The marks are on the servers, so the next
 // run finishes an interrupted one.
 import { chasquiArchive, ownVersion, zooKeeperArchive } from './archives.ts';
-import { checkServers } from './check-servers.ts';
+import { checkServersAndData } from './check-servers.ts';
 import {
   type Cluster,
   requireAllServers,
@@ -55,6 +55,7 @@ export async function apply(cluster: Cluster): Promise<void> {
     requireAllServers(cluster);
   }
 
+  checkServersAndData(cluster);
   const plan = planChanges(cluster);
   if (cluster.unreachable.length > 0) {
     await applyPartly(plan);
@@ -72,16 +73,15 @@ export async function apply(cluster: Cluster): Promise<void> {
   mentionUpgrade(cluster);
 }
 
-/** Checks the laptop's files against the servers, and changes no server. @throws Refusal */
+/** Compares the laptop's files with the servers, and changes no server. @throws Refusal */
 export function planChanges(cluster: Cluster): Plan {
-  const template = readTemplate();
-  checkServers(cluster);
+  const template = readTemplate(cluster.directory);
 
   for (const server of cluster.servers.filter(({ release }) => release === undefined)) {
     chasquiArchive(server);
   }
   if (zooKeepersOf(cluster).some(({ hasZooKeeper }) => !hasZooKeeper)) {
-    zooKeeperArchive();
+    zooKeeperArchive(cluster);
   }
 
   const credentials = prepareCredentials(cluster.servers);

@@ -4,9 +4,10 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
+import type { Cluster } from './cluster.ts';
 import { Refusal } from './errors.ts';
 import type { Server } from './inspect.ts';
-import { deployPath, readBytes, readText, sha256 } from './laptop-files.ts';
+import { deployPath, operatorPath, readBytes, readText, sha256 } from './laptop-files.ts';
 
 /** The first site is faster, but has only the newest releases. */
 const zooKeeperSites = ['https://dlcdn.apache.org', 'https://archive.apache.org/dist'];
@@ -50,8 +51,8 @@ export function ownArchive(server: Server): Archive {
 }
 
 /** The ZooKeeper that zookeeper.sha512 names. It is downloaded if it is missing. @throws Refusal */
-export function zooKeeperArchive(): Archive {
-  const line = readText(deployPath('provision/zookeeper.sha512'));
+export function zooKeeperArchive({ directory }: Cluster): Archive {
+  const line = readText(operatorPath(directory, 'provision/zookeeper.sha512'));
   const [checksum = '', name = ''] = line.trim().split(/\s+/);
 
   const path = pathOf(name);
@@ -75,9 +76,13 @@ function downloadZooKeeper(name: string, path: string): void {
   // Unlike fetch, curl follows the laptop's proxy settings.
   const limits = ['--connect-timeout', '30', '--max-time', '1800'];
   for (const url of urls) {
-    if (spawnSync('curl', ['-fsL', ...limits, '-o', draft, url]).status === 0) {
+    const { status, signal } = spawnSync('curl', ['-fsL', ...limits, '-o', draft, url]);
+    if (status === 0) {
       renameSync(draft, path);
       return;
+    }
+    if (signal !== null) {
+      break;
     }
   }
 

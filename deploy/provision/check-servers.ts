@@ -2,13 +2,13 @@
 import { type Cluster, isSingle, zooKeeperIdOf } from './cluster.ts';
 import { Refusal } from './errors.ts';
 import type { Server } from './inspect.ts';
-import { firewallPath, settingsPath, storeUrlOf } from './server-files.ts';
-import { refuseShared, sqliteUrl, withoutLogin } from './server-list.ts';
+import { firewallPath, installedStoreUrlOf, settingsPath, storeUrlOf } from './server-files.ts';
+import { refuseShared, withoutLogin } from './server-list.ts';
 import { settingIn } from './settings.ts';
 
 const privateNetworks = /^(?:10|192\.168|172\.(?:1[6-9]|2\d|3[01]))\./;
 
-/** @throws Refusal */
+/** Checks that the servers can run the listed broker, whatever data they have. @throws Refusal */
 export function checkServers(cluster: Cluster): void {
   const { servers } = cluster;
   for (const server of servers) {
@@ -21,8 +21,17 @@ export function checkServers(cluster: Cluster): void {
     (at) => `two servers have the private address ${at}.`,
   );
 
+  const member = servers.find(({ data }) => data === 'member');
+  if (member !== undefined && isSingle(cluster)) {
+    throw new Refusal(`${member.name} belongs to a cluster. List all its servers.`);
+  }
+}
+
+/** Like `checkServers`, and also checks that each node keeps its data. @throws Refusal */
+export function checkServersAndData(cluster: Cluster): void {
+  checkServers(cluster);
   checkOneBroker(cluster);
-  for (const server of servers) {
+  for (const server of cluster.servers) {
     refuse(server, dataProblem(server));
   }
 }
@@ -77,9 +86,6 @@ function checkOneBroker(cluster: Cluster): void {
       `${first.name} and ${second.name} are separate brokers, and their data cannot be merged. List only one of them.`,
     );
   }
-  if (member !== undefined && isSingle(cluster)) {
-    throw new Refusal(`${member.name} belongs to a cluster. List all its servers.`);
-  }
 }
 
 function dataProblem(server: Server): string | undefined {
@@ -93,7 +99,7 @@ function dataProblem(server: Server): string | undefined {
     return `this server has the data of the node ${oldName}. Keep that name in the list.`;
   }
 
-  const oldStore = withoutLogin(settingIn(settings, 'STORE') ?? sqliteUrl);
+  const oldStore = withoutLogin(installedStoreUrlOf(server));
   const newStore = withoutLogin(storeUrlOf(server));
   if (oldStore === newStore) {
     return undefined;
@@ -102,5 +108,6 @@ function dataProblem(server: Server): string | undefined {
     `its store is ${oldStore}, but the list names ${newStore}.`,
     'To keep the data where it is, name that store in the list: as mariadb, sqlite or a file with its URL.',
     `Only if you have moved the data, change CHASQUI_NODE_STORE in the server's ${settingsPath}.`,
+    'If the old store is lost, see deploy/README.md#restore.',
   ].join(' ');
 }

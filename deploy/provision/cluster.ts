@@ -1,10 +1,14 @@
+import { dirname } from 'node:path';
 import { Refusal } from './errors.ts';
-import { inspect, type Server, sshAdvice, type UnreachableServer } from './inspect.ts';
+import { inspect, type Server, sshTest, type UnreachableServer } from './inspect.ts';
+import { noteStopped } from './interruption.ts';
 import { readServerList } from './server-list.ts';
 import { namesOf } from './terminal.ts';
 
 /** The servers of a list. One server is a single node, without ZooKeeper. */
 export interface Cluster {
+  /** The directory of the list, which also has the operator's settings. */
+  readonly directory: string;
   /** The names of all listed servers, in the list's order. */
   readonly names: readonly string[];
   /** The servers that the laptop reaches. */
@@ -30,7 +34,15 @@ export async function openCluster(listFile: string, inspectServer = inspect): Pr
     }
   }
 
-  return { names: list.map(({ name }) => name), servers, unreachable };
+  for (const server of servers.filter(({ data, isRunning }) => data !== 'none' && !isRunning)) {
+    noteStopped(server, 'chasqui');
+  }
+  return {
+    directory: dirname(listFile),
+    names: list.map(({ name }) => name),
+    servers,
+    unreachable,
+  };
 }
 
 export const unreachableText = (server: UnreachableServer): string =>
@@ -40,7 +52,8 @@ export const unreachableText = (server: UnreachableServer): string =>
 export function requireAllServers({ unreachable }: Cluster): void {
   if (unreachable.length > 0) {
     const lines = unreachable.map(unreachableText);
-    throw new Refusal([...lines, sshAdvice(unreachable[0]!)].join('\n'));
+    const advice = `Start ${namesOf(unreachable)}, or correct the list. This must work: ${sshTest(unreachable[0]!)}`;
+    throw new Refusal([...lines, advice].join('\n'));
   }
 }
 

@@ -17,7 +17,8 @@ import {
 const secretFile = 'cluster.secret';
 const caFile = 'certs/ca.pem';
 const caKeyFile = 'certs/ca.key.pem';
-const rightDirectory = 'Use the directory with the certs/ and cluster.secret of this broker.';
+const rightDirectory =
+  'Use the directory with the certs/ and cluster.secret of this broker. If it is lost, see deploy/README.md#a-lost-laptop.';
 
 /**
  * Reads the credentials, and checks them against those of the servers. First it creates the missing

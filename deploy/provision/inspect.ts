@@ -28,6 +28,10 @@ export interface Server extends ListedServer {
   readonly packages: readonly string[];
   /** Whether the node has no data, the data of a single node, or that of a cluster's member. */
   readonly data: 'none' | 'single' | 'member';
+  /** The id of the cluster that the node served last. A single node has one too. */
+  readonly clusterId: string | undefined;
+  /** The record of the last backup, as JSON. */
+  readonly lastBackup: string | undefined;
   /** Whether the command restore has begun here, and keeps the node from starting. */
   readonly isRestoreUnfinished: boolean;
 
@@ -55,6 +59,7 @@ export interface Server extends ListedServer {
   readonly installed: TlsFiles;
   /** The copies that the running node has. They are undefined while it does not run. */
   readonly loaded: TlsFiles;
+  readonly isRunning: boolean;
   readonly isReady: boolean;
   /** The services whose files have changed since they started. */
   readonly changedServices: readonly string[];
@@ -73,8 +78,7 @@ export interface UnreachableServer extends ListedServer {
 /** Stands for the password of a server's own MariaDB. Only the server knows the password. */
 export const passwordMark = '{mariadb.password}';
 
-export const sshAdvice = ({ login }: ListedServer): string =>
-  `It must be Debian or Ubuntu, and this must work: ssh ${login} sudo -n true`;
+export const sshTest = ({ login }: ListedServer): string => `ssh ${login} sudo -n true`;
 
 /** Reads the facts of a server, and changes nothing there. @throws Refusal */
 export async function inspect(
@@ -92,7 +96,9 @@ export async function inspect(
     if (error.isUnreachable) {
       return { ...listed, reason: error.reason };
     }
-    throw new Refusal(`${error.reason}\ncannot use ${listed.login}. ${sshAdvice(listed)}`);
+    throw new Refusal(
+      `${error.reason}\ncannot use ${listed.login}. It must be Debian or Ubuntu, and this must work: ${sshTest(listed)}`,
+    );
   }
 }
 
@@ -120,6 +126,8 @@ function readFacts(report: string): Omit<Server, keyof ListedServer | 'remote'> 
     now: Number(word('seconds')) * 1000,
     packages: words('packages'),
     data: facts.has('data') ? dataKind : 'none',
+    clusterId: /"cluster": *"([^"]+)"/.exec(file('store-file') ?? '')?.[1],
+    lastBackup: file('last-backup'),
     isRestoreUnfinished: facts.has('unfinished-restore'),
 
     freeBytes: Number(words('free-bytes').at(-1)),
@@ -136,6 +144,7 @@ function readFacts(report: string): Omit<Server, keyof ListedServer | 'remote'> 
     checksums: new Map(checksums.map(([, checksum, path]) => [path!, checksum!])),
     installed: { certificate: facts.get('certificate'), ca: facts.get('ca') },
     loaded: { certificate: facts.get('loaded-certificate'), ca: facts.get('loaded-ca') },
+    isRunning: facts.has('running'),
     isReady: facts.has('ready'),
     changedServices: ['chasqui', 'zookeeper'].filter((name) => facts.has(`${name}-changed`)),
 

@@ -3,7 +3,7 @@ import { chasquiArchive, zooKeeperArchive } from './archives.ts';
 import { type Cluster, isSingle, zooKeeperIdOf } from './cluster.ts';
 import type { Server } from './inspect.ts';
 import { installedDirectory, unpack } from './releases.ts';
-import { quote } from './remote.ts';
+import { base64, quote } from './remote.ts';
 import { mariadbDatabaseOf, type ServerFile, settingsPath } from './server-files.ts';
 import { differencesBetween, nodeSettingsOnly } from './settings.ts';
 import { say } from './terminal.ts';
@@ -17,8 +17,6 @@ export interface ServerPlan {
   readonly firewallFiles: readonly ServerFile[];
   readonly zooKeeperFiles: readonly ServerFile[];
 }
-
-const base64 = (content: Uint8Array | string): string => Buffer.from(content).toString('base64');
 
 export async function installServer(cluster: Cluster, plan: ServerPlan): Promise<void> {
   const { server } = plan;
@@ -39,7 +37,7 @@ export async function installServer(cluster: Cluster, plan: ServerPlan): Promise
     await remote.step('configure_mariadb', mariadbDatabaseOf(server));
   }
   if (zooKeeperId !== undefined) {
-    await installZooKeeper(plan, zooKeeperId);
+    await installZooKeeper(cluster, plan, zooKeeperId);
   }
 
   if (server.data === 'single' && !isSingle(cluster)) {
@@ -65,10 +63,14 @@ async function installPackages(server: Server, runsZooKeeper: boolean): Promise<
   }
 }
 
-async function installZooKeeper({ server, zooKeeperFiles }: ServerPlan, id: number): Promise<void> {
+async function installZooKeeper(
+  cluster: Cluster,
+  { server, zooKeeperFiles }: ServerPlan,
+  id: number,
+): Promise<void> {
   if (!server.hasZooKeeper) {
     say(server, 'installing /opt/zookeeper');
-    await unpack(server, zooKeeperArchive(), '/opt/zookeeper');
+    await unpack(server, zooKeeperArchive(cluster), '/opt/zookeeper');
   }
 
   await putFiles(server, zooKeeperFiles);

@@ -1,13 +1,22 @@
 // The files on the laptop: those in the directory deploy/, and the operator's own.
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { textOf } from '../../proto/text/text-file.ts';
 import { Refusal } from './errors.ts';
 
 /** The path of a file in the directory of provision.sh, which sets the variable. */
 export const deployPath = (name: string): string =>
   join(process.env.CHASQUI_DEPLOY_DIRECTORY ?? 'deploy', name);
+
+/**
+ * The path of a file that the operator may change: the copy in the list's `directory`, or else the
+ * original in deploy/. Git tracks the original, so an edit there can stop `git pull`.
+ */
+export function operatorPath(directory: string, name: string): string {
+  const copy = join(directory, basename(name));
+  return existsSync(copy) ? copy : deployPath(name);
+}
 
 /** Reads a file. @throws Refusal */
 export function readBytes(path: string, advice = ''): Buffer {

@@ -10,30 +10,37 @@ import {
   settingsForNode,
   withHeldLevel,
 } from './settings.ts';
+import { sshOptionsFor } from './ssh-options.ts';
 import { say } from './terminal.ts';
 
 /** Copies a node's files, and starts its service. A running node reads them when it restarts. */
 export function provisionMachine(name: string, address: string, zone: string | undefined): void {
   checkNode(name, address, zone);
-  const wanted = settingsForNode(readTemplate(), { name, host: address, zone });
+  const wanted = settingsForNode(readTemplate('.'), { name, host: address, zone });
   const machine = `root@${address}`;
 
-  run('ssh', [machine, 'mkdir -p -m 700 /etc/chasqui']);
-  run('scp', ['-q', 'certs/ca.pem', 'cluster.secret', `${machine}:/etc/chasqui/`]);
-  run('scp', ['-q', `certs/node-${name}.pem`, `${machine}:/etc/chasqui/node.pem`]);
-  run('scp', ['-q', `certs/node-${name}.key.pem`, `${machine}:/etc/chasqui/node.key.pem`]);
+  const options = sshOptionsFor(machine);
+  const ssh = (command: string, input?: string) =>
+    run('ssh', [...options, machine, command], input);
+  const copy = (files: readonly string[], to: string) =>
+    run('scp', [...options, '-q', ...files, `${machine}:/etc/chasqui/${to}`]);
 
-  const installed = run('ssh', [machine, `test ! -f ${settingsPath} || cat ${settingsPath}`]);
+  ssh('mkdir -p -m 700 /etc/chasqui');
+  copy(['certs/ca.pem', 'cluster.secret'], '');
+  copy([`certs/node-${name}.pem`], 'node.pem');
+  copy([`certs/node-${name}.key.pem`], 'node.key.pem');
+
+  const installed = ssh(`test ! -f ${settingsPath} || cat ${settingsPath}`);
   const settings = withHeldLevel(wanted, heldLevelIn(installed));
   const differences = differencesBetween(installed, settings);
   if (installed !== '' && differences.length > 0) {
-    const copy = `${settingsPath}.saved-${new Date().toISOString().replace(/[-:]|\.\d+/g, '')}`;
-    run('ssh', [machine, `cp -p ${settingsPath} ${copy}`]);
-    say({ name }, `saved ${settingsPath} as ${copy}: ${differences.join(', ')}`);
+    const saved = `${settingsPath}.saved-${new Date().toISOString().replace(/[-:]|\.\d+/g, '')}`;
+    ssh(`cp -p ${settingsPath} ${saved}`);
+    say({ name }, `saved ${settingsPath} as ${saved}: ${differences.join(', ')}`);
   }
 
-  run('ssh', [machine, `cat > ${settingsPath}`], settings);
-  run('ssh', [machine, 'systemctl enable --now /opt/chasqui/deploy/chasqui.service']);
+  ssh(`cat > ${settingsPath}`, settings);
+  ssh('systemctl enable --now /opt/chasqui/deploy/chasqui.service');
 }
 
 function run(program: string, args: readonly string[], input = ''): string {

@@ -18,8 +18,18 @@ const releaseBytes = 256 * 1024 * 1024;
 /** The first release whose `storage backup` and `storage restore` work on every store. */
 const firstWithAllBackups = '0.8.0';
 
-export const isOlder = (version: string, than: string): boolean =>
-  version.localeCompare(than, 'en', { numeric: true }) < 0;
+const compare = (one: string, other: string) => one.localeCompare(other, 'en', { numeric: true });
+
+/** Compares two versions. A pre-release such as 1.0.0-rc.1 is older than its release. */
+export function isOlder(version: string, than: string): boolean {
+  const [number = '', preRelease] = version.split('-');
+  const [otherNumber = '', otherPreRelease] = than.split('-');
+
+  if (number !== otherNumber) {
+    return compare(number, otherNumber) < 0;
+  }
+  return preRelease !== undefined && (otherPreRelease === undefined || compare(version, than) < 0);
+}
 
 export const isSameRelease = (one: Release | undefined, other: Release | undefined): boolean =>
   one?.version === other?.version && one?.checksum === other?.checksum;

@@ -3,11 +3,13 @@ import { type Cluster, isSingle, zooKeeperIdOf, zooKeepersOf } from './cluster.t
 import { Refusal } from './errors.ts';
 import { passwordMark, type Server } from './inspect.ts';
 import { deployPath, readText, sha256 } from './laptop-files.ts';
+import { sqliteUrl } from './server-list.ts';
 import {
   heldLevelIn,
   lowestLevel,
   settingIn,
   settingsForNode,
+  templatePath,
   withHeldLevel,
   withSetting,
 } from './settings.ts';
@@ -47,6 +49,10 @@ export function mariadbDatabaseOf({ settings }: Server): string {
 export const storeUrlOf = (server: Server): string =>
   server.storeUrl ?? `${mariadbLogin}${mariadbDatabaseOf(server)}`;
 
+/** The store that a server's node has now. */
+export const installedStoreUrlOf = ({ settings }: Server): string =>
+  settingIn(settings, 'STORE') ?? sqliteUrl;
+
 /** The lowest feature level that a reachable server holds. */
 export const heldLevelOf = ({ servers }: Cluster): number | undefined =>
   lowestLevel(servers.map(({ settings }) => heldLevelIn(settings)));
@@ -58,7 +64,7 @@ export function settingsOf(cluster: Cluster, server: Server, template: string): 
   const port = /^https:\/\/[^:,]+:(\d+)/.exec(settingIn(text, 'LISTEN') ?? '')?.[1];
   if (port === undefined) {
     throw new Refusal(
-      `CHASQUI_NODE_LISTEN in ${deployPath('chasqui.env')} must start with https://HOST:PORT.`,
+      `CHASQUI_NODE_LISTEN in ${templatePath(cluster.directory)} must start with https://HOST:PORT. Begin with a copy of deploy/chasqui.env.`,
     );
   }
 

@@ -1,22 +1,31 @@
 // The text of a node's settings file, in the syntax of systemd's EnvironmentFile.
 import { parseSettings, type Setting } from '../../tui/commands/serve/parse-settings.ts';
 import { Refusal } from './errors.ts';
-import { deployPath, readText } from './laptop-files.ts';
+import { operatorPath, readText } from './laptop-files.ts';
 
 const prefix = 'CHASQUI_NODE_';
 export const holdKey = 'MAX_FEATURE_LEVEL';
 
-/** Reads the operator's chasqui.env. @throws Refusal */
-export function readTemplate(): string {
-  const path = deployPath('chasqui.env');
+/** The spellings that the script accepts, and systemd skips or reads differently. */
+const shellSyntax = /^[ \t]*export[ \t]|^[^#;\n]*["'][ \t]*#|^[ \t]*[#;].*\\$/m;
+
+/** The path of the operator's settings. `directory` is that of the list. */
+export const templatePath = (directory: string): string => operatorPath(directory, 'chasqui.env');
+
+/** Reads the operator's settings, and returns them in a syntax that systemd shares. @throws Refusal */
+export function readTemplate(directory: string): string {
+  const path = templatePath(directory);
   const text = readText(path);
   try {
     parseSettings(text, path);
   } catch (error) {
     throw new Refusal((error as Error).message);
   }
-  return text;
+  return textOf([...valuesOf(text)]);
 }
+
+const textOf = (values: readonly (readonly [string, string])[]): string =>
+  values.map(([name, value]) => `${name}=${quoted(value)}\n`).join('');
 
 /** The settings in a text. Like systemd, it skips the lines that it cannot read. */
 function valuesOf(text: string): Map<string, string> {
@@ -51,8 +60,7 @@ const quoted = (value: string): string =>
 
 /** Only the node's own settings. `--config` refuses other variables, such as NODE_OPTIONS. */
 export function nodeSettingsOnly(text: string): string {
-  const own = [...valuesOf(text)].filter(([name]) => name.startsWith(prefix));
-  return own.map(([name, value]) => `${name}=${quoted(value)}\n`).join('');
+  return textOf([...valuesOf(text)].filter(([name]) => name.startsWith(prefix)));
 }
 
 /** The feature level that these settings hold, if any. */
@@ -82,7 +90,7 @@ export function differencesBetween(before: string, after: string): string[] {
   const old = valuesOf(before);
   const wanted = valuesOf(after);
 
-  return [...new Set([...old.keys(), ...wanted.keys()])].flatMap((name) => {
+  const differences = [...new Set([...old.keys(), ...wanted.keys()])].flatMap((name) => {
     if (!wanted.has(name)) {
       return `${name} is removed`;
     }
@@ -91,6 +99,12 @@ export function differencesBetween(before: string, after: string): string[] {
     }
     return old.get(name) === wanted.get(name) ? [] : `${name} changes`;
   });
+
+  // Release 0.8.0 installed the operator's text as it was.
+  if (shellSyntax.test(before) && !shellSyntax.test(after)) {
+    differences.push('lines that systemd misreads are rewritten');
+  }
+  return differences;
 }
 
 export interface NodePlace {

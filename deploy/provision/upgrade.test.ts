@@ -4,6 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { chasquiArchive } from './archives.ts';
 import type { Server } from './inspect.ts';
+import { isOlder } from './releases.ts';
 import { differencesBetween, heldLevelIn, withSetting } from './settings.ts';
 import { errorOf, names, withLaptop, withServerDown } from './test/fake-servers.ts';
 import { finalize, rollBack, upgrade } from './upgrade.ts';
@@ -82,6 +83,65 @@ test('a second upgrade continues with the servers that lack the release', () =>
 
     assert.equal(stepsLike(laptop.steps, /stop/), ['n2 stop chasqui', 'n3 stop chasqui']);
   }));
+
+const stopped = { isRunning: false, isReady: false };
+
+test('an interrupted upgrade goes on with the node that it has left stopped', async () => {
+  for (const [first, others, expected] of [
+    [held, held, ['n1 stop', 'n1 restart', 'n2 stop']],
+    [upgraded, held, ['n1 restart', 'n2 stop', 'n2 restart']],
+    [upgraded, upgraded, ['n1 restart']],
+  ] as const) {
+    await withLaptop(async (laptop) => {
+      buildArchive('0.8.0');
+
+      await upgrade(
+        laptop.cluster((one) => (one.name === 'n1' ? { ...first(one), ...stopped } : others(one))),
+      );
+
+      const steps = stepsLike(laptop.steps, /stop|restart/).slice(0, 3);
+      assert.equal(steps.join().replaceAll(' chasqui', ''), expected.join());
+    });
+  }
+});
+
+test('an interrupted rollback starts the node that it has left stopped, and stops no other', () =>
+  withLaptop(async (laptop) => {
+    const rolledBack = ({ name, settings }: Server) => ({
+      oldSettings: settings,
+      oldLevel: 10,
+      ...(name === 'n3' && stopped),
+    });
+
+    await rollBack(laptop.cluster(rolledBack));
+
+    assert.equal(laptop.changes, [
+      'n3 restart chasqui',
+      ...names.map((name) => `${name} forget_old_release`),
+    ]);
+  }));
+
+test('an interrupted finalize waits for the node that restarts, and restarts the others', () =>
+  withLaptop(async (laptop) => {
+    const cluster = laptop.cluster(({ name }) =>
+      name === 'n1' ? { isReady: false } : { changedServices: ['chasqui'] },
+    );
+
+    await finalize(cluster, false);
+
+    assert.equal(stepsLike(laptop.steps, /restart/), ['n2 restart chasqui', 'n3 restart chasqui']);
+  }));
+
+test('versions are ordered by their numbers, and a pre-release comes before its release', () => {
+  const versions = ['0.9.0', '0.10.0', '1.0.0-rc.2', '1.0.0-rc.10', '1.0.0', '1.0.1-rc.1'];
+
+  for (const [at, version] of versions.entries()) {
+    assert.equal(
+      versions.filter((other) => isOlder(other, version)),
+      versions.slice(0, at),
+    );
+  }
+});
 
 test('an upgrade is refused with a stale archive, a newer server or an unhealthy cluster', () =>
   withLaptop(async (laptop) => {

@@ -6,13 +6,20 @@
 // them before it ends the hold. Each command continues where an interrupted run has stopped.
 import { setTimeout as pause } from 'node:timers/promises';
 import { ownArchive, ownVersion } from './archives.ts';
-import { checkServers } from './check-servers.ts';
+import { checkServersAndData } from './check-servers.ts';
 import { type Cluster, requireInstalled } from './cluster.ts';
 import { Failure, Refusal } from './errors.ts';
 import type { Server } from './inspect.ts';
 import { checkSettings, haveSettingsChanged, putSettings, replaceSettings } from './install.ts';
-import { deployPath } from './laptop-files.ts';
-import { awaitListening, awaitReady, awaitReplicas, restartChangedNodes } from './nodes.ts';
+import { noteStarted } from './interruption.ts';
+import {
+  awaitListening,
+  awaitReady,
+  awaitReplicas,
+  restart,
+  restartChangedNodes,
+  stop,
+} from './nodes.ts';
 import {
   installedDirectory,
   isOlder,
@@ -23,6 +30,7 @@ import {
   stagedDirectory,
   unpackCommand,
 } from './releases.ts';
+import { base64 } from './remote.ts';
 import { heldLevelOf } from './server-files.ts';
 import {
   differencesBetween,
@@ -31,11 +39,12 @@ import {
   lowestLevel,
   readTemplate,
   settingIn,
+  templatePath,
   withHeldLevel,
   withSetting,
 } from './settings.ts';
 import { confirm, namesOf, say } from './terminal.ts';
-import { servesClients } from './trust.ts';
+import { hasExpired, servesClients } from './trust.ts';
 
 /** The settings that say where a node and its data are. They may have changed since the upgrade. */
 const placeKeys = [
@@ -57,7 +66,7 @@ const risingMs = 60_000;
 
 export async function upgrade(cluster: Cluster): Promise<void> {
   requireInstalled(cluster);
-  checkServers(cluster);
+  checkServersAndData(cluster);
   const { servers } = cluster;
 
   const newer = servers.find(({ release }) => isOlder(ownVersion(), release!.version));
@@ -69,9 +78,9 @@ export async function upgrade(cluster: Cluster): Promise<void> {
 
   const archives = new Map(servers.map((server) => [server, ownArchive(server)]));
   const outdated = servers.filter((one) => one.release!.checksum !== archives.get(one)!.checksum);
-  // A node that has failed in this upgrade may get a corrected release.
-  requireServing(servers.filter((one) => one.oldRelease === undefined || !outdated.includes(one)));
-  if (outdated.length === 0) {
+  // An upgrade that has failed or was interrupted may have left a node stopped.
+  requireServing(servers.filter((one) => one.oldSettings === undefined || hasExpired(one)));
+  if (outdated.length === 0 && servers.every(servesClients)) {
     console.log(`All servers have this build of release ${ownVersion()}.`);
     return;
   }
@@ -93,7 +102,7 @@ export async function upgrade(cluster: Cluster): Promise<void> {
 
 export async function rollBack(cluster: Cluster): Promise<void> {
   requireInstalled(cluster);
-  checkServers(cluster);
+  checkServersAndData(cluster);
   await requireWayBack(cluster);
   const { servers } = cluster;
 
@@ -106,7 +115,9 @@ export async function rollBack(cluster: Cluster): Promise<void> {
     }
     const settings = withPlaceOf(server.settings!, source.oldSettings!);
     await checkSettings(server, settings, source.oldRelease ? oldDirectory : installedDirectory);
-    oldSettings.set(server, settings);
+    if (source.oldRelease !== undefined || haveSettingsChanged(server, settings)) {
+      oldSettings.set(server, settings);
+    }
   }
 
   await replaceReleases(servers, [...oldSettings.keys()], async (server) => {
@@ -114,22 +125,30 @@ export async function rollBack(cluster: Cluster): Promise<void> {
     await server.remote.step('install_old_release');
     // The hold ends only now, when the node can no longer start with the new release.
     await restoreSettings(server, oldSettings.get(server)!);
-    await server.remote.step('forget_old_release');
   });
+
+  // Until here, an interrupted rollback finds the old settings on every server.
+  for (const server of servers) {
+    await server.remote.step('forget_old_release');
+  }
   console.log('All servers have the release and the settings from before the upgrade.');
 }
 
 export async function finalize(cluster: Cluster, isYes: boolean): Promise<void> {
   requireInstalled(cluster);
-  checkServers(cluster);
-  const { servers } = cluster;
-  requireServing(servers);
+  checkServersAndData(cluster);
+  const { servers, directory } = cluster;
+  const holding = servers.filter(({ settings }) => heldLevelIn(settings) !== undefined);
+
+  // Otherwise only restarts are left, and an interrupted run may have begun one.
+  if (holding.length > 0 || servers.some(({ oldSettings }) => oldSettings !== undefined)) {
+    requireServing(servers);
+  }
   requireOneRelease(servers);
-  if (heldLevelIn(readTemplate()) !== undefined) {
-    throw new Refusal(`first remove CHASQUI_NODE_${holdKey} from ${deployPath('chasqui.env')}.`);
+  if (heldLevelIn(readTemplate(directory)) !== undefined) {
+    throw new Refusal(`first remove CHASQUI_NODE_${holdKey} from ${templatePath(directory)}.`);
   }
 
-  const holding = servers.filter(({ settings }) => heldLevelIn(settings) !== undefined);
   if (holding.length > 0) {
     const question = `Make release ${servers[0]!.release!.version} final? Afterwards, only a backup from before leads back to the old release.`;
     await confirm(question, isYes);
@@ -153,6 +172,9 @@ async function requireWayBack(cluster: Cluster): Promise<void> {
   const oldLevel = lowestLevel(cluster.servers.map((server) => server.oldLevel));
   if (oldLevel === undefined) {
     throw new Refusal(`There is no upgrade to undo, or it is final. ${restoring}`);
+  }
+  if (cluster.servers.every(({ oldRelease }) => oldRelease === undefined)) {
+    return;
   }
 
   const level = await currentLevelOf(cluster);
@@ -225,14 +247,20 @@ async function replaceReleases(
   replace: (server: Server) => Promise<void>,
 ): Promise<void> {
   const replaceOn = async (server: Server) => {
-    await server.remote.step('stop', 'chasqui');
+    await stop(server);
     await replace(server);
     await server.remote.step('restart', 'chasqui');
+    noteStarted(server, 'chasqui');
     await awaitListening(server);
   };
 
-  for (const server of outdated.filter((server) => !servesClients(server))) {
-    await replaceOn(server);
+  for (const server of servers.filter((server) => !servesClients(server))) {
+    if (outdated.includes(server)) {
+      await replaceOn(server);
+    } else if (!server.isRunning) {
+      await restart(server);
+      await awaitListening(server);
+    }
   }
   for (const server of outdated.filter(servesClients)) {
     await awaitReplicas(server, servers);
@@ -289,6 +317,9 @@ async function lendOldRelease(
     server.remote.feed(unpackCommand(oldDirectory), packing.stdout),
   ]);
   await server.remote.step('finish_unpacking', oldDirectory, lender.oldRelease!.checksum ?? '');
+
+  const settings = withPlaceOf(server.settings!, lender.oldSettings!);
+  await server.remote.step('put_old_settings', base64(settings), String(lender.oldLevel));
   return lender;
 }
 

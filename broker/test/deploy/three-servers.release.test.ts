@@ -110,7 +110,7 @@ function withUser(
 
 /** Runs the two users' journey. Halfway, the server of their login loses power. */
 async function runJourney(laptop: Laptop): Promise<void> {
-  const open = 'sed -i s/REGISTRATION=closed/REGISTRATION=open/ deploy/chasqui.env';
+  const open = 'sed s/REGISTRATION=closed/REGISTRATION=open/ deploy/chasqui.env > chasqui.env';
   await outputOf(laptop.shell, `${open} && ${provision}`);
 
   await withUser(laptop, 'ana', (ana) =>

@@ -4,6 +4,8 @@
 inspect() {
   command -v apt-get > /dev/null || fail 'apt-get is missing'
   [ -d /run/systemd/system ] || fail 'systemd does not run'
+  # An interrupted run may have left the node in the middle of a stop or restart.
+  timeout 90 sh -c 'while [ -n "$(systemctl list-jobs --no-legend chasqui.service)" ]; do sleep 0.5; done' || true
 
   report processor dpkg --print-architecture
   report addresses private_addresses "$1"
@@ -11,6 +13,8 @@ inspect() {
   report packages installed_packages chasqui curl nftables mariadb-server default-jre-headless
 
   report_if data test -f /var/lib/chasqui/store.json -o -f /var/lib/chasqui/chasqui.db
+  report store-file cat /var/lib/chasqui/store.json
+  report last-backup cat /var/lib/chasqui-last-backup.json
   report_if first-node test -f $etc/first-node
   report_if unfinished-restore test -f /etc/systemd/system/chasqui.service.d/unfinished-restore.conf
 
@@ -33,6 +37,7 @@ inspect() {
   report ca cat $etc/ca.pem
   report loaded-certificate loaded_credential node.pem
   report loaded-ca loaded_credential ca.pem
+  report_if running is_running chasqui
   report_if ready node_is_ready
   report_if chasqui-changed has_changed chasqui
   report_if zookeeper-changed has_changed zookeeper

@@ -33,6 +33,12 @@ keep_old_settings() {
   replace_file $etc/chasqui.env.old 600 '' < $etc/chasqui.env
 }
 
+# Gives a server that was set up after an upgrade the settings for a rollback: put_old_settings BASE64 LEVEL
+put_old_settings() {
+  echo "$2" | replace_file $etc/feature-level.old 600 ''
+  printf %s "$1" | base64 -d | with_password | replace_file $etc/chasqui.env.old 600 ''
+}
+
 install_staged_release() {
   if [ -e /opt/chasqui.old ]; then
     discard /opt/chasqui

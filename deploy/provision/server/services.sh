@@ -66,7 +66,7 @@ log_in() {
 
 cluster_status() {
   log_in
-  /opt/chasqui/chasqui cluster status --json
+  timeout 60 /opt/chasqui/chasqui cluster status --json
 }
 
 # Waits up to $1 seconds until all replicas are in sync.

@@ -32,7 +32,8 @@ export class Laptop {
 
   /** Three healthy servers that match the laptop's files. `edit` changes the facts of each. */
   cluster(edit: (server: Server) => Partial<Server> = () => ({})): Cluster {
-    const fresh = { names, servers: names.map((name) => this.#freshServer(name)), unreachable: [] };
+    const freshServers = names.map((name) => this.#freshServer(name));
+    const fresh = { directory: '.', names, servers: freshServers, unreachable: [] };
     const servers = fresh.servers.map((server) => {
       const installed = installedOn(fresh, server);
       const facts = { ...installed, ...edit(installed) };
@@ -60,6 +61,8 @@ export class Laptop {
       now: Date.now(),
       packages: ['curl', 'nftables', 'mariadb-server', 'default-jre-headless'],
       data: 'none',
+      clusterId: undefined,
+      lastBackup: undefined,
       isRestoreUnfinished: false,
       freeBytes: 2 ** 33,
       release: { version: '0.7.0', checksum: undefined },
@@ -73,6 +76,7 @@ export class Laptop {
       checksums: new Map(),
       installed: none,
       loaded: none,
+      isRunning: false,
       isReady: false,
       changedServices: [],
       hasZooKeeper: true,
@@ -88,7 +92,7 @@ function installedOn(cluster: Cluster, server: Server): Server {
   const certificate = readFileSync(`certs/node-${server.name}.pem`);
   const key = readFileSync(`certs/node-${server.name}.key.pem`);
   const nodes = new Map([[server.name, { certificate, key }]]);
-  const settings = settingsOf(cluster, server, readTemplate());
+  const settings = settingsOf(cluster, server, readTemplate(cluster.directory));
 
   const files = [
     ...nodeFiles(server, { secret: readFileSync('cluster.secret'), ca, nodes }),
@@ -98,10 +102,12 @@ function installedOn(cluster: Cluster, server: Server): Server {
   return {
     ...server,
     data: 'member',
+    clusterId: 'c1',
     settings,
     checksums: new Map(files.map(({ path, content }) => [path, sha256(content)])),
     installed: { certificate, ca },
     loaded: { certificate, ca },
+    isRunning: true,
     isReady: true,
   };
 }

@@ -4,7 +4,9 @@
 // each file marks its service as changed. Last, it starts services: those that serve nobody start
 // together, and those that serve restart one at a time. The marks are on the servers, so the next
 // run finishes an interrupted one.
+import { safeLines } from '../../tui/text/safe-text.ts';
 import { chasquiArchive, ownVersion, zooKeeperArchive } from './archives.ts';
+import { lastBackupText } from './backups/last-backup.ts';
 import { checkServersAndData } from './check-servers.ts';
 import {
   type Cluster,
@@ -67,6 +69,7 @@ export async function apply(cluster: Cluster): Promise<void> {
   await startNodes(cluster.servers);
 
   await Promise.all(cluster.servers.map((server) => awaitReplicas(server, [server])));
+  mentionBackup(cluster);
   for (const { server, settings } of plan.servers) {
     say(server, `ready at ${settingIn(settings, 'ADVERTISE')}`);
   }
@@ -174,6 +177,7 @@ async function applyPartly({ cluster, credentials, servers }: Plan): Promise<nev
     }
   }
 
+  mentionBackup(cluster);
   const down = namesOf(cluster.unreachable);
   const lines = [
     ...cluster.unreachable.map(unreachableText),
@@ -201,6 +205,12 @@ function workOf({ server, settings, nodeFiles }: ServerPlan): string[] {
     return [`${server.name}: update ${paths.join(', ')}, and restart chasqui`];
   }
   return server.changedServices.map((service) => `${server.name}: restart ${service}`);
+}
+
+function mentionBackup(cluster: Cluster): void {
+  if (cluster.servers.some(({ data }) => data !== 'none')) {
+    console.log(safeLines(lastBackupText(cluster)));
+  }
 }
 
 function mentionUpgrade(cluster: Cluster): void {

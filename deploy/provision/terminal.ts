@@ -11,8 +11,11 @@ export function say({ name }: { readonly name: string }, text: string): void {
 export const namesOf = (servers: readonly { readonly name: string }[]): string =>
   servers.map(({ name }) => name).join(', ');
 
-/** Asks a question, unless `isYes`. @throws Refusal if the answer is not yes */
-export async function confirm(question: string, isYes: boolean): Promise<void> {
+/**
+ * Asks a question, unless `isYes`. With `word`, only that word counts as yes.
+ * @throws Refusal if the answer is not yes
+ */
+export async function confirm(question: string, isYes: boolean, word?: string): Promise<void> {
   if (isYes) {
     return;
   }
@@ -21,10 +24,12 @@ export async function confirm(question: string, isYes: boolean): Promise<void> {
   }
 
   const prompt = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await prompt.question(`${safeLines(question)} [y/N] `).catch(() => '');
+  const choice = word === undefined ? ' [y/N] ' : `\nTo go on, type ${word}: `;
+  const answer = await prompt.question(safeLines(`${question}${choice}`)).catch(() => '');
   prompt.close();
 
-  if (!/^y(es)?$/i.test(answer.trim())) {
+  const isAgreed = word === undefined ? /^y(es)?$/i.test(answer.trim()) : answer.trim() === word;
+  if (!isAgreed) {
     throw new Refusal('Nothing was changed.');
   }
 }

@@ -1,58 +1,93 @@
-// Backs all servers up to the laptop. It changes no settings, and restarts nothing.
+// Backs the servers up to the laptop. It changes no settings, and restarts nothing.
+//
+// A server that fails at any step is left out, and the others go on. If the remaining files
+// suffice, they become a partial set, and the command still fails.
+import { rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { sumOf } from '../../../proto/sum.ts';
-import { bytesText, relativeText } from '../../../tui/text/numbers.ts';
-import { openCluster, requireInstalled } from '../cluster.ts';
+import { bytesText } from '../../../tui/text/numbers.ts';
+import { type Cluster, openCluster, requireInstalled, requireNoRestore } from '../cluster.ts';
 import { Failure, Refusal } from '../errors.ts';
 import { inspect, type Server } from '../inspect.ts';
+import { interruptingSignals } from '../interruption.ts';
 import { storageTool } from '../releases.ts';
+import { RemoteFailure } from '../remote.ts';
 import { heldLevelOf } from '../server-files.ts';
 import { DraftSet, listSets } from './backup-directory.ts';
 import { type BackupSet, defaultDirectory, fileIn, verifyFiles } from './backup-set.ts';
+import { recordBackup, setText } from './last-backup.ts';
 import { Progress } from './progress.ts';
 import { requireLaptopRoom } from './room.ts';
-import { type Task, together, unlessHung } from './tasks.ts';
+import { judgeFiles, type MissingNode, missingText } from './sufficient-files.ts';
+import { type Task, unlessHung } from './tasks.ts';
 import { closingTogether, WorkDirectory } from './work-directory.ts';
 
 /** How long the preparation may take. It uploads the archive to servers of an older release. */
 const preparationMs = 1_200_000;
 
 interface Run {
-  /** The directory of the new set. */
-  readonly path: string;
+  readonly draft: DraftSet;
   readonly signal: AbortSignal;
   readonly progress: Progress;
+  /** The nodes that were left out so far. */
+  readonly missing: LeftOutNode[];
+}
+
+interface LeftOutNode extends MissingNode {
+  /** Whether the backup could not even begin on its server. */
+  readonly isUnusable?: boolean;
+}
+
+/** A backup file that is still on its server. */
+interface WrittenFile {
+  readonly work: WorkDirectory;
+  readonly bytes: number;
+  readonly cluster: string | undefined;
 }
 
 export async function backUp(listFile: string, directory = defaultDirectory): Promise<void> {
   const interrupted = new AbortController();
-  for (const name of ['SIGHUP', 'SIGINT', 'SIGTERM']) {
-    process.once(name, () => interrupted.abort(new Failure(`${name} has stopped the backup.`)));
+  for (const name of interruptingSignals) {
+    const text = `${name} has stopped the backup. It has stopped no service.`;
+    process.once(name, () => interrupted.abort(new Failure(text)));
   }
 
-  try {
-    const { path, files } = await writeSet(listFile, directory, interrupted.signal);
-    const nodes = files.map(({ node }) => node).join(', ');
-    const size = bytesText(sumOf(files, ({ bytes }) => bytes));
-    console.log(`Backed up ${nodes} to ${path}, ${size}, and verified it.`);
-  } catch (error) {
+  const missing: LeftOutNode[] = [];
+  const set = await writeSet(listFile, directory, interrupted.signal, missing).catch((error) => {
     const { message } = (interrupted.signal.reason ?? error) as Error;
-    const text = `${message}\nThe backup has failed. ${lastSetText(directory)}`;
-    throw error instanceof Refusal ? new Refusal(text) : new Failure(text);
+    const ending = `The backup has failed. ${lastSetText(directory)}`;
+    throw errorOf(missing, `${message}\n${ending}`, error instanceof Refusal);
+  });
+
+  const nodes = set.files.map(({ node }) => node).join(', ');
+  const size = bytesText(sumOf(set.files, ({ bytes }) => bytes));
+  console.log(`Backed up ${nodes} to ${set.path}, ${size}, and verified it.`);
+
+  if (missing.length > 0) {
+    const ending = `The set ${set.path} is partial, but suffices for a restore. Fix the cause, and back up again.`;
+    throw errorOf(missing, ending, false);
   }
+}
+
+/** The error of a run. As in all commands, a server that cannot be used gives the exit code 2. */
+function errorOf(missing: readonly LeftOutNode[], ending: string, isRefusal: boolean): Error {
+  const text = [...missing.map(missingText), ending].join('\n');
+  const isServerDown = missing.some(({ isUnusable }) => isUnusable);
+  return isRefusal || isServerDown ? new Refusal(text) : new Failure(text);
 }
 
 function lastSetText(directory: string): string {
   const [set] = listSets(directory);
   return set === undefined
     ? `${directory} has no good set.`
-    : `The last good set is ${set.path}, made ${relativeText(set.begunAt, Date.now())}.`;
+    : `The last good set is ${setText(set)}.`;
 }
 
 async function writeSet(
   listFile: string,
   directory: string,
   signal: AbortSignal,
+  missing: LeftOutNode[],
 ): Promise<BackupSet> {
   // An ssh that hangs would keep this process alive.
   const connections = new AbortController();
@@ -60,69 +95,133 @@ async function writeSet(
 
   const cluster = await openCluster(listFile, (listed) => {
     const task = { name: listed.name, what: 'the inspection', signal };
-    return unlessHung(task, () => inspect(listed, connections.signal));
+    const inspection = unlessHung(task, () => inspect(listed, connections.signal));
+    return inspection.catch((error) => ({ ...listed, reason: reasonOf(error, listed, signal) }));
   });
-  requireInstalled(cluster);
+  const servers = usableServers(cluster, missing);
 
   using draft = new DraftSet(directory);
-  requireLaptopRoom(directory, 0);
-
   using progress = new Progress();
-  const run = { path: draft.path, signal, progress };
-  const begunAt = await fetchFiles(cluster.servers, directory, run);
+  const run = { draft, signal, progress, missing };
+  const { begunAt, nodes } = await fetchFiles(servers, run);
 
-  const files = await verifyFiles(draft.path, cluster.names, run);
+  const files = await keepSufficientFiles(nodes, run);
+  const partial = missing.length > 0 ? { missing: missing.map(({ node }) => node) } : undefined;
   const heldLevel = heldLevelOf(cluster);
-  return draft.publish({ begunAt, cluster: files[0]!.cluster!.id, heldLevel, files });
+  const manifest = { begunAt, cluster: files[0]!.cluster!.id, heldLevel, files, partial };
+
+  progress.clear();
+  const set = draft.publish(manifest, Date.now());
+
+  await recordOnServers(servers, set, signal);
+  return set;
 }
 
-/** Backs up each server, and copies the files. Resolves to the time of the start. */
-async function fetchFiles(
-  servers: readonly Server[],
-  directory: string,
-  run: Run,
-): Promise<string> {
+/** The servers that can be backed up. The others are added to `missing`. @throws Refusal */
+function usableServers(cluster: Cluster, missing: LeftOutNode[]): Server[] {
+  requireNoRestore(cluster);
+  const usable = cluster.servers.filter(({ release, settings }) => release && settings);
+  if (usable.length === 0) {
+    requireInstalled(cluster);
+  }
+
+  for (const { name, login, reason } of cluster.unreachable) {
+    missing.push({ node: name, reason: `Cannot use ${login}: ${reason}`, isUnusable: true });
+  }
+  for (const { name } of cluster.servers.filter((server) => !usable.includes(server))) {
+    missing.push({ node: name, reason: 'Chasqui is not set up there.', isUnusable: true });
+  }
+  return usable;
+}
+
+/** Backs up each server, and copies the files. Resolves to the start's time, and their nodes. */
+async function fetchFiles(servers: readonly Server[], run: Run) {
   const works = servers.map((server) => new WorkDirectory(server));
   await using _works = closingTogether(works);
 
   // Everything slow comes before the start, so that the snapshots are close in time.
-  await onAll(works, run, { what: 'the preparation', patienceMs: preparationMs }, prepare);
+  const preparation = { what: 'the preparation', patienceMs: preparationMs };
+  const prepared = await onEach(works, run, preparation, prepare);
   const begunAt = new Date().toISOString();
-  const sizes = await onAll(works, run, { what: 'the backup' }, writeFile);
+  const written = await onEach(prepared, run, { what: 'the backup' }, writeFile);
 
-  requireLaptopRoom(
-    directory,
-    sumOf(sizes, (size) => size),
-  );
-  await onAll(works, run, { what: 'the copy' }, copyFile);
-  return begunAt;
+  makeRoom(written, run);
+  const sources = written.map(({ work }) => work);
+  return { begunAt, nodes: await onEach(sources, run, { what: 'the copy' }, copyFile) };
 }
 
-/** Runs a step on all servers at once. If it fails or hangs on one, it stops on all. */
-function onAll<T>(
+function makeRoom(files: readonly WrittenFile[], { draft, missing, progress }: Run): void {
+  const clusters = files.flatMap(({ cluster }) => cluster ?? []);
+  for (const cluster of clusters) {
+    draft.requireCluster(cluster);
+  }
+
+  const [cluster] = clusters;
+  if (cluster !== undefined) {
+    const isPartial = missing.length > 0 || clusters.length < files.length;
+    progress.clear();
+    draft.makeRoom({ cluster, bytes: sumOf(files, ({ bytes }) => bytes), isPartial });
+  }
+}
+
+/** Verifies the draft's files, and deletes those that are left out. @throws Failure */
+async function keepSufficientFiles(nodes: readonly string[], run: Run) {
+  const { draft, missing } = run;
+  const verified = await verifyFiles(draft.path, nodes, run);
+  const judged = judgeFiles({ ...verified, missing: [...missing, ...verified.missing] });
+
+  missing.splice(0, missing.length, ...judged.missing);
+  for (const { node } of missing) {
+    rmSync(fileIn(draft.path, node), { force: true });
+  }
+
+  if (judged.shortage !== undefined) {
+    throw new Failure(`The files do not suffice for a restore. ${judged.shortage}`);
+  }
+  return judged.files;
+}
+
+/** Runs a step on all servers at once. Resolves to the results of those on which it succeeds. */
+async function onEach<T>(
   works: readonly WorkDirectory[],
   run: Run,
   task: Pick<Task, 'what' | 'patienceMs'>,
   step: (work: WorkDirectory, run: Run, onProgress: () => void) => Promise<T>,
 ): Promise<T[]> {
-  return together(works, run.signal, (work, signal) =>
-    unlessHung({ ...task, name: work.server.name, signal }, (signal, onProgress) =>
-      step(work, { ...run, signal }, onProgress),
-    ),
-  );
+  const attempt = async (work: WorkDirectory): Promise<T[]> => {
+    const { name } = work.server;
+    try {
+      const result = await unlessHung({ ...task, name, signal: run.signal }, (signal, onProgress) =>
+        step(work, { ...run, signal }, onProgress),
+      );
+      return [result];
+    } catch (error) {
+      run.missing.push({ node: name, reason: reasonOf(error, work.server, run.signal) });
+      void work.close();
+      return [];
+    }
+  };
+  return (await Promise.all(works.map(attempt))).flat();
 }
 
-async function prepare(work: WorkDirectory): Promise<void> {
+/** Describes the failure of one server. After an interruption, it throws instead. */
+function reasonOf(error: unknown, { name }: Pick<Server, 'name'>, signal: AbortSignal): string {
+  signal.throwIfAborted();
+  const text = error instanceof RemoteFailure ? error.reason : (error as Error).message;
+  return text.replace(`${name}: `, '');
+}
+
+async function prepare(work: WorkDirectory): Promise<WorkDirectory> {
   const { server } = work;
   await work.prepare(await storageTool(server), server.settings!);
+  return work;
 }
 
-/** Writes the backup file on its server, and resolves to its size. */
 async function writeFile(
   work: WorkDirectory,
   { signal, progress }: Run,
   onProgress: () => void,
-): Promise<number> {
+): Promise<WrittenFile> {
   let written = 0;
   await work.runStorageCommand('backup', signal, (bytes) => {
     if (bytes !== written) {
@@ -131,22 +230,23 @@ async function writeFile(
     }
     progress.show(work.server.name, `writing ${bytesText(bytes)}`);
   });
-  return work.fileSize(signal);
+  return { work, bytes: await work.fileSize(signal), cluster: await work.fileCluster(signal) };
 }
 
+/** Copies a server's file into the draft, and resolves to the server's name. */
 async function copyFile(
   work: WorkDirectory,
-  { path, signal, progress }: Run,
+  { draft, signal, progress }: Run,
   onProgress: () => void,
-): Promise<void> {
+): Promise<string> {
   const { name } = work.server;
   const size = await work.fileSize(signal);
-  await using file = await open(fileIn(path, name), 'wx', 0o600);
+  await using file = await open(fileIn(draft.path, name), 'wx', 0o600);
 
   let copied = 0;
   await work.download(async (chunk) => {
     // Other programs may fill the disk meanwhile.
-    requireLaptopRoom(path, size - copied);
+    requireLaptopRoom(draft.path, size - copied);
     await file.writeFile(chunk);
 
     copied += chunk.length;
@@ -155,7 +255,20 @@ async function copyFile(
   }, signal);
 
   if (copied !== size) {
-    throw new Failure(`${name}: the copy has ${copied} bytes, and the backup has ${size}.`);
+    throw new Failure(`The copy has ${copied} bytes, and the backup has ${size}.`);
   }
   await file.sync();
+  return name;
+}
+
+/** Records a set on the servers that it has a file of. The set is good also if that fails. */
+async function recordOnServers(
+  servers: readonly Server[],
+  set: BackupSet,
+  signal: AbortSignal,
+): Promise<void> {
+  const saved = servers.filter(({ name }) => set.files.some(({ node }) => node === name));
+  const record = (server: Server) =>
+    unlessHung({ name: server.name, what: 'the record', signal }, () => recordBackup(server, set));
+  await Promise.allSettled(saved.map(record));
 }

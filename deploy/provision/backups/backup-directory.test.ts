@@ -1,70 +1,128 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
-import { DraftSet, findSet, listSets } from './backup-directory.ts';
-import { type BackupSet, fileIn } from './backup-set.ts';
-
-/** Publishes a set that began at midnight of this day in January. */
-function publish(directory: string, day: number, cluster = 'c1'): BackupSet {
-  using draft = new DraftSet(directory);
-  writeFileSync(fileIn(draft.path, 'n1'), 'data');
-
-  const begunAt = new Date(Date.UTC(2030, 0, day)).toISOString();
-  const files = [{ node: 'n1', bytes: 4, sha256: '' }];
-  return draft.publish({ begunAt, cluster, heldLevel: 10, files });
-}
+import { findSet, listSets } from './backup-directory.ts';
+import { fileIn } from './backup-set.ts';
+import { printedBy, publish } from './test/published-sets.ts';
 
 const daysIn = (directory: string) =>
   listSets(directory).map(({ begunAt }) => new Date(begunAt).getUTCDate());
 
 const modeOf = (path: string) => statSync(path).mode & 0o777;
 
-test('the two newest sets are kept, and a restore takes the newest or the named one', () =>
-  withTemporaryFolder((directory) => {
-    const sets = [1, 2, 3].map((day) => publish(directory, day));
+/** Publishes a set on each of these days. Returns what that has printed. */
+const publishOn = (directory: string, days: readonly number[], facts = {}) =>
+  printedBy(() => days.map((day) => publish(directory, day, facts)));
 
-    assert.equal(daysIn(directory), [3, 2]);
-    assert.is(basename(sets[2]!.path), '20300103T000000Z');
-    assert.equal(findSet(directory), sets[2]);
-    assert.equal(findSet(sets[1]!.path), sets[1]);
+const nextWeek = [11, 12, 13, 14, 15, 16, 17];
+
+test('a restore takes the newest set, or the named one', () =>
+  withTemporaryFolder((directory) => {
+    assert.throws(() => findSet(directory), /has no backup/);
+    const sets = [1, 2, 3].map((day) => publish(directory, day).path);
+
+    assert.is(basename(sets[2]!), '20300103T000000Z');
+    assert.is(findSet(directory), sets[2]);
+    assert.is(findSet(sets[1]!), sets[1]);
+
+    rmSync(join(sets[2]!, 'set.json'));
+    assert.equal([findSet(directory), findSet(sets[2]!)], [sets[2], sets[2]]);
+  }));
+
+test('all sets of the last 24 hours are kept, and of older days only the newest', () =>
+  withTemporaryFolder((directory) => {
+    const sets = [1, 2, 3, 4].map((hour) => publish(directory, 1, { hour }).path);
+    assert.is(listSets(directory).length, 4);
+
+    assert.equal(publishOn(directory, [2], { hour: 3 }), [
+      `Deleted ${sets[0]}, because it has expired.`,
+      `Deleted ${sets[1]}, because it has expired.`,
+    ]);
+
+    publishOn(directory, [9]);
+    assert.equal(sets.filter(existsSync), [sets[3]]);
+  }));
+
+test('a set is kept for each of the last seven days that have one, however old they are', () =>
+  withTemporaryFolder((directory) => {
+    publishOn(directory, [1, 2, 3, 4, 10, 15, 20, 30]);
+
+    assert.equal(daysIn(directory), [30, 20, 15, 10, 4, 3, 2]);
+  }));
+
+test('partial sets displace no complete one, and expire after 24 hours', () =>
+  withTemporaryFolder((directory) => {
+    publishOn(directory, [1], { hour: 1 });
+    publishOn(directory, [1], { hour: 2 });
+
+    publishOn(directory, [1, ...nextWeek], { hour: 3, missing: ['n2'] });
+
+    assert.equal(daysIn(directory), [17, 16, 1, 1]);
+    assert.equal(listSets(directory)[0]!.partial, { missing: ['n2'] });
+    assert.is(listSets(directory)[2]!.partial, undefined);
+  }));
+
+test('a set that has lost a file does not count as the complete set of its day', () =>
+  withTemporaryFolder((directory) => {
+    const good = publish(directory, 1, { hour: 1 });
+    rmSync(fileIn(publish(directory, 1, { hour: 2 }).path, 'n1'));
+
+    publishOn(directory, [5, 6]);
+
+    assert.is(listSets(directory).at(-1)!.path, good.path);
   }));
 
 test('the last set is the newest, also after the clock was set back', () =>
   withTemporaryFolder((directory) => {
-    for (const day of [9, 1, 1]) {
-      publish(directory, day);
-    }
+    publishOn(directory, [9, 1, 1]);
 
-    assert.equal(daysIn(directory), [1, 1]);
+    assert.equal(daysIn(directory), [1, 1, 9]);
   }));
 
-test('no file of the user is deleted, not even inside an old set', () =>
+test('a set is never deleted if it was renamed, added to or write-protected', () =>
   withTemporaryFolder((directory) => {
-    const own = [join(directory, 'n1.db'), join(publish(directory, 1).path, 'notes.txt')];
+    const paths = [1, 2, 3, 4, 5].map((day) => publish(directory, day).path);
+    writeFileSync(join(paths[0]!, 'notes.txt'), 'mine');
+    chmodSync(paths[1]!, 0o500);
+    chmodSync(fileIn(paths[2]!, 'n1'), 0o400);
+    renameSync(paths[3]!, join(directory, 'before-upgrade'));
     mkdirSync(join(directory, '20200101T000000Z'));
-    own.push(join(directory, '20200101T000000Z/n1.db'));
-    for (const file of own) {
-      writeFileSync(file, 'mine');
-    }
 
-    for (const day of [2, 3, 4]) {
-      publish(directory, day);
-    }
+    publishOn(directory, nextWeek);
 
-    assert.equal(daysIn(directory), [4, 3, 1]);
-    assert.equal(own.filter(existsSync), own);
+    chmodSync(paths[1]!, 0o700);
+    assert.equal(daysIn(directory).slice(nextWeek.length), [3, 2, 1]);
+    assert.ok(existsSync(join(directory, 'before-upgrade/n1.db')));
+    assert.ok(existsSync(join(directory, '20200101T000000Z')));
   }));
 
-test('a backup of another cluster is refused, and the sets stay', () =>
-  withTemporaryFolder((directory) => {
-    publish(directory, 1);
+test('a backup of another cluster is refused without the advice to restore, and its sets stay', () =>
+  withTemporaryFolder((home) => {
+    const directory = join(home, 'backups');
+    publish(directory, 2);
+    assert.throws(
+      () => publish(directory, 3, { cluster: 'c2' }),
+      ({ message }: Error) => /run another cluster/.test(message) && !/restore/i.test(message),
+    );
 
-    assert.throws(() => publish(directory, 2, 'c2'), /run another cluster/);
-    assert.equal(daysIn(directory), [1]);
+    const { path } = publish(join(home, 'other'), 1, { cluster: 'c2' });
+    renameSync(path, join(directory, basename(path)));
+    publishOn(directory, nextWeek);
+
+    assert.equal(daysIn(directory).slice(nextWeek.length), [1]);
   }));
 
 test('a second run is refused, and a killed run neither blocks nor leaves files', () =>
@@ -110,21 +168,6 @@ test('git ignores the sets in any directory of a repository, and nothing else', 
     publish(join(clone, 'some/where'), 1);
 
     assert.is(git('status', '--porcelain', '--untracked-files=all'), '?? mine\n');
-  }));
-
-test('a damaged manifest of the newest set is refused, instead of restoring an older set', () =>
-  withTemporaryFolder((directory) => {
-    assert.throws(() => findSet(directory), /has no backup/);
-    publish(directory, 1);
-    const { path } = publish(directory, 2);
-
-    for (const text of ['', '{}', 'null']) {
-      writeFileSync(join(path, 'set.json'), text);
-      assert.throws(
-        () => findSet(directory),
-        /manifest of .*20300102T000000Z is missing or damaged/,
-      );
-    }
   }));
 
 test.run();

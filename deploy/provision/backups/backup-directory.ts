@@ -4,24 +4,23 @@
 //     .chasqui-backup/     the lock, and the unfinished set of a running or killed backup
 //
 // A set gets its name in one rename, after it was verified. It also leaves by a rename, so a
-// directory with such a name is always complete.
+// directory with such a name is never half written or half deleted.
 import { chmodSync, mkdirSync, opendirSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { syncFolder, takeLock } from '../../../storage-adapters/dialects/sqlite-connection.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
+import { safeLines } from '../../../tui/text/safe-text.ts';
 import { Failure, Refusal } from '../errors.ts';
 import {
   type BackupSet,
-  createPrivateDirectory,
-  hasForeignFiles,
+  hideFromGit,
   isSet,
   type Manifest,
   readSet,
   writeManifest,
 } from './backup-set.ts';
-
-/** The second set helps if the newest one already has the mistake that a restore should undo. */
-const keptSets = 2;
+import { expendableSets, expiredSets, freedBytesOf, isComplete } from './retention.ts';
+import { missingLaptopBytes, requireLaptopRoom } from './room.ts';
 
 const workName = '.chasqui-backup';
 const setName = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
@@ -50,19 +49,18 @@ export function listSets(directory: string): BackupSet[] {
   return setNames(directory).flatMap((name) => readSet(join(directory, name)) ?? []);
 }
 
-/** Finds the set to restore: `directory` itself if it is one, or else its newest. */
-export function findSet(directory: string): BackupSet {
+/** The path of the set to restore: the newest in `directory`, or else `directory` itself. */
+export function findSet(directory: string): string {
   const [newest] = setNames(directory);
-  if (newest === undefined && !isSet(directory)) {
-    throw new Refusal(`${directory} has no backup.`);
+  if (newest !== undefined) {
+    return join(directory, newest);
   }
 
-  const path = newest === undefined ? directory : join(directory, newest);
-  const set = readSet(path);
-  if (set === undefined) {
-    throw new Refusal(`The manifest of ${path} is missing or damaged. Name another set.`);
+  const isNamedLikeSet = setName.test(basename(directory)) && isReadableDirectory(directory);
+  if (isSet(directory) || isNamedLikeSet) {
+    return directory;
   }
-  return set;
+  throw new Refusal(`${directory} has no backup.`);
 }
 
 /** Locks a directory of sets. The system releases the lock when the process ends in any way. */
@@ -78,15 +76,25 @@ function lock(directory: string): Disposable {
   }
 }
 
+/** The files that a backup is about to copy. */
+export interface ComingSet {
+  readonly cluster: string;
+  readonly bytes: number;
+  readonly isPartial: boolean;
+}
+
 /** A set that is being written. It is deleted at the end, unless it was published. */
 export class DraftSet implements Disposable {
   readonly path: string;
   readonly #directory: string;
+  /** The path of a set while it is deleted. */
+  readonly #trash: string;
   readonly #lock: Disposable;
 
   constructor(directory: string) {
     this.#directory = directory;
     this.path = join(directory, workName, 'unfinished');
+    this.#trash = join(directory, workName, 'deleted');
     if (isSet(directory)) {
       throw new Refusal(`${directory} is a set itself. Name the directory that holds the sets.`);
     }
@@ -97,39 +105,67 @@ export class DraftSet implements Disposable {
       chmodSync(directory, 0o700);
     }
 
-    createPrivateDirectory(join(directory, workName));
+    mkdirSync(join(directory, workName), { recursive: true, mode: 0o700 });
+    hideFromGit(join(directory, workName));
     this.#lock = lock(directory);
+
     this.#remove();
-    createPrivateDirectory(this.path);
+    mkdirSync(this.path, { mode: 0o700 });
   }
 
-  /** Makes this the newest set, and deletes old ones. Its files must be verified and synced. */
-  publish(manifest: Manifest): BackupSet {
-    const directory = this.#directory;
-    const older = listSets(directory);
-
-    // After the loss of all servers, cron must not replace the good sets with an empty cluster.
-    if (older[0] !== undefined && older[0].cluster !== manifest.cluster) {
+  /**
+   * Refuses the backup of another cluster. After the loss of all servers, cron must not put an
+   * empty cluster in front of the good sets. @throws Failure
+   */
+  requireCluster(cluster: string): void {
+    const [newest] = listSets(this.#directory);
+    if (newest !== undefined && newest.cluster !== cluster) {
       throw new Failure(
-        `The servers run another cluster than the one in ${directory}. Restore that backup, or name another directory.`,
+        `The servers run another cluster than the one in ${this.#directory}. Check the list's addresses, or name another directory for these servers.`,
       );
     }
+  }
+
+  /** Deletes old sets, but only if the new files fit afterwards. @throws Failure */
+  makeRoom({ cluster, bytes, isPartial }: ComingSet): void {
+    const sets = expendableSets(listSets(this.#directory), cluster);
+    const expendable = sets.filter((set) => !(isPartial && isComplete(set)));
+
+    const doomed: BackupSet[] = [];
+    let missingBytes = missingLaptopBytes(this.#directory, bytes);
+    for (const set of expendable) {
+      if (missingBytes > 0) {
+        doomed.push(set);
+        missingBytes -= freedBytesOf(set);
+      }
+    }
+
+    if (missingBytes <= 0) {
+      for (const set of doomed) {
+        this.#delete(set, 'to make room');
+      }
+    }
+    requireLaptopRoom(this.#directory, bytes);
+  }
+
+  /** Makes this the newest set, and deletes expired ones. Its files must be verified and synced. */
+  publish(manifest: Manifest, now: number): BackupSet {
+    const directory = this.#directory;
+    this.requireCluster(manifest.cluster);
 
     // The names must keep their order, also after the clock was set back.
     const [newest = nameOf(0)] = setNames(directory);
     const time = Math.max(Date.parse(manifest.begunAt), timeOf(newest) + 1000);
     const path = join(directory, nameOf(time));
 
+    hideFromGit(this.path);
     writeManifest(this.path, manifest);
     syncFolder(this.path);
     renameSync(this.path, path);
     syncFolder(directory);
 
-    for (const set of older.slice(keptSets - 1)) {
-      if (set.cluster === manifest.cluster && !hasForeignFiles(set)) {
-        renameSync(set.path, this.path);
-        this.#remove();
-      }
+    for (const set of expiredSets(listSets(directory), manifest.cluster, now)) {
+      this.#delete(set, 'because it has expired');
     }
     return { ...manifest, path };
   }
@@ -139,7 +175,15 @@ export class DraftSet implements Disposable {
     this.#lock[Symbol.dispose]();
   }
 
+  #delete({ path }: BackupSet, why: string): void {
+    renameSync(path, this.#trash);
+    console.log(safeLines(`Deleted ${path}, ${why}.`));
+    rmSync(this.#trash, { recursive: true });
+  }
+
   #remove(): void {
-    rmSync(this.path, { recursive: true, force: true });
+    for (const path of [this.path, this.#trash]) {
+      rmSync(path, { recursive: true, force: true });
+    }
   }
 }

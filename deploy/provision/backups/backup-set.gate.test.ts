@@ -1,12 +1,22 @@
-import { copyFileSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { backUpStore } from '../../../broker/offline/backups.ts';
+import type { SimulatedCluster } from '../../../broker/test/recovery/simulated-cluster.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { connect } from '../../../tui/client/client.ts';
-import { fileIn, verifyFiles, verifySet } from './backup-set.ts';
+import { fileIn, verifyFiles, writeManifest } from './backup-set.ts';
+import { openSet } from './restorable-set.ts';
 import { foundCluster, quietly, threeNodes, writeFiles } from './test/backup-files.ts';
 
 const payload = 'the text of a message';
@@ -14,7 +24,7 @@ const payload = 'the text of a message';
 const failureOf = (work: Promise<unknown>) => work.then(() => 'none', String);
 
 const reasonAgainst = (set: string, nodes: readonly string[]) =>
-  failureOf(verifyFiles(set, nodes, quietly));
+  failureOf(openSet(set, nodes, quietly));
 
 /** Provides a directory with the backup of a single node n1 that has one message. */
 function withSingleBackup(maxFeatureLevel: number, body: (set: string) => Promise<void>) {
@@ -33,7 +43,7 @@ function withSingleBackup(maxFeatureLevel: number, body: (set: string) => Promis
 
 test('the backup of a single node is complete, and tells its feature level', () =>
   withSingleBackup(supportedFeatureLevel - 1, async (set) => {
-    const [file] = await verifyFiles(set, ['n1'], quietly);
+    const [file] = (await openSet(set, ['n1'], quietly)).files;
 
     assert.equal(file!.replicas, [0, 1, 2, 3, 4]);
     assert.is(file!.featureLevel, supportedFeatureLevel - 1);
@@ -45,13 +55,13 @@ test('a file is refused if one byte has changed, or if it is cut short or missin
     const bytes = readFileSync(path);
     bytes.write('T', bytes.indexOf(payload));
     writeFileSync(path, bytes);
-    assert.match(await reasonAgainst(set, ['n1']), /backup of n1 is not usable.*partition/i);
+    assert.match(await reasonAgainst(set, ['n1']), /n1.db fails its check.*partition/i);
 
     truncateSync(path, bytes.length / 2);
-    assert.match(await reasonAgainst(set, ['n1']), 'backup of n1 is not usable');
+    assert.match(await reasonAgainst(set, ['n1']), 'n1.db is damaged');
 
     rmSync(path);
-    assert.match(await reasonAgainst(set, ['n1']), 'backup of n1 is not usable');
+    assert.match(await reasonAgainst(set, ['n1']), /No file is usable.*by hand/s);
   }));
 
 test('the files of a cluster are complete, also if a stopped node lags', () =>
@@ -61,7 +71,7 @@ test('the files of a cluster are complete, also if a stopped node lags', () =>
     await cluster.send(1, 3);
     await writeFiles(cluster, set, threeNodes);
 
-    const files = await verifyFiles(set, threeNodes, quietly);
+    const { files } = await openSet(set, threeNodes, quietly);
 
     assert.equal(
       files.map(({ note }) => note.node),
@@ -69,40 +79,59 @@ test('the files of a cluster are complete, also if a stopped node lags', () =>
     );
   }));
 
-test('a set is refused if the cluster has a node that the list lacks', () =>
-  withTemporaryFolder(async (set) => {
-    await writeFiles(await foundCluster(), set, threeNodes);
+/** Provides a set of three nodes with a manifest. Each confirmed message is on two of them. */
+function withClusterSet(body: (path: string, cluster: SimulatedCluster) => Promise<void>) {
+  return withTemporaryFolder(async (path) => {
+    const cluster = await foundCluster(2);
+    await writeFiles(cluster, path, threeNodes);
 
-    assert.match(await reasonAgainst(set, ['n1', 'n2']), 'replicas on n3, which the list lacks');
+    const { files } = await verifyFiles(path, threeNodes, quietly);
+    writeManifest(path, { begunAt: '2030-01-01T00:00:00Z', cluster: 'c', heldLevel: 10, files });
+    await body(path, cluster);
+  });
+}
+
+const leftOutOf = async (set: string, listed = threeNodes) =>
+  (await openSet(set, listed, quietly)).missing.map(({ reason }) => reason).join();
+
+test('one file may lack a server, or come from a later backup, but not two', () =>
+  withClusterSet((path, cluster) =>
+    withTemporaryFolder(async (later) => {
+      assert.is(await leftOutOf(path, [...threeNodes, 'n4']), '');
+      assert.match(await leftOutOf(path, ['n1', 'n2', 'n4']), 'n3.db needs a server');
+
+      await cluster.send(1, 1);
+      await writeFiles(cluster, later, ['n2']);
+      copyFileSync(fileIn(later, 'n2'), fileIn(path, 'n2'));
+      assert.match(await leftOutOf(path), 'n2.db has changed');
+
+      rmSync(fileIn(path, 'n3'));
+      assert.match(await reasonAgainst(path, threeNodes), /n3.db is missing.*only on n2, n3/s);
+    }),
+  ));
+
+test('a damaged manifest blocks nothing, if the files are of one time', () =>
+  withClusterSet(async (path) => {
+    for (const text of ['', '{}', 'null']) {
+      writeFileSync(join(path, 'set.json'), text);
+      const { files, hasManifest } = await openSet(path, threeNodes, quietly);
+      assert.equal([files.length, hasManifest], [3, false]);
+    }
+
+    utimesSync(fileIn(path, 'n1'), 0, 0);
+    assert.match(await reasonAgainst(path, threeNodes), 'more than 15 minutes apart');
   }));
 
-test('a set is refused if a node has missed a recovery', () =>
+test('the file of a node that has missed a recovery is left out', () =>
   withTemporaryFolder(async (set) => {
-    const cluster = await foundCluster();
+    const cluster = await foundCluster(2);
     await cluster.kill('n3');
     cluster.emptyCoordinator();
     await cluster.recover(['n1', 'n2']);
     await cluster.serve('n1', 'n2');
     await writeFiles(cluster, set, threeNodes);
 
-    assert.match(await reasonAgainst(set, threeNodes), 'n1 and n3 are on different timelines');
+    assert.is(await leftOutOf(set), 'Its store has missed a recovery.');
   }));
-
-test('a finished set is refused if a file comes from a later backup', () =>
-  withTemporaryFolder((path) =>
-    withTemporaryFolder(async (later) => {
-      const cluster = await foundCluster();
-      await writeFiles(cluster, path, threeNodes);
-      const files = await verifyFiles(path, threeNodes, quietly);
-      const set = { path, begunAt: '', cluster: '', heldLevel: undefined, files };
-      await verifySet(set, quietly);
-
-      await cluster.send(1, 1);
-      await writeFiles(cluster, later, ['n2']);
-      copyFileSync(fileIn(later, 'n2'), fileIn(path, 'n2'));
-
-      assert.match(await failureOf(verifySet(set, quietly)), 'n2.db has changed');
-    }),
-  ));
 
 test.run();

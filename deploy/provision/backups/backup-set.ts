@@ -1,10 +1,9 @@
 // A set is a directory with one backup file for each node, and a manifest that describes them.
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { Failure } from '../errors.ts';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { type BackupFile, verifyFile } from './backup-file.ts';
-import { reasonAgainstSet } from './complete-set.ts';
 import type { Progress } from './progress.ts';
+import type { MissingNode, Selection } from './sufficient-files.ts';
 
 export const defaultDirectory = 'backups';
 
@@ -18,6 +17,8 @@ export interface Manifest {
   /** The feature level that the servers held. Undefined if they held none. */
   readonly heldLevel: number | undefined;
   readonly files: readonly Pick<BackupFile, 'node' | 'bytes' | 'sha256'>[];
+  /** The nodes that the backup has left out. Undefined for a complete set. */
+  readonly partial?: { readonly missing: readonly string[] } | undefined;
 }
 
 export interface BackupSet extends Manifest {
@@ -26,10 +27,11 @@ export interface BackupSet extends Manifest {
 
 export const fileIn = (set: string, node: string): string => join(set, `${node}.db`);
 
-/** Creates a directory that only its owner can read, and that git ignores in any repository. */
-export function createPrivateDirectory(path: string): void {
-  mkdirSync(path, { recursive: true, mode: 0o700 });
-  writeFileSync(join(path, gitignoreName), '*\n', { mode: 0o600 });
+/** Makes git ignore a directory, in any repository. */
+export function hideFromGit(path: string): void {
+  if (!existsSync(join(path, gitignoreName))) {
+    writeFileSync(join(path, gitignoreName), '*\n', { mode: 0o600 });
+  }
 }
 
 export function writeManifest(path: string, manifest: Manifest): void {
@@ -50,14 +52,22 @@ export function readSet(path: string): BackupSet | undefined {
   }
 }
 
-function isValid({ begunAt, cluster, heldLevel, files }: Manifest): boolean {
+const isNodeName = (name: string) => /^[\w.-]+$/.test(name);
+
+function isValid({ begunAt, cluster, heldLevel, files, partial }: Manifest): boolean {
   return (
     Date.parse(begunAt) > 0 &&
     typeof cluster === 'string' &&
     Number.isInteger(heldLevel ?? 0) &&
     files.length > 0 &&
-    files.every(({ node }) => /^[\w.-]+$/.test(node))
+    [...files.map(({ node }) => node), ...(partial?.missing ?? [])].every(isNodeName)
   );
+}
+
+/** The nodes that have a file in the directory `path`. */
+export function nodesWithFile(path: string): string[] {
+  const files = readdirSync(path).filter((name) => name.endsWith('.db') && isNodeName(name));
+  return files.map((name) => name.slice(0, -'.db'.length)).sort();
 }
 
 /** Whether a set's directory has files that no backup has written. */
@@ -71,39 +81,27 @@ export interface SetOptions {
   readonly progress: Pick<Progress, 'showShare'>;
 }
 
-/** Verifies each node's file in `path`, and that together they have all partitions. */
+/** Verifies the files of these nodes in `path`. A node with a damaged file counts as missing. */
 export async function verifyFiles(
   path: string,
   nodes: readonly string[],
   { signal, progress }: SetOptions,
-): Promise<BackupFile[]> {
+): Promise<Selection<BackupFile>> {
   const files: BackupFile[] = [];
+  const missing: MissingNode[] = [];
+
   for (const node of nodes) {
+    const file = fileIn(path, node);
     const onProgress = (done: number, of: number) =>
       progress.showShare(node, 'verifying', done, of);
     try {
-      files.push(await verifyFile(node, fileIn(path, node), { signal, onProgress }));
+      files.push(await verifyFile(node, file, { signal, onProgress }));
     } catch (error) {
       signal.throwIfAborted();
-      throw new Failure(`The backup of ${node} is not usable. ${(error as Error).message}`);
+      const { message } = error as Error;
+      const problem = existsSync(file) ? `fails its check: ${message}` : 'is missing.';
+      missing.push({ node, reason: `${basename(file)} ${problem}` });
     }
   }
-
-  const reason = reasonAgainstSet(files);
-  if (reason !== undefined) {
-    throw new Failure(`The backup is not complete. ${reason}`);
-  }
-  return files;
-}
-
-/** Verifies a finished set, and that its files are still those of its manifest. */
-export async function verifySet(set: BackupSet, options: SetOptions): Promise<BackupFile[]> {
-  const nodes = set.files.map(({ node }) => node);
-  const files = await verifyFiles(set.path, nodes, options);
-
-  const changed = files.find(({ sha256 }, index) => sha256 !== set.files[index]!.sha256);
-  if (changed !== undefined) {
-    throw new Failure(`${changed.path} has changed since the backup, or is from another set.`);
-  }
-  return files;
+  return { files, missing };
 }

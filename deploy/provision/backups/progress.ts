@@ -16,11 +16,19 @@ export class Progress implements Disposable {
     this.show(server, `${work} ${Math.floor((100 * done) / Math.max(1, of))} %`);
   }
 
-  [Symbol.dispose](): void {
+  /** Erases the line, so that other text can be printed. */
+  clear(): void {
     clearTimeout(this.#timer);
+    this.#timer = undefined;
+
     if (this.#states.size > 0) {
       process.stderr.write('\r\x1b[K');
     }
+    this.#states.clear();
+  }
+
+  [Symbol.dispose](): void {
+    this.clear();
   }
 
   #draw(): void {

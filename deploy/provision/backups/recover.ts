@@ -2,6 +2,8 @@
 import { startZooKeeper } from '../apply.ts';
 import { type Cluster, zooKeepersOf } from '../cluster.ts';
 import { Failure } from '../errors.ts';
+import type { Server } from '../inspect.ts';
+import { stop } from '../nodes.ts';
 import { installedDirectory } from '../releases.ts';
 import { quote } from '../remote.ts';
 import { secretPath } from '../server-files.ts';
@@ -22,18 +24,27 @@ export async function resetZooKeeper(cluster: Cluster): Promise<void> {
   const servers = zooKeepersOf(cluster);
 
   // An emptied ZooKeeper would fetch the old records from one that still runs.
-  await Promise.all(servers.map(({ remote }) => remote.step('stop', 'zookeeper')));
+  await Promise.all(servers.map((server) => stop(server, 'zookeeper')));
   for (const { remote } of servers) {
     await remote.step('discard', '/var/lib/zookeeper/version-2');
   }
   await startZooKeeper(cluster);
 }
 
-/** Runs `cluster recover` while all nodes wait for it. The operator has accepted the loss. */
-export async function recover({ names, servers }: Cluster, coordinator: string): Promise<void> {
+/**
+ * Runs `cluster recover` while the nodes of `servers` wait for it. The operator has accepted the
+ * loss. `isPartial` says that the stores know a node that will not answer.
+ */
+export async function recover(
+  servers: readonly Server[],
+  coordinator: string,
+  isPartial: boolean,
+): Promise<void> {
   const server = servers[0]!;
+  const names = servers.map(({ name }) => name);
   const access = `--coordinator ${quote(coordinator)} --cluster-secret-file ${secretPath}`;
-  const command = `${installedDirectory}/chasqui cluster recover ${access} --nodes ${names.join()} --wait 3m --json`;
+  const wait = isPartial ? '15s' : '3m';
+  const command = `${installedDirectory}/chasqui cluster recover ${access} --nodes ${names.join()} --wait ${wait} --json`;
 
   say(server, 'recovering the cluster');
   const plan: RecoveryPlan = JSON.parse(await server.remote.run(`${command} --dry-run`));

@@ -1,108 +1,108 @@
-// Restores a set onto the same servers or fresh ones.
+// Restores a set onto any servers.
 //
-// Until the nodes stop, a failure leaves a running cluster as it is. From then on, a drop-in keeps
-// each node from starting until all stores are restored. No step depends on what an earlier run has
-// done, so running the command again completes an interrupted restore.
-import { createReadStream } from 'node:fs';
-import { relativeText } from '../../../tui/text/numbers.ts';
+// Until the nodes stop, a failure leaves a running cluster as it is. From then on, a block keeps
+// each node from starting until its turn. No step depends on what an earlier run has done, so
+// running the command again completes an interrupted restore.
+//
+// The nodes with a file start first, and bring the cluster back. The emptied nodes follow, because
+// on their own they would create a new cluster.
 import { installServers, type Plan, planChanges } from '../apply.ts';
 import { ownArchive } from '../archives.ts';
-import { type Cluster, isSingle, openCluster, requireAllServers } from '../cluster.ts';
+import { checkServers } from '../check-servers.ts';
+import { isSingle, openCluster, requireAllServers } from '../cluster.ts';
 import { Failure, Refusal } from '../errors.ts';
 import type { Server } from '../inspect.ts';
-import { awaitListening, awaitReplicas, restart } from '../nodes.ts';
+import { checkSettings, haveSettingsChanged, replaceSettings } from '../install.ts';
+import { noteStarted, noteStopped, stoppedText } from '../interruption.ts';
+import { awaitListening, awaitReady, awaitReplicas, restart, start, stop } from '../nodes.ts';
 import { installedDirectory, storageTool } from '../releases.ts';
+import { base64 } from '../remote.ts';
 import { readServerList } from '../server-list.ts';
 import {
   heldLevelIn,
   lowestLevel,
+  nodeSettingsOnly,
   settingIn,
   withHeldLevel,
   withHoldAtLeast,
 } from '../settings.ts';
-import { confirm, namesOf, say } from '../terminal.ts';
+import { namesOf, say } from '../terminal.ts';
 import { findSet } from './backup-directory.ts';
-import type { BackupFile } from './backup-file.ts';
-import { type BackupSet, defaultDirectory, verifySet } from './backup-set.ts';
+import { defaultDirectory } from './backup-set.ts';
+import { confirmRestore } from './confirm-restore.ts';
+import { blockNode, unblockNode } from './node-block.ts';
+import { examineStore, getsNewStore, type OldStore } from './old-store.ts';
 import { Progress } from './progress.ts';
 import { recover, resetZooKeeper } from './recover.ts';
+import { openSet, type RestorableSet } from './restorable-set.ts';
 import { requireServerRoom } from './room.ts';
-import { together, unlessHung } from './tasks.ts';
+import { together } from './tasks.ts';
+import { uploadFiles } from './upload-files.ts';
 import { closingTogether, WorkDirectory } from './work-directory.ts';
-
-const blockPath = '/etc/systemd/system/chasqui.service.d/unfinished-restore.conf';
-const blockText = `# provision.sh is restoring a backup. If that was interrupted, run its command restore again.
-[Unit]
-AssertPathExists=!${blockPath}
-`;
 
 /** Ctrl-C simply ends the process. The servers then delete their temporary files. */
 const { signal } = new AbortController();
-
-/** Node name → its verified file. */
-type Files = ReadonlyMap<string, BackupFile>;
 
 export async function restore(
   listFile: string,
   directory: string | undefined,
   isYes: boolean,
 ): Promise<void> {
-  const set = findSet(directory ?? defaultDirectory);
-  requireSameNames(listFile, set);
-  const files = await verifiedFiles(set);
+  const set = await verifySet(findSet(directory ?? defaultDirectory), listFile);
 
   const cluster = await openCluster(listFile);
   requireAllServers(cluster);
-  const level = Math.max(...[...files.values()].map(({ featureLevel }) => featureLevel));
+  checkServers(cluster);
+  const level = Math.max(...set.files.map(({ featureLevel }) => featureLevel));
   const plan = withHold(planChanges(cluster), set, level);
-  for (const server of cluster.servers) {
+
+  const stores = new Map<Server, OldStore>();
+  for (const serverPlan of plan.servers) {
+    const { server } = serverPlan;
     await requireLevel(server, level);
-    await requireServerRoom(server, files.get(server.name)!.bytes);
+
+    const old = await examineStore(serverPlan);
+    await requireServerRoom(server, fileOf(set, server)?.bytes ?? 0, old.bytes);
+    stores.set(server, old);
   }
-  await confirm(questionText(set, cluster), isYes);
+  await confirmRestore(set, stores, isYes);
 
   const works = cluster.servers.map((server) => new WorkDirectory(server));
   await using _works = closingTogether(works);
-  await uploadFiles(works, files);
+  await uploadFiles(works, set.files, signal);
   await install(plan, works);
 
-  try {
-    await replaceStores(works);
-    await startCluster(plan);
-  } catch (error) {
-    throw new Failure(
-      `${(error as Error).message}\nThe restore is unfinished. Run this command again to complete it.`,
-    );
-  }
+  await replaceStores(works).catch(async (error: Error) => {
+    throw (await resumeIfUnchanged(works)) ? abandoned(error) : unfinished(error);
+  });
+  await startCluster(plan, set).catch((error: Error) => {
+    throw unfinished(error);
+  });
   reportSuccess(plan, set);
 }
 
-function requireSameNames(listFile: string, set: BackupSet): void {
+const fileOf = ({ files }: RestorableSet, { name }: Server) =>
+  files.find(({ node }) => node === name);
+
+const abandoned = ({ message }: Error) =>
+  new Failure(`${message}\nNo store has changed, so the nodes run again with their old data.`);
+
+const unfinished = ({ message }: Error) =>
+  new Failure(
+    `${message}\nThe restore is unfinished. ${stoppedText()} Run this command again to complete it.`,
+  );
+
+async function verifySet(path: string, listFile: string): Promise<RestorableSet> {
   const listed = readServerList(listFile).map(({ name }) => name);
-  const saved = set.files.map(({ node }) => node);
-
-  if (listed.toSorted().join() !== saved.toSorted().join()) {
-    throw new Refusal(
-      `${set.path} has the nodes ${saved.join(', ')}, and ${listFile} has ${listed.join(', ')}. List one server for each node of the backup, under its old name.`,
-    );
-  }
-}
-
-async function verifiedFiles(set: BackupSet): Promise<Files> {
   using progress = new Progress();
-  try {
-    const files = await verifySet(set, { signal, progress });
-    return new Map(files.map((file) => [file.node, file]));
-  } catch (error) {
-    throw new Refusal(`${(error as Error).message}\nNothing was changed. Name another set.`);
-  }
+  return await openSet(path, listed, { signal, progress });
 }
 
 /**
  * Keeps the level that was held at the time of the backup, beside a hold of the servers. A hold
  * below the set's own `level` would promise a way back that no longer exists.
  */
-function withHold(plan: Plan, { heldLevel }: BackupSet, level: number): Plan {
+function withHold(plan: Plan, { heldLevel }: RestorableSet, level: number): Plan {
   const servers = plan.servers.map((one) => ({
     ...one,
     settings: withHoldAtLeast(withHeldLevel(one.settings, heldLevel), level),
@@ -129,65 +129,34 @@ async function requireLevel(server: Server, level: number): Promise<void> {
   }
 }
 
-function questionText({ path, begunAt }: BackupSet, { servers }: Cluster): string {
-  const time = `${begunAt.slice(0, 16).replace('T', ' ')} UTC`;
-  return [
-    `The backup ${path} was made ${relativeText(begunAt, Date.now())}, at ${time}.`,
-    'All later messages, users and queues are lost, and messages that were acked since then come back.',
-    'Old servers that are not in the list must be off, and stay off.',
-    `Stop ${namesOf(servers)}, and replace their data with this backup?`,
-  ].join('\n');
-}
-
-async function uploadFiles(works: readonly WorkDirectory[], files: Files): Promise<void> {
-  using progress = new Progress();
-
-  await together(works, signal, async (work, signal) => {
-    const { name } = work.server;
-    const { path, bytes, sha256 } = files.get(name)!;
-
-    await unlessHung({ name, what: 'the upload', signal }, (signal, onProgress) => {
-      const file = createReadStream(path);
-      const counted = file.map((chunk) => {
-        onProgress();
-        progress.showShare(name, 'uploading', file.bytesRead, bytes);
-        return chunk;
-      });
-      return work.upload(counted, signal);
-    });
-
-    if ((await work.fileChecksum(signal)) !== sha256) {
-      throw new Failure(`${name}: the uploaded file differs from ${path}. No node was stopped.`);
-    }
-  });
-}
-
-/** Installs what the plain run would, and starts nothing. */
+/**
+ * Installs what the plain run would, and starts nothing. A node keeps its settings for now, because
+ * the new ones may name a store that is not restored yet.
+ */
 async function install(plan: Plan, works: readonly WorkDirectory[]): Promise<void> {
   // A fresh server that reboots would start an empty node.
   for (const server of plan.cluster.servers.filter(({ data }) => data === 'none')) {
     await blockNode(server);
   }
-  await installServers(plan);
+
+  const servers = plan.servers.map((one) => ({
+    ...one,
+    settings: one.server.settings ?? one.settings,
+  }));
+  await installServers({ ...plan, servers });
 
   for (const [index, { server, settings }] of plan.servers.entries()) {
+    if (haveSettingsChanged(server, settings)) {
+      await checkSettings(server, settings, installedDirectory);
+    }
     await works[index]!.prepare(await storageTool(server), settings);
   }
-}
-
-async function blockNode({ remote }: Server): Promise<void> {
-  await remote.step('put_file', blockPath, '644', Buffer.from(blockText).toString('base64'), '');
-  await remote.run('systemctl daemon-reload');
-}
-
-async function unblockNode({ remote }: Server): Promise<void> {
-  await remote.run(`rm ${blockPath}; sync --file-system /etc; systemctl daemon-reload`);
 }
 
 async function replaceStores(works: readonly WorkDirectory[]): Promise<void> {
   const servers = works.map(({ server }) => server);
   await together(servers, signal, blockNode);
-  await together(servers, signal, (server) => server.remote.step('stop', 'chasqui'));
+  await together(servers, signal, (server) => stop(server));
 
   await together(works, signal, async (work, signal) => {
     say(work.server, 'restoring its store');
@@ -197,29 +166,85 @@ async function replaceStores(works: readonly WorkDirectory[]): Promise<void> {
   });
 }
 
-async function startCluster({ cluster, servers: plans }: Plan): Promise<void> {
-  const { servers } = cluster;
+/** After a failure, starts the nodes again if that is certainly safe. Resolves to whether it did. */
+async function resumeIfUnchanged(works: readonly WorkDirectory[]): Promise<boolean> {
+  const servers = works.map(({ server }) => server);
+
+  // An earlier run may have replaced a store.
+  if (servers.some((server) => server.isRestoreUnfinished || getsNewStore(server))) {
+    return false;
+  }
+
+  try {
+    await together(works, signal, requireUnchangedStore);
+    await together(servers, signal, unblockNode);
+
+    const running = servers.filter(({ isRunning }) => isRunning);
+    await together(running, signal, start);
+    await together(running, signal, awaitListening);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function requireUnchangedStore(work: WorkDirectory): Promise<void> {
+  const { remote, settings = '' } = work.server;
+  await work.close();
+  await remote.step('require_unchanged_store', base64(nodeSettingsOnly(settings)), await work.path);
+}
+
+async function startCluster({ cluster, servers: plans }: Plan, set: RestorableSet): Promise<void> {
+  for (const { server, settings } of plans) {
+    if (server.settings !== undefined && haveSettingsChanged(server, settings)) {
+      await replaceSettings(server, settings, { isRecorded: true });
+    }
+  }
   await resetZooKeeper(cluster);
 
-  await together(servers, signal, unblockNode);
-  await together(servers, signal, (server) => restart(server));
-  await together(servers, signal, awaitListening);
+  const restored = cluster.servers.filter((server) => fileOf(set, server) !== undefined);
+  await startNodes(restored);
 
-  if (!isSingle(cluster)) {
-    await recover(cluster, settingIn(plans[0]!.settings, 'COORDINATOR')!);
+  // The store of a single node starts a cluster by itself.
+  if (isSingle(cluster) || set.files[0]!.note.place === undefined) {
+    await awaitReady(restored[0]!);
+  } else {
+    const coordinator = settingIn(plans[0]!.settings, 'COORDINATOR')!;
+    await whileNoneServes(restored, () => recover(restored, coordinator, set.missing.length > 0));
   }
+  await startNodes(cluster.servers.filter((server) => !restored.includes(server)));
+
   for (const { server, settings } of plans) {
-    await awaitReplicas(server, servers);
+    await awaitReplicas(server, cluster.servers);
     say(server, `ready at ${settingIn(settings, 'ADVERTISE')}`);
   }
 }
 
-function reportSuccess({ servers }: Plan, { path }: BackupSet): void {
+async function startNodes(servers: readonly Server[]): Promise<void> {
+  await together(servers, signal, unblockNode);
+  await together(servers, signal, (server) => restart(server));
+  await together(servers, signal, awaitListening);
+}
+
+/** Reports running nodes as stopped until `work` has succeeded. */
+async function whileNoneServes(servers: readonly Server[], work: () => Promise<void>) {
+  for (const server of servers) {
+    noteStopped(server, 'chasqui');
+  }
+  await work();
+  for (const server of servers) {
+    noteStarted(server, 'chasqui');
+  }
+}
+
+function reportSuccess({ servers }: Plan, { path }: RestorableSet): void {
   console.log(`Restored ${path}. Users and passwords are those of the backup. Log in again:`);
   const url = settingIn(servers[0]!.settings, 'ADVERTISE');
   console.log(`  chasqui login admin --url ${url} --ca certs/ca.pem`);
 
-  const withData = servers.map(({ server }) => server).filter(({ data }) => data !== 'none');
+  const withData = servers
+    .map(({ server }) => server)
+    .filter((server) => server.data !== 'none' && !getsNewStore(server));
   if (withData.length > 0) {
     console.log(
       `The old data stays in /var/lib/chasqui/chasqui.db.before-* on ${namesOf(withData)}, until you delete it.`,

@@ -1,29 +1,41 @@
 // Checks that the laptop and the servers have room for a set.
+import { dirname } from 'node:path';
 import { diskFreeBytesSync } from '../../../storage-adapters/dialects/disk-space.ts';
 import { bytesText } from '../../../tui/text/numbers.ts';
 import { Failure, Refusal } from '../errors.ts';
 import type { Server } from '../inspect.ts';
 import { spareBytes } from '../releases.ts';
-import { mariadbDatabaseOf } from '../server-files.ts';
+import { quote } from '../remote.ts';
+import { storeUrlOf } from '../server-files.ts';
 import { dataDirectory, workParent } from './work-directory.ts';
 
 /** Chasqui, MariaDB, Java and ZooKeeper. */
 const programBytes = 1024 ** 3;
 /** The size of MariaDB's tables, compared with their backup. */
 const mariadbGrowth = 1.5;
-const mariadbDirectory = '/var/lib/mysql';
+
+/** The space that the laptop lacks for `bytes` more in `directory`. Negative if it has more. */
+export const missingLaptopBytes = (directory: string, bytes: number): number =>
+  bytes + spareBytes - diskFreeBytesSync(directory);
 
 /** Fails if the laptop's disk would be low after `bytes` more in `directory`. @throws Failure */
 export function requireLaptopRoom(directory: string, bytes: number): void {
-  const missing = bytes + spareBytes - diskFreeBytesSync(directory);
+  const missing = missingLaptopBytes(directory, bytes);
   if (missing > 0) {
     throw new Failure(`The disk of ${directory} is too full. Free ${bytesText(missing)} there.`);
   }
 }
 
-/** Checks that a server has room to restore a file of this size. @throws Refusal */
-export async function requireServerRoom(server: Server, fileBytes: number): Promise<void> {
-  const needs = await needsOf(server, fileBytes);
+/**
+ * Checks that a server has room to replace its store with a file. `oldBytes` is the size of that
+ * store, or undefined if it is unknown. @throws Refusal
+ */
+export async function requireServerRoom(
+  server: Server,
+  fileBytes: number,
+  oldBytes: number | undefined,
+): Promise<void> {
+  const needs = await needsOf(server, fileBytes, oldBytes);
 
   const missing = new Map<string, number>();
   for (const [directory, bytes] of needs) {
@@ -41,29 +53,42 @@ export async function requireServerRoom(server: Server, fileBytes: number): Prom
 }
 
 /** The bytes that a restore adds to each directory of a server. */
-async function needsOf(server: Server, fileBytes: number): Promise<[string, number][]> {
+async function needsOf(server: Server, fileBytes: number, oldBytes: number | undefined) {
   const needs: [string, number][] = [[workParent, fileBytes]];
   if (server.release === undefined) {
     needs.push(['/opt', programBytes]);
   }
 
-  if (server.storeUrl === undefined) {
-    // The old contents are saved as a file, and then their tables are dropped.
-    const tables = `${mariadbDirectory}/${mariadbDatabaseOf(server)}`;
-    const oldBytes = Number(await server.remote.run(`du -sb ${tables} 2> /dev/null | cut -f 1`));
+  // An old SQLite file is only renamed.
+  const [, sqliteFile] = /^sqlite:(.+)/.exec(storeUrlOf(server)) ?? [];
+  if (sqliteFile !== undefined) {
+    needs.push([dirname(sqliteFile), fileBytes]);
+    return needs;
+  }
+
+  // The old contents of a database are saved as a file, and then their tables are dropped.
+  if (oldBytes !== undefined) {
     needs.push([dataDirectory, oldBytes]);
-    needs.push([mariadbDirectory, Math.max(0, mariadbGrowth * fileBytes - oldBytes)]);
-  } else {
-    // This is the new SQLite store, or an estimate for the old contents of another database.
-    needs.push([dataDirectory, fileBytes]);
+  }
+  const droppedBytes = server.data === 'none' ? (oldBytes ?? 0) : oldBytes;
+  if (server.storeUrl === undefined && droppedBytes !== undefined) {
+    const growth = Math.max(0, mariadbGrowth * fileBytes - droppedBytes);
+    needs.push([await mariadbDirectoryOf(server), growth]);
   }
   return needs;
 }
 
+/** The directory of the server's own MariaDB. If that does not run, its likely parent. */
+const mariadbDirectoryOf = ({ remote }: Server): Promise<string> =>
+  remote.step('mariadb_directory').then(
+    (line) => line.trim(),
+    () => workParent,
+  );
+
 /** The disk that has a directory, or will have it. */
 async function diskOf({ remote }: Server, directory: string) {
   const df = 'df --block-size 1 --output=avail,target';
-  const table = await remote.run(`${df} ${directory}/ 2> /dev/null || ${df} ${workParent}`);
+  const table = await remote.run(`${df} ${quote(directory)}/ 2> /dev/null || ${df} ${workParent}`);
 
   const [, freeBytes, mount = '/'] = /^ *(\d+) +(.+)$/m.exec(table) ?? [];
   return { mount, freeBytes: Number(freeBytes) };

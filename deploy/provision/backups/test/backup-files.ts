@@ -11,8 +11,8 @@ export const quietly: SetOptions = {
 export const threeNodes = ['n1', 'n2', 'n3'];
 
 /** Starts n1 to n3 with two data partitions. n4 is a spare node that does not run yet. */
-export const foundCluster = (copies = 3) =>
-  SimulatedCluster.found({ nodes: 4, latecomers: 1, copies, minInSync: 1, partitions: 2 });
+export const foundCluster = (minInSync = 1) =>
+  SimulatedCluster.found({ nodes: 4, latecomers: 1, copies: 3, minInSync, partitions: 2 });
 
 /** Writes the stores of simulated nodes into `set`, as SQLite files. */
 export async function writeFiles(

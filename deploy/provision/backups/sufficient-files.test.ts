@@ -10,7 +10,7 @@ import {
   timelineOf,
 } from '../../../broker/core/recovery/test/reports.ts';
 import { member } from '../../../broker/core/replica/test/replica-rig.ts';
-import { type JudgedFile, reasonAgainstSet } from './complete-set.ts';
+import { type JudgedFile, judgeFiles, missingText } from './sufficient-files.ts';
 
 /** The file of a member of the cluster a, b and c, in which every replica is in sync. */
 function fileOf(node: string, note: Partial<MemberNote> = {}, replicas = [0, 1, 2]): JudgedFile {
@@ -24,7 +24,8 @@ function withInSync(nodes: string[], version: number): Partial<MemberNote> {
   return { records: { ...everywhere(recordOn(all)), 2: record } };
 }
 
-const reasonAgainst = (...files: JudgedFile[]) => reasonAgainstSet(files) ?? 'none';
+const judge = (...files: JudgedFile[]) => judgeFiles({ files, missing: [] });
+const reasonAgainst = (...files: JudgedFile[]) => judge(...files).shortage ?? 'none';
 const withoutLast = [0, 1];
 
 test('one in-sync replica of each partition is enough', () => {
@@ -57,13 +58,46 @@ test('a replica does not count if it is doubtful, or in a store that replaced th
   assert.match(reasonAgainst(...files), 'in-sync replica of the catalog');
 });
 
-test('a set is refused if it mixes clusters, timelines, single nodes or names', () => {
+test('files suffice if fewer nodes than minInSync are missing', () => {
+  assert.is(reasonAgainst(fileOf('a'), fileOf('b')), 'none');
+  assert.match(reasonAgainst(fileOf('a')), 'may be only on b, c');
+
+  const records = everywhere(recordOn(['a', 'b', 'c'], { minInSync: 1 }));
+  assert.match(reasonAgainst(fileOf('a', { records }), fileOf('b', { records })), 'only on c');
+});
+
+test('a missing node counts also if the files know no replica of it', () => {
+  const missing = [{ node: 'd', reason: '' }];
+
+  assert.match(judgeFiles({ files: [fileOf('a'), fileOf('b')], missing }).shortage!, 'on c, d');
+});
+
+test('beside a missing node, the files need an in-sync replica, and no doubtful one', () => {
+  const lagging = withInSync(['c'], 2);
+  assert.match(reasonAgainst(fileOf('a', lagging), fileOf('b')), 'in-sync replica of partition 2');
+
+  assert.match(reasonAgainst(fileOf('a'), fileOf('b', { doubtful: [1] })), '1 may be only on b, c');
+});
+
+test('a file is left out if it is empty, of another node, or from before a recovery', () => {
+  const history = timelineOf('later');
+  for (const [third, reason] of [
+    [{ ...fileOf('c'), cluster: undefined }, 'c is left out. Its store is empty.'],
+    [{ ...fileOf('b'), node: 'c' }, 'c is left out. Its store is that of the node b.'],
+    [fileOf('c'), 'c is left out. Its store has missed a recovery.'],
+  ] as const) {
+    const { missing, shortage } = judge(fileOf('a', { history }), fileOf('b', { history }), third);
+
+    assert.equal([missing.map(missingText), shortage], [[reason], undefined]);
+  }
+});
+
+test('a set is refused if it mixes clusters, timelines or single nodes', () => {
+  const history = timelineOf('other', { recoveries: 0 });
   for (const [third, reason] of [
     [{ ...fileOf('c'), cluster: { ...cluster, id: 'c2' } }, 'a and c belong to different clusters'],
-    [fileOf('c', { history: timelineOf('later') }), 'a and c are on different timelines'],
+    [fileOf('c', { history }), 'a and c are on different timelines'],
     [{ ...fileOf('c'), note: blankNote }, 'c is that of a single node'],
-    [{ ...fileOf('b'), node: 'c' }, 'c is that of the node b'],
-    [{ ...fileOf('c'), cluster: undefined }, 'c is empty'],
   ] as const) {
     assert.match(reasonAgainst(fileOf('a'), fileOf('b'), third), reason);
   }

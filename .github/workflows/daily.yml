@@ -23,6 +23,7 @@ jobs:
           - faults
           - recovery
           - year
+          - backups
           - deployment
           - operations
           - packages

@@ -2,7 +2,8 @@ import * as assert from 'uvu/assert';
 import type { Shell } from '../readme/with-shell.ts';
 import { testUnless } from '../rig/test-unless.ts';
 import { installing, outputOf, provision } from './follow-guide.ts';
-import { missingServers, withServers } from './with-servers.ts';
+import { ctrlC, runProvision } from './run-provision.ts';
+import { type Laptop, missingServers, withServers } from './with-servers.ts';
 
 const test = testUnless(missingServers());
 
@@ -45,13 +46,19 @@ async function backUpSingleServer(shell: Shell): Promise<void> {
   assert.is(await outputOf(shell, 'find backups -perm /077'), '');
 }
 
-/** Makes a restore fail after the node has stopped, and completes it. */
-async function restoreSingleServer(shell: Shell): Promise<void> {
+/** Makes a restore fail after an interrupted one, and completes it. */
+async function restoreSingleServer(laptop: Laptop): Promise<void> {
+  const { shell } = laptop;
   await send(shell, 'later');
   await expectFailure(shell, fromCron(`${provision} restore`), 2, /ago.*must be off.*--yes/s);
 
   const obstacle = '/var/lib/chasqui/chasqui.db.restored';
   await asRoot(shell, `mkdir ${obstacle}`);
+  await expectFailure(shell, `${provision} restore --yes`, 1, /No store has changed/);
+  await expectMessages(shell, ['first', 'later']);
+
+  const typing = [/restoring its store/, ctrlC] as const;
+  await runProvision(laptop, 'restore --yes', { typing, exitCode: 130 });
   await expectFailure(shell, `${provision} restore --yes`, 1, /restore is unfinished/);
   await asRoot(shell, `rmdir ${obstacle}; ! systemctl start chasqui`);
   await expectFailure(shell, backup, 2, /restore was interrupted/);
@@ -68,7 +75,6 @@ async function restoreSingleServer(shell: Shell): Promise<void> {
 async function restoreCluster(shell: Shell): Promise<void> {
   const lines = `'n2 admin@203.0.113.2 mariadb' 'n3 admin@203.0.113.3 mariadb'`;
   await outputOf(shell, `printf '%s\\n' ${lines} >> servers.txt && ${provision}`);
-  await expectFailure(shell, `${provision} restore --yes`, 2, /has the nodes n1, and servers.txt/);
 
   await send(shell, 'second');
   await outputOf(shell, backup);
@@ -80,18 +86,22 @@ async function restoreCluster(shell: Shell): Promise<void> {
 }
 
 async function failBackup(shell: Shell): Promise<void> {
-  const sets = await outputOf(shell, 'sha256sum backups/*/*');
   await outputOf(shell, 'ssh admin@203.0.113.2 sudo systemctl stop chasqui mariadb');
+  await expectFailure(shell, backup, 1, /n2 is left out.*cannot be reached.*is partial/s);
 
-  await expectFailure(shell, backup, 1, /n2: .*cannot be reached.*last good set is .* ago/s);
+  const sets = await outputOf(shell, 'sha256sum backups/*/*');
+  await outputOf(shell, 'ssh admin@203.0.113.3 sudo systemctl stop chasqui mariadb');
+  await expectFailure(shell, backup, 1, /do not suffice.*last good set is .* ago, without n2/s);
+
   assert.is(await outputOf(shell, 'sha256sum backups/*/*'), sets);
   assert.not.match(await asRoot(shell, 'ls /var/lib'), 'chasqui-transfer');
 }
 
 test('backups from cron are restored onto the same servers, and a failed run keeps the last set', () =>
-  withServers(['prepared', 'prepared', 'prepared'], async ({ shell }) => {
+  withServers(['prepared', 'prepared', 'prepared'], async (laptop) => {
+    const { shell } = laptop;
     await backUpSingleServer(shell);
-    await restoreSingleServer(shell);
+    await restoreSingleServer(laptop);
     await restoreCluster(shell);
     await failBackup(shell);
   }));

@@ -26,6 +26,30 @@ table ip cloud {
   }
 }`;
 
+/** Like `ufw limit ssh`, these rules refuse the sixth connection to a server in 30 seconds. */
+const loginRules = `
+table ip logins {
+  set recent {
+    type ipv4_addr
+    flags dynamic
+  }
+  set accepted {
+    type ipv4_addr
+    flags dynamic
+    counter
+  }
+  chain limit_ssh {
+    type filter hook forward priority filter
+    tcp dport 22 ct state new add @recent { ip daddr limit rate over 2/minute burst 5 packets } reject with tcp reset
+    tcp sport 22 tcp flags & (syn | ack) == syn | ack add @accepted { ip saddr }
+  }
+}`;
+
+export interface LoginLimit extends Disposable {
+  /** The private addresses of the servers that have accepted more than one ssh connection. */
+  repeated(): string[];
+}
+
 /**
  * Network namespaces for a laptop behind NAT, a router, and servers whose public addresses exist
  * only in the router. No link leads to this machine's own network, so no packet can leave them.
@@ -82,6 +106,19 @@ export class CloudNetwork implements Disposable {
     this.#ip('router', `link set server${number} master servers`);
   }
 
+  /** Limits and counts the laptop's ssh connections, until the result is disposed. */
+  limitLogins(): LoginLimit {
+    this.#run('router', ['nft', loginRules]);
+    return {
+      repeated: () => {
+        const set = this.#run('router', ['nft', 'list set ip logins accepted']);
+        const counts = [...set.matchAll(/([\d.]+) counter packets (\d+)/g)];
+        return counts.filter(([, , count]) => Number(count) > 1).map(([, address]) => address!);
+      },
+      [Symbol.dispose]: () => this.#run('router', ['nft', 'delete table ip logins']),
+    };
+  }
+
   [Symbol.dispose](): void {
     for (const namespace of this.#namespaces) {
       spawnSync('ip', ['netns', 'delete', namespace]);
@@ -111,9 +148,9 @@ export class CloudNetwork implements Disposable {
     }
   }
 
-  #run(place: string, command: readonly string[]): void {
+  #run(place: string, command: readonly string[]): string {
     const [program, ...args] = [...this.commandIn(place), ...command];
-    execFileSync(program!, args);
+    return execFileSync(program!, args, { encoding: 'utf8' });
   }
 }
 

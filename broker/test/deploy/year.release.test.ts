@@ -8,6 +8,7 @@ import { checkChangesNothing } from './year/listed-servers.ts';
 import {
   addSetting,
   finalize,
+  interruptUpgrade,
   readUnitsAndSettings,
   reinstallZooKeeper,
   rollBack,
@@ -52,7 +53,7 @@ test('servers of 0.7.0 live through a year of upgrades, certificates and losses,
     await liveThrough(year, upgrade);
     await liveThrough(year, addSetting);
     await liveThrough(year, goBack);
-    await liveThrough(year, upgrade);
+    await liveThrough(year, interruptUpgrade);
     await liveThrough(year, finalize);
     await liveThrough(year, reinstallZooKeeper);
 

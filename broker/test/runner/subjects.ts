@@ -11,6 +11,7 @@ const patterns = {
   faults: /\/faults\//,
   recovery: /\/recovery\/|\/seams\//,
   year: /\/deploy\/year/,
+  backups: /\/deploy\/(?:bad-day|backup-and-restore)/,
   deployment: /three-servers|one-to-three|deploy-cluster|systemd/,
   operations: /\/deploy\/|\/commands\/(?:up|serve)\/|up-cluster|integration\/start/,
   packages: /\/test\/release\/|^examples\/|plugins/,

@@ -6,6 +6,7 @@ import { supportedFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { runCommands } from '../../readme/run-commands.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import { commandsOf, follow, installing, outputOf, provision } from '../follow-guide.ts';
+import { ctrlC, runProvision } from '../run-provision.ts';
 import type { Laptop } from '../with-servers.ts';
 import { listedAddresses, onLaptop, onServers, readCluster } from './listed-servers.ts';
 import { createOldClone } from './old-clone.ts';
@@ -74,6 +75,19 @@ export async function upgrade(year: Year): Promise<void> {
 
   await checkRelease(laptop, newVersion, oldRelease.level);
   assert.equal(await loadedSettings(laptop, hold), [hold, hold, hold]);
+}
+
+/** Interrupts an upgrade while the first node is stopped, and runs it again. */
+export async function interruptUpgrade({ laptop, ledger }: Year): Promise<void> {
+  await ledger.sendDuring(async () => {
+    const typing = [/n1: upgrading from/, ctrlC] as const;
+    const output = await runProvision(laptop, 'upgrade', { typing, exitCode: 130 });
+    assert.match(output, 'Interrupted. Stopped: chasqui on n1.');
+
+    await runProvision(laptop, 'upgrade');
+  });
+
+  await checkRelease(laptop, newVersion, oldRelease.level);
 }
 
 /** Changes the settings during the hold. The level must stay. */

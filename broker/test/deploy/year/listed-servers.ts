@@ -19,7 +19,8 @@ export async function onLaptop(laptop: Laptop, script: string, input = ''): Prom
   const options = { cwd: laptop.clone, env: laptop.env, maxBuffer: 64 * 2 ** 20 };
 
   const running = promisify(execFile)(command, args, options);
-  running.child.stdin!.end(input);
+  // A script may end before it has read its input. Its exit code then decides.
+  running.child.stdin!.on('error', () => {}).end(input);
   return (await running).stdout.trim();
 }
 

@@ -144,6 +144,24 @@ test('L ends the session at the node after giving messages back, and the screen 
     assert.is((await run('queue browse secrets')).rows[0].attempts, 0);
   }));
 
+test('the screen makes no other request during a logout, and goes on if the logout fails', () =>
+  withCommands(async () => {
+    await using client = await connect();
+    await using ui = new TestScreen(client, { contextName: 'ana', view: 'queues' });
+
+    let hasPolled = false;
+    client.sessions.logOut = async () => {
+      ui.session.update();
+      ui.screen.read('probe', async () => (hasPolled = true));
+      await client.users.me();
+      throw new Error('The logout has failed.');
+    };
+    await ui.press('L<down><enter>');
+
+    await ui.until(/● live.*The logout has failed/s);
+    assert.not(hasPolled);
+  }));
+
 test('the first admin can set a password before logging out, and is not logged in again without it', () =>
   withScreen({}, async (_, client, { url }) => {
     let ownerLogins = 0;

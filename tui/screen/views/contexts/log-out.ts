@@ -63,6 +63,8 @@ async function logOut(screen: Screen, signal: AbortSignal): Promise<void> {
   const broker = { ...screen.connection.markedBroker, logInAsOwner: undefined };
   // Received messages and the demo's queues can be given back only while the session lasts.
   const leaving = screen.connect(broker, screen.view);
+  // A request that arrived just after the logout would count as a program's failed login.
+  leaving.connection.polls.stop();
   await screen.disconnect();
 
   const onDone = ({ sentence }: VerbOutcome) => {
@@ -71,6 +73,7 @@ async function logOut(screen: Screen, signal: AbortSignal): Promise<void> {
     next.activity.tell('ok', sentence);
   };
   await runVerb(leaving, { verb: 'logout', label: 'log out', onDone }, signal).catch(
-    (error: unknown) => leaving.activity.tell('error', errorText(error)),
+    (error: unknown) =>
+      leaving.connect(broker, screen.view).activity.tell('error', errorText(error)),
   );
 }

@@ -30,6 +30,7 @@ const keysWithoutCursor: readonly Action['key'][] = [
   'help',
   'history',
   'log',
+  'logOut',
   'flow',
   'redraw',
   'suspend',

@@ -118,6 +118,14 @@ test('a key for a cause that has ended by itself changes no other queue, also se
     assert.equal(await pausedIn(client), ['bills']);
   }));
 
+test('L asks at its first press after the cursor has moved, because it acts on no row', () =>
+  withHome(['orders'], async (ui, client) => {
+    await client.queues.remove('orders');
+    await notice(ui, /Nothing needs attention.*▸ +bills/s);
+
+    assert.match(await ui.press('L'), '▸ Stay logged in');
+  }));
+
 test('a key does not follow a cause that has passed to another queue', () =>
   withHome(['orders'], async (ui, client) => {
     await ui.lookAway(async () => {

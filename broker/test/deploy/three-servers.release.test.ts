@@ -12,8 +12,10 @@ import { UserAtTerminal } from '../../../tui/test/user-at-terminal.ts';
 import { narrow } from '../../../tui/test/with-up.ts';
 import type { Shell } from '../readme/with-shell.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 import { follow, installing, outputOf, provision } from './follow-guide.ts';
 import { type Laptop, missingServers, withServers } from './with-servers.ts';
+import { readCluster } from './year/listed-servers.ts';
 
 const test = testUnless(missingPackage('tmux') ?? missingServers());
 
@@ -108,6 +110,15 @@ function withUser(
   });
 }
 
+/** Waits until no partition counts on a lost node. ZooKeeper may have to elect a leader first. */
+async function untilFailedOver(laptop: Laptop, lost: string): Promise<void> {
+  await waitUntil(`${lost} is in no in-sync set`, async () => {
+    const { partitions } = await readCluster(laptop);
+    const replicas = partitions.flatMap(({ replicas }) => replicas);
+    return !replicas.some(({ node, inSync }) => node === lost && inSync);
+  });
+}
+
 /** Runs the two users' journey. Halfway, the server of their login loses power. */
 async function runJourney(laptop: Laptop): Promise<void> {
   const open = 'sed s/REGISTRATION=closed/REGISTRATION=open/ deploy/chasqui.env > chasqui.env';
@@ -120,6 +131,7 @@ async function runJourney(laptop: Laptop): Promise<void> {
 
       await laptop.destroy(2);
       await Promise.all([ana, leo].map((user) => user.sees(/● live.*n2 does not respond/)));
+      await untilFailedOver(laptop, 'n2');
 
       await useTopics(ana, leo, receiveFromRow);
       await deleteAll(ana, leo);

@@ -31,10 +31,11 @@ import { textWidth } from '../terminal/text-width.ts';
 import type { Token } from '../terminal/theme.ts';
 import { safetyOf } from '../views/cluster/safety.ts';
 import { readChart } from '../views/queues/chart-pane.ts';
+import { adviceText, allowLines, keyHint } from './advice-text.ts';
 import { isOfCluster } from './current-incidents.ts';
 import { openAction, readExamined, readGroup, repairsOf } from './incident-actions.ts';
 import type { IncidentRow } from './shown-incidents.ts';
-import { adviceText, allowLines, incidentLook, keyHint } from './verdict.ts';
+import { incidentLook } from './verdict.ts';
 
 /** Rows that belong together. In a small pane, the parts with the lowest `need` get the rows. */
 interface Part {

@@ -1,7 +1,4 @@
-import { adviceOf, anyQueue, followedBy } from '../../../proto/diagnosis/advice.ts';
-import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
 import { effects, type Harm } from '../../../proto/diagnosis/effects.ts';
-import { missingComparisonText } from '../../../proto/diagnosis/missing-comparison.ts';
 import {
   causes,
   effectOf,
@@ -11,12 +8,9 @@ import {
   type Severity,
   severityOf,
 } from '../../../proto/diagnosis/verdict.ts';
-import { culpritOf } from '../../../proto/diagnosis/wait-findings.ts';
 import type { CurrentIncident, Queue, Subscription } from '../../client/client.ts';
-import { findingAgeText } from '../../text/incident-text.ts';
-import { keysOf } from '../keys.ts';
 import { isLeaderless } from '../messages/message.ts';
-import { type Line, paragraph, span } from '../terminal/line.ts';
+import { type Line, span } from '../terminal/line.ts';
 import { wrapWords } from '../terminal/text-width.ts';
 import type { Token } from '../terminal/theme.ts';
 
@@ -105,45 +99,6 @@ export const waitingToken = (why: readonly Reason[]) =>
  */
 export const knownText = (group: Queue | Subscription | undefined, text: string): string =>
   group !== undefined && isLeaderless(group) ? '?' : text;
-
-/**
- * The node's sentence, followed by the advice and the key that helps. `verdict` may have the
- * results of a comparison.
- */
-export function reasonText(reason: Reason, verdict: readonly Reason[] = [reason]): string {
-  const compared = verdict.find(({ cause }) => cause === reason.cause) ?? reason;
-  const advice = adviceOf(compared, anyQueue, compared.causes?.[0], verdict);
-  const finding = culpritOf(compared)?.sentence ?? missingComparisonText(compared);
-  const age = findingAgeText(compared.examinedAt, Date.now());
-
-  // A harmless fact asks for nothing, but its advice may say what to check before its key.
-  const wayOut =
-    (severityOf(reason) !== 'fine' || advice.key) && adviceText(advice, keyHint(advice));
-  return [reason.sentence, finding, finding && age, wayOut].filter(Boolean).join(' ');
-}
-
-/** The key of an advice with its effect: `P postpones them`. */
-export const keyHint = ({ key }: Advice): string | undefined =>
-  key && `${keysOf(key[0])[0]} ${key[1]}`;
-
-/** An advice with its key or command. A repair that is not yet safe follows "then:". */
-export function adviceText({ text, repair }: Advice, step: string | undefined): string {
-  if (step === undefined) {
-    return text;
-  }
-  return repair && !repair.isSafe ? followedBy(text, step) : `${text} ${step}`;
-}
-
-/** The lines that say how to declare a state normal, one for each option in the advice. */
-export function allowLines(advice: readonly Advice[], width: number, hasKey = true): Line[] {
-  const verb = hasKey ? `${keysOf('options')[0]} sets` : 'Set';
-  const offers = advice
-    .filter(({ hidesHang }) => !hidesHang)
-    .flatMap(({ allow }) => allow?.slice(-2).join(' ') ?? []);
-  return [...new Set(offers)].flatMap((offer) =>
-    paragraph(`Normal? ${verb} ${offer}`, width, 'muted'),
-  );
-}
 
 /** The findings that need attention, worst first. */
 export function troublesIn(why: readonly Reason[]): readonly Reason[] {

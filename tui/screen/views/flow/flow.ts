@@ -2,8 +2,9 @@
 import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, thousandsText } from '../../../text/numbers.ts';
 import { errorText } from '../../broker-connection.ts';
+import { reasonText } from '../../diagnosis/advice-text.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
-import { knownText, lookOf, reasonText, signedLines } from '../../diagnosis/verdict.ts';
+import { knownText, lookOf, signedLines } from '../../diagnosis/verdict.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import { type Action, moveActions, type Pane, reactionMs, withSpare } from '../../page.ts';

@@ -18,19 +18,12 @@ import {
   timeLeftText,
 } from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
+import { allowLines, reasonText } from '../../diagnosis/advice-text.ts';
 import { advisedOption, advisedPostpone, advisedRetry } from '../../diagnosis/advised-actions.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
 import { refusalLines } from '../../diagnosis/refusals.ts';
-import {
-  allowLines,
-  countToken,
-  knownText,
-  lookOf,
-  reasonText,
-  signedLines,
-  troublesIn,
-} from '../../diagnosis/verdict.ts';
+import { countToken, knownText, lookOf, signedLines, troublesIn } from '../../diagnosis/verdict.ts';
 import {
   type Column,
   countColumn,

@@ -43,7 +43,7 @@ export function lookOf(reason: Reason): VerdictLook {
   if (severity !== 'fine') {
     return troubleLook(effects[effectOf(reason)].harm, severity);
   }
-  return reason.cause === 'keeping_up' ? severityLooks.fine : harmlessLook;
+  return harmlessLook;
 }
 
 /** The sign and colour of an incident. */

@@ -1,5 +1,5 @@
 // The findings about the pace of a queue or subscription: it is late, it falls behind, it waits for
-// a node, or it keeps up. cause-row.ts explains a row.
+// a node, or it has no cause. cause-row.ts explains a row.
 
 import { allowedWait } from './allowances.ts';
 import { queueRow } from './cause-row.ts';
@@ -186,32 +186,33 @@ export const waitsForNode = queueRow({
   lacks: () => 'speed',
 });
 
-/** The finding about a queue or subscription that has no problem. */
+/**
+ * The finding about a queue or subscription that has no cause. No rule covers every fault, so the
+ * sentence gives numbers and no judgement.
+ */
 export const keepingUp = queueRow({
   cause: 'keeping_up',
-  meaning: 'The queue is healthy. It may be draining a backlog, and then has its `limit`.',
+  meaning: 'No other cause applies. A queue with a backlog has its `limit`.',
   find(health) {
+    const { ready, leased = 0 } = health.counts;
     const limited = hasBacklog(health) ? limitFacts(health) : undefined;
-    return { facts: { ready: health.counts.ready, ...health.rates, ...limited } };
+    return { facts: { ready, leased, ...health.rates, ...limited } };
   },
   facts: {
     ready: 'public',
+    leased: 'public',
     inPerSecond: 'public',
     outPerSecond: 'public',
     limit: 'public',
     maxLeased: 'public',
   },
   isHarmless: () => true,
-  sentence({ ready, outPerSecond, maxLeased }, queue) {
-    if (queue.paused) {
-      return 'Paused, nothing waiting.';
-    }
-    if (!hasBacklog(queue)) {
-      return 'Keeps up.';
-    }
-    return `Catching up: ${countWords(ready)} waiting, ${outWords(outPerSecond, maxLeased)}.`;
+  sentence({ ready, leased, inPerSecond, outPerSecond, maxLeased }, { paused }) {
+    const counts = `${countWords(ready)} ready, ${countWords(leased)} leased`;
+    const rates = `in ${rateWords(inPerSecond)}, ${outWords(outPerSecond, maxLeased)}`;
+    return `${paused ? 'Paused: ' : ''}${counts}, ${rates}.`;
   },
-  title: 'Keeps up',
+  title: 'No cause found',
   effect: 'none',
   advise: () => ({ text: '' }),
 });

@@ -47,7 +47,7 @@ export function verdict(health: Health, mayRead: boolean): Reason[] {
     .filter((one) => !isTrouble(one) && one.allowance?.flag === allowedWait.flag)
     .filter(({ row }) => !row.isAside?.(health));
 
-  // The reason for an allowed wait says more than "Keeps up".
+  // The reason for an allowed wait says more than the plain numbers.
   const main = [...troubles, ...waits];
   if (main.length === 0) {
     main.push(findingOf(keepingUp, health)!);

@@ -121,7 +121,7 @@ test('a screen that opens after an incident and a restart of all nodes shows whe
       await terminal.until(/╭ payments /);
       await terminal.type('H');
       await terminal.until(new RegExp(`3× .*database is down.*${began}.*▼.*\\[1h\\]`, 's'));
-      await terminal.until(/Keeps up/);
+      await terminal.until(/0 ready, 0 leased/);
     });
     const shell = spawnChasqui(
       ['queue', 'history', 'payments', '--json', '--url', cluster.address('n1')],

@@ -57,7 +57,7 @@ test('a flood is recorded although nobody asks, and is mentioned after its end a
     },
     async (q) => {
       const [{ sentence = '', lastIncident } = {}] = await q.why();
-      assert.is(sentence, 'Keeps up.');
+      assert.match(sentence, /^0 ready, 0 leased, in /);
       assert.equal([lastIncident], await q.incidents());
       assert.is(lastIncident!.summary, 'a flood with project wonka');
       assert.match(lastIncident!.sentence, /^Late by up to \d+[sm]: more arrivals\.$/);

@@ -130,12 +130,12 @@ scenario('silent workers count until their leases run out', {}, async (rig) => {
 });
 
 scenario(
-  'a backlog that drains while nothing arrives is catching up, unless the option is set',
+  'a backlog that drains while nothing arrives is not late, unless the option is set',
   {},
   async (rig) => {
     await rig.send(500);
     await rig.work(70, 0, 1);
-    assert.match(await rig.why(), /^Catching up: 430 waiting/);
+    assert.match(await rig.why(), /^430 ready, 0 leased, in 0\/s/);
     assert.is((await rig.metrics()).waitSeconds, 70);
     await rig.take(1);
     assert.is(await rig.isLate(), false);

@@ -67,7 +67,7 @@ test('a failing queue names its share and commonest error, also after a restart,
     assert.equal(await why(), ['Failing: no database. 40 waiting for a retry.']);
     assert.equal(await rig.router.queues.retry(ann, 'q', {}), { retried: 40 });
     await ack(40);
-    assert.equal(await why(), ['Keeps up.']);
+    assert.equal(await why(), ['0 ready, 0 leased, in 0/s, out 8/s.']);
   }, node);
 });
 
@@ -78,7 +78,7 @@ test('a rare failure is no trouble, and failures without a pause are', () =>
     await send(50);
     await fail(1, 'rare');
     await ack(49);
-    assert.equal(await why(), ['Keeps up.']);
+    assert.equal(await why(), ['0 ready, 0 leased, in 10/s, out 9.8/s.']);
     await rig.router.queues.purge(ann, 'q', 'all');
     rig.clock.tick(60_000);
     await send(10);
@@ -147,7 +147,7 @@ test('the count is absent while an older release leads, and the verdict still wo
       );
     const router = new NodeRouter(override(rig.runtime, { query }), 'memory');
     assert.not('retrying' in (await router.getQueue(ann, 'q')));
-    assert.equal(await tools({ router }).why(), ['Keeps up.']);
+    assert.equal(await tools({ router }).why(), ['0 ready, 0 leased, in 0/s, out 0/s.']);
   }));
 
 test('below feature level 5, a retry and the list of retrying messages ask for an upgrade', () =>

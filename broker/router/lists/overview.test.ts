@@ -83,7 +83,7 @@ scenario(
   'a full, paused queue without consumers has three causes, worst first',
   async ({ queue, send, why, router, clock }) => {
     await queue('q', 0, { maxLength: 5 });
-    assert.equal(await why('q'), ['keeping_up: Keeps up.']);
+    assert.equal(await why('q'), ['keeping_up: 0 ready, 0 leased, in 0/s, out 0/s.']);
     await send('q', 5);
     const sentAt = new Date(clock.now()).toISOString();
     await router.queues.pause(ann, 'q', true);
@@ -119,7 +119,7 @@ scenario(
     await queue('q', 2);
     const [parent] = await take('q', 1);
     clock.tick(6_000);
-    assert.equal(await why('q'), ['keeping_up: Keeps up.'], 'a long job alone is none');
+    assert.match((await why('q')).join(), /^keeping_up: 1 ready, 1 leased/, 'a long job is none');
     const child = (await router.queues.browse(ann, 'q', { state: 'ready', limit: 1 })).items[0]!.id;
     const stop = new AbortController();
     const wait = router.messageEnds(ann, { ids: [parent!.id, child], waitMs: 60_000 }, stop.signal);
@@ -131,7 +131,7 @@ scenario(
       `deadlock: Possible deadlock: a caller waits for ${child}, while ${parent!.id} has run for 6s.`,
     ]);
     await take('q', 1);
-    assert.equal(await why('q'), ['keeping_up: Keeps up.']);
+    assert.equal(await why('q'), ['keeping_up: 0 ready, 2 leased, in 0.1/s, out 0/s.']);
     stop.abort();
     await wait.catch(() => {});
   },
@@ -154,7 +154,7 @@ scenario(
     const stop = new AbortController();
     const wait = router.messageEnds(ann, { ids: [items[0]!.id], waitMs: 60_000 }, stop.signal);
     for (let asked = 0; asked < 20; asked++) {
-      assert.equal(await why('q'), ['keeping_up: Catching up: 20 waiting, out 0/s.']);
+      assert.equal(await why('q'), ['keeping_up: 20 ready, 1 leased, in 8.1/s, out 0/s.']);
     }
     stop.abort();
     await wait.catch(() => {});
@@ -169,7 +169,7 @@ scenario(
     const [held] = await take('q', 1);
     clock.tick(59_000);
     await take('q', 1);
-    assert.equal(await why('q'), ['keeping_up: Keeps up.']);
+    assert.equal(await why('q'), ['keeping_up: 0 ready, 2 leased, in 0/s, out 0/s.']);
     clock.tick(2_000);
     assert.equal(await why('q'), [`held_too_long: worker-7 has held ${held!.id} for 1m.`]);
   },
@@ -185,7 +185,7 @@ scenario(
       router.queues.settle(ann, 'q', { ...nothing, extend: [{ lease: held!.lease, leaseMs }] });
     await hide(600_000);
     clock.tick(590_000);
-    assert.equal(await why('q'), ['keeping_up: Keeps up.']);
+    assert.equal(await why('q'), ['keeping_up: 0 ready, 1 leased, in 0/s, out 0/s.']);
     await hide(30_000);
     assert.match((await why('q'))[0]!, 'held_too_long');
   },
@@ -199,10 +199,10 @@ scenario(
     assert.equal(await why('q'), ['falling_behind: Falling behind: in 100/s, out 12/s.']);
     clock.tick(5_000);
     await ack('q', 1);
-    assert.match((await why('q'))[0]!, 'Catching up');
+    assert.match((await why('q'))[0]!, /^keeping_up: 439 ready/);
     clock.tick(60_000);
     await ack('q', 60);
-    assert.equal(await why('q'), ['keeping_up: Catching up: 379 waiting, out 12/s.']);
+    assert.equal(await why('q'), ['keeping_up: 379 ready, 0 leased, in 0/s, out 12/s.']);
   },
 );
 
@@ -223,7 +223,7 @@ test('dead letters lead for an hour, also after a restart, and only readers see 
     ]);
     node.clock.tick(3_600_000);
     assert.equal(await why('q'), [
-      'keeping_up: Keeps up.',
+      'keeping_up: 0 ready, 0 leased, in 0/s, out 0/s.',
       'dead_letters: 3 dead letters, 2 of them: card declined.',
     ]);
   }, node);
@@ -329,7 +329,7 @@ scenario(
       [
         '30 Full: 2 of 2, drops the oldest messages.',
         '30 No consumers, 30 waiting, oldest 1s.',
-        '0 Paused, nothing waiting.',
+        '0 Paused: 0 ready, 0 leased, in 0/s, out 0/s.',
       ],
     );
     assert.is(await names({ search: 'is:paused' }, 'subscription'), 'a');
@@ -470,12 +470,12 @@ test('why tells of forgotten dedup ids until their window has ended, and only fo
     const sentence = 'Too many dedup ids: they are forgotten 5m early.';
     assert.equal(
       [await why('a'), await why('busy')],
-      [['keeping_up: Keeps up.'], [`dedup_full: ${sentence}`]],
+      [['keeping_up: 0 ready, 0 leased, in 0/s, out 0/s.'], [`dedup_full: ${sentence}`]],
     );
     assert.is(await names({ sort: 'trouble' }), 'busy a');
     assert.is(rig.runtime.figures.forgottenIds, 2);
     rig.clock.tick(300_000);
-    assert.equal(await why('busy'), ['keeping_up: Keeps up.']);
+    assert.equal(await why('busy'), ['keeping_up: 0 ready, 0 leased, in 0/s, out 0/s.']);
   }));
 
 test.run();

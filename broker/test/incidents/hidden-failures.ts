@@ -156,7 +156,7 @@ const movedLetters: Incident = {
       causes: [new RegExp(`^no IBAN: 1 queue, ${count} messages.*${finding}`, 's')],
       async repair(why) {
         expectParagraphs(await type('queue', 'why', 'tasks-dead'), [
-          /^Keeps up|^Catching up/,
+          /^\d+ ready, 0 leased/,
           /^Holds dead letters/,
         ]);
         const selected = await why.follow('queue browse', '--json', '--count', '200');

@@ -30,5 +30,5 @@ export const expectRecorded = (past: Past): Promise<void> => expectListed(past, 
 export async function expectEnded(past: Past): Promise<void> {
   await expectListed(past, 'from|at');
   const why = await type('queue', 'why', past.queue);
-  why.says(new RegExp(`^Keeps up\\.\n +It was \\w+ (from|at) .*: ${past.cause}\\.$`, 'm'));
+  why.says(new RegExp(`^\\d+ ready, .*\n +It was \\w+ (from|at) .*: ${past.cause}\\.$`, 'm'));
 }

@@ -21,7 +21,8 @@ const flood: Incident = {
   findings: [{ kind: 'flood', state: 'ready', of: 9, isSample: false, sentence: 'All\u202e do.' }],
 };
 const floodWords = 'from 2020-01-31 03:02 to 03:41, by up to 6m: a flood with project ␛[2J␊88213.';
-const keepsUp = { cause: 'keeping_up', since: null, facts: {}, sentence: 'Keeps up.' };
+const numbers = '0 ready, 0 leased, in 0/s, out 0/s.';
+const keepsUp = { cause: 'keeping_up', since: null, facts: {}, sentence: numbers };
 
 type Run = (line: string, isTerminal?: boolean) => ReturnType<typeof runCommandLine>;
 
@@ -69,7 +70,7 @@ test('why mentions the last incident, escapes its values, and ends with 0', () =
     (path) => (path.includes('/why') ? [{ ...keepsUp, lastIncident: flood }] : 'route_not_found'),
     async (run) => {
       const { exitCode, out } = await run('queue why q');
-      assert.equal([exitCode, out], [0, `Keeps up.\n  It was late ${floodWords}\n`]);
+      assert.equal([exitCode, out], [0, `${numbers}\n  It was late ${floodWords}\n`]);
     },
   ));
 
@@ -120,7 +121,7 @@ test('a node of release 0.5.0 still compares, and --past asks for an upgrade', (
   return withAnswers(bodyOf, async (run, url) => {
     await using client = await connect({ nodes: url, token: 'x' });
     assert.equal(await client.queues.why('q', { compare: true, recorded: true }), [keepsUp]);
-    assert.is((await run('queue why q')).out, 'Keeps up.\n');
+    assert.is((await run('queue why q')).out, `${numbers}\n`);
     for (const line of ['queue why q --past', 'why --past']) {
       assert.match((await run(line, false)).err, 'upgrade_needed');
     }

@@ -174,7 +174,7 @@ test('queue why warns of a refused program below the verdict, and its command ca
     const { out, exitCode } = await rig.run('queue why orders', terminal);
     assert.match(
       out,
-      /^Keeps up\.\nWarning: Programs lack a permission\.\n {2}Odd ␛.* Attempts: 9/,
+      /^0 ready, .*\nWarning: Programs lack a permission\.\n {2}Odd ␛.* Attempts: 9/,
     );
     assert.is(exitCode, 0);
 

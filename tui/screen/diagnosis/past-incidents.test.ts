@@ -59,11 +59,11 @@ test('I lists all incidents, and Enter goes to the queue, whose verdict has the 
     assert.match(ui.text, /builds +late +a flood with project 88213.*mail +failing +smtp/s);
     assert.match(ui.text, /As seen at 2020-01-31 03:05:.*96% of the waiting/s);
 
-    assert.match(await ui.press('j<enter>'), /Keeps up\..*It was failing from 2020-01-30 23:50/s);
+    assert.match(await ui.press('j<enter>'), /0 leased.*It was failing from 2020-01-30 23:50/s);
     assert.match(await ui.press('I'), 'Incidents of mail');
     assert.not.match(ui.text, 'builds');
     assert.match(await ui.press('I'), 'builds');
-    assert.match(await ui.press('<escape>'), 'Keeps up.');
+    assert.match(await ui.press('<escape>'), '0 ready, 0 leased');
   });
 });
 

@@ -191,7 +191,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     health: { symptoms: { lost: [{ expired: 50, dropped: 1, lastAt: since }] } },
     says: 'Deleted: 50 messages expired and 1 message dropped at a size limit, the last 2m ago.',
   },
-  keeping_up: { health: {}, says: 'Keeps up.' },
+  keeping_up: { health: {}, says: '0 ready, 0 leased, in 0/s, out 0/s.' },
 };
 
 interface NodeCase {

@@ -6,6 +6,7 @@ import type { Filler } from '../quotas.ts';
 import { sumOf } from '../sum.ts';
 import type { Changes } from './changes.ts';
 import { type Contact, mergeContacts, mergeWaiting, type Waiting } from './lateness.ts';
+import type { LeaseTrend } from './lease-growth.ts';
 import { type LimitSymptoms, mergeLimits } from './limits-reached.ts';
 import type { Sickness } from './node-problems.ts';
 import type { Tries } from './tries.ts';
@@ -50,6 +51,8 @@ export interface Symptoms extends LimitSymptoms {
    * `held` to every caller.
    */
   holders?: Readonly<Record<string, string>>;
+  /** For each partition that has had leases lately. Releases before 0.9.0 omit it. */
+  leaseTrends?: readonly LeaseTrend[];
   /** A ready message whose end a caller waits for. */
   awaited?: { readonly message: string };
   /** The number of ready jobs that wait for their own cancelled runs. */
@@ -260,7 +263,8 @@ function mergeSymptoms(options: Settings, reports: readonly HealthReport[]): Sym
       Object.assign(symptoms, { [name]: found.at(earliest.some((one) => one === name) ? 0 : -1) });
     }
   }
-  for (const name of ['tries', 'lateAcks', 'deadErrors', 'moved', 'lost'] as const) {
+  const lists = ['tries', 'lateAcks', 'deadErrors', 'moved', 'lost', 'leaseTrends'] as const;
+  for (const name of lists) {
     Object.assign(symptoms, { [name]: all.flatMap((one): readonly unknown[] => one[name] ?? []) });
   }
   symptoms.limit = mergeLimits(reports);

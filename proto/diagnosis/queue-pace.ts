@@ -7,6 +7,7 @@ import { changeLines } from './change-lines.ts';
 import { changeFacts, changesIn } from './changes.ts';
 import { isLosing } from './failed-attempts.ts';
 import { type Health, hasConsumers, isConsumed, overdueMs } from './health.ts';
+import { growingHolder } from './lease-growth.ts';
 import { limitOf } from './limits-reached.ts';
 import { checkNodes, sicknessRowOf } from './sick-nodes.ts';
 import { adviseOnWait, freeSlotsOf } from './wait-advice.ts';
@@ -192,11 +193,14 @@ export const waitsForNode = queueRow({
  */
 export const keepingUp = queueRow({
   cause: 'keeping_up',
-  meaning: 'No other cause applies. A queue with a backlog has its `limit`.',
+  meaning:
+    'No other cause applies. A queue with a backlog has its `limit`. `leasesGrow` is 1 if the leases have grown over the last minute, and one `consumer` holds most of them.',
   find(health) {
     const { ready, leased = 0 } = health.counts;
     const limited = hasBacklog(health) ? limitFacts(health) : undefined;
-    return { facts: { ready, leased, ...health.rates, ...limited } };
+    const consumer = growingHolder(health.symptoms.leaseTrends ?? [], leased);
+    const growth = consumer === undefined ? undefined : { leasesGrow: 1, consumer };
+    return { facts: { ready, leased, ...health.rates, ...limited, ...growth } };
   },
   facts: {
     ready: 'public',
@@ -205,12 +209,21 @@ export const keepingUp = queueRow({
     outPerSecond: 'public',
     limit: 'public',
     maxLeased: 'public',
+    leasesGrow: 'public',
+    consumer: 'private',
   },
   isHarmless: () => true,
-  sentence({ ready, leased, inPerSecond, outPerSecond, maxLeased }, { paused }) {
+  sentence(facts, { paused }) {
+    const { ready, leased, inPerSecond, outPerSecond, maxLeased, leasesGrow, consumer } = facts;
     const counts = `${countWords(ready)} ready, ${countWords(leased)} leased`;
     const rates = `in ${rateWords(inPerSecond)}, ${outWords(outPerSecond, maxLeased)}`;
-    return `${paused ? 'Paused: ' : ''}${counts}, ${rates}.`;
+    const numbers = `${paused ? 'Paused: ' : ''}${counts}, ${rates}.`;
+    if (!leasesGrow) {
+      return numbers;
+    }
+
+    const holder = consumer === undefined ? '' : `, and most are held by ${consumer}`;
+    return `${numbers} Leases rose in the last minute${holder}.`;
   },
   title: 'No cause found',
   effect: 'none',

@@ -1,6 +1,7 @@
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import { setNewest } from './failed-messages.ts';
+import { LeaseCounts } from './lease-counts.ts';
 import {
   emptyReading,
   type PackedReadings,
@@ -44,6 +45,7 @@ const returnMs = 30_000;
 export class WorkLog {
   /** The running totals. Their time, backlog and workers are those of the last reading. */
   readonly totals: Reading;
+  readonly leaseCounts = new LeaseCounts();
   readonly #series = new ReadingSeries();
   readonly #workers = new Map<string, Worker>();
   /** The workers that were missed within `returnMs`. */
@@ -71,6 +73,7 @@ export class WorkLog {
       return;
     }
     this.#dropGoneWorkers(state, now);
+    this.leaseCounts.add(state.leases.size);
     this.#series.add(Object.assign(this.totals, this.#present(state, now)));
   }
 

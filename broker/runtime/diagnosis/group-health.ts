@@ -104,6 +104,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     runnableSymptom(source, group),
     lossSymptom(source, group),
     keptIdsSymptom(source, group),
+    leaseTrendSymptom(source, group),
   );
   if (lease) {
     Object.assign(symptoms, oldestLeaseSymptom(source, lease), awaitedSymptom(source, group));
@@ -162,6 +163,12 @@ function oldestLeaseSymptom({ leader, partition }: QuerySource, lease: Lease): S
     held: { consumer, message, since, ...hidden, ...(!isNamed(lease) && { user: lease.user }) },
     ...(worker !== consumer && { holders: { [message]: worker } }),
   };
+}
+
+function leaseTrendSymptom({ leader }: QuerySource, { id }: DeliveryGroup): Symptoms {
+  const leases = leader!.dispatcher(id)?.leases;
+  const trend = leases && leader!.timekeeping.of(id)?.log?.leaseCounts.trend(leases);
+  return trend && trend.earlierMax + leases.size > 0 ? { leaseTrends: [trend] } : {};
 }
 
 /** Finds a message that lacks only a worker, and whose end a caller waits for. */

@@ -78,6 +78,10 @@ export const nodeMetricTable = {
     type: 'counter',
     help: 'Accepted messages. A topic message counts once, however many subscriptions it reaches.',
   },
+  chasqui_duplicates_ignored_total: {
+    type: 'counter',
+    help: 'Sends to queues and topics that were ignored because of their dedup ids.',
+  },
   chasqui_messages_delivered_total: {
     type: 'counter',
     help: 'Deliveries to consumers, including redeliveries.',
@@ -306,6 +310,11 @@ export const queueMetricTable = {
   chasqui_queue_messages_accepted_total: {
     type: 'counter',
     help: 'Messages received. Omitted for the name private.',
+    labels: groupLabels,
+  },
+  chasqui_queue_duplicates_ignored_total: {
+    type: 'counter',
+    help: 'Sends that the queue ignored because of their dedup ids, since this node began to lead it. Omitted for subscriptions, and for the name private.',
     labels: groupLabels,
   },
   chasqui_queue_messages_acked_total: {

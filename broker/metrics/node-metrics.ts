@@ -177,6 +177,7 @@ export class NodeMetrics {
     setByLabel(metrics.chasqui_quotas_full, 'stored', this.quotas?.fullCounts ?? {});
     setByLabel(metrics.chasqui_messages, 'state', messages);
     setTotal(metrics.chasqui_messages_accepted_total, figures.accepted);
+    setTotal(metrics.chasqui_duplicates_ignored_total, figures.duplicates);
     setTotal(metrics.chasqui_messages_delivered_total, figures.delivered);
     setTotal(metrics.chasqui_messages_redelivered_total, figures.redelivered);
     setTotal(metrics.chasqui_messages_acked_total, figures.acked);
@@ -322,6 +323,9 @@ export async function queueMetricsText(
     }
     metrics.chasqui_queue_messages_accepted_total.inc(labels, totals.accepted);
     metrics.chasqui_queue_messages_acked_total.inc(labels, totals.acked);
+    if (totals.duplicates !== undefined) {
+      metrics.chasqui_queue_duplicates_ignored_total.inc(labels, totals.duplicates);
+    }
   }
 
   for (const { kind, name, causes, isLate } of trouble) {

@@ -90,6 +90,23 @@ test('each queue and subscription has its depth by state, its consumers and what
     assert.ok(age >= 0 && age < 600, `${age} s`);
   }));
 
+test('a queue that ignores its sends as duplicates is busy, and has their number', () =>
+  withNode({ queueMetrics: 1 }, async (node) => {
+    const messages = Array.from({ length: 78 }, () => ({ payload: 1, dedupId: 'job' }));
+    for (const name of ['bills', 'other']) {
+      await call(node, '/queues', { name, leaseMs: 3_600_000 });
+    }
+    await call(node, '/topics', { name: 'news' });
+    await call(node, '/topics/news/messages', { messages: messages.slice(0, 4) });
+    await call(node, '/queues/bills/messages', { messages });
+    await call(node, '/queues/bills/receive', { max: 1, waitMs: 0 });
+    await send(node, 'other', 5);
+
+    const page = await (await fetch(`${node.address}/metrics`)).text();
+    assert.match(page, 'chasqui_queue_duplicates_ignored_total{kind="queue",name="bills"} 77');
+    assert.match(page, 'chasqui_duplicates_ignored_total 80');
+  }));
+
 test('private queues are named only for a token that may see them, and added up for others', () =>
   withNode({}, async (node) => {
     await call(node, '/queues', { name: 'open-one' });

@@ -46,6 +46,8 @@ export interface Reason {
   readonly examinedAt?: string;
   /** Only in the first reason of a `why` call: the latest incident that has ended. */
   readonly lastIncident?: Incident;
+  /** Only in the first reason of a `why` call: the sends that were ignored for their dedup ids. */
+  readonly duplicates?: { readonly count: number; readonly since: string };
   /**
    * Only in the first reason of a `why` call: the refused programs of the caller, or for an admin
    * of all users. They are no part of the verdict, and change no severity.

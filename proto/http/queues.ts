@@ -8,6 +8,7 @@ import { shownRule } from './matches.ts';
 import {
   Counter,
   component,
+  Duplicates,
   exact,
   Instant,
   ListQuery,
@@ -107,6 +108,7 @@ export const groupView = {
   ),
   bytes: Counter,
   rates: exact({ inPerSecond: Type.Number(), outPerSecond: Type.Number() }),
+  duplicates: Type.Optional(Duplicates),
   sendToAck: Type.Optional(
     exact(
       { medianMs: Counter, p99Ms: Counter },

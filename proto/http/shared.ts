@@ -249,3 +249,12 @@ export const Traffic = exact(
   },
 );
 export type Traffic = Static<typeof Traffic>;
+
+export const Duplicates = exact(
+  { count: Counter, since: Instant },
+  {
+    description:
+      'The sends that were ignored because of their dedup ids. A leader counts them in memory, so `since` moves with a restart or a new leader. Absent if there is none, or if a leader is older than 0.9.0',
+  },
+);
+export type Duplicates = Static<typeof Duplicates>;

@@ -5,6 +5,7 @@ import { topicSorts } from '../text/list-search.ts';
 import {
   Counter,
   component,
+  Duplicates,
   exact,
   Instant,
   ListPlace,
@@ -61,6 +62,7 @@ export const Topic = component('Topic', {
       'The number of its subscriptions that you may not see; in a list with `part` or `around`',
   }),
   inPerSecond: Type.Number(),
+  duplicates: Type.Optional(Duplicates),
   pending: Type.Boolean(),
   traffic: Type.Optional(Traffic),
 });

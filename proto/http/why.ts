@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { Verdict } from './queues.ts';
-import { Counter, exact, Instant, optionalBoolean, optionalString } from './shared.ts';
+import { Counter, Duplicates, exact, Instant, optionalBoolean, optionalString } from './shared.ts';
 
 /** `GET /v1/queues/{name}/why` */
 export const WhyQuery = exact({
@@ -169,6 +169,7 @@ export const ComparedVerdict = {
         description: 'Only in the first item: the latest incident that has ended',
       }),
     ),
+    duplicates: Type.Optional(Duplicates),
     refusals: Type.Optional(refusals),
   }),
 };

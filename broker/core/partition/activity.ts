@@ -41,6 +41,8 @@ export interface Meters {
   /** Counts failed deliveries. Absent until the first one. */
   failed?: RateMeter;
   share?: FailureShare;
+  /** Counts the sends that were ignored because of their dedup ids, from `Activity.since` on. */
+  duplicates?: RateMeter | undefined;
   /** The latest failed attempt whose message was returned for a retry. */
   lastRetry?: { readonly at: number; readonly error: string };
   lost?: RecentLoss;

@@ -28,6 +28,7 @@ export class Counting extends PartitionPart {
     failures: { dead: 0, expired: 0, dropped: 0 },
     sessionDrops: 0,
     forgottenIds: 0,
+    duplicates: 0,
   };
   readonly activity = new Activity();
   readonly #holding: Holding;
@@ -37,6 +38,21 @@ export class Counting extends PartitionPart {
     super(leader);
     this.#holding = holding;
     this.#deadExpiry = deadExpiry;
+  }
+
+  /** Counts a send to a queue or topic that was ignored because of its dedup id. */
+  addDuplicate(id: number): void {
+    const meters = this.activity.of(id);
+    meters.duplicates ??= new RateMeter();
+    meters.duplicates.add(1, this.leader.now);
+    this.totals.duplicates += 1;
+  }
+
+  /** Restarts the counts of duplicates, because the time of their start is no longer known. */
+  override clockSet(): void {
+    for (const meters of this.activity.meters.values()) {
+      meters.duplicates = undefined;
+    }
   }
 
   override onPublished(_offset: number, { stream, address, dedupId }: IMessage): void {

@@ -11,6 +11,7 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isIndexed, orderFieldsOf } from '../groups/indexed-messages.ts';
 import { topicRefusal } from '../routing/filter.ts';
 import { decideCorrection, lockOriginal, mustCorrectLater } from './corrections.ts';
+import type { Counting } from './counting.ts';
 import { IdGate } from './id-gate.ts';
 import type { InboxOperations } from './inbox-operations.ts';
 import type { LeaderState } from './leader-state.ts';
@@ -102,6 +103,7 @@ export class Publishing extends PartitionPart {
   protected override tickAt = 0;
   readonly #overflow: Overflow;
   readonly #inboxes: InboxOperations;
+  readonly #counting: Counting;
   /**
    * Producers' sequence numbers, including uncommitted ones, so that a retry also finds an
    * uncommitted first try.
@@ -121,8 +123,14 @@ export class Publishing extends PartitionPart {
   lacksReplicas = false;
   #storageRefusal: { readonly code: ErrorCode; until: number } | undefined;
 
-  constructor(leader: LeaderState, overflow: Overflow, inboxes: InboxOperations) {
+  constructor(
+    leader: LeaderState,
+    overflow: Overflow,
+    inboxes: InboxOperations,
+    counting: Counting,
+  ) {
     super(leader);
+    this.#counting = counting;
     this.#inboxes = inboxes;
     this.#overflow = overflow;
     this.unique = new UniqueSends(leader);
@@ -439,8 +447,13 @@ export class Publishing extends PartitionPart {
     }
 
     const refusal = queue && this.#refusalForNow();
-    const outcome = refusal ?? this.#accepted(original, true);
-    if (queue && 'offset' in outcome) {
+    if (refusal !== undefined) {
+      return refusal;
+    }
+
+    const outcome = this.#accepted(original, true);
+    this.#counting.addDuplicate(item.message.stream ?? 0);
+    if (queue) {
       unconfirmed.add(outcome);
     }
     return outcome;

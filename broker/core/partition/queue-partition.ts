@@ -50,15 +50,16 @@ function createParts(
 ) {
   const overflow = new Overflow(leader);
   const inboxes = new InboxOperations(leader);
-  const publishing = new Publishing(leader, overflow, inboxes);
   const seeking = new Seeking(leader);
   const dueMessages = new DueMessages(leader);
   const staging = new Staging(leader, dueMessages);
   const holding = new Holding(leader, dueMessages);
   const deadExpiry = new DeadExpiry(leader);
+  const counting = new Counting(leader, holding, deadExpiry);
+  const publishing = new Publishing(leader, overflow, inboxes, counting);
 
   return {
-    counting: new Counting(leader, holding, deadExpiry),
+    counting,
     feeds: new Feeds(leader),
     leaseExpiry: new LeaseExpiry(leader),
     expiry: new Expiry(leader),

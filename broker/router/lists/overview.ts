@@ -56,7 +56,7 @@ export class Overview implements OverviewCalls {
       ]);
       const parts = byId.get(record.id) ?? [];
       // A queue that was deleted through another node looks pending.
-      const { pending } = groupView(directory.ports, record, parts);
+      const { pending, duplicates } = groupView(directory.ports, record, parts);
       if (pending && survey.missing.size === 0 && !isCaughtUp) {
         throw new BrokerError(`${kind}_not_found`);
       }
@@ -74,6 +74,7 @@ export class Overview implements OverviewCalls {
       const first = {
         ...worst!,
         ...(last && { lastIncident: incidentView(last, mayRead) }),
+        ...(duplicates && { duplicates }),
         ...(refusals.length > 0 && { refusals }),
       };
       return [first, ...others];

@@ -2,7 +2,7 @@ import type { WebhookStop } from '../../../proto/diagnosis/health.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
-import type { Traffic } from '../../../proto/http/shared.ts';
+import type { Duplicates, Traffic } from '../../../proto/http/shared.ts';
 import type { GroupOptions, TopicOptions } from '../../../proto/options.ts';
 import type { ConsumerPart, GroupCounts } from '../../runtime/queries/partition-query.ts';
 
@@ -41,6 +41,7 @@ export interface GroupView extends ResourceView {
   /** Bytes of the messages that are not settled. */
   readonly bytes: number;
   readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number };
+  readonly duplicates?: Duplicates;
   readonly sendToAck?: { readonly medianMs: number; readonly p99Ms: number };
   readonly consumers: number;
   /** Delivery is paused. Sending and settling still work. */
@@ -102,6 +103,7 @@ export interface TopicView extends ResourceView {
   readonly hiddenSubscriptions?: number;
   readonly bytes: number;
   readonly inPerSecond: number;
+  readonly duplicates?: Duplicates;
   readonly pending: boolean;
 }
 

@@ -3,6 +3,7 @@
 
 import type { Health, Symptoms } from '../../../proto/diagnosis/health.ts';
 import { type Reason, verdict } from '../../../proto/diagnosis/verdict.ts';
+import { instantOf } from '../../../proto/diagnosis/words.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
@@ -207,6 +208,7 @@ export function topicView(
   const retained = sumOf(parts, (part) => part.retained ?? 0);
   const ifSet = {
     ...(retained > 0 && { retained }),
+    ...duplicatesOf(record, parts),
     ...(record.automatic && { automatic: record.automatic }),
   };
   return { name, id, owner, createdAt, options, ...totals, ...ifSet, partitions, pending };
@@ -239,6 +241,7 @@ export function groupView<R extends GroupRecord>(
   const state = {
     ...(retrying >= 0 && { retrying }),
     ...postponedIn(parts),
+    ...duplicatesOf(record, parts),
     ...(sendToAck && { sendToAck }),
     ...(meanRunMs !== undefined && { meanRunMs }),
     paused,
@@ -258,6 +261,21 @@ export function groupView<R extends GroupRecord>(
     partitions: partitions as readonly number[],
     ...age,
   } as ViewsByKind[R['kind']];
+}
+
+/** The ignored duplicates of all partitions. There is no sum if an older leader has not counted. */
+function duplicatesOf(
+  { createdAt }: GroupRecord | TopicRecord,
+  parts: readonly (GroupPart | TopicPart)[],
+): Pick<GroupView, 'duplicates'> {
+  const counted = parts.flatMap(({ duplicates }) => duplicates ?? []);
+  const count = sumOf(counted, (part) => part.count);
+  if (count === 0 || counted.length < parts.length) {
+    return {};
+  }
+
+  const since = Math.max(createdAt, Math.min(...counted.map((part) => part.since)));
+  return { duplicates: { count, since: instantOf(since) } };
 }
 
 function agesOf(oldest: readonly OldestMessage[]): Pick<GroupView, 'oldestAt' | 'readySince'> {

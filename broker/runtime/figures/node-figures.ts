@@ -47,6 +47,7 @@ export function partitionFigures(hosted: HostedPartitions, wantedCopies: number)
     acked: sumOf(totals, (one) => one.out.total),
     delivered: closed.delivered + sumOf(data, (one) => one.delivered),
     redelivered: closed.redelivered + sumOf(data, (one) => one.redelivered.total),
+    duplicates: sumOf(totals, (one) => one.duplicates),
     forgottenIds: sumOf(totals, (one) => one.forgottenIds),
     /** Messages that full MQTT sessions dropped. */
     sessionDrops: sumOf(totals, (one) => one.sessionDrops),

@@ -36,7 +36,12 @@ export interface QueueFigures {
    * Lifetime message counters. A sum over several queues has none: they would shrink when a queue
    * is deleted.
    */
-  readonly totals?: Readonly<Record<'accepted' | 'acked', number>>;
+  readonly totals?: {
+    readonly accepted: number;
+    readonly acked: number;
+    /** Only for a queue. It counts from the start of the leader. */
+    readonly duplicates?: number | undefined;
+  };
 }
 
 /** The open trouble of one group, or of several that share a name in the metrics. */
@@ -119,7 +124,11 @@ function figuresOfParts(
     oldestAgeSeconds: isEmpty ? 0 : oldest && ageOf(oldest, now),
     waitSeconds: messages.ready === 0 ? 0 : oldest && waitOf(oldest, now),
     runSeconds: runMs === undefined ? undefined : runMs / 1000,
-    totals: { accepted: sum('accepted'), acked: sum('acked') },
+    totals: {
+      accepted: sum('accepted'),
+      acked: sum('acked'),
+      duplicates: parts[0]!.duplicates?.count,
+    },
   };
 }
 
@@ -236,7 +245,9 @@ async function chooseGroups(
       consumers: 0,
       retrying: 0,
     };
-    load.perSecond += inPerSecond + outPerSecond;
+    // A queue that ignores all its sends is busy too.
+    const ignoredPerSecond = machine.activity.meters.get(group.id)?.duplicates?.rate(now) ?? 0;
+    load.perSecond += inPerSecond + outPerSecond + ignoredPerSecond;
     load.waiting += ready + machine.runnablePostponed(group, now).count;
     load.retrying += group.retrying.count;
     load.consumers += consumers.length;

@@ -22,6 +22,7 @@ import { areHoldersSilent, workOf } from '../diagnosis/waiting-times.ts';
 import type {
   Answers,
   ConsumerPart,
+  DuplicatesPart,
   GroupCounts,
   GroupPart,
   QueryOf,
@@ -90,6 +91,7 @@ export function partOf({ leader }: QuerySource, group: DeliveryGroup, now: numbe
     bytes: liveBytes,
     inPerSecond,
     outPerSecond,
+    ...(!group.isSubscription && { duplicates: duplicatesIn(leader, id) }),
     consumers: consumerNames(leader, id, now),
     filling: fillFrom !== undefined,
     seeking: seek !== undefined,
@@ -97,6 +99,11 @@ export function partOf({ leader }: QuerySource, group: DeliveryGroup, now: numbe
       now - meters.out.lastAt < ackTimesKeptMs && { ackTimes: meters.ackTimes.weights }),
     ...(meanRunMs !== undefined && { meanRunMs }),
   };
+}
+
+function duplicatesIn(leader: QuerySource['leader'], id: number): DuplicatesPart | undefined {
+  const count = leader?.activity.meters.get(id)?.duplicates?.total ?? 0;
+  return leader && { count, since: leader.activity.since };
 }
 
 function withoutSearches(rule: PostponeRule) {
@@ -174,6 +181,7 @@ export function topicParts(
         kept,
         bytes: keptBytes,
         inPerSecond,
+        duplicates: duplicatesIn(leader, id),
         ...(retained > 0 && { retained }),
         ...(symptoms && { symptoms: partitionSymptoms(source) }),
       },

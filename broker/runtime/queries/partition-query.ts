@@ -366,6 +366,8 @@ export interface GroupPart {
   readonly bytes: number;
   readonly inPerSecond: number;
   readonly outPerSecond: number;
+  /** Only for a queue. Releases before 0.9.0 omit it. */
+  readonly duplicates?: DuplicatesPart | undefined;
   /**
    * The distinct consumers that wait or have leases, as `user/consumer`. Empty if they have been
    * silent for long.
@@ -434,8 +436,16 @@ export interface TopicPart {
   readonly retained?: number;
   readonly bytes: number;
   readonly inPerSecond: number;
+  /** Releases before 0.9.0 omit it. */
+  readonly duplicates?: DuplicatesPart | undefined;
   readonly symptoms?: Symptoms;
   readonly traffic?: TrafficPart;
+}
+
+/** The sends that a leader has ignored because of their dedup ids, and when it began to count. */
+export interface DuplicatesPart {
+  readonly count: number;
+  readonly since: number;
 }
 
 export interface RankedQueue {

@@ -5,6 +5,7 @@ import type { Chasqui, QueueClient, SubscriptionClient } from '../../client/clie
 import type { Groups } from '../../client/internal.ts';
 import { type GroupView, waitingIn } from '../../operations/group-view.ts';
 import { hasCode } from '../../operations/has-code.ts';
+import { duplicatesText } from '../../text/duplicates-text.ts';
 import { ackTimeText, ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
 import { optionDetails } from '../../text/option-text.ts';
 import { ruleText } from '../../text/postponement-text.ts';
@@ -163,6 +164,7 @@ export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]
     ],
     ['in', `${rateText(view.rates.inPerSecond)}/s`],
     ['out', `${rateText(view.rates.outPerSecond)}/s`],
+    ['duplicates', view.duplicates && duplicatesText(view.duplicates)],
     ['send to ack', view.sendToAck && ackTimeText(view.sendToAck)],
     ['consumers', view.consumers],
     [

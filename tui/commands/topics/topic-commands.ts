@@ -9,6 +9,7 @@ import {
 import type { PurgeResult, Topic, TopicMessageJson } from '../../client/client.ts';
 import { defined } from '../../operations/defined.ts';
 import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
+import { duplicatesText } from '../../text/duplicates-text.ts';
 import { ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
 import { optionDetails } from '../../text/option-text.ts';
 import { safeText } from '../../text/safe-text.ts';
@@ -64,6 +65,7 @@ function topicDetails(topic: Topic): string {
     ['size', bytesText(topic.bytes)],
     ['retained', topic.retained && countText(topic.retained, 'message')],
     ['in', `${rateText(topic.inPerSecond)}/s`],
+    ['duplicates', topic.duplicates && duplicatesText(topic.duplicates)],
     [
       'pending',
       topic.pending ? 'yes, its definition has not reached its partitions yet' : undefined,

@@ -6,6 +6,7 @@ import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { sumOf } from '../../../proto/sum.ts';
+import { duplicatesSentence } from '../../text/duplicates-text.ts';
 import { findingAgeText, lastIncidentText } from '../../text/incident-text.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
@@ -65,9 +66,10 @@ export function withAdvice(
 
 /** The lines of a reason on a terminal. The last incident and refused programs follow the first. */
 export function reasonText(reason: AdvisedReason): string {
-  const { cause, lastIncident, refusals = [] } = reason;
+  const { cause, lastIncident, duplicates, refusals = [] } = reason;
   const past = lastIncident && lastIncidentText(lastIncident, cause === 'keeping_up');
-  const own = past ? `${presentText(reason)}\n  ${safeText(past)}` : presentText(reason);
+  const notes = [duplicates && duplicatesSentence(duplicates), past && safeText(past)];
+  const own = [presentText(reason), ...notes].filter(Boolean).join('\n  ');
 
   const warnings = refusals.map((one) =>
     block(`Warning: ${one.title}.`, [...one.details, ...adviceLines(one)]),

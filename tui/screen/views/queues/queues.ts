@@ -8,6 +8,7 @@ import { groupOptions } from '../../../../proto/options.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import type { Listed } from '../../../operations/lists-and-totals.ts';
+import { duplicatesSentence } from '../../../text/duplicates-text.ts';
 import {
   ackTimeText,
   bytesText,
@@ -23,7 +24,14 @@ import { advisedOption, advisedPostpone, advisedRetry } from '../../diagnosis/ad
 import { readCompared } from '../../diagnosis/comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
 import { refusalLines } from '../../diagnosis/refusals.ts';
-import { countToken, knownText, lookOf, signedLines, troublesIn } from '../../diagnosis/verdict.ts';
+import {
+  countToken,
+  harmlessLook,
+  knownText,
+  lookOf,
+  signedLines,
+  troublesIn,
+} from '../../diagnosis/verdict.ts';
 import {
   type Column,
   countColumn,
@@ -376,7 +384,8 @@ export function deleteActions(
 }
 
 function groupDetails(screen: Screen, group: ListedGroup, width: number): Details {
-  const { why, counts, options, bytes, owner, sendToAck, readySince, meanRunMs } = group;
+  const { why, counts, options, bytes, owner, sendToAck, readySince, meanRunMs, duplicates } =
+    group;
   const { ready, leased, dead, acked, expired, dropped, accepted } = counts;
   const later = {
     ...(group.retrying !== undefined && { retrying: group.retrying }),
@@ -395,6 +404,7 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
   return {
     verdict: [
       ...present,
+      ...(duplicates ? signedLines(harmlessLook, duplicatesSentence(duplicates), width) : []),
       ...refusalLines(screen, named, why, width),
       ...allowLines(advice, width),
       ...past,

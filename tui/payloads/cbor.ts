@@ -1,11 +1,14 @@
 import type { Tag } from 'cbor2';
 import { decodingLimits } from './decoding-limits.ts';
 import { cbor } from './libraries.ts';
+import { FloatSizes } from './short-floats.ts';
 import { Entries, writeJson } from './write-json.ts';
 
 const tags = { dateText: 0, epochSeconds: 1, bignum: 2, negativeBignum: 3, selfDescribed: 55799 };
 /** The size of the longest bignum that is written in decimal. */
 const bignumBytesMax = 128;
+/** The sizes of floats, by their first byte. */
+const floatBits: Readonly<Record<number, 16 | 32 | 64>> = { 249: 16, 250: 32, 251: 64 };
 
 /** Decodes one CBOR value to JSON text. */
 export function cborJson(bytes: Buffer): string {
@@ -16,7 +19,19 @@ export function cborJson(bytes: Buffer): string {
     maxDepth: 3 * decodingLimits.depth,
     createObject: (pairs) => new Entries(pairs),
   });
-  return writeJson(value, simplified);
+  return writeJson(value, simplified, floatSizesIn(bytes));
+}
+
+function floatSizesIn(bytes: Buffer): FloatSizes {
+  const { SequenceEvents } = cbor();
+  const floats = new FloatSizes();
+  for (const [, , value, at] of new SequenceEvents(bytes)) {
+    const bits = floatBits[bytes[at]!];
+    if (bits !== undefined) {
+      floats.add(value as number, bits);
+    }
+  }
+  return floats;
 }
 
 function simplified(value: unknown): unknown {

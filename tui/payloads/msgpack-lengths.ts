@@ -33,14 +33,17 @@ const variableTypes: Readonly<Record<number, readonly [Kind, lengthBytes: number
 /** The sizes of the types 0xca to 0xd8: floats, integers and fixed extensions. */
 const fixedSizes = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17];
 
+/** Gets the position of each complete value that is no array and no map. */
+type OnScalar = (at: number) => void;
+
 /** Throws unless the bytes are exactly one complete value within the depth limit. */
-export function checkLengths(bytes: Buffer): void {
-  if (endOfValue(bytes, 0, 0) < bytes.length) {
+export function checkLengths(bytes: Buffer, onScalar: OnScalar): void {
+  if (endOfValue(bytes, 0, 0, onScalar) < bytes.length) {
     throw new Error(reasons.wrongSize);
   }
 }
 
-function endOfValue(bytes: Buffer, at: number, depth: number): number {
+function endOfValue(bytes: Buffer, at: number, depth: number, onScalar: OnScalar): number {
   if (depth > decodingLimits.depth) {
     throw new Error(reasons.tooDeep);
   }
@@ -50,7 +53,7 @@ function endOfValue(bytes: Buffer, at: number, depth: number): number {
   if (kind === 'array' || kind === 'map') {
     let end = start;
     for (let left = kind === 'map' ? 2 * length : length; left > 0; left--) {
-      end = endOfValue(bytes, end, depth + 1);
+      end = endOfValue(bytes, end, depth + 1, onScalar);
     }
     return end;
   }
@@ -61,6 +64,7 @@ function endOfValue(bytes: Buffer, at: number, depth: number): number {
   if (kind === 'string' && !isUtf8(bytes.subarray(start, end))) {
     throw new Error(reasons.invalidString);
   }
+  onScalar(at);
   return end;
 }
 

@@ -1,6 +1,7 @@
 import { decodeUtf8 } from '../../proto/bytes.ts';
 import { msgpack } from './libraries.ts';
 import { checkLengths } from './msgpack-lengths.ts';
+import { FloatSizes } from './short-floats.ts';
 import { Entries, writeJson } from './write-json.ts';
 
 /** Reads a string key with a space before it, because the library refuses the key `__proto__`. */
@@ -10,9 +11,18 @@ const paddedKeys = {
     ` ${decodeUtf8(bytes, start, start + length)}`,
 };
 
+const firstBytes = { float32: 0xca, float64: 0xcb };
+
 /** Decodes one MessagePack value to JSON text. */
 export function msgpackJson(bytes: Buffer): string {
-  checkLengths(bytes);
+  const floats = new FloatSizes();
+  checkLengths(bytes, (at) => {
+    if (bytes[at] === firstBytes.float32) {
+      floats.add(bytes.readFloatBE(at + 1), 32);
+    } else if (bytes[at] === firstBytes.float64) {
+      floats.add(bytes.readDoubleBE(at + 1), 64);
+    }
+  });
 
   // The library turns a map into an object. Each key is replaced with its index in this list, so
   // that it keeps its type and its place.
@@ -23,7 +33,7 @@ export function msgpackJson(bytes: Buffer): string {
     mapKeyConverter: (key) => keys.push(typeof key === 'string' ? key.slice(1) : key) - 1,
   });
 
-  return writeJson(value, (part) => simplified(part, keys));
+  return writeJson(value, (part) => simplified(part, keys), floats);
 }
 
 function simplified(value: unknown, keys: readonly unknown[]): unknown {

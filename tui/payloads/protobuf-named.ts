@@ -4,6 +4,7 @@ import type { Field, Type } from 'protobufjs';
 import { protobuf, protojson } from './libraries.ts';
 import { numberedFields } from './protobuf-numbered.ts';
 import { exactReader } from './protobuf-reader.ts';
+import { shortestFloat } from './short-floats.ts';
 import { Entries } from './write-json.ts';
 
 type Message = Readonly<Record<string, unknown>> & { readonly $unknowns?: readonly Uint8Array[] };
@@ -70,18 +71,7 @@ function singleValue({ type, resolvedType }: Field, value: unknown): unknown {
   if (type === 'bytes') {
     return Buffer.from(value as Uint8Array);
   }
-  return type === 'float' ? shortestFloat(value as number) : value;
-}
-
-/** The shortest decimal for a 32-bit float: 21.4 instead of 21.399999618530273. */
-function shortestFloat(float: number): number {
-  for (let digits = 1; digits <= 9; digits++) {
-    const short = Number(float.toPrecision(digits));
-    if (Math.fround(short) === float) {
-      return short;
-    }
-  }
-  return float;
+  return type === 'float' ? shortestFloat(value as number, 32) : value;
 }
 
 /** A timestamp or a duration as text. One that is out of range keeps its fields. */

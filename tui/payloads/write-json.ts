@@ -1,6 +1,7 @@
 // Writes decoded values as JSON text. `JSON.stringify` would lose long integers, NaN, bytes and
 // keys that are no strings, and has no limits.
 import { decodingLimits, reasons } from './decoding-limits.ts';
+import type { FloatSizes } from './short-floats.ts';
 
 /** The entries of a map in their order. A key may be any value, and may repeat. */
 export class Entries {
@@ -15,9 +16,16 @@ export class Entries {
 type Simplify = (value: unknown) => unknown;
 
 /** The JSON text of a value. Throws as soon as it is too large or too deep. */
-export function writeJson(value: unknown, simplify: Simplify = (same) => same): string {
+export function writeJson(
+  value: unknown,
+  simplify: Simplify = (same) => same,
+  floats?: FloatSizes,
+): string {
   const write = (given: unknown, depth: number): string => {
     const simple = simplify(given);
+    if (typeof simple === 'number' && floats) {
+      return scalarJson(floats.shorten(simple));
+    }
     if (!Array.isArray(simple) && !(simple instanceof Entries)) {
       return withinSize(scalarJson(simple));
     }

@@ -55,6 +55,18 @@ test(': finds an option, and opens its form at that field, under the heading of 
     assert.is((await client.queues.info('jobs')).options.ordered, 'key');
   }));
 
+test('Enter moves on to a required field that is empty, and complains only there', () =>
+  withScreen({ view: 'users' }, async (ui) => {
+    assert.not.match(await ui.press('cana<enter>'), '✖');
+    assert.match(ui.text, /Password +┃/);
+    assert.match(await ui.press('long password<enter>'), /Repeat +┃/);
+    assert.not.match(ui.text, '✖');
+    assert.match(await ui.press('long password<enter>'), /▸ ana +● user/);
+
+    assert.not.match(await ui.press(':login<enter>ana<enter>'), '✖');
+    assert.match(await ui.press('<enter>'), 'Password is missing.');
+  }));
+
 test('on a closed broker, the forms that create propose private, and send what they show', () =>
   withScreen(
     { given: (client) => client.updateClusterSettings({ closed: true }) },

@@ -178,7 +178,7 @@ class Form implements Pane {
       { key: 'editor', label: 'editor', inFooter: true, run: () => this.#useEditor() },
     ];
     return [
-      { key: 'open', label: 'confirm', inFooter: true, run: (signal) => this.#submit(signal) },
+      { key: 'open', label: 'confirm', inFooter: true, run: (signal) => this.#confirm(signal) },
       {
         key: 'nextPane',
         label: 'next field',
@@ -271,6 +271,20 @@ class Form implements Pane {
       field.name,
       fieldOf(await editInEditor(this.#screen.terminal, this.#text(field).value)),
     );
+  }
+
+  /** Moves on to a required field that is still empty. If none follows, submits the form. */
+  async #confirm(signal: AbortSignal): Promise<boolean> {
+    const next = this.#fields.findIndex(
+      (field, index) => index >= this.#index && field.required && !this.#text(field).value.trim(),
+    );
+    if (next <= this.#index) {
+      return await this.#submit(signal);
+    }
+
+    this.#error = undefined;
+    this.#goTo(next);
+    return true;
   }
 
   /** Returns false after an error, which drops the keys that were typed ahead. */

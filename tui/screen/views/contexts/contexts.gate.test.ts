@@ -49,10 +49,13 @@ test('a login as another user gets a context of its own, with the same protectio
     assert.match(await logIn('bob'), 'connected to bob@ana as bob. Shells stay with ana.');
     assert.ok(ui.screen.connection.mark.protected);
     assert.match(
-      await ui.press(`:register<enter>eve@a.b<tab>${password}<enter>`),
+      await ui.press(`:register<enter>eve@a.b<tab>${password}<tab>x<enter>`),
       'The two passwords differ.',
     );
-    assert.match(await ui.press(`${password}<enter>`), 'connected to eve@a.b@ana as eve@a.b.');
+    assert.match(
+      await ui.press(`<backspace>${password}<enter>`),
+      'connected to eve@a.b@ana as eve@a.b.',
+    );
     assert.match(await logIn('BOB'), /^ chasqui bob@ana .*connected to bob@ana as bob\./s);
     assert.is((await run('whoami')).rows[0].username, 'ana');
     await run('logout');

@@ -41,7 +41,11 @@ const manageKeys = {
     meaning: 'Pause a queue, subscription, schedule or feed, or stop a local node',
   },
   resume: { keys: ['Z'], meaning: 'Resume a queue, subscription, schedule, feed or node' },
-  subscribe: { keys: ['S'], meaning: 'Subscribe to the queue or topic' },
+  subscribe: {
+    keys: ['S'],
+    meaning:
+      'Subscribe: consume a queue or subscription as C does, or add a subscription to a topic',
+  },
   explain: { keys: ['W'], meaning: 'Say who would get a message to an address' },
   useContext: { keys: ['U'], meaning: 'Make the context the default of shells' },
 } as const;
@@ -160,7 +164,7 @@ const keysByPlace: Readonly<Record<string, readonly Meaning[]>> = {
   'on a queue, topic, subscription, schedule or context': ['options', 'delete'],
   'on a queue, subscription, schedule or node, and in a feed': ['pause', 'resume'],
   'on a queue (1), a topic (2) or a schedule (9)': ['send'],
-  'on a queue (1), a topic (2) or a subscription (3)': ['feed'],
+  'on a queue (1), a topic (2) or a subscription (3)': ['feed', 'subscribe'],
   'on a queue (1) or a subscription (3)': [
     'receive',
     'consume',
@@ -170,7 +174,6 @@ const keysByPlace: Readonly<Record<string, readonly Meaning[]>> = {
     'deadLetters',
     'redriveAll',
   ],
-  'on a queue (1) or a topic (2)': ['subscribe'],
   'on a topic (2)': ['explain'],
   'on a context (6)': ['useContext'],
   'on a message that you have received with r': ['ack', 'nack', 'reject', 'extend', 'release'],

@@ -38,6 +38,22 @@ test('messages arrive by themselves up to a limit, keys ack them, and Esc gives 
     await assertUntouched(client, 22);
   }));
 
+test('S and C both consume a queue or a subscription, but on home S adds to the topic', () =>
+  withOrders(0, async (ui, client) => {
+    await client.topics.create({ name: 'news' });
+    await client.subscriptions.put('archive', { filter: 'news/#' });
+    for (const key of ['S', 'C']) {
+      assert.match(await ui.press(`1${key}`), 'Consume orders?');
+      assert.match(await ui.press(`<escape>3${key}`), 'Consume archive?');
+      await ui.press('<escape>');
+    }
+
+    await ui.press('0<ctrl-r>');
+    await ui.until(/└ archive/);
+    assert.match(await ui.press('<tab>GS'), 'Subscribe to news');
+    assert.match(await ui.press('<escape>C'), 'Consume archive?');
+  }));
+
 test('quitting or another context gives back the held messages, and one that arrives at that moment', () =>
   withOrders(2, async (ui, client) => {
     await ui.press('C<enter>');

@@ -370,6 +370,8 @@ class Home implements Page {
       publishAction(screen, name),
       feedAction(screen, { filter: `${name}/#` }),
     ];
-    return [...(row.sub ? this.#rowActions(row.sub) : own), ...ofTopic];
+    // In the tree, S adds a subscription to the row's topic.
+    const ofSub = row.sub && this.#rowActions(row.sub).filter(({ key }) => key !== 'subscribe');
+    return [...(ofSub ?? own), ...ofTopic];
   }
 }

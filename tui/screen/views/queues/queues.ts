@@ -263,13 +263,13 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
     refusal,
     run: (signal) => askToConsume(screen, { noun, name }, options!.leaseMs, signal),
   };
-  // A queue needs no subscription, so subscribing to it means to consume it.
+  // Only a topic needs a new subscription. To subscribe to anything else means to consume it.
   const subscribe: Action = {
     ...consume,
     key: 'subscribe',
     label: 'subscribe',
-    name: 'queue subscribe',
-    inFooter: true,
+    name: `${noun} subscribe`,
+    inFooter: noun === 'queue',
   };
   return [
     verbAction(screen, {
@@ -300,7 +300,8 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
     postponeAction(screen, { noun, name }),
     undoPostponeAction(screen, { noun, name }, group),
     ...takeBackActions(screen, noun, group),
-    ...(noun === 'queue' ? [subscribe, consume] : [consume]),
+    subscribe,
+    consume,
     ...(noun === 'sub'
       ? [
           verbAction(screen, {

@@ -1,7 +1,15 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { inTimeZone } from '../test/in-time-zone.ts';
-import { type Chart, chartLines, inAndOut, minuteSparkline, rateLine } from './charts.ts';
+import { dotsOf } from './braille.ts';
+import {
+  type Chart,
+  chartLines,
+  inAndOut,
+  minuteSparkline,
+  rateLine,
+  sparkLine,
+} from './charts.ts';
 import { lineText, lineWidth } from './line.ts';
 
 const series = inAndOut(
@@ -30,18 +38,59 @@ const flat = (steps: number, stepSeconds: number, from: number): Chart => ({
   marks: [],
 });
 
-test('each curve has its own round top, zero is a thin line, and unknown steps are dots', () => {
+test('in and done share a round top, zero is a thin line, and unknown steps are dots', () => {
   const doubled = chart.series.map((one) => ({
     ...one,
     samples: one.samples.flatMap((sample) => [sample, sample]),
   }));
   assert.equal(draw({ ...chart, series: doubled }, 28, 5).slice(0, 4), [
-    ' backlog    49 ⣀⣿⣿·⣿┌ 50',
-    ' in        0/s ⣀⣿⣀·⣀┌ 100/s',
-    ' done    0.3/s ⣀⣿⣤·⣀┌ 50/s',
+    ' backlog    49 ⣀⣶⣶·⣶┌ 50',
+    ' in        0/s ⣀⣶⣀·⣀┌ 100/s',
+    ' done    0.3/s ⣀⣤⣤·⣀┌ 100/s',
     ' failed    0/s ⣀⣀⣀·⣀┌ 1/s',
   ]);
   assert.is(lineText(rateLine(series, 6)), '  in ·▁▇▁·▁ 25/s  out ·▁▄▂·▁ 5.0/s');
+});
+
+test('in and done share their scale in a single row too', () => {
+  const series = [
+    { name: 'in', samples: [10] },
+    { name: 'done', samples: [80] },
+  ] as const;
+  assert.is(lineText(sparkLine({ ...chart, series }, 28)), 'in ▂ 10/s  done ▇ 80/s');
+});
+
+/** The rows of each curve, from the top, in the column that ends before `end`. */
+function curveHeights(lines: readonly string[], end: number): number[] {
+  const scale = lines.map((line) => line[end - 8] ?? ' ').join('');
+  return scale.match(/┌│*└?/g)!.map(({ length }) => length);
+}
+
+test('in and done are equally tall, and grow with the chart', () => {
+  let before = 0;
+  for (let height = 5; height <= 40; height++) {
+    const [, inRows, doneRows] = curveHeights(draw(chart, 60, height), 60);
+    assert.is(inRows, doneRows, `height ${height}`);
+    assert.ok(inRows! >= before, `height ${height}`);
+    before = inRows!;
+  }
+  assert.is(before, 10);
+});
+
+test('a wide chart has two columns of taller curves, with in above done', () => {
+  const lines = draw(chart, 138, 7);
+  assert.equal([...curveHeights(lines, 69), ...curveHeights(lines, 138)], [3, 3, 3, 3]);
+  assert.match(lines[0]!, /^ backlog .* in /);
+  assert.match(lines[3]!, /^ failed .* done /);
+});
+
+test('a curve at the top of its scale does not touch the one above', () => {
+  const full = { ...chart, series: chart.series.map(({ name }) => ({ name, samples: [100] })) };
+  for (let height = 5; height <= 20; height++) {
+    const tops = draw(full, 60, height).filter((line) => line.includes('┌'));
+    const dots = [...tops.join('')].flatMap((cell) => dotsOf(cell) ?? []);
+    assert.is(Math.min(...dots.map(({ row }) => row)), height < 10 ? 1 : 2, `height ${height}`);
+  }
 });
 
 test('the top is the next round number, for rare and for huge traffic', () => {
@@ -57,7 +106,7 @@ test('a burst of one second reaches its real height at every width', () => {
   const samples = Array.from({ length: 120 }, (_, second) => (second === 77 ? 100 : 0));
   for (let width = 40; width <= 200; width++) {
     const [, top] = draw({ ...chart, series: [{ name: 'in', samples }] }, width, 5);
-    assert.match(top!, /[⡆⢰⣆⣰⣶].*┌ 100\/s/, `width ${width}`);
+    assert.match(top!, /[⡄⢠⣄⣠⣤].*┌ 100\/s/, `width ${width}`);
   }
 });
 
@@ -101,7 +150,10 @@ test('the ticks are round local times that move to the left, and the zone has a 
 test('each arrow has words, and marks that are close share an arrow', () => {
   const marksAt = (width: number, ...marks: [number, string][]) =>
     draw(
-      { ...chart, marks: marks.map(([ms, text]) => ({ at: chart.from + ms, text })) },
+      {
+        ...flat(5, 1, chart.from),
+        marks: marks.map(([ms, text]) => ({ at: chart.from + ms, text })),
+      },
       width,
       12,
     )[0]!;

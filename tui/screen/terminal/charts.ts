@@ -13,7 +13,7 @@ import {
   unknown,
   zoneName,
 } from './curves.ts';
-import { type Line, span } from './line.ts';
+import { fitLine, type Line, span } from './line.ts';
 import { textWidth, truncateText } from './text-width.ts';
 
 /**
@@ -91,6 +91,8 @@ export interface Chart {
   readonly waitingText?: string | undefined;
 }
 
+type Series = Chart['series'][number];
+
 const tokens = {
   backlog: 'chart-backlog',
   in: 'chart-in',
@@ -109,6 +111,11 @@ const timeUnits = [3_600_000, 60_000, 1_000, 1];
  */
 const labelWidth = 15;
 const scaleWidth = 8;
+/** The width from which four or more curves stand in two columns, and so are twice as tall. */
+const twoColumnsMin = 108;
+
+/** Whether a series is one of the two that share their scale and their height. */
+const isThroughput = ({ name }: Series): boolean => name === 'in' || name === 'done';
 
 function mean(samples: Samples): number | null {
   const known = samples.filter((sample) => sample !== null);
@@ -152,14 +159,18 @@ function fitted(chart: Chart, samples: Samples, count: number): Samples {
 }
 
 /** The name, the present value, the top and the colour of a series. */
-function describe({ stepSeconds, waitingText }: Chart, { name, samples }: Chart['series'][number]) {
+function describe(chart: Chart, series: Series) {
+  const { stepSeconds, waitingText } = chart;
+  const { name, samples } = series;
   if (name === 'waitMs' || name === 'runMs') {
     return describeTimes(name, samples);
   }
   const isRate = name !== 'backlog';
   const unit = isRate ? '/s' : '';
   const now = mean(samples.slice(isRate && stepSeconds === 1 ? -5 : -1));
-  const top = roundUp(Math.max(highest(samples), isRate ? 0 : backlogTopMin) || 1);
+  const onScale = isThroughput(series) ? chart.series.filter(isThroughput) : [series];
+  const peak = highest(onScale.flatMap((each) => each.samples));
+  const top = roundUp(Math.max(peak, isRate ? 0 : backlogTopMin) || 1);
   const nowText = now === null ? '?' : shortText(now, isRate) + unit;
   return {
     label: isRate ? name : 'backlog',
@@ -204,18 +215,59 @@ export function sparkLine(chart: Chart, width: number): Line {
   });
 }
 
-/**
- * Draws the marks, a curve with its own scale for each series, and the time axis. A low chart has
- * its marks on the axis.
- */
+/** The series in each column of a chart. In stands above done, so that their times line up. */
+function columnsOf({ series }: Chart, width: number): (readonly Series[])[] {
+  if (width < twoColumnsMin || series.length < 4) {
+    return [series];
+  }
+  const rates = series.filter((each) => isThroughput(each) || each.name === 'failed');
+  const right = rates.slice(0, series.length / 2);
+  return [series.filter((each) => !right.includes(each)), right];
+}
+
+const hasMarkRow = ({ series }: Chart, height: number): boolean => height > 2 * series.length;
+
+/** The rows that the marks and the time axis leave to the curves of a column. */
+const rowsForCurves = (chart: Chart, height: number): number =>
+  height - (hasMarkRow(chart, height) ? 2 : 1);
+
+/** The rows of a chart's lowest curve. */
+export const lowestCurveRows = (chart: Chart, { width, height }: Size): number =>
+  Math.floor(rowsForCurves(chart, height) / columnsOf(chart, width)[0]!.length);
+
+/** Shares out rows. Spare rows go to in and done if both can have one, and then to the others. */
+function curveHeights(column: readonly Series[], rows: number): number[] {
+  const least = Math.max(1, Math.floor(rows / column.length));
+  const spare = Math.max(0, rows - least * column.length);
+  const pair = column.filter(isThroughput);
+  const others = column.filter((series) => !pair.includes(series));
+  const taller = [...(spare >= pair.length ? pair : []), ...others].slice(0, spare);
+  return column.map((series) => (taller.includes(series) ? least + 1 : least));
+}
+
+/** Draws a curve for each series. Only the first column has the marks. */
 export function chartLines(chart: Chart, { width, height }: Size): Line[] {
+  const [first, second] = columnsOf(chart, width);
+  if (second === undefined) {
+    return columnLines(chart, first!, { width, height });
+  }
+
+  const half = { width: Math.floor(width / 2), height };
+  const left = columnLines(chart, first!, half);
+  const right = columnLines({ ...chart, marks: [] }, second, half);
+  return left.map((line, row) => [...fitLine(line, half.width), ...right[row]!]);
+}
+
+/** Draws the marks, some curves and the time axis. A low chart has its marks on the axis. */
+function columnLines(chart: Chart, column: readonly Series[], { width, height }: Size): Line[] {
   const columns = Math.max(1, width - labelWidth - scaleWidth);
-  const count = chart.series.length;
-  const hasMarkRow = height > 2 * count;
-  const rows = Math.max(count, height - (hasMarkRow ? 2 : 1));
-  const curves = chart.series.flatMap((series, index) =>
-    curveLines(chart, series, { width: columns, height: Math.ceil((rows - index) / count) }),
+  const rows = rowsForCurves(chart, height);
+  const heights = curveHeights(column, rows);
+  const blanks = Array.from({ length: rows - sumOf(heights) }, (): Line => []);
+  const curves = column.flatMap((series, index) =>
+    curveLines(chart, series, { width: columns, height: heights[index]! }),
   );
+
   const { from, until } = slotsOf(chart, 2 * columns);
   const columnOf = (at: number) =>
     clamp(Math.floor(((at - from) / (until - from)) * columns), 0, columns - 1);
@@ -231,21 +283,17 @@ export function chartLines(chart: Chart, { width, height }: Size): Line[] {
       column: labelWidth + column,
     })),
   ];
-  if (!hasMarkRow) {
-    return [...curves, labelLine([...marks, ...axis], width)];
+  if (!hasMarkRow(chart, height)) {
+    return [...blanks, ...curves, labelLine([...marks, ...axis], width)];
   }
-  return [labelLine(marks, width), ...curves, labelLine(axis, width)];
+  return [labelLine(marks, width), ...blanks, ...curves, labelLine(axis, width)];
 }
 
 /** Draws one series as a filled curve. `width` is that of the curve alone. */
-function curveLines(
-  chart: Chart,
-  series: Chart['series'][number],
-  { width, height }: Size,
-): Line[] {
+function curveLines(chart: Chart, series: Series, { width, height }: Size): Line[] {
   const { label, now, top, topText, token } = describe(chart, series);
-  // The highest dots stay empty, as a gap to the curve above. A single row cannot spare them.
-  const highestLevel = Math.max(3, 4 * height - 2);
+  // The two highest dots stay empty, as a gap to the curve above. A single row can spare only one.
+  const highestLevel = Math.max(2, 4 * height - 3);
   const strokes = fitted(chart, series.samples, 2 * width).map(
     (sample): Stroke => (sample === null ? null : [0, levelOf(sample, top, highestLevel)]),
   );

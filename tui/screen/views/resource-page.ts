@@ -129,6 +129,10 @@ export const resourceCommands = (screen: Screen, noun: Noun, typed: string): Act
   })),
 ];
 
+/** The rows of the details above the messages. From 32 rows for both, they have room for a chart. */
+const stackedDetailRows = (rows: number): number =>
+  rows >= 32 ? Math.round(0.6 * rows) : clamp(Math.floor(rows / 3), 3, 5);
+
 /** A list above the details and the messages of its selected row. */
 export function resourcePage<Row extends ListedResource>(
   screen: Screen,
@@ -159,7 +163,7 @@ export function resourcePage<Row extends ListedResource>(
             lower,
             clamp(
               parts.details(row, area.width - 2).verdict.length + 2,
-              clamp(Math.floor(lower.height / 3), 3, 5),
+              stackedDetailRows(lower.height),
               lower.height - 6,
             ),
           );

@@ -12,7 +12,7 @@ import type { Action, Pane } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import type { Size } from '../../terminal/box.ts';
-import { type Chart, chartLines } from '../../terminal/charts.ts';
+import { type Chart, chartLines, lowestCurveRows } from '../../terminal/charts.ts';
 import { type Line, lineWidth, overlayLine, paragraph, span, spread } from '../../terminal/line.ts';
 import type { Token } from '../../terminal/theme.ts';
 
@@ -101,10 +101,10 @@ export function readChart(
   };
 }
 
-/** Draws a chart, with its waiting time and run time if there are rows for them. */
+/** Draws a chart, with its waiting time and run time if each curve then has two rows. */
 export function timedChartLines(chart: ReturnType<typeof readChart>, size: Size): Line[] {
-  const all = [...chart.series, ...chart.times];
-  return chartLines(size.height > all.length ? { ...chart, series: all } : chart, size);
+  const timed = { ...chart, series: [...chart.series, ...chart.times] };
+  return chartLines(lowestCurveRows(timed, size) >= 2 ? timed : chart, size);
 }
 
 /** A pane with the chart of a queue or topic, for a view that is about something else. */

@@ -1,6 +1,8 @@
+import type { OptionTable } from '../../../../proto/option-spec.ts';
 import type { Cluster } from '../../../client/client.ts';
 import type { Listed } from '../../../operations/lists-and-totals.ts';
 import { partitionsOf, placementText, placementTexts } from '../../../operations/placement.ts';
+import { optionDetails, type ValuesByName } from '../../../text/option-text.ts';
 import { countToken } from '../../diagnosis/verdict.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
@@ -8,6 +10,7 @@ import { sparkLine } from '../../terminal/charts.ts';
 import { hanging } from '../../terminal/facts.ts';
 import { joinFacts, type Line, paragraph, span, wrapFacts } from '../../terminal/line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
+import { isStandalone } from '../cluster/health.ts';
 import { errorLines, readChart, spanTabs, timedChartLines } from './chart-pane.ts';
 
 /** The details of the selected queue, subscription or topic. */
@@ -18,6 +21,18 @@ export interface Details {
   readonly facts: readonly string[];
   /** The table of consumers or subscriptions. It is fetched only if it is shown. */
   table(): readonly Line[];
+}
+
+/** Whether the broker is known to be a cluster. Partitions and leaders matter only there. */
+export function isCluster({ connection }: Screen): boolean {
+  const { value } = connection.cluster();
+  return value !== undefined && !isStandalone(value);
+}
+
+/** The options that differ from their defaults. The form of `O` has all of them. */
+export function changedOptionFacts(table: OptionTable, values: ValuesByName): string[] {
+  const changed = Object.entries(table).filter(([name, spec]) => values[name] !== spec.default);
+  return optionDetails(Object.fromEntries(changed), values).map((detail) => detail.join(' '));
 }
 
 /** Fits the details and the history into a box. The chart takes the rows that are left. */
@@ -38,12 +53,12 @@ export function detailsBox(
     const place = span(` ── ${placementText(cluster, partitionsOf(row))}`, 'muted');
     const rest = height > verdict.length ? [[span(' '), ...joinFacts(factLines, width - 2)]] : [];
     return {
-      title: [...title, place],
+      title: isCluster(screen) ? [...title, place] : title,
       lines: [...verdict, ...rest],
       foot: sparkLine(chart, width - 2),
     };
   }
-  const columns = width < 80 ? 2 : 4;
+  const columns = width < 78 ? 2 : 4;
   const cellWidth = Math.floor(width / columns) - 2;
   const cells = counts.map(([label, value]) => [
     span(` ${label}`, 'muted'),
@@ -59,7 +74,9 @@ export function detailsBox(
     ...verdict,
     ...errorLines(screen, chart.errors.slice(0, height < 30 ? 3 : 5), width, errorToken),
   ];
-  const places = placementLines(cluster, partitionsOf(row), { width, height });
+  const places = isCluster(screen)
+    ? placementLines(cluster, partitionsOf(row), { width, height })
+    : [];
   const lower = [...gap, ...numbers, ...places, ...wrapFacts(factLines, width), ...gap];
   const others = table();
   const left =

@@ -18,7 +18,6 @@ import {
   thousandsText,
   timeLeftText,
 } from '../../../text/numbers.ts';
-import { optionDetails } from '../../../text/option-text.ts';
 import { allowLines, reasonText } from '../../diagnosis/advice-text.ts';
 import { advisedOption, advisedPostpone, advisedRetry } from '../../diagnosis/advised-actions.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
@@ -71,6 +70,7 @@ import {
   resourcePage,
   words,
 } from '../resource-page.ts';
+import { changedOptionFacts } from './details.ts';
 
 export type GroupNoun = 'queue' | 'sub';
 export type ListedGroup = Listed[GroupNoun];
@@ -422,7 +422,7 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
       ...(meanRunMs === undefined ? [] : [`run time ${runTimeWords(meanRunMs)}`]),
       ...(sendToAck ? [`send to ack: ${ackTimeText(sendToAck)}`] : []),
       ...('filter' in group ? [`filter ${group.filter}`] : []),
-      ...optionDetails(groupOptions, options).map((detail) => detail.join(' ')),
+      ...changedOptionFacts(groupOptions, options),
       `size ${knownText(group, bytesText(bytes))}`,
       `owner ${owner}`,
     ],

@@ -4,7 +4,6 @@ import type { MqttClient, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { countsText, hiddenText } from '../../../text/hidden-text.ts';
 import { bytesText, durationText, thousandsText } from '../../../text/numbers.ts';
-import { optionDetails } from '../../../text/option-text.ts';
 import { pathField } from '../../dialogs/path-field.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import {
@@ -25,6 +24,7 @@ import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { paragraph } from '../../terminal/line.ts';
 import { treeLines } from '../addresses/addresses.ts';
+import { changedOptionFacts, isCluster } from '../queues/details.ts';
 import {
   createAction,
   type Details,
@@ -46,6 +46,13 @@ export const topicsView: ScreenView = {
   open: topicPage,
 };
 
+const partitionsColumn: Column<Topic> = {
+  title: 'partitions',
+  align: 'right',
+  drop: 9,
+  text: ({ partitions }) => String(partitions.length),
+};
+
 function topicPage(screen: Screen): Page {
   const list = new List<Topic>(screen, {
     title: 'Topics',
@@ -53,7 +60,7 @@ function topicPage(screen: Screen): Page {
     order: 'name',
     id: ({ name }) => name,
     window: (query, call) => fetchWindow(screen, 'topic', query, call),
-    columns: [
+    columns: () => [
       resourceColumns.name,
       countColumn('kept', ({ kept }) => kept, { sort: 'kept' }),
       { ...resourceColumns.bytes, drop: 3 },
@@ -70,12 +77,7 @@ function topicPage(screen: Screen): Page {
         drop: 4,
         text: ({ options }) => durationText(options.retentionMs),
       },
-      {
-        title: 'partitions',
-        align: 'right',
-        drop: 9,
-        text: ({ partitions }) => String(partitions.length),
-      },
+      ...(isCluster(screen) ? [partitionsColumn] : []),
       resourceColumns.lastMinute,
       resourceColumns.owner,
       resourceColumns.description,
@@ -271,11 +273,11 @@ function topicDetails(screen: Screen, topic: Topic, width: number): Details {
       ['kept', thousandsText(kept)],
       ['size', bytesText(bytes)],
       ['accepted', thousandsText(accepted)],
-      ['partitions', String(partitions.length)],
+      ...(isCluster(screen) ? [['partitions', String(partitions.length)] as const] : []),
       ...(retained ? [['retained', thousandsText(retained)] as const] : []),
     ],
     facts: [
-      ...optionDetails(topicOptions, options).map((detail) => detail.join(' ')),
+      ...changedOptionFacts(topicOptions, options),
       topic.automatic ? 'created automatically' : `owner ${owner}`,
     ],
     table: () => {

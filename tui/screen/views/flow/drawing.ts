@@ -240,7 +240,8 @@ export class Drawing {
   #topic(lane: DrawnLane, row: number): void {
     const { first, receivers } = this.#columns;
     const { topic, topicName = '', listeners, noun } = lane;
-    const clients = counted(listeners.count, 'MQTT client');
+    const { count = 0, rate } = listeners ?? {};
+    const clients = counted(count, 'MQTT client');
     const kept = topic ? `${shortText(topic.kept)} kept` : '';
     this.#senders(lane, row, { rate: topic?.inPerSecond, token: 'chart-in' });
     const end = this.#station(lane, row, first, {
@@ -249,9 +250,7 @@ export class Drawing {
       border: 'accent',
       figures: (width) => [
         span(
-          listeners.count > 0 && noun === 'sub' && clients.length + 3 <= width
-            ? `to ${clients}`
-            : kept,
+          count > 0 && noun === 'sub' && clients.length + 3 <= width ? `to ${clients}` : kept,
           'muted',
         ),
       ],
@@ -261,7 +260,7 @@ export class Drawing {
       this.#put(row, [end, first[1]], [span('─'.repeat(first[1] - end), 'border')]);
     } else if (label) {
       const left = Math.min(receivers[0], receivers[1] - label.text.length);
-      this.#edge(row, [end, left], first[1], { rate: listeners.rate, token: 'chart-out' });
+      this.#edge(row, [end, left], first[1], { rate, token: 'chart-out' });
       this.#put(row, [left, receivers[1]], [label]);
     }
   }
@@ -409,11 +408,12 @@ function topicEndLabel(
   hasAllSubscriptions: boolean,
 ): Span | undefined {
   const hidden = topic?.hiddenSubscriptions;
-  if (listeners.count > 0) {
+  if (listeners?.count) {
     return span(` ${counted(listeners.count, 'MQTT client')}`);
   }
   if (hidden) {
     return span(` ${counted(hidden, 'hidden sub')}`);
   }
-  return hidden === 0 && hasAllSubscriptions ? span(' no subscriptions', 'muted') : undefined;
+  const isKnown = listeners !== undefined && hidden === 0 && hasAllSubscriptions;
+  return isKnown ? span(' no subscriptions', 'muted') : undefined;
 }

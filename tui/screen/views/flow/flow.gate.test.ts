@@ -200,6 +200,24 @@ test('the map names MQTT devices and subscribers, and other senders by their use
     assert.not.match(await ui.until(/all topics.*audit/), 'no subscriptions');
   }));
 
+test("home's map counts an MQTT subscriber that is offline, also during an incident", () =>
+  withMqttNode({ store: 'memory:' }, async (node) => {
+    const login = { ...ana, password: String(ana.password) };
+    const { accessToken } = await node.call('POST', '/sessions', login);
+    await using client = await connect({ nodes: node.url('http'), token: accessToken });
+    await client.topics.create({ name: 'home' });
+    await client.queues.create({ name: 'jobs', lateAfterMs: 1 });
+    await client.queue('jobs').send({ payload: 1 });
+
+    const persistent = { clean: false, properties: { sessionExpiryInterval: 3_600 } };
+    const panel = await node.connect({ clientId: 'panel', ...persistent });
+    await panel.subscribe('home/#');
+    await panel.disconnect();
+
+    await using ui = new TestScreen(client);
+    await ui.until(/no consumers.*home .*▶ 1 MQTT client/is);
+  }));
+
 test('dots move only while messages flow and the map is drawn, and never for a screen reader', async () => {
   /** Whether drawing a frame asks for the next one. */
   const asksForFrame = (ui: TestScreen): boolean => {

@@ -29,18 +29,13 @@ import {
   urgencyOf,
 } from './lanes.ts';
 import { headingRowsFor, laneRowsFor, mapRowsFor, widthsAt } from './map-layout.ts';
-import { noNeighbours, readNeighbours } from './neighbours.ts';
+import { readNeighbours } from './neighbours.ts';
 
 /** The shortest time between two steps of the dots. The frames of keys come more often. */
 const stepMs = 200;
 
-/**
- * The map as a pane of home, whose incidents explain its signs. It fits any size from 56×5 on.
- * Beside a list of incidents, it spares the troubled broker: it refreshes less often, and reads no
- * names of senders and workers.
- */
-export const flowPane = (screen: Screen, isBeside: () => boolean): Pane =>
-  new FlowMap(screen, { explains: false }, isBeside);
+/** The map as a pane of home, whose incident explains its signs. It fits any size from 56×5 on. */
+export const flowPane = (screen: Screen): Pane => new FlowMap(screen, { explains: false });
 
 const mapPages = new WeakSet<object>();
 
@@ -61,7 +56,6 @@ export function openFlow(screen: Screen): void {
 class FlowMap implements Pane {
   readonly #screen: Screen;
   readonly #explains: boolean;
-  readonly #isBeside: () => boolean;
   /** The lanes of the last frame. */
   #lanes: readonly DrawnLane[] = [];
   #cursor: { id: string; stop: Stop } = { id: '', stop: 'group' };
@@ -77,8 +71,7 @@ class FlowMap implements Pane {
   /** The number of things in the broker, which decides how often the node is asked to rank them. */
   #size = 0;
 
-  constructor(screen: Screen, { explains }: Pick<Scene, 'explains'>, isBeside = () => false) {
-    this.#isBeside = isBeside;
+  constructor(screen: Screen, { explains }: Pick<Scene, 'explains'>) {
     this.#screen = screen;
     this.#explains = explains;
   }
@@ -192,7 +185,7 @@ class FlowMap implements Pane {
 
   #read(): Reading<MapContent> {
     const { client } = this.#screen;
-    const everyMs = this.#size > 5_000 || this.#isBeside() ? 3_000 : 1_000;
+    const everyMs = this.#size > 5_000 ? 3_000 : 1_000;
     return this.#screen.read('flow', (call) => survey(client, this.#lanes, call), { everyMs });
   }
 
@@ -204,10 +197,7 @@ class FlowMap implements Pane {
       count,
       isFocused && this.#isHeld ? this.#cursor.id : undefined,
     );
-    this.#lanes = chosen.map((lane) => ({
-      ...lane,
-      ...(this.#isBeside() ? noNeighbours : readNeighbours(this.#screen, lane)),
-    }));
+    this.#lanes = chosen.map((lane) => ({ ...lane, ...readNeighbours(this.#screen, lane) }));
     this.#size = totals.queue + totals.topic + totals.sub;
     const worst = chosen.toSorted(byNeed)[0]!;
     const { selected } = this;

@@ -20,7 +20,8 @@ export interface Neighbours {
   readonly hasOthers: boolean;
   /** The users who sent the latest of those other messages. */
   readonly users: readonly string[];
-  readonly listeners: Listeners;
+  /** Undefined for a queue, and while they are unknown. */
+  readonly listeners?: Listeners | undefined;
   readonly workers: Workers;
 }
 
@@ -36,8 +37,8 @@ export interface Workers {
 }
 
 /**
- * The connected MQTT clients that receive from a topic, and the messages per second that go to
- * them.
+ * The MQTT clients that subscribe to a topic, also offline ones, and the messages per second that go
+ * to them.
  */
 interface Listeners {
   readonly count: number;
@@ -46,18 +47,6 @@ interface Listeners {
 
 /** The listeners, with the number of messages that each connection had got at the time `at`. */
 type Sample = Listeners & { readonly counters: ReadonlyMap<string, number>; readonly at: number };
-
-const noListeners = { count: 0 };
-
-/** The neighbours of a lane for which none were read. */
-export const noNeighbours: Neighbours = {
-  schedules: [],
-  devices: [],
-  hasOthers: true,
-  users: [],
-  listeners: noListeners,
-  workers: { names: [] },
-};
 
 const everyMs = 5_000;
 /**
@@ -83,7 +72,7 @@ export function readNeighbours(screen: Screen, { name, group, topic, noun }: Lan
     );
     const hasOthers = sent === 0 || group!.counts.accepted > sent;
     const users = hasOthers ? readSenders(screen, group!) : [];
-    return { schedules, devices: [], hasOthers, users, listeners: noListeners, workers };
+    return { schedules, devices: [], hasOthers, users, workers };
   }
   const publishers = topic ? readPublishers(screen, topic) : [];
   const devices = distinct(publishers.map(({ client }) => client));
@@ -93,7 +82,7 @@ export function readNeighbours(screen: Screen, { name, group, topic, noun }: Lan
     devices,
     hasOthers: devices.length === 0 || others.length > 0,
     users: distinct(others.map(({ publishedBy }) => publishedBy)),
-    listeners: topic ? readListeners(screen, topic) : noListeners,
+    listeners: topic && readListeners(screen, topic),
     workers,
   };
 }
@@ -169,8 +158,8 @@ function readPublishers(screen: Screen, { name, kept, bytes, accepted }: Topic) 
  * Reads a topic's MQTT subscribers. Their counters give the rate only if all of them read this
  * topic alone.
  */
-function readListeners(screen: Screen, { name }: Topic): Listeners {
-  const query = { receives: `${name}/#`, connected: true, part: 'first', limit: 50 } as const;
+function readListeners(screen: Screen, { name }: Topic): Listeners | undefined {
+  const query = { receives: `${name}/#`, part: 'first', limit: 50 } as const;
   const fetch = async (call: PollCall) => {
     const { clients, total: shown = 0, hidden = 0 } = await screen.client.clients.list(query, call);
     const total = shown + hidden;
@@ -193,5 +182,5 @@ function readListeners(screen: Screen, { name }: Topic): Listeners {
   const last: Sample | undefined = screen.read<Sample>(`flow listeners ${name}`, fetch, {
     everyMs,
   }).value;
-  return last ?? noListeners;
+  return last;
 }

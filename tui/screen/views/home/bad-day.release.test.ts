@@ -101,7 +101,7 @@ test('home lists ten incidents by their harm, and its keys repair each for a use
     assert.match(ui.text, /payments .* with currency JPY +\d\d:\d\d /);
     await expectSameInWhy();
 
-    assert.match(await ui.resize(140, 40), /Needs attention ── 10 incidents.*╮╭ Flow/);
+    assert.match(await ui.resize(140, 40), /── 10 incidents.*╭ Queues.*╭ Live feed.*╭ Topics/s);
     await expectSteadyPanes(ui);
     await ui.resize(80, 24);
     await expectSteadyPanes(ui);

@@ -62,9 +62,16 @@ test('a single incident has no list, and in a small terminal the whole width and
   assert.equal([incidents!.width, incidents!.height, details], [80, 7, undefined]);
 });
 
-test('in a large terminal, a single incident leaves the map where it is, and the chart in sight', () => {
-  const { map, chart, details } = areasOf(120, 40, shop, headlines.single);
-  assert.equal([map, chart!.height, details], [areasOf(120, 40).map, 9, undefined]);
+test('in a large terminal, a single incident takes the place of the chart, and the map stays', () => {
+  const { map, chart, incidents } = areasOf(120, 40, shop, headlines.single);
+  assert.equal([map, chart, incidents!.width], [areasOf(120, 40).map, undefined, 120]);
+});
+
+test('the chart grows with the height of the terminal', () => {
+  assert.equal(
+    [40, 60, 80].map((height) => areasOf(140, height).chart!.height),
+    [9, 15, 20],
+  );
 });
 
 test('ten incidents and their details fill a small terminal, unless the user works in the lists', () => {
@@ -76,15 +83,20 @@ test('ten incidents and their details fill a small terminal, unless the user wor
   assert.is(areasOf(80, 24, shop, headlines.many).queues!.height, 4);
 });
 
-test('in a wide terminal, the map stands beside the incidents and their details', () => {
-  const { incidents, details, map } = areasOf(140, 40, shop, headlines.ten);
-  assert.equal([incidents!.height, details!.height], [12, 10]);
-  assert.equal(map, { left: incidents!.width, top: 0, width: 63, height: 22 });
+test('in trouble, home has five panes, and three of them are the queues, the topics and the feed', () => {
+  const panesAt = (width: number, height: number, headline: Headline) =>
+    Object.keys(areasOf(width, height, shop, headline)).join(' ');
+  assert.is(panesAt(140, 40, headlines.single), 'incidents map queues topics feed');
+  for (const headline of [headlines.few, headlines.ten, headlines.many]) {
+    assert.is(panesAt(140, 40, headline), 'incidents details queues topics feed');
+    assert.is(panesAt(140, 30, headline), 'incidents details queues topics feed');
+    assert.is(panesAt(80, 40, headline), 'incidents details queues topics feed');
+  }
 });
 
 test('a long list takes the rows that a short one does not need', () => {
   const { queues, topics } = areasOf(200, 60, { queues: 900, topics: 1, subscriptions: 0 });
-  assert.equal([queues!.height, topics!.height], [20, 6]);
+  assert.equal([queues!.height, topics!.height], [18, 6]);
 });
 
 test.run();

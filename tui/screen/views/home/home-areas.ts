@@ -1,9 +1,10 @@
 // The places of home's panes. Home has up to three bands: the headline, the map, and the lists with
-// the feed. The headline is a single line while all is well, and otherwise shows the incidents.
+// the feed. While all is well, the headline is a single line above the chart. One incident takes the
+// place of both. Several incidents also take that of the map, which would only repeat them.
 //
-// A large terminal reserves the two upper bands, and gives the rows that the headline leaves to the
-// chart and the map. So its lists stay where they are while a few incidents come and go. A small
-// terminal has no rows to reserve: its headline takes what it needs, and the lists get the rest.
+// A large terminal reserves the two upper bands, so its lists stay where they are while a few
+// incidents come and go. A small terminal has no rows to reserve: its headline takes what it needs,
+// and the lists get the rest.
 import type { Stats } from '../../../client/client.ts';
 import { type Area, clamp, splitColumns, splitRows } from '../../terminal/box.ts';
 import { mapRowsFor } from '../flow/map-layout.ts';
@@ -38,16 +39,15 @@ const wideMin = 110;
 const tallMin = 32;
 /** The height below which several incidents have no room for their details. */
 const detailsMin = 18;
-/** The width from which the map stands beside the incidents, and the widths of both. */
-const mapBesideMin = 120;
-const mapWidthMin = 58;
-const listWidthMax = 96;
+/** The share of the rows for the chart. In a narrow terminal, all its curves are in one column. */
+const chartShare = { wide: 0.28, narrow: 0.36 };
 /** The least rows of some panes, with their borders. */
 const rowsMin = {
   pane: 4,
   list: 6,
   welcome: 6,
-  details: 8,
+  single: 8,
+  details: 7,
   tallDetails: 10,
   lowMap: 7,
   spare: 12,
@@ -66,7 +66,8 @@ interface Reserved {
 
 export function homeAreas(area: Area, totals: Totals | undefined, headline: Headline): Areas {
   const wanted = rowsWanted(totals ?? { queues: 0 });
-  const top = area.height >= tallMin ? clamp(Math.round(area.height / 4), rowsMin.details, 12) : 0;
+  const share = isWide(area) ? chartShare.wide : chartShare.narrow;
+  const top = area.height >= tallMin ? Math.round(share * area.height) : 0;
   const map = top > 0 && isWide(area) ? rowsOfMap(area.height - top, wanted) : 0;
 
   const upper = upperAreas(area, headline, { top, map });
@@ -136,32 +137,24 @@ function withoutIncidents(
   return { rows, areas };
 }
 
-/**
- * Places a single incident. In a small terminal it has the whole width, and only the rows that it
- * needs. In a large one, the chart and the map stay beside and below it.
- */
+/** Places a single incident above the map. In a small terminal it has only the rows that it needs. */
 function withOneIncident(area: Area, rowsAt: RowsAt, reserved: Reserved): Upper {
-  const hasMap = reserved.map > 0;
-  const width = hasMap ? Math.round(0.58 * area.width) : area.width;
-  const { least, all } = rowsAt(width - 2);
-  const spareRows = area.height < detailsMin ? 0 : Math.min(all + 2, rowsMin.details);
+  const { least, all } = rowsAt(area.width - 2);
+  const spareRows = area.height < detailsMin ? 0 : Math.min(all + 2, rowsMin.single);
   const wantedRows = Math.max(least + 2, spareRows, reserved.top, rowsMin.pane);
   const incidentRows = Math.min(wantedRows, area.height - rowsMin.pane);
-  if (!hasMap) {
-    return { rows: incidentRows, areas: { incidents: { ...area, height: incidentRows } } };
-  }
 
   const rows = Math.max(incidentRows, reserved.top + reserved.map);
-  const keepsMap = rows - incidentRows >= Math.min(reserved.map, rowsMin.lowMap);
-  const [top, map] = splitRows({ ...area, height: rows }, keepsMap ? incidentRows : rows);
-  const [incidents, chart] = splitColumns(top, width);
-  return { rows, areas: keepsMap ? { incidents, chart, map } : { incidents, chart } };
+  const upper = { ...area, height: rows };
+  const [incidents, map] = splitRows(upper, incidentRows);
+  const keepsMap = reserved.map > 0 && map.height >= Math.min(reserved.map, rowsMin.lowMap);
+  return { rows, areas: keepsMap ? { incidents, map } : { incidents: upper } };
 }
 
 /**
- * Places the list of incidents above the selected one's details, and the map beside both. The
- * number of incidents decides the sizes, and the selected one has no say. A long list takes the rows
- * of the feed, and then those of the queues and topics.
+ * Places the list of incidents above the selected one's details. The number of incidents decides the
+ * sizes, and the selected one has no say. In a small terminal, a long list takes the rows of the
+ * feed, and then those of the queues and topics.
  */
 function withList(area: Area, { count, keepsLists }: ListHeadline, reserved: Reserved): Upper {
   const hasDetails = area.height >= detailsMin;
@@ -173,31 +166,35 @@ function withList(area: Area, { count, keepsLists }: ListHeadline, reserved: Res
   const takesAll = wantedRows > area.height - lowerRows && reserved.top === 0 && !keepsLists;
   const rows = takesAll ? area.height : Math.min(wantedRows, area.height - lowerRows);
 
-  const hasMap = hasDetails && area.width >= mapBesideMin;
-  const listWidth = Math.min(area.width - mapWidthMin, Math.round(0.55 * area.width), listWidthMax);
-  const [left, map] = splitColumns({ ...area, height: rows }, hasMap ? listWidth : area.width);
   const listRows = hasDetails ? Math.min(count + 2, rows - detailRows) : rows;
-  const [incidents, details] = splitRows(left, listRows);
-  return { rows, areas: { incidents, ...(hasDetails && { details }), ...(hasMap && { map }) } };
+  const [incidents, details] = splitRows({ ...area, height: rows }, listRows);
+  return { rows, areas: hasDetails ? { incidents, details } : { incidents } };
 }
 
 /** Places the lists and the feed. When rows are short, the lists come first. */
 function lowerAreas(area: Area, wanted: Wanted): Areas {
-  const halfWidth = Math.floor(area.width / 2);
-  if (area.height < rowsMin.list + rowsMin.pane) {
-    const [queues, topics] = splitColumns(area, halfWidth);
-    return { queues, topics };
+  const isLow = area.height < rowsMin.list + rowsMin.pane;
+  if (isWide(area) && isLow) {
+    const [lists, feed] = splitColumns(area, Math.round(0.6 * area.width));
+    return { ...listsSideBySide(lists), feed };
   }
   if (isWide(area)) {
     const [lists, feed] = splitWide(area);
     return { ...stackedLists(lists, wanted), feed };
   }
+  if (isLow) {
+    return listsSideBySide(area);
+  }
 
   const feedRowsMin = clamp(Math.floor(area.height / 3), rowsMin.pane, rowsMin.feed);
   const listRows = Math.min(Math.max(wanted.queues, wanted.topics), area.height - feedRowsMin);
   const [lists, feed] = splitRows(area, listRows);
-  const [queues, topics] = splitColumns(lists, halfWidth);
-  return { queues, topics, feed };
+  return { ...listsSideBySide(lists), feed };
+}
+
+function listsSideBySide(area: Area): Areas {
+  const [queues, topics] = splitColumns(area, Math.floor(area.width / 2));
+  return { queues, topics };
 }
 
 /**

@@ -124,7 +124,7 @@ class Home implements Page {
       draw: (size) => this.#incidents.drawDetails(size, screen.focused(this) === this.#incidents),
     };
     this.#feed = new LatestFeed(screen, () => (this.#isNarrowed ? this.#subject : undefined));
-    this.#map = flowPane(screen, () => this.#incidents.all.length > 0 && !this.#incidents.isSingle);
+    this.#map = flowPane(screen);
     this.#chart = overviewPane(screen);
     this.#focus = new HomeFocus(screen, {
       incidents: this.#incidents,

@@ -30,7 +30,7 @@ test('Enter connects only this screen, and U makes a context the default of shel
         await ui.press(`<escape>1cours<enter>6c<escape>c${url}<tab><tab>other<enter>`),
         /Welcome to Chasqui.*not encrypted.*▸ Log in.*Register/s,
       );
-      assert.match(await ui.press(`<down><enter>carla<tab>${password}<enter>`), /│ ✖ /);
+      assert.match(await ui.press(`<down><enter>carla<tab>${password}<enter>`), /Repeat +┃/);
       assert.match(await ui.press(`${password}<enter>1y`), /^ chasqui carla@other .*▸ +theirs/s);
       assert.equal([ui.copied, await shellContext()], [['theirs'], 'ana']);
       assert.match(await ui.press('@'), /login carla --context other.*register carla(?!.*ours)/s);

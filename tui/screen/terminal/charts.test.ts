@@ -82,6 +82,7 @@ test('a wide chart has two columns of taller curves, with in above done', () => 
   assert.equal([...curveHeights(lines, 69), ...curveHeights(lines, 138)], [3, 3, 3, 3]);
   assert.match(lines[0]!, /^ backlog .* in /);
   assert.match(lines[3]!, /^ failed .* done /);
+  assert.match(draw(chart, 138, 8)[1]!, /^ backlog .* in /);
 });
 
 test('a curve at the top of its scale does not touch the one above', () => {

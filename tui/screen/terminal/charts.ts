@@ -262,7 +262,9 @@ export function chartLines(chart: Chart, { width, height }: Size): Line[] {
 function columnLines(chart: Chart, column: readonly Series[], { width, height }: Size): Line[] {
   const columns = Math.max(1, width - labelWidth - scaleWidth);
   const rows = rowsForCurves(chart, height);
-  const heights = curveHeights(column, rows);
+  // Curves that stand side by side are equally tall.
+  const unused = column.length < chart.series.length ? rows % column.length : 0;
+  const heights = curveHeights(column, rows - unused);
   const blanks = Array.from({ length: rows - sumOf(heights) }, (): Line => []);
   const curves = column.flatMap((series, index) =>
     curveLines(chart, series, { width: columns, height: heights[index]! }),

@@ -607,7 +607,9 @@ function connectExaminer(router: NodeRouter, { log, metrics }: NodeParts): void 
       router.causes(actor, query),
       router.clients.causes(actor),
     ]);
-    return { causes: [...causes, ...findings.map((found) => subjectOfClients(found, actor))] };
+    const { catalog } = router.sessions.log;
+    const ofClients = findings.map((found) => subjectOfClients(catalog, actor, found));
+    return { causes: [...causes, ...ofClients] };
   };
   metrics.examiner = examiner;
 }

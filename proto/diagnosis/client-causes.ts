@@ -7,8 +7,9 @@
 import type { Right } from '../access-table.ts';
 import { sumOf } from '../sum.ts';
 import type { Advice, Command, Reason } from './cause-row.ts';
+import { adviceOnDrops, type DropReason, permissionAdvice } from './client-advice.ts';
 import type { Harm } from './effects.ts';
-import { countWords } from './words.ts';
+import { countWords, instantOf } from './words.ts';
 
 export type ClientCause =
   | 'device_logins_fail'
@@ -20,7 +21,7 @@ export type ClientCause =
   | 'permission_refused';
 
 /** One problem of one client. It is plain data, because it travels between nodes. */
-export interface ClientSymptom {
+export interface ClientSymptom extends RefusalFacts {
   readonly cause: ClientCause;
   readonly user: string;
   /** The client id. Empty if a refused client gave none. A program has a key that is never shown. */
@@ -29,14 +30,26 @@ export interface ClientSymptom {
   readonly count: number;
   /** The time since the latest of these. */
   readonly ageMs: number;
-  /** A sentence about the latest of these. */
+  /** The time of the first of these, in ms since 1970. Releases before 0.9.0 omit it. */
+  readonly since?: number | undefined;
+  /** One sentence about the latest of these. */
   readonly problem: string;
+}
+
+/** The facts about a client's latest refusal. Releases before 0.9.0 report only `program`. */
+export interface RefusalFacts {
   readonly program?: RefusedProgram;
+  /** The MQTT topic name or filter. */
+  readonly address?: string | undefined;
+  readonly reason?: DropReason;
+  /** The user has the missing permission, but the client's token does not. */
+  readonly isGranted?: boolean | undefined;
 }
 
 /** The facts about the latest refusal of a program. */
 export interface RefusedProgram {
-  readonly protocol: string;
+  /** Removed for a reader who only owns the target. */
+  readonly protocol?: string;
   /** The queue, subscription or topic that the program has asked for, if that is known. */
   readonly target: { readonly kind: string; readonly name: string } | undefined;
   /** The missing permission, or `see` if the program has none at all. */
@@ -45,7 +58,7 @@ export interface RefusedProgram {
   readonly scope?: { readonly pattern: string; readonly rights: readonly Right[] } | undefined;
 }
 
-/** A cause that lies in clients. Only their user and admins see it. */
+/** A cause that lies in clients. Only their user and admins see all of it. */
 export interface ClientRow {
   readonly cause: ClientCause;
   readonly harm: Harm;
@@ -54,10 +67,11 @@ export interface ClientRow {
   /** The rule. It returns the symptoms of one user that are trouble. Default: all of them. */
   find?(symptoms: readonly ClientSymptom[]): readonly ClientSymptom[];
   readonly title: string;
-  /** Whether the row is about programs. They have no client id, so `problem` describes each. */
-  readonly isOfPrograms?: true;
-  /** The name of the things that a symptom counts. */
-  readonly counted: string;
+  /**
+   * Says what has happened to a device, after its name. A row about programs has none: they have no
+   * client id, so `problem` names each.
+   */
+  happened?(count: number): string;
   advise(facts: Reason['facts']): Advice;
 }
 
@@ -77,11 +91,15 @@ export const takeoversMin = 5;
 export const ackPatienceMs = 60_000;
 /** The most symptoms of one cause that a node reports. */
 export const symptomsMax = 500;
-/** The most users, and the most clients of each, that the details name. */
+/** The most clients that the details name. */
 const namedMax = 3;
 
 const totalOf = (symptoms: readonly ClientSymptom[]): number =>
   sumOf(symptoms, ({ count }) => count);
+
+const counted = (count: number, noun: string): string =>
+  `${countWords(count)} ${noun}${count === 1 ? '' : 's'}`;
+const times = (count: number): string => (count === 1 ? 'once' : counted(count, 'time'));
 
 function clientList({ clientUser }: Reason['facts']): Command {
   return clientUser ? ['client', 'ls', '--user', `${clientUser}`] : ['client', 'ls'];
@@ -114,10 +132,10 @@ export const clientRows: readonly ClientRow[] = [
     // The clients count together, because many devices take a new id for each attempt.
     find: (symptoms) => (totalOf(symptoms) >= failedLoginsMin ? symptoms : []),
     title: 'Devices cannot log in',
-    counted: 'Failed logins',
+    happened: (count) => `failed to log in ${times(count)}`,
     advise: (facts) => ({
       look: clientList(facts),
-      text: 'Give the devices valid credentials and permissions, or turn off the retired ones.',
+      text: 'Give the device a valid password or token, or turn it off if it is retired.',
     }),
   },
   {
@@ -125,11 +143,11 @@ export const clientRows: readonly ClientRow[] = [
     harm: 'lost',
     meaning: 'A node has [refused a publish](mqtt.md#when-a-message-cannot-be-published).',
     title: 'Dropped MQTT publishes',
-    counted: 'Dropped MQTT publishes',
+    happened: (count) => `lost ${counted(count, 'message')}`,
     advise: (facts) => ({
       look: clientList(facts),
-      ...(facts.clientUser && { alsoLook: ['grant', 'ls', `${facts.clientUser}`] }),
-      text: 'Grant the permission, or correct the topic or the message. The devices may not notice the loss.',
+      ...(facts.permission && { alsoLook: ['grant', 'ls', `${facts.clientUser}`] }),
+      text: adviceOnDrops(facts),
     }),
   },
   {
@@ -137,10 +155,10 @@ export const clientRows: readonly ClientRow[] = [
     harm: 'late',
     meaning: `A connected subscriber has unacknowledged messages, and has acked none for ${ackPatienceMs / 1000} s and for twice its previous wait.`,
     title: 'MQTT subscribers do not ack',
-    counted: 'Unacknowledged messages',
+    happened: (count) => `has not acked ${counted(count, 'message')}`,
     advise: (facts) => ({
       look: clientInfo(facts),
-      text: 'Restart the subscriber, and check that its message handler returns and acks.',
+      text: 'Restart the device, and check that its message handler returns and acks.',
     }),
   },
   {
@@ -149,8 +167,8 @@ export const clientRows: readonly ClientRow[] = [
     meaning: `Live connections with one client id replaced each other ${takeoversMin} times in a row.`,
     find: atLeast(takeoversMin),
     title: 'Devices share a client id',
-    counted: 'Takeovers',
-    advise: (facts) => ({ look: clientInfo(facts), text: 'Give each device its own id.' }),
+    happened: (count) => `was disconnected ${times(count)}`,
+    advise: (facts) => ({ look: clientInfo(facts), text: 'Give each device its own client id.' }),
   },
   {
     cause: 'keep_alive_missed',
@@ -158,10 +176,10 @@ export const clientRows: readonly ClientRow[] = [
     meaning: `A node has closed ${missedKeepAlivesMin} connections of one MQTT client because it [was silent for too long](mqtt.md#devices-in-trouble).`,
     find: atLeast(missedKeepAlivesMin),
     title: 'Devices miss their keep-alive',
-    counted: 'Missed keep-alives',
+    happened: (count) => `timed out ${times(count)}`,
     advise: (facts) => ({
       look: clientInfo(facts),
-      text: 'Check the network of the devices, and that no long task blocks their pings. Or raise their keep-alive.',
+      text: "Check the device's network and whether a long task blocks its pings, or raise its keep-alive.",
     }),
   },
   {
@@ -170,11 +188,9 @@ export const clientRows: readonly ClientRow[] = [
     meaning: `The password or a token of a user [was refused](access.md#refused-programs) ${refusalsMin} times over REST, the SDK's socket or SQS.`,
     find: atLeast(refusalsMin),
     title: 'Programs cannot log in',
-    isOfPrograms: true,
-    counted: 'Attempts',
     advise: (facts) => ({
       look: tokenList(facts),
-      text: 'Give each program the right password or a new token (chasqui token create), or stop it.',
+      text: 'Give the program the right password or a new token, or stop it.',
     }),
   },
   {
@@ -183,12 +199,7 @@ export const clientRows: readonly ClientRow[] = [
     meaning: `A program [was refused](access.md#refused-programs) ${refusalsMin} times because it may not send or receive.`,
     find: atLeast(refusalsMin),
     title: 'Programs lack a permission',
-    isOfPrograms: true,
-    counted: 'Attempts',
-    advise: (facts) => ({
-      look: accessCheck(facts),
-      text: 'The owner or an admin grants it (chasqui grant add). If only a token lacks it, create a new token. Or stop the program.',
-    }),
+    advise: (facts) => ({ look: accessCheck(facts), text: permissionAdvice(facts) }),
   },
 ];
 
@@ -219,91 +230,105 @@ export function usersInTurn(symptoms: readonly ClientSymptom[]): ClientSymptom[]
     .map(({ symptom }) => symptom);
 }
 
-function sumByClient(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
-  return groupedBy(symptoms, 'client').map((same) => ({ ...same[0]!, count: totalOf(same) }));
+/** Adds up the symptoms of each client of one user. */
+export function sumByClient(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
+  return groupedBy(symptoms, 'client').map((same) => ({
+    ...same[0]!,
+    count: totalOf(same),
+    since: startOf(same),
+  }));
+}
+
+function startOf(symptoms: readonly ClientSymptom[]): number | undefined {
+  const starts = symptoms.flatMap(({ since }) => since ?? []);
+  return starts.length === 0 ? undefined : Math.min(...starts);
 }
 
 /** The facts that every row has, for the reference page. */
-export const clientFactsText = `Their facts are the numbers \`clients\` and \`count\`, one \`client\` with its \`clientUser\`, and \`user\` if all clients share it. A program has no \`client\`. It has its \`protocol\`, the \`permission\` and the \`kind\` and \`name\` that it asked for if they are known, and \`isOwn\` if it is yours. A node reports at most ${symptomsMax} clients per cause.`;
+export const clientFactsText = `Their facts are the numbers \`clients\` and \`count\`, the start \`since\`, and \`user\` if all clients share it. The other facts describe the first client in \`details\`, as far as they are known: its \`clientUser\`, \`isOwn\` if it is yours, and the missing \`permission\`. \`isGranted\` means that only its token lacks that permission. If you may grant it, \`grantRights\` lists it with the permissions that the grant has now. A device has its \`client\` id, the MQTT \`address\`, and for a drop the \`reason\`: \`permission\`, \`size\`, \`address\`, \`limit\` or \`other\`. A program has its \`protocol\`, and the \`kind\` and \`name\` that it asked for. A node reports at most ${symptomsMax} clients per cause.`;
 
 /** The facts of a finding, for the user `reader`. */
-export function clientFacts({ row, symptoms }: ClientFinding, reader: string): Reason['facts'] {
-  const first = row.isOfPrograms ? namedPrograms(symptoms)[0]! : symptoms[0]!;
-  const { user, client } = first;
+export function clientFacts(finding: ClientFinding, reader: string): Reason['facts'] {
+  const { row, symptoms } = finding;
+  const { user, client, program, address, reason, isGranted } = namedClients(finding)[0]!;
   const hasOneUser = symptoms.every((symptom) => symptom.user === user);
+  const since = startOf(symptoms);
+  const isDevice = row.happened !== undefined || program?.protocol === 'MQTT';
+  const permission = reason === 'permission' ? 'publish' : program?.permission;
 
   return {
     ...(hasOneUser && { user }),
     clients: symptoms.length,
     count: totalOf(symptoms),
-    ...(row.isOfPrograms ? programFacts(first, reader) : { client }),
+    ...(since !== undefined && { since: instantOf(since) }),
     clientUser: user,
-  };
-}
-
-function programFacts({ user, program }: ClientSymptom, reader: string): Reason['facts'] {
-  return {
-    ...(program && { protocol: program.protocol }),
-    ...(program?.permission && { permission: program.permission }),
-    ...program?.target,
     ...(user === reader && { isOwn: 1 }),
+    ...(isDevice && { client }),
+    ...(address && { address }),
+    ...(reason && { reason }),
+    ...(program?.protocol && { protocol: program.protocol }),
+    ...program?.target,
+    ...(permission && { permission }),
+    ...(isGranted && { isGranted: 1 }),
   };
 }
 
-/** The programs that the details name. Their order does not follow the latest attempt. */
-function namedPrograms(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
-  const sorted = symptoms.toSorted((a, b) => (a.problem < b.problem ? -1 : 1));
+/** The clients that the details name. Their order does not follow the latest attempt. */
+function namedClients({ row, symptoms }: ClientFinding): ClientSymptom[] {
+  const keyOf = ({ user, client, problem }: ClientSymptom) =>
+    row.happened ? `${user}/${client}` : problem;
+  const sorted = symptoms.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
   return usersInTurn(sorted).slice(0, namedMax);
 }
 
-/** Counts the symptoms of a finding, and describes the latest. */
-export function clientSentence({ row, symptoms }: ClientFinding): string {
-  return `${row.counted}: ${countWords(totalOf(symptoms))}. ${symptoms[0]!.problem}`;
+/** One sentence that names a client, and says what has happened to it. */
+function clientSentence(row: ClientRow, symptom: ClientSymptom): string {
+  const { user, client, count, problem } = symptom;
+  if (row.happened === undefined) {
+    return `${problem.replace(/\.$/, '')} (${counted(count, 'attempt')}).`;
+  }
+
+  const device = client ? `Device ${client}` : 'A device without a client id';
+  return `${device} of user ${user} ${row.happened(count)}: ${asClause(problem)}`;
 }
 
-/** The lines below a cause's title. */
+/** Starts a sentence with a small letter, unless its first word is an abbreviation. */
+export const asClause = (sentence: string): string =>
+  sentence.replace(/^[A-Z](?![A-Z])/, (letter) => letter.toLowerCase());
+
+/** Joins the sentences of an error, for the `problem` of a symptom. */
+export const oneSentence = (text: string): string =>
+  text
+    .split(/\. (?=[A-Z])/)
+    .map((part, index) => (index === 0 ? part : asClause(part)))
+    .join('; ');
+
+/** The lines below a cause's title: one for each of the first clients. */
 export function clientDetails(finding: ClientFinding): string[] {
-  const lines = finding.row.isOfPrograms ? programLines(finding) : deviceLines(finding);
-  const isCut = finding.symptoms.length >= symptomsMax;
-  return isCut ? [...lines, 'More clients may be affected.'] : lines;
-}
+  const { row, symptoms } = finding;
+  const lines = namedClients(finding).map((symptom) => clientSentence(row, symptom));
 
-/** Describes programs, one in each line. */
-function programLines({ row, symptoms }: ClientFinding): string[] {
-  const lines = namedPrograms(symptoms).map(
-    ({ problem, count }) => `${problem} ${row.counted}: ${countWords(count)}.`,
-  );
-
-  if (symptoms.length > namedMax) {
-    lines.push(`Further programs: ${countWords(symptoms.length - namedMax)}.`);
+  const others = symptoms.length - lines.length;
+  if (others > 0) {
+    const clients = counted(others, row.happened ? 'more device' : 'more program');
+    const least = symptoms.length >= symptomsMax ? 'at least ' : '';
+    lines.push(`This also affects ${least}${clients}.`);
   }
   return lines;
 }
 
-/** Describes devices, those of one user in each line. */
-function deviceLines({ row, symptoms: all }: ClientFinding): string[] {
-  const ofUsers = groupedBy(all, 'user').sort(
-    (a, b) => b.length - a.length || (a[0]!.user < b[0]!.user ? -1 : 1),
-  );
-  const lines = ofUsers
-    .slice(0, namedMax)
-    .map((symptoms) => `${clientsText(symptoms)} ${clientSentence({ row, symptoms })}`);
-
-  if (ofUsers.length > namedMax) {
-    lines.push(`Further users: ${countWords(ofUsers.length - namedMax)}.`);
-  }
-  return lines;
+/** The summary and the start of an incident that lies in clients, as far as they are known. */
+export function clientIncidentFields({ address, name, since }: Reason['facts']) {
+  const target = address ?? name;
+  return { ...(target && { summary: `${target}` }), ...(since && { since: `${since}` }) };
 }
 
-/** Names the clients of one user. */
-function clientsText(symptoms: readonly ClientSymptom[]): string {
-  const { user } = symptoms[0]!;
-  const ids = symptoms.map(({ client }) => client || '(no id)').sort();
-  if (ids.length === 1) {
-    return `Client ${ids[0]} of ${user}.`;
+/** Names the devices of a cause: `lamp`, or `lamp and 2 more`. Undefined if it names none. */
+export function devicesText({ client, clients }: Reason['facts']): string | undefined {
+  if (client === undefined) {
+    return undefined;
   }
 
-  const named = ids.slice(0, namedMax).join(', ');
-  const rest = ids.length > namedMax ? ' and others' : '';
-  return `${countWords(ids.length)} clients of ${user}: ${named}${rest}.`;
+  const first = `${client || '(no id)'}`;
+  return Number(clients) > 1 ? `${first} and ${countWords(Number(clients) - 1)} more` : first;
 }

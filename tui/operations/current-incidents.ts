@@ -1,6 +1,7 @@
 // The broker's current incidents, as `chasqui why` and home list them.
 
 import { groupCount, groupKey } from '../../proto/diagnosis/affected-groups.ts';
+import { devicesText } from '../../proto/diagnosis/client-causes.ts';
 import { groupsOf, incidentsOf } from '../../proto/diagnosis/current-incidents.ts';
 import { byHarm } from '../../proto/diagnosis/effects.ts';
 import { type FoundCause, nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
@@ -96,12 +97,13 @@ export const headlineOf = ({ title, summary }: CurrentIncident): string =>
 /** The width up to which the names of several queues stand in place of their number. */
 const namesWidthMax = 20;
 
-/** The queues, subscriptions or user of an incident, by name or by number. Empty if it has none. */
+/** The queues, subscriptions, devices or user of an incident. Empty if it has none. */
 export function scopeText(incident: CurrentIncident): string {
   const { queues, subscriptions, causes } = incident;
   const names = groupsOf(incident).map(({ name }) => name);
   if (groupCount(incident) <= 1) {
-    return names[0] ?? String(causes[0]!.facts.user ?? '');
+    const { facts } = causes[0]!;
+    return names[0] ?? devicesText(facts) ?? String(facts.user ?? '');
   }
 
   const joined = names.sort().join(', ');

@@ -1,9 +1,9 @@
-import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
 import type { MqttMessage, MqttResult } from '../../router/mqtt/mqtt-topics.ts';
 import { type BridgeStates, bridgeStateName } from './bridge-states.ts';
 import type { ClientState } from './client-state.ts';
+import { noteDrop } from './drop-symptoms.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck, encodeRefusal } from './packets/encode.ts';
@@ -280,25 +280,13 @@ export class Incoming {
     return toMqttError(new BrokerError(code, { detail }), this.#client.context.log);
   }
 
-  #noteDrop(topic: string, { reason, message }: MqttError): void {
-    const { id, actor, context, counts } = this.#client;
-    const { sessions, mqttTopics } = context.router;
-    const problem = `A message to ${topic} was refused: ${message}`;
-    counts.noteDrop('refused', problem);
-
-    const mayPublish = () => mqttTopics.mayPublish(actor, topic);
-    const lacksPermission =
-      reason === 'notAuthorized' && topic.length <= limits.addressBytesMax && !mayPublish();
-    sessions.devices.noteDrop(actor.user, id, problem, lacksPermission ? mayPublish : undefined);
-  }
-
   #answer({ topic, qos, packetId }: Publish, refusal: MqttError | undefined): void {
     const { connection, wantsReasons } = this.#client;
     if (refusal !== undefined) {
       if (!finalReasons.has(refusal.reason)) {
         throw refusal;
       }
-      this.#noteDrop(topic, refusal);
+      noteDrop(this.#client, topic, refusal);
     }
     if (qos === 0) {
       return;

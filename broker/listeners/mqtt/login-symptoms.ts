@@ -1,4 +1,5 @@
 // Tells the node's `DeviceWatch` about the logins of MQTT clients.
+import { oneSentence } from '../../../proto/diagnosis/client-causes.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Device } from '../../router/mqtt/known-devices.ts';
 import type { MqttConnection } from './connection.ts';
@@ -37,7 +38,7 @@ export function noteRefusal(attempt: LoginAttempt, error: unknown, loggedIn?: st
   const { devices, log: stored } = router.sessions;
   const user = stored.catalog.users.find(loggedIn ?? recognizedUser(attempt) ?? '');
   if (user !== undefined && !user.deleted) {
-    devices.logins.note(user.name, attempt.connect.clientId, error.message);
+    devices.logins.note(user.name, attempt.connect.clientId, oneSentence(error.message));
   }
 }
 

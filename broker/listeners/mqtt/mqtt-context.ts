@@ -56,7 +56,8 @@ export function toMqttError(error: unknown, log: MqttContext['log']): MqttError 
     return error;
   }
   if (error instanceof BrokerError) {
-    return new MqttError(reasonsByError[error.code] ?? 'serverUnavailable', error.message);
+    const reason = reasonsByError[error.code] ?? 'serverUnavailable';
+    return new MqttError(reason, error.message, { cause: error });
   }
   log.error({ err: error }, 'an MQTT connection failed');
   return new MqttError(

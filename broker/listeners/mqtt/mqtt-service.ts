@@ -45,6 +45,8 @@ export class MqttService implements ClientHost, LocalConnections {
   readonly #clients = new Map<string, Client>();
   /** The subscribers whose acks were overdue at the latest check. */
   #notAcking: Client[] = [];
+  /** The date at which `#notAcking` was filled. */
+  #checkedAt = 0;
   readonly #problemLines: Throttle;
   readonly #timers: readonly NodeJS.Timeout[];
   #closing: Promise<void> | undefined;
@@ -100,7 +102,8 @@ export class MqttService implements ClientHost, LocalConnections {
       client: id,
       count: outbox.inFlight,
       ageMs: ackWatch.overdueMs,
-      problem: `No ack has arrived for ${ageWords(ackWatch.overdueMs)}.`,
+      since: this.#checkedAt - ackWatch.overdueMs,
+      problem: `It is connected, but has sent no ack for ${ageWords(ackWatch.overdueMs)}.`,
     }));
   }
 
@@ -116,7 +119,7 @@ export class MqttService implements ClientHost, LocalConnections {
     connection.finishInput(waitMs, () => {
       this.context.counts.takeovers += 1;
       connection.onceAnswered(() => {
-        const problem = `${connection.from} and ${by} use the same client id and keep disconnecting each other.`;
+        const problem = `The devices at ${connection.from} and ${by} use the same client id, and replace each other.`;
         this.context.router.sessions.devices.takeovers.note(actor.user, id, problem);
       });
       connection.close(
@@ -329,6 +332,7 @@ export class MqttService implements ClientHost, LocalConnections {
 
   #checkSymptoms(now: number): void {
     this.#notAcking = [];
+    this.#checkedAt = this.context.now();
     for (const client of this.#clients.values()) {
       const { ackWatch, outbox, connection } = client;
       ackWatch.check(now, outbox, connection);

@@ -1,4 +1,4 @@
-import type { Refusals } from '../../../proto/diagnosis/cause-row.ts';
+import type { Reason, Refusals } from '../../../proto/diagnosis/cause-row.ts';
 import {
   type ClientFinding,
   type ClientSymptom,
@@ -6,9 +6,12 @@ import {
   clientFacts,
   clientRows,
   findClientCauses,
+  type RefusedProgram,
+  sumByClient,
 } from '../../../proto/diagnosis/client-causes.ts';
 import { idOf } from '../../../proto/diagnosis/node-causes.ts';
 import { queueRows } from '../../../proto/diagnosis/verdict.ts';
+import { topicOfName } from '../../../proto/text/mqtt-names.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
@@ -16,11 +19,15 @@ import type { Subject } from './cause-list.ts';
 import type { Judged } from './explain-group.ts';
 
 /** Makes one cause of all clients with one problem. In many fleets, each device has its own user. */
-export function subjectOfClients(finding: ClientFinding, actor: Actor): Required<Subject> {
+export function subjectOfClients(
+  catalog: CatalogFold,
+  actor: Actor,
+  finding: ClientFinding,
+): Required<Subject> {
   const { row } = finding;
   const mayName = may(actor, 'manageOwnClients');
-  const facts = mayName ? clientFacts(finding, actor.user) : {};
-  const hidden = `Log in to see the ${row.isOfPrograms ? 'programs' : 'devices'}. A token may not.`;
+  const facts = mayName ? withGrant(catalog, actor, clientFacts(finding, actor.user)) : {};
+  const hidden = `Log in to see the ${row.happened ? 'devices' : 'programs'}, because a token may not see them.`;
 
   return {
     id: idOf(row.cause),
@@ -33,6 +40,59 @@ export function subjectOfClients(finding: ClientFinding, actor: Actor): Required
     rank: queueRows.length + clientRows.indexOf(row),
     severity: 'warning',
   };
+}
+
+/**
+ * Adds the permissions of the grant that helps, if the actor may give it. A grant replaces the
+ * earlier one for its name, so it must repeat those permissions.
+ */
+function withGrant(catalog: CatalogFold, actor: Actor, facts: Reason['facts']): Reason['facts'] {
+  const { clientUser, permission, kind, address, isGranted } = facts;
+  const name = address ?? facts.name;
+  if (permission === undefined || name === undefined || isGranted) {
+    return facts;
+  }
+
+  const records = { queue: catalog.queues, subscription: catalog.subscriptions }[`${kind}`];
+  const record = records ? records.get(`${name}`) : catalog.topics.get(topicOfName(`${name}`));
+  if (!may(actor, 'manageGrants') && !(record && isAllowed(catalog, actor, 'share', record))) {
+    return facts;
+  }
+
+  const grants = catalog.grants.of(`${clientUser}`);
+  const earlier = grants.find(({ user, pattern }) => user === clientUser && pattern === name);
+  const wanted = permission === 'see' ? ['publish', 'consume'] : [permission];
+  return { ...facts, grantRights: [...new Set([...(earlier?.rights ?? []), ...wanted])].join() };
+}
+
+/** The end of a sentence about a program that lacks a permission. */
+export function lackText({ permission, target }: RefusedProgram): string {
+  const lack = permission === 'see' ? 'has no permission' : `lacks the ${permission} permission`;
+  return `${lack} on the ${target!.kind} ${target!.name}`;
+}
+
+/**
+ * Reduces the refusals of another user to what the owner of their target may learn: the user and
+ * the permission. Each is built anew, so that no address, token or client id can pass.
+ */
+function forOwner(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
+  const reduced = symptoms.map(({ cause, user, count, ageMs, since, isGranted, program }) => {
+    const { target, permission = 'see' } = program!;
+    const shown = { target, permission };
+    const problem = `A program of user ${user} ${lackText(shown)}.`;
+    return {
+      cause,
+      user,
+      client: problem,
+      count,
+      ageMs,
+      since,
+      isGranted,
+      problem,
+      program: shown,
+    };
+  });
+  return sumByClient(reduced);
 }
 
 /**
@@ -51,12 +111,15 @@ export function refusalsOfGroup(
     const scope = program!.scope;
     return account !== undefined && isAllowed(catalog, { ...account, scope }, 'receive', record);
   };
-  const own = reported.filter(
-    (one) => one.program!.target !== undefined || (lacksConsumers && couldConsume(one)),
-  );
+  const isShown = ({ user }: ClientSymptom) => user === actor.user || may(actor, 'manageClients');
+  const relevant = reported
+    .filter((one) => one.program!.target !== undefined || (lacksConsumers && couldConsume(one)))
+    .filter((one) => isShown(one) || one.cause === 'permission_refused');
 
-  return findClientCauses(own).map((finding) => {
-    const { kind, title, details, advice, facts } = subjectOfClients(finding, actor);
+  return findClientCauses(relevant).map(({ row, symptoms: all }) => {
+    const symptoms = [...all.filter(isShown), ...forOwner(all.filter((one) => !isShown(one)))];
+    const finding = { row, symptoms };
+    const { kind, title, details, advice, facts } = subjectOfClients(catalog, actor, finding);
     return { kind, title, details, advice, facts };
   });
 }

@@ -85,7 +85,7 @@ export async function listCauses(
   }
   await sorter.addSuspects();
   for (const finding of ofClients) {
-    sorter.list.add(subjectOfClients(finding, actor));
+    sorter.list.add(subjectOfClients(catalog, actor, finding));
   }
 
   const selected = await survey.pace.finish(selectCauses(sorter.list, query, sorter.notesOf));

@@ -9,7 +9,7 @@ import { isIP } from 'node:net';
 import { accessTable } from '../../../proto/access-table.ts';
 import {
   type ClientSymptom,
-  type RefusedProgram,
+  type RefusalFacts,
   refusalsMin,
 } from '../../../proto/diagnosis/client-causes.ts';
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
@@ -20,7 +20,8 @@ import type { Directory, Kind } from '../directory.ts';
 import type { MessageToSend, SendResult } from '../messages/message-types.ts';
 import { addressOf } from '../messages/send-messages.ts';
 import { namesakeOf } from '../mqtt/share-members.ts';
-import { RecentSymptoms } from './recent-symptoms.ts';
+import { lackText } from './client-causes.ts';
+import { keptAddress, RecentSymptoms } from './recent-symptoms.ts';
 
 /** The upper limit covers a supervisor that restarts a crashed worker every five minutes. */
 const lifetime = { minMs: 30_000, maxMs: 600_000, restartsFrom: refusalsMin };
@@ -50,12 +51,11 @@ export type RefusalNotes = Pick<
   'noteLoginRefused' | 'noteLogin' | 'noteForbidden' | 'noteSend'
 >;
 
-interface Refusal {
+interface Refusal extends RefusalFacts {
   readonly user: string;
   /** Tells the program from the others of its user. */
   readonly key: string;
   readonly problem: string;
-  readonly program: RefusedProgram;
   readonly isCured?: () => boolean;
 }
 
@@ -137,15 +137,16 @@ export class ProgramWatch {
     const permission = action === 'see' ? undefined : accessTable[action].right;
     const account = storedActor(this.#directory.catalog, user);
     const isOfToken = token && account && this.#passes(account, action, target, address);
-    const lack = permission ? `lacks the ${permission} permission` : 'has no permission';
+    const program = { protocol: origin.protocol, target, permission: permission ?? 'see' };
     const subject = programText(user, origin);
     const holder = isOfToken ? `${subject} uses the token ${token.name}, which` : subject;
 
     this.#count(this.#permissions, {
       user,
       key: `${keyOf(origin, token?.id, target)} ${permission}`,
-      problem: `${holder} ${lack} on the ${kind} ${record.name}.`,
-      program: { protocol: origin.protocol, target, permission: permission ?? 'see' },
+      problem: `${holder} ${lackText(program)}.`,
+      program,
+      isGranted: Boolean(isOfToken),
       isCured,
     });
   }
@@ -182,7 +183,8 @@ export class ProgramWatch {
     this.#count(this.#permissions, {
       user,
       key: client,
-      problem: `The MQTT client ${client} of ${user} lacks the consume permission on ${filter}.`,
+      problem: `Device ${client} of user ${user} lacks the consume permission on ${filter}.`,
+      address: keptAddress(filter),
       program: { protocol: 'MQTT', target, permission: 'consume' },
     });
   }
@@ -216,12 +218,12 @@ export class ProgramWatch {
     }
   }
 
-  #count(symptoms: RecentSymptoms, { user, key, problem, program, isCured }: Refusal): void {
+  #count(symptoms: RecentSymptoms, { user, key, problem, isCured, ...facts }: Refusal): void {
     const earlier = symptoms.get(user, key);
     if (earlier !== undefined && earlier.ageMs < attemptMs) {
       return;
     }
-    symptoms.note(user, key, problem, isCured, program);
+    symptoms.note(user, key, problem, isCured, facts);
 
     const { events, steadyNow } = this.#directory.runtime;
     const counted = symptoms.get(user, key);
@@ -260,7 +262,7 @@ const keyOf = ({ protocol }: CallOrigin, credential = 'password', target?: CallT
 function programText(user: string, { protocol, ip }: CallOrigin): string {
   // A proxy's header may contain any text, and so may the zone of an IPv6 address.
   const [address = ''] = ip.split('%');
-  return `A program of ${user} (${protocol}${isIP(address) ? ` from ${address}` : ''})`;
+  return `A program of user ${user} (${protocol}${isIP(address) ? ` from ${address}` : ''})`;
 }
 
 function faultText({ id, token, fault }: Claimant): string {

@@ -1,7 +1,7 @@
 import type {
   ClientCause,
   ClientSymptom,
-  RefusedProgram,
+  RefusalFacts,
 } from '../../../proto/diagnosis/client-causes.ts';
 
 /** The most clients with one symptom. Beyond it, each user still has room for a few. */
@@ -16,15 +16,24 @@ interface Lifetime {
   readonly maxMs: number;
   /** A symptom that ends with this count or more starts again at 1. One event cannot revive it. */
   readonly restartsFrom?: number;
+  /**
+   * Whether a client's first interval counts from the latest event of its user. A script may take a
+   * new client id for each run.
+   */
+  readonly startsFromUser?: boolean;
 }
+
+type Clock = { readonly steadyNow: number; readonly now: number };
 
 interface Entry {
   readonly count: number;
+  /** The date of the first counted event. The other times are monotonic. */
+  readonly since: number;
   readonly at: number;
   readonly endsAt: number;
   readonly problem: string;
   readonly isCured: (() => boolean) | undefined;
-  readonly program: RefusedProgram | undefined;
+  readonly facts: RefusalFacts | undefined;
 }
 
 /**
@@ -33,12 +42,14 @@ interface Entry {
  */
 export class RecentSymptoms {
   readonly #cause: ClientCause;
-  readonly #clock: { readonly steadyNow: number };
+  readonly #clock: Clock;
   readonly #lifetime: Lifetime;
   readonly #byUser = new Map<string, Map<string, Entry>>();
+  /** The time of each user's latest event. */
+  readonly #latestAt = new Map<string, number>();
   #size = 0;
 
-  constructor(cause: ClientCause, clock: { readonly steadyNow: number }, lifetime: Lifetime) {
+  constructor(cause: ClientCause, clock: Clock, lifetime: Lifetime) {
     this.#cause = cause;
     this.#clock = clock;
     this.#lifetime = lifetime;
@@ -50,7 +61,7 @@ export class RecentSymptoms {
     client: string,
     text: string,
     isCured?: () => boolean,
-    program?: RefusedProgram,
+    facts?: RefusalFacts,
   ): void {
     const entries = this.#byUser.get(user) ?? new Map<string, Entry>();
     if (!entries.has(client)) {
@@ -61,19 +72,26 @@ export class RecentSymptoms {
     }
 
     const at = this.#clock.steadyNow;
-    const { minMs, maxMs, restartsFrom = Number.POSITIVE_INFINITY } = this.#lifetime;
+    const {
+      minMs,
+      maxMs,
+      startsFromUser,
+      restartsFrom = Number.POSITIVE_INFINITY,
+    } = this.#lifetime;
     const kept = entries.get(client);
     const earlier = kept && kept.count >= restartsFrom && kept.endsAt <= at ? undefined : kept;
 
-    const intervalMs = at - (earlier?.at ?? at);
+    const previousAt = earlier?.at ?? (startsFromUser ? this.#latestAt.get(user) : undefined);
+    const intervalMs = at - (previousAt ?? at);
     const lastsMs = Math.min(Math.max(intervalMs * intervalsLasted, minMs), maxMs);
     // A device that wakes up rarely may try several times in a row.
-    const endsAt = Math.max(at + lastsMs, earlier?.endsAt ?? 0);
+    const endsAt = Math.max(at + lastsMs, earlier && earlier.count > 1 ? earlier.endsAt : 0);
 
-    // A slice alone would keep the whole text in memory.
-    const problem = Buffer.from(text.slice(0, problemLengthMax)).toString();
+    const problem = shortCopy(text);
     const count = (earlier?.count ?? 0) + 1;
-    entries.set(client, { count, at, endsAt, problem, isCured, program });
+    const since = earlier?.since ?? this.#clock.now;
+    entries.set(client, { count, since, at, endsAt, problem, isCured, facts });
+    this.#latestAt.set(user, at);
     this.#byUser.set(user, entries);
   }
 
@@ -88,15 +106,16 @@ export class RecentSymptoms {
       return undefined;
     }
 
-    const { count, at, problem, program } = entry;
+    const { count, since, at, problem, facts } = entry;
     return {
       cause: this.#cause,
       user,
       client,
       count,
       ageMs: now - at,
+      since,
       problem,
-      ...(program && { program }),
+      ...facts,
     };
   }
 
@@ -118,6 +137,7 @@ export class RecentSymptoms {
     }
     if (entries?.size === 0) {
       this.#byUser.delete(user);
+      this.#latestAt.delete(user);
     }
   }
 
@@ -136,3 +156,10 @@ export class RecentSymptoms {
     }
   }
 }
+
+/** Copies the start of a text. A slice alone would keep the whole text in memory. */
+const shortCopy = (text: string): string => Buffer.from(text.slice(0, problemLengthMax)).toString();
+
+/** An MQTT topic name or filter as a symptom keeps it. A cut one would be another name. */
+export const keptAddress = (address: string): string | undefined =>
+  address.length > problemLengthMax ? undefined : shortCopy(address);

@@ -1,4 +1,4 @@
-import { missedKeepAlivesMin } from '../../../proto/diagnosis/client-causes.ts';
+import { missedKeepAlivesMin, type RefusalFacts } from '../../../proto/diagnosis/client-causes.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { RecentSymptoms } from '../diagnosis/recent-symptoms.ts';
 import type { Directory } from '../directory.ts';
@@ -6,7 +6,7 @@ import { type Device, KnownDevices } from './known-devices.ts';
 
 const lifetimes = {
   logins: { minMs: 60_000, maxMs: 3_600_000 },
-  drops: { minMs: 300_000, maxMs: 300_000 },
+  drops: { minMs: 30_000, maxMs: 300_000, startsFromUser: true },
   takeovers: { minMs: 15_000, maxMs: 60_000 },
   keepAlives: { minMs: 60_000, maxMs: 600_000, restartsFrom: missedKeepAlivesMin },
 };
@@ -51,9 +51,15 @@ export class DeviceWatch {
   }
 
   /** Notes a refused publish. `isCured` tells whether a missing permission was granted since. */
-  noteDrop(user: string, client: string, text: string, isCured?: () => boolean): void {
+  noteDrop(
+    user: string,
+    client: string,
+    text: string,
+    facts: RefusalFacts,
+    isCured?: () => boolean,
+  ): void {
     const isFirst = !this.drops.hasUser(user);
-    this.drops.note(user, client, text, isCured);
+    this.drops.note(user, client, text, isCured, facts);
 
     if (isFirst) {
       const { problem } = this.drops.get(user, client)!;

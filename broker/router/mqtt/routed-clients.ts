@@ -1,7 +1,6 @@
 import {
   type ClientFinding,
   type ClientSymptom,
-  clientSentence,
   findClientCauses,
   refusalsMin,
   symptomsMax,
@@ -14,10 +13,12 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may, mustBeAllowed } from '../../core/catalog/may.ts';
 import { NamedRecords } from '../../core/catalog/named-records.ts';
+import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client-record.ts';
 import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
+import { subjectOfClients } from '../diagnosis/client-causes.ts';
 import type { ProgramWatch } from '../diagnosis/program-watch.ts';
 import type { Directory } from '../directory.ts';
 import { mayCountReceivers } from '../lists/hidden-records.ts';
@@ -189,7 +190,10 @@ export class RoutedClients implements ClientCalls {
       throw notFound(downNodes);
     }
     const shared = await dropsOfShares(this.#directory, view);
-    const causes = findings.map((found) => `${clientSentence(found)} ${found.row.advise({}).text}`);
+    const causes = findings.map((found) => {
+      const { details, advice } = subjectOfClients(this.#directory.catalog, actor, found);
+      return `${details[0]} ${advice}`;
+    });
     const why = [
       ...view.why,
       ...causes,
@@ -237,16 +241,26 @@ export class RoutedClients implements ClientCalls {
     return this.#findCauses(may({ user, admin }, 'manageClients') ? undefined : user);
   }
 
-  /** Asks all nodes for the refused programs that the actor may see, and that may concern a group. */
-  async refusedAt(actor: Actor, { kind, name }: GroupRecord): Promise<ClientSymptom[]> {
+  /**
+   * Asks all nodes for the refused programs that may concern a group: the actor's own, and for its
+   * owner or an admin those of all users. `refusalsOfGroup` removes what an owner may not see.
+   */
+  async refusedAt(actor: Actor, record: GroupRecord): Promise<ClientSymptom[]> {
     if (!may(actor, 'manageOwnClients')) {
       return [];
     }
 
-    const user = may(actor, 'manageClients') ? undefined : actor.user;
+    const { kind, name } = record;
+    const user = isAllowed(this.#directory.catalog, actor, 'share', record)
+      ? undefined
+      : actor.user;
     const question: ClientsQuestion = { what: 'refusals', user, target: { kind, name }, names: [] };
     const { answers } = await this.#askNodes<ClientSymptom>(question);
-    return [...answers.values()].flat();
+
+    // An earlier group of this name may have had another owner.
+    const groupAgeMs = this.#directory.runtime.now - record.createdAt;
+    const isCurrent = (one: ClientSymptom) => !one.program!.target || one.ageMs <= groupAgeMs;
+    return [...answers.values()].flat().filter(isCurrent);
   }
 
   /** Lists the symptoms in this node's memory: of all clients, of one user's, or of one client. */

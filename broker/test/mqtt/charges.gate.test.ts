@@ -237,7 +237,7 @@ testUsers(
     assert.is(user, eve.name);
     assert.match(
       sentence,
-      /^Dropped MQTT publishes: 2, the last from the client lamp. A message to vault\/door was refused/,
+      /^Dropped MQTT publishes: 2, the last from the client lamp. It lacks the publish permission on vault\/door/,
     );
     assert.is((await fay.call('GET', '/stats')).body.node.droppedPublishes, undefined);
     const { events } = await node.call('GET', '/cluster/events');

@@ -4,7 +4,7 @@ import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
-import { connect } from '../../../tui/client/client.ts';
+import { type BrokerCause, connect } from '../../../tui/client/client.ts';
 import { trackedMax } from '../../router/diagnosis/recent-symptoms.ts';
 import { rememberedMax } from '../../router/mqtt/known-devices.ts';
 import { machineClock } from '../../runtime/time/clock.ts';
@@ -66,7 +66,11 @@ scenario(
     }
 
     const [cause] = await causesOf(node);
-    assert.match(cause!.details![0]!, /^12 clients of admin: .* Failed logins: 36\. .*revoked/);
+    assert.match(
+      cause!.details![0]!,
+      /^Device 0 of user admin failed to log in 3 times: .*revoked/,
+    );
+    assert.is(cause!.details!.at(-1), 'This also affects 9 more devices.');
     assert.equal(await troubleOf(node, { user: 'ana', admin: false }), []);
 
     const next = await createToken(node);
@@ -123,7 +127,7 @@ scenario('a node without its memory knows stored sessions and signed tokens', as
   await fail(node, { clientId: 'b', password: wrong });
   await fail(node, { clientId: 'c', password: signed.password });
   assert.equal(await troubleOf(node), ['device_logins_fail 3']);
-  assert.match((await node.router.clients.get(admin, 'ana', 'b')).why.join(), 'Failed logins: 3.');
+  assert.match((await node.router.clients.get(admin, 'ana', 'b')).why.join(), 'log in 3 times');
 });
 
 scenario('the failed logins of strangers are not even remembered', async (node) => {
@@ -150,6 +154,70 @@ scenario('dropped publishes are a cause until the permission is granted', async 
   assert.equal((await ofToken.why()).causes, []);
 
   await node.call('PUT', grantPath('ana', 'vault'), { rights: ['publish'] });
+  assert.equal(await troubleOf(node), []);
+});
+
+scenario('the advice for a drop fits its reason and its reader', async (node) => {
+  await node.call('POST', '/topics', { name: 'vault', private: true });
+  await node.call('PUT', grantPath('ana', 'vault/door'), { rights: ['consume'] });
+  const { password } = await createToken(node, { pattern: 'meters' });
+  const told = async (topic: string, payload: string, login = {}, reader = admin) => {
+    aheadMs += 300_000;
+    await pass(node, 0);
+    const device = await node.connect({ clientId: 'lamp', protocolVersion: 4, ...login });
+    await device.publish(topic, payload);
+    await device.disconnect();
+    const [{ details, advice }] = (await causesOf(node, reader)) as [BrokerCause];
+    return `${details![0]!.replace(/^Device lamp of user \w+ lost 1 message: /, '')} ${advice}`;
+  };
+
+  const lack = 'it lacks the publish permission on';
+  assert.is(
+    await told('vault/door', 'open'),
+    `${lack} vault/door. chasqui grant add ana vault/door --consume --publish grants the permission.`,
+  );
+  assert.is(
+    await told('vault/door', 'open', {}, { user: 'ana', admin: false }),
+    `${lack} vault/door. Ask the owner of vault/door or an admin to grant ana the publish permission.`,
+  );
+  assert.is(
+    await told('vault/a; b', 'open'),
+    `${lack} vault/a; b. chasqui grant add gives ana the publish permission on vault/a; b.`,
+  );
+  assert.is(
+    await told('vault/door', 'open', { password }),
+    'its token meters lacks the publish permission on vault/door. chasqui token create creates a token with the publish permission.',
+  );
+  assert.is(
+    await told('camera/a', 'x'.repeat(5 * 2 ** 20)),
+    'a payload for camera/a is over the limit of 4 MiB. Make the device send smaller messages.',
+  );
+  assert.match(await told(`a${'/b'.repeat(130)}`, '1'), /is not valid\. Correct the topic name/);
+});
+
+scenario('drops are a cause until the next one is overdue, also with new ids', async (node) => {
+  await node.call('POST', '/topics', { name: 'vault', private: true });
+  const drop = async (clientId: string) => {
+    const device = await node.connect({ clientId, protocolVersion: 4 });
+    await device.publish('vault/door', 'open');
+    await device.disconnect();
+  };
+  await drop('busy');
+  const [first] = await causesOf(node);
+  await pass(node, 5_000);
+  await drop('busy');
+  assert.is((await causesOf(node))[0]!.facts.since, first!.facts.since);
+  await pass(node, 30_000);
+  assert.equal(await troubleOf(node), []);
+
+  await pass(node, 90_000);
+  await drop('new-id');
+  await pass(node, 120_000);
+  assert.equal(await troubleOf(node), ['dropped_publishes 1']);
+
+  await drop('new-id-2');
+  await drop('new-id-2');
+  await pass(node, 180_000);
   assert.equal(await troubleOf(node), []);
 });
 
@@ -183,11 +251,14 @@ scenario(
     aheadMs += 70_000;
     await slow.ping();
     await pass(node, 0);
-    assert.match((await causesOf(node))[0]!.details![0]!, '2 clients of ana: hung, stored.');
+    assert.equal((await causesOf(node))[0]!.details, [
+      'Device hung of user ana has not acked 5 messages: it is connected, but has sent no ack for 1m.',
+      'Device stored of user ana has not acked 5 messages: it is connected, but has sent no ack for 1m.',
+    ]);
     assert.equal(await troubleOf(node, { user: 'bob', admin: false }), []);
     assert.match(
       (await node.router.clients.get(admin, 'ana', 'hung')).why.join(),
-      'No ack has arrived',
+      'has sent no ack',
     );
 
     await hung.payloads(1);
@@ -236,7 +307,7 @@ scenario(
     assert.equal(await troubleOf(node, { user: 'bob', admin: false }), []);
     assert.match(
       (await node.router.clients.get(admin, 'ana', '0')).why.join(),
-      'Missed keep-alives: 3. The client sent nothing for 15 s.',
+      'Device 0 of user ana timed out 3 times: the client sent nothing for 15 s.',
     );
 
     aheadMs += 60_000;
@@ -257,7 +328,7 @@ scenario('a client whose subscription is refused again and again is a cause', as
   assert.equal(await troubleOf(node), ['permission_refused 1']);
   assert.match(
     (await node.router.clients.get(admin, 'ana', 'lamp')).why.join(),
-    'lamp of ana lacks the consume permission on vault/#.',
+    'lamp of user ana lacks the consume permission on vault/# (3 attempts).',
   );
 });
 
@@ -295,7 +366,7 @@ scenario(
     assert.is(logins.list('ana').length, trackedMax.clients);
     assert.is(logins.list('bob').length, 1);
     assert.equal(await troubleOf(node), ['device_logins_fail 500']);
-    assert.is((await causesOf(node))[0]!.details!.at(-1), 'More clients may be affected.');
+    assert.match((await causesOf(node))[0]!.details!.at(-1)!, 'at least 497 more devices.');
   },
 );
 
@@ -308,7 +379,10 @@ scenario('the gauge has the causes of devices while they last, and names nobody'
     return text.match(/^chasqui_broker_trouble.*dropped.*/gm);
   };
   await node.call('POST', '/topics', { name: 'vault', private: true });
-  await (await node.connect()).publish('vault/door', 'open');
+  const lamp = await node.connect({ keepalive: 0 });
+  await lamp.publish('vault/door', 'open');
+  aheadMs += 40_000;
+  await lamp.publish('vault/door', 'open');
 
   assert.equal(await seriesAfter(61_000), [
     'chasqui_broker_trouble{cause="dropped_publishes",node=""} 1',

@@ -94,10 +94,11 @@ async function keepTrying(attempt: () => unknown, times = 3, everyMs = 3_000): P
 }
 
 const lacksConsume = (protocol: string) =>
-  `A program of ana (${protocol}) lacks the consume permission on the queue orders. Attempts: 3.`;
+  `A program of user ana (${protocol}) lacks the consume permission on the queue orders (3 attempts).`;
 const cannotLogIn = (protocol: string, reason: string) =>
-  `A program of ana (${protocol}) cannot log in to use the queue orders: ${reason}. Attempts: 3.`;
-const wrongPassword = 'A program of ana (REST) cannot log in: its password is wrong. Attempts: 3.';
+  `A program of user ana (${protocol}) cannot log in to use the queue orders: ${reason} (3 attempts).`;
+const wrongPassword =
+  'A program of user ana (REST) cannot log in: its password is wrong (3 attempts).';
 
 scenario('a worker without its grant is a warning, until the grant is back', async (scene) => {
   const { address, token } = scene.rig.node;
@@ -118,6 +119,70 @@ scenario('a worker without its grant is a warning, until the grant is back', asy
 
   await scene.grant();
   assert.equal(await scene.warnings(), []);
+});
+
+scenario("a queue's owner learns the user and the permission, and nothing else", async (scene) => {
+  const { address } = scene.rig.node;
+  const ofOlga = await registerUser(address, 'olga');
+  const ofBob = await registerUser(address, 'bob');
+  const asOlga = (method: string, path: string, body?: object) =>
+    scene.rig.rest(method, path, body, ofOlga);
+  await asOlga('POST', '/queues', { name: 'bills', private: true });
+  await asOlga('PUT', grantPath('ana', 'bills'), { rights: ['publish'] });
+  await asOlga('PUT', grantPath('bob', 'bills'), { rights: ['admin', 'consume'] });
+
+  const { token, id } = await scene.createToken({ name: 'secret-name' });
+  const revoked = await scene.createToken({ name: 'revoked-name' });
+  await scene.rig.rest('DELETE', `/tokens/${revoked.id}`);
+  await scene.removeGrant();
+  await keepTrying(async () => {
+    await scene.receive(token, 'bills');
+    await scene.receive(undefined, 'bills');
+    await scene.receive(revoked.token, 'bills');
+    await scene.receive(token, 'orders');
+    await scene.logIn('bob');
+  });
+
+  const [first] = await scene.verdict(ofOlga, 'bills');
+  assert.is(first!.cause, 'keeping_up');
+  assert.equal(await scene.queueWarnings(ofOlga, 'bills'), [
+    'A program of user ana lacks the consume permission on the queue bills (6 attempts).',
+  ]);
+  assert.is(
+    first!.refusals![0]!.advice,
+    'chasqui grant add ana bills --publish --consume grants the permission.',
+  );
+  assert.not.match(JSON.stringify(first), /127\.0|REST|token|-name|log in|orders|bob/);
+  assert.not.match(JSON.stringify(first), id);
+
+  const { token: forOlga } = await asOlga('POST', '/tokens', { name: 't', rights: ['admin'] });
+  assert.equal(await scene.queueWarnings(forOlga, 'bills'), []);
+  assert.equal(await scene.queueWarnings(ofBob, 'bills'), []);
+  assert.equal(await scene.warnings(ofOlga), []);
+  assert.match(
+    (await scene.verdict(scene.rig.node.token, 'bills'))[0]!.refusals!.at(-1)!.advice,
+    'Ask the owner of bills or an admin to grant ana the consume permission.',
+  );
+
+  aheadMs += 1_000;
+  await asOlga('DELETE', '/queues/bills');
+  await scene.rig.rest('POST', '/queues', { name: 'bills', private: true }, ofBob);
+  assert.equal(await scene.queueWarnings(ofBob, 'bills'), [], 'those calls named another queue');
+});
+
+scenario("a subscription's owner is not told to grant what only a token lacks", async (scene) => {
+  const ofOlga = await registerUser(scene.rig.node.address, 'olga');
+  await scene.asAdmin('POST', '/topics', { name: 'news' });
+  await scene.rig.rest('PUT', '/subscriptions/mail', { filter: 'news/#' }, ofOlga);
+  const { token } = await scene.createToken({ name: 'secret-name', rights: ['publish'] });
+  await keepTrying(() => scene.rig.rest('POST', '/subscriptions/mail/receive', {}, token));
+
+  const [{ refusals }] = await scene.rig.rest('GET', '/subscriptions/mail/why', undefined, ofOlga);
+  assert.equal(refusals[0].details, [
+    'A program of user ana lacks the consume permission on the subscription mail (3 attempts).',
+  ]);
+  assert.match(refusals[0].advice, /^Ask ana to check the program/);
+  assert.not.match(JSON.stringify(refusals), /token|secret/);
 });
 
 scenario('a warning leaves the verdict as it is, and concerns no other queue', async (scene) => {
@@ -163,9 +228,9 @@ scenario('programs of the SDK that are restarted after each refusal are seen', a
 
   aheadMs += 200_000;
   assert.equal(await scene.warnings(), [
-    'A program of ana (REST) has no permission on the queue orders. Attempts: 3.',
+    'A program of user ana (REST) has no permission on the queue orders (3 attempts).',
     lacksConsume('REST'),
-    'A program of ana (REST) lacks the publish permission on the topic news. Attempts: 3.',
+    'A program of user ana (REST) lacks the publish permission on the topic news (3 attempts).',
   ]);
 });
 
@@ -179,7 +244,7 @@ scenario(
     await keepTrying(() => scene.rig.rest('POST', '/messages', { messages }, token));
 
     assert.equal(await scene.warnings(), [
-      'A program of ana (REST) uses the token worker, which lacks the publish permission on the queue orders. Attempts: 3.',
+      'A program of user ana (REST) uses the token worker, which lacks the publish permission on the queue orders (3 attempts).',
     ]);
   },
 );
@@ -287,7 +352,7 @@ scenario('a refused caller learns nothing, and none of its text is kept', async 
   });
 
   assert.equal(await scene.warnings(), [
-    'A program of ana (REST from fe80::1) cannot log in: its token worker was revoked. Attempts: 3.',
+    'A program of user ana (REST from fe80::1) cannot log in: its token worker was revoked (3 attempts).',
   ]);
   assert.is(scene.router.clients.symptoms().length, 1);
 });

@@ -148,9 +148,10 @@ test('a user who is no admin can run each command that why advises for devices',
     for (const command of rows.flatMap(({ commands }) => commands)) {
       assert.is((await rig.run(command.replace('chasqui ', ''))).exitCode, 0, command);
     }
+    assert.match((await rig.run('why', terminal)).out, /^device lamp: Devices cannot log in/m);
     for (const line of [`why ${rows[0].id}`, 'client info lamp']) {
       const { out } = await rig.run(line, terminal);
-      assert.match(out, 'Failed logins: 9. Odd');
+      assert.match(out, 'Device lamp of user ana failed to log in 9 times: odd');
       assert.not.match(out, '\x1b[2J');
     }
   }, settings));
@@ -174,7 +175,7 @@ test('queue why warns of a refused program below the verdict, and its command ca
     const { out, exitCode } = await rig.run('queue why orders', terminal);
     assert.match(
       out,
-      /^0 ready, .*\nWarning: Programs lack a permission\.\n {2}Odd ␛.* Attempts: 9/,
+      /^0 ready, .*\nWarning: Programs lack a permission\.\n {2}Odd ␛.* \(9 attempts\)/,
     );
     assert.is(exitCode, 0);
 

@@ -112,11 +112,12 @@ export function openAction(screen: Screen, { causes, group }: IncidentRow): Acti
   if (kind === 'quota_full') {
     return open('see the quota', () => screen.show('users', String(facts.user)));
   }
-  if (clientRowOf(kind)?.isOfPrograms) {
-    return open('see the user', () => screen.show('users', facts.clientUser?.toString()));
+  if (facts.client !== undefined) {
+    const name = `${facts.clientUser}/${facts.client}`;
+    return open('see the device', () => screen.show('clients', name));
   }
   if (clientRowOf(kind) !== undefined) {
-    return open('see the clients', () => screen.show('clients'));
+    return open('see the user', () => screen.show('users', facts.clientUser?.toString()));
   }
   if (isOfCluster(cause) || group === undefined) {
     return open('see the nodes', () => screen.show('cluster', facts.node?.toString()));

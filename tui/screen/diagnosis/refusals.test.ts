@@ -30,9 +30,16 @@ test.after.each(() => mock.restoreAll());
 test("a refused program is on the home screen, and below its queue's verdict", () =>
   withScreen({ given }, async (ui) => {
     await ui.resize(80, 24);
-    assert.match(await ui.press('<end>'), /Programs lack.*refused ␛\[2J\. Attempts: 9.*grant add/s);
+    assert.match(await ui.press('<end>'), /Programs lack.*refused ␛\[2J \(9 attempts.*grant add/s);
     assert.match(await ui.press('<enter>'), '[5 users]');
     assert.match(await ui.press('1'), /Paused.*! It is refused/s);
+  }));
+
+test('a queue without a cause shows its refused programs too', () =>
+  withScreen({ given, view: 'queues' }, async (ui, client) => {
+    await client.queues.purge('orders');
+    await client.queues.resume('orders');
+    await ui.until(/0 ready, 0 leased.*! It is refused.*grant add/s);
   }));
 
 test.run();

@@ -61,8 +61,8 @@ export class MqttError extends Error {
   override readonly name = 'MqttError';
   readonly reason: ReasonName;
 
-  constructor(reason: ReasonName, message: string) {
-    super(message);
+  constructor(reason: ReasonName, message: string, options?: ErrorOptions) {
+    super(message, options);
     this.reason = reason;
   }
 }

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ana, withMqttNode } from '../../../../broker/test/mqtt/mqtt-node.ts';
+import type { PacketClient } from '../../../../broker/test/mqtt/packet-client.ts';
 import { connect } from '../../../client/client.ts';
 import { TestScreen } from '../../test/with-screen.ts';
 import { clientsView } from './clients.ts';
@@ -38,22 +39,42 @@ test('the view lists clients, says why one gets nothing, disconnects it and dele
     await ui.until(/No MQTT clients/);
   }));
 
-test('dropped publishes need attention on home, and Enter opens the view', () =>
-  withMqttNode({ store: 'memory:' }, async (node) => {
+/** Shows home to ana, after these devices were refused. Two other devices are connected. */
+function withDrops(ids: readonly string[], body: (ui: TestScreen, ids: PacketClient[]) => unknown) {
+  return withMqttNode({ store: 'memory:' }, async (node) => {
     await node.call('POST', '/topics', { name: 'vault', private: true });
-    await (await node.connect({ clientId: 'lamp', protocolVersion: 4 })).publish(
-      'vault/door',
-      'open',
-    );
-    const { accessToken } = await node.call('POST', '/sessions', {
-      ...ana,
-      password: String(ana.password),
-    });
+    const connectAs = (clientId: string) => node.connect({ clientId, protocolVersion: 4 });
+    await Promise.all(['door', 'oven'].map(connectAs));
+    const devices = await Promise.all(ids.map(connectAs));
+    await Promise.all(devices.map((device) => device.publish('vault/door', 'open')));
+
+    const login = { ...ana, password: String(ana.password) };
+    const { accessToken } = await node.call('POST', '/sessions', login);
     await using client = await connect({ nodes: node.url('http'), token: accessToken });
     await using ui = new TestScreen(client, {});
-    await ui.until(/Dropped MQTT publishes +ana.*publishes: 1.*vault\/door/s);
+    await body(ui, devices);
+  });
+}
+
+test("a device's incident names it with its topic, and Enter selects it", () =>
+  withDrops(['lamp'], async (ui) => {
+    await ui.until(/Device lamp of user ana lost 1 message/);
+    await ui.until(/lamp +Dropped MQTT publishes: vault\/door|publishes: vault\/door +lamp/);
     await ui.press('<enter>');
-    await ui.until(/No addresses yet/);
+    await ui.until(/▸ lamp +ana +● connected/);
+  }));
+
+test('Enter selects the first of several devices, even if it has left without a session', () =>
+  withDrops(['lamp/1', 'meter', 'pump'], async (ui, [lamp]) => {
+    await ui.until(/lamp\/1 and 2 more/);
+    await lamp!.disconnect();
+    await ui.press('<enter>');
+    await ui.until(/▸ lamp\/1 +ana +○ gone.*not connected, and has no stored session/s);
+
+    await ui.press('0');
+    await ui.press('8');
+    await ui.press('<ctrl-r>');
+    await ui.until(/of 4 /);
   }));
 
 test.run();

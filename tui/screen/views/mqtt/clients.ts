@@ -1,5 +1,5 @@
 import type { MqttClient } from '../../../client/client.ts';
-import { windowOf } from '../../../operations/lists-and-totals.ts';
+import { type ListWindow, windowOf } from '../../../operations/lists-and-totals.ts';
 import { clientFacts, downText, filtersText, stateOf } from '../../../text/client-text.ts';
 import { relativeText, thousandsText } from '../../../text/numbers.ts';
 import { isPartOfCommand } from '../../dialogs/command-names.ts';
@@ -45,6 +45,8 @@ function clientCommands(screen: Screen, search: string): Action[] {
  */
 function mqttPage(screen: Screen): Page {
   let tab: 'addresses' | 'clients' | undefined;
+  /** The client that another view has led to. It keeps a row even if the broker lists none. */
+  let wanted: string | undefined;
   const show = (chosen: typeof tab) => () => {
     tab = chosen;
   };
@@ -63,7 +65,7 @@ function mqttPage(screen: Screen): Page {
   const tree: AddressesPage = new AddressesPage(screen, tabs('addresses'), () => {
     tab ??= 'clients';
   });
-  const list = clientList(screen, tabs('clients'));
+  const list = clientList(screen, tabs('clients'), () => wanted);
   const clients = detailsPage(screen, { list, details: clientDetails, actions: clientActions });
   const title = () => [span('MQTT clients', 'title'), span('  Tab opens them', 'muted')];
   const glance = new List(screen, { ...clientList(screen, title), columns: glanceColumns });
@@ -84,11 +86,15 @@ function mqttPage(screen: Screen): Page {
         ...(tab === 'clients' ? clients : tree).actions!(),
       ];
     },
+    onShow: () => {
+      wanted = undefined;
+    },
     select: (name) => {
       // The name of a client starts with a user's name, which has no space.
       const [, address] = /^address (.+)/s.exec(name) ?? [];
       tab = address === undefined ? 'clients' : 'addresses';
       if (address === undefined) {
+        wanted = name;
         clients.select!(name);
       } else {
         tree.select(address);
@@ -109,7 +115,8 @@ const columns: readonly Column<MqttClient>[] = [
   { title: 'user', cut: 'end', minWidth: 6, text: ({ user }) => user },
   {
     title: 'state',
-    text: (client) => `${client.connected ? '●' : '○'} ${stateOf(client)}`,
+    text: (client) =>
+      `${client.connected ? '●' : '○'} ${isGone(client) ? 'gone' : stateOf(client)}`,
     token: ({ connected }) => (connected ? undefined : 'muted'),
   },
   { title: 'node', drop: 3, text: ({ node }) => node },
@@ -127,7 +134,45 @@ const glanceColumns = [
   columns.at(-1)!,
 ];
 
-function clientList(screen: Screen, title: () => Line): ListSpec<MqttClient> {
+/** Whether a row stands for a client that has neither a connection nor a session. */
+const isGone = ({ node }: MqttClient): boolean => node === '';
+
+/**
+ * Adds a row for a client that the broker does not list, if its place is in this window. The cursor
+ * would otherwise land on another device.
+ */
+function withClient(window: ListWindow<MqttClient>, name: string): ListWindow<MqttClient> {
+  const { items, start, total } = window;
+  const place = items.findLastIndex((one) => one.name < name) + 1;
+  const isOutside = (place === 0 && start > 0) || (place === items.length && start + place < total);
+  if (isOutside || items[place]?.name === name) {
+    return window;
+  }
+
+  const slash = name.indexOf('/');
+  const gone: MqttClient = {
+    name,
+    user: name.slice(0, slash),
+    client: name.slice(slash + 1),
+    connected: false,
+    persistent: false,
+    node: '',
+    from: '',
+    filters: [],
+    inFlight: 0,
+    waiting: 0,
+    dropped: 0,
+    problems: [],
+    why: ['It is not connected, and has no stored session.'],
+  };
+  return { ...window, items: items.toSpliced(place, 0, gone), total: total + 1 };
+}
+
+function clientList(
+  screen: Screen,
+  title: () => Line,
+  wanted?: () => string | undefined,
+): ListSpec<MqttClient> {
   let down: readonly string[] = [];
   return {
     title: () => [...title(), span(down.length === 0 ? '' : `  ${downText(down)}`, 'warn')],
@@ -139,7 +184,10 @@ function clientList(screen: Screen, title: () => Line): ListSpec<MqttClient> {
       const query = { search, limit, ...(typeof at === 'string' ? { part: at } : at) };
       const page = await screen.client.clients.list(query, call);
       down = page.downNodes;
-      return windowOf(page.clients, page);
+
+      const window = windowOf(page.clients, page);
+      const name = wanted?.();
+      return name === undefined || search !== '' ? window : withClient(window, name);
     },
     empty: () => [
       'No MQTT clients.',
@@ -151,7 +199,12 @@ function clientList(screen: Screen, title: () => Line): ListSpec<MqttClient> {
 }
 
 function clientDetails(screen: Screen, listed: MqttClient) {
-  const { name, user, client } = listed;
+  const { name, user, client, why } = listed;
+  const title = [span(client || '(no id)', 'title'), span(`  of ${user}`, 'muted')];
+  if (isGone(listed)) {
+    return { title, facts: { why } };
+  }
+
   // Only the single client comes with the reasons that concern its filters.
   const { value = listed } = screen.read(
     `client ${name}`,
@@ -162,13 +215,13 @@ function clientDetails(screen: Screen, listed: MqttClient) {
     },
   );
   return {
-    title: [span(client, 'title'), span(`  of ${user}`, 'muted')],
+    title,
     facts: clientFacts(value, (instant) => relativeText(instant, screen.connection.now())),
   };
 }
 
 function clientActions(screen: Screen, selected: MqttClient | undefined): Action[] {
-  if (selected === undefined) {
+  if (selected === undefined || isGone(selected)) {
     return [];
   }
   const { client, user, connected } = selected;

@@ -406,7 +406,7 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
     verdict: [
       ...present,
       ...(duplicates ? signedLines(harmlessLook, duplicatesSentence(duplicates), width) : []),
-      ...refusalLines(screen, named, why, width),
+      ...refusalLines(screen, named, width),
       ...allowLines(advice, width),
       ...past,
     ],

@@ -1,0 +1,52 @@
+// Tells the node's `DeviceWatch` about the publishes that it drops.
+import type { DropReason } from '../../../proto/diagnosis/client-advice.ts';
+import { asClause, oneSentence } from '../../../proto/diagnosis/client-causes.ts';
+import { limits } from '../../../proto/limits.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { storedActor } from '../../core/catalog/resource-access.ts';
+import { keptAddress } from '../../router/diagnosis/recent-symptoms.ts';
+import type { ClientState } from './client-state.ts';
+import type { MqttError, ReasonName } from './packets/packet.ts';
+
+const dropReasons: Partial<Record<ReasonName, DropReason>> = {
+  topicNameInvalid: 'address',
+  quotaExceeded: 'limit',
+};
+
+export function noteDrop(client: ClientState, topic: string, error: MqttError): void {
+  const { id, actor, context, counts } = client;
+  const { sessions, mqttTopics } = context.router;
+  counts.noteDrop('refused', `A message to ${topic} was refused: ${error.message}`);
+
+  const address = keptAddress(topic);
+  const shown = address ?? 'a very long topic name';
+  const mayPublish = () => mqttTopics.mayPublish(actor, topic);
+  const lacksPermission =
+    error.reason === 'notAuthorized' && topic.length <= limits.addressBytesMax && !mayPublish();
+  if (!lacksPermission) {
+    const [reason, problem] = describeDrop(shown, error, mqttTopics.payloadBytesMax);
+    sessions.devices.noteDrop(actor.user, id, problem, { address, reason });
+    return;
+  }
+
+  const account = actor.token && storedActor(sessions.log.catalog, actor.user);
+  const isGranted = account && mqttTopics.mayPublish({ ...account, client: id }, topic);
+  const holder = isGranted ? `Its token ${actor.token!.name}` : 'It';
+  const problem = `${holder} lacks the publish permission on ${shown}.`;
+  const facts = { address, reason: 'permission', isGranted } as const;
+  sessions.devices.noteDrop(actor.user, id, problem, facts, mayPublish);
+}
+
+/** The reason and the sentence for a drop that no permission would prevent. */
+function describeDrop(topic: string, error: MqttError, bytesMax: number): [DropReason, string] {
+  const code = error.cause instanceof BrokerError ? error.cause.code : undefined;
+  if (code === 'payload_too_large') {
+    return ['size', `A payload for ${topic} is over the limit of ${bytesMax / 2 ** 20} MiB.`];
+  }
+  if (code === 'invalid_address') {
+    return ['address', `The topic name ${topic} is not valid.`];
+  }
+
+  const problem = `The broker refuses ${topic}, because ${asClause(oneSentence(error.message))}`;
+  return [dropReasons[error.reason] ?? 'other', problem];
+}

@@ -14,7 +14,7 @@ import {
   withTotals,
   worstGroupFirst,
 } from './affected-groups.ts';
-import { clientRowOf } from './client-causes.ts';
+import { clientIncidentFields, clientRowOf } from './client-causes.ts';
 import { byHarm, type Effect, effectNames, effects, type Harm } from './effects.ts';
 import { type Finding, type FindingNotes, groupFindings } from './incident-grouping.ts';
 import { idOf, nodeRowOf } from './node-causes.ts';
@@ -65,9 +65,10 @@ export const groupsOf = ({ causes }: Pick<CurrentIncident, 'causes'>): AffectedG
   distinctGroups(causes.flatMap(({ affected }) => affected));
 
 function incidentWithoutQueues(cause: BrokerCause): CurrentIncident {
-  const { id, title } = cause;
+  const { id, kind, title, facts } = cause;
   const harm = harmWithoutQueues(cause);
-  return { id: idOf(id), harm, title, queues: 0, subscriptions: 0, causes: [cause] };
+  const ofClients = clientRowOf(kind) && clientIncidentFields(facts);
+  return { id: idOf(id), harm, title, ...ofClients, queues: 0, subscriptions: 0, causes: [cause] };
 }
 
 function harmWithoutQueues({ kind, severity, facts }: BrokerCause): Harm {

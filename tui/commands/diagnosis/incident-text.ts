@@ -70,9 +70,10 @@ function headline(incident: CurrentIncident): string {
   const { title, summary, since, causes } = incident;
   const [group] = groupsOf(incident);
   const isOfOne = groupCount(incident) === 1;
+  const isOfDevice = causes[0]!.facts.client !== undefined;
 
-  const noun = isOfOne ? `${groupNameOf(group!).noun} ` : '';
-  const where = group ? `${noun}${scopeText(incident)}: ` : '';
+  const noun = isOfOne ? `${groupNameOf(group!).noun} ` : isOfDevice ? 'device ' : '';
+  const where = group || isOfDevice ? `${noun}${scopeText(incident)}: ` : '';
   const start = since ? ` since ${clockText(since)}` : '';
   const id = causes[0]!.kind === 'error' || !isOfOne ? ` (cause ${causes[0]!.id})` : '';
   return `${where}${title}${start}${summary ? `: ${summary}` : ''}${id}.`;

@@ -4,8 +4,8 @@ import type { Reason } from './cause-row.ts';
 
 type Facts = Reason['facts'];
 
-/** The reason why a node has dropped an MQTT publish. */
-export type DropReason = 'permission' | 'size' | 'address' | 'limit' | 'other';
+/** The reason why a node has refused the login or a publish of a device. */
+export type RefusalReason = 'credentials' | 'permission' | 'size' | 'address' | 'limit' | 'other';
 
 /** A name that is neither a pattern of a grant, nor has a meaning in a shell. */
 const isPlain = (name: string): boolean => /^\w[\w.:/-]*$/.test(name);
@@ -37,18 +37,25 @@ export function permissionAdvice(facts: Facts): string {
   return `chasqui grant add ${user} ${name} ${flags.join(' ')} grants the permission.`;
 }
 
-const dropAdvice: Readonly<Record<string, string>> = {
-  size: 'Make the device send smaller messages.',
-  address: 'Correct the topic name in the device, or create the topic.',
-  limit: 'Stay within that limit, or ask an admin to raise it.',
-} satisfies Partial<Record<DropReason, string>>;
+/**
+ * Says how to end the refusals of a device. It names the device, because others in the same incident
+ * may have other reasons. A node before release 0.9.0 reports no reason.
+ */
+export function deviceAdvice(facts: Facts): string {
+  const device = facts.client ? `device ${facts.client}` : 'the device';
 
-/** Says how to stop the drops. A node before release 0.9.0 reports no reason. */
-export function adviceOnDrops(facts: Facts): string {
-  if (facts.reason === 'permission') {
-    return permissionAdvice(facts);
+  switch (facts.reason) {
+    case 'permission':
+      return permissionAdvice(facts);
+    case 'credentials':
+      return `Give ${device} a valid password or token, or turn it off if it is retired.`;
+    case 'size':
+      return `Make ${device} send smaller messages.`;
+    case 'address':
+      return `Correct the topic name in ${device}, or create the topic.`;
+    case 'limit':
+      return `Keep ${device} within the limit, or ask an admin to raise it.`;
+    default:
+      return `Correct the settings of ${device}, or the permissions of its user.`;
   }
-  return (
-    dropAdvice[`${facts.reason}`] ?? 'Fix what the refusal names, in the device or in its grants.'
-  );
 }

@@ -7,7 +7,7 @@
 import type { Right } from '../access-table.ts';
 import { sumOf } from '../sum.ts';
 import type { Advice, Command, Reason } from './cause-row.ts';
-import { adviceOnDrops, type DropReason, permissionAdvice } from './client-advice.ts';
+import { deviceAdvice, permissionAdvice, type RefusalReason } from './client-advice.ts';
 import type { Harm } from './effects.ts';
 import { countWords, instantOf } from './words.ts';
 
@@ -41,7 +41,7 @@ export interface RefusalFacts {
   readonly program?: RefusedProgram;
   /** The MQTT topic name or filter. */
   readonly address?: string | undefined;
-  readonly reason?: DropReason;
+  readonly reason?: RefusalReason;
   /** The user has the missing permission, but the client's token does not. */
   readonly isGranted?: boolean | undefined;
 }
@@ -135,7 +135,7 @@ export const clientRows: readonly ClientRow[] = [
     happened: (count) => `failed to log in ${times(count)}`,
     advise: (facts) => ({
       look: clientList(facts),
-      text: 'Give the device a valid password or token, or turn it off if it is retired.',
+      text: deviceAdvice({ reason: 'credentials', ...facts }),
     }),
   },
   {
@@ -147,7 +147,7 @@ export const clientRows: readonly ClientRow[] = [
     advise: (facts) => ({
       look: clientList(facts),
       ...(facts.permission && { alsoLook: ['grant', 'ls', `${facts.clientUser}`] }),
-      text: adviceOnDrops(facts),
+      text: deviceAdvice(facts),
     }),
   },
   {
@@ -245,7 +245,7 @@ function startOf(symptoms: readonly ClientSymptom[]): number | undefined {
 }
 
 /** The facts that every row has, for the reference page. */
-export const clientFactsText = `Their facts are the numbers \`clients\` and \`count\`, the start \`since\`, and \`user\` if all clients share it. The other facts describe the first client in \`details\`, as far as they are known: its \`clientUser\`, \`isOwn\` if it is yours, and the missing \`permission\`. \`isGranted\` means that only its token lacks that permission. If you may grant it, \`grantRights\` lists it with the permissions that the grant has now. A device has its \`client\` id, the MQTT \`address\`, and for a drop the \`reason\`: \`permission\`, \`size\`, \`address\`, \`limit\` or \`other\`. A program has its \`protocol\`, and the \`kind\` and \`name\` that it asked for. A node reports at most ${symptomsMax} clients per cause.`;
+export const clientFactsText = `Their facts are the numbers \`clients\` and \`count\`, the start \`since\`, and \`user\` if all clients share it. The other facts describe the first client in \`details\`, as far as they are known: its \`clientUser\`, \`isOwn\` if it is yours, and the missing \`permission\`. \`isGranted\` means that only its token lacks that permission. If you may grant it, \`grantRights\` lists it with the permissions that the grant has now. A device has its \`client\` id, the MQTT \`address\`, and for a refusal the \`reason\`: \`credentials\`, \`permission\`, \`size\`, \`address\`, \`limit\` or \`other\`. A program has its \`protocol\`, and the \`kind\` and \`name\` that it asked for. A node reports at most ${symptomsMax} clients per cause.`;
 
 /** The facts of a finding, for the user `reader`. */
 export function clientFacts(finding: ClientFinding, reader: string): Reason['facts'] {
@@ -273,11 +273,14 @@ export function clientFacts(finding: ClientFinding, reader: string): Reason['fac
   };
 }
 
+const byProblem = (a: ClientSymptom, b: ClientSymptom): number => (a.problem < b.problem ? -1 : 1);
+
+const oldestFirst = (a: ClientSymptom, b: ClientSymptom): number =>
+  (a.since ?? 0) - (b.since ?? 0) || (`${a.user}/${a.client}` < `${b.user}/${b.client}` ? -1 : 1);
+
 /** The clients that the details name. Their order does not follow the latest attempt. */
 function namedClients({ row, symptoms }: ClientFinding): ClientSymptom[] {
-  const keyOf = ({ user, client, problem }: ClientSymptom) =>
-    row.happened ? `${user}/${client}` : problem;
-  const sorted = symptoms.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+  const sorted = symptoms.toSorted(row.happened ? oldestFirst : byProblem);
   return usersInTurn(sorted).slice(0, namedMax);
 }
 

@@ -1,5 +1,5 @@
 // Tells the node's `DeviceWatch` about the publishes that it drops.
-import type { DropReason } from '../../../proto/diagnosis/client-advice.ts';
+import type { RefusalReason } from '../../../proto/diagnosis/client-advice.ts';
 import { asClause, oneSentence } from '../../../proto/diagnosis/client-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -8,7 +8,7 @@ import { keptAddress } from '../../router/diagnosis/recent-symptoms.ts';
 import type { ClientState } from './client-state.ts';
 import type { MqttError, ReasonName } from './packets/packet.ts';
 
-const dropReasons: Partial<Record<ReasonName, DropReason>> = {
+const dropReasons: Partial<Record<ReasonName, RefusalReason>> = {
   topicNameInvalid: 'address',
   quotaExceeded: 'limit',
 };
@@ -38,7 +38,7 @@ export function noteDrop(client: ClientState, topic: string, error: MqttError): 
 }
 
 /** The reason and the sentence for a drop that no permission would prevent. */
-function describeDrop(topic: string, error: MqttError, bytesMax: number): [DropReason, string] {
+function describeDrop(topic: string, error: MqttError, bytesMax: number): [RefusalReason, string] {
   const code = error.cause instanceof BrokerError ? error.cause.code : undefined;
   if (code === 'payload_too_large') {
     return ['size', `A payload for ${topic} is over the limit of ${bytesMax / 2 ** 20} MiB.`];

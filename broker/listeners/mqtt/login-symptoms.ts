@@ -1,4 +1,5 @@
 // Tells the node's `DeviceWatch` about the logins of MQTT clients.
+import type { RefusalReason } from '../../../proto/diagnosis/client-advice.ts';
 import { oneSentence } from '../../../proto/diagnosis/client-causes.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Device } from '../../router/mqtt/known-devices.ts';
@@ -8,13 +9,14 @@ import { type MqttContext, toMqttError } from './mqtt-context.ts';
 import { type Connect, MqttError, type ReasonName } from './packets/packet.ts';
 
 /** The refusals that lie in a device or its user. An unavailable node has its own cause. */
-const deviceFaults: ReadonlySet<ReasonName> = new Set([
-  'badUserNameOrPassword',
-  'notAuthorized',
-  'connectionRateExceeded',
-  'quotaExceeded',
-  'topicNameInvalid',
-]);
+const deviceFaults: Partial<Record<ReasonName, RefusalReason>> = {
+  badUserNameOrPassword: 'credentials',
+  notAuthorized: 'other',
+  // Wrong passwords use up a client's attempts.
+  connectionRateExceeded: 'credentials',
+  quotaExceeded: 'limit',
+  topicNameInvalid: 'address',
+};
 
 /** A CONNECT packet and the place where it has arrived. */
 export interface LoginAttempt {
@@ -31,14 +33,16 @@ export function noteLogin(attempt: LoginAttempt, user: string): void {
 export function noteRefusal(attempt: LoginAttempt, error: unknown, loggedIn?: string): void {
   const { router, log } = attempt.context;
   const isExpected = error instanceof MqttError || error instanceof BrokerError;
-  if (!isExpected || !deviceFaults.has(toMqttError(error, log).reason)) {
+  const reason = isExpected && deviceFaults[toMqttError(error, log).reason];
+  if (!reason) {
     return;
   }
 
   const { devices, log: stored } = router.sessions;
   const user = stored.catalog.users.find(loggedIn ?? recognizedUser(attempt) ?? '');
   if (user !== undefined && !user.deleted) {
-    devices.logins.note(user.name, attempt.connect.clientId, oneSentence(error.message));
+    const problem = oneSentence(error.message);
+    devices.logins.note(user.name, attempt.connect.clientId, problem, undefined, { reason });
   }
 }
 

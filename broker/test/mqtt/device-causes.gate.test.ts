@@ -70,6 +70,7 @@ scenario(
       cause!.details![0]!,
       /^Device 0 of user admin failed to log in 3 times: .*revoked/,
     );
+    assert.match(cause!.advice, 'Give device 0 a valid password or token');
     assert.is(cause!.details!.at(-1), 'This also affects 9 more devices.');
     assert.equal(await troubleOf(node, { user: 'ana', admin: false }), []);
 
@@ -128,6 +129,15 @@ scenario('a node without its memory knows stored sessions and signed tokens', as
   await fail(node, { clientId: 'c', password: signed.password });
   assert.equal(await troubleOf(node), ['device_logins_fail 3']);
   assert.match((await node.router.clients.get(admin, 'ana', 'b')).why.join(), 'log in 3 times');
+});
+
+scenario('a device whose will is refused is not told to change its password', async (node) => {
+  await node.call('POST', '/topics', { name: 'vault', private: true });
+  await fail(node, { clientId: 'lamp', will: { topic: 'vault/door', payload: Buffer.from('1') } });
+
+  const [cause] = await causesOf(node);
+  assert.match(cause!.details![0]!, /^Device lamp of user ana failed to log in 3 times: .*vault/);
+  assert.is(cause!.advice, 'Correct the settings of device lamp, or the permissions of its user.');
 });
 
 scenario('the failed logins of strangers are not even remembered', async (node) => {
@@ -190,7 +200,7 @@ scenario('the advice for a drop fits its reason and its reader', async (node) =>
   );
   assert.is(
     await told('camera/a', 'x'.repeat(5 * 2 ** 20)),
-    'a payload for camera/a is over the limit of 4 MiB. Make the device send smaller messages.',
+    'a payload for camera/a is over the limit of 4 MiB. Make device lamp send smaller messages.',
   );
   assert.match(await told(`a${'/b'.repeat(130)}`, '1'), /is not valid\. Correct the topic name/);
 });

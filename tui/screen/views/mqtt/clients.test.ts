@@ -46,7 +46,9 @@ function withDrops(ids: readonly string[], body: (ui: TestScreen, ids: PacketCli
     const connectAs = (clientId: string) => node.connect({ clientId, protocolVersion: 4 });
     await Promise.all(['door', 'oven'].map(connectAs));
     const devices = await Promise.all(ids.map(connectAs));
-    await Promise.all(devices.map((device) => device.publish('vault/door', 'open')));
+    for (const device of devices) {
+      await device.publish('vault/door', 'open');
+    }
 
     const login = { ...ana, password: String(ana.password) };
     const { accessToken } = await node.call('POST', '/sessions', login);

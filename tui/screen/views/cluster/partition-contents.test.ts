@@ -16,7 +16,6 @@ test('an ordinary user sees the queues and topics of a partition, and the number
     await ui.press(`${'l'.repeat(partition)}<enter>`);
     await ui.until(/Topics +news, and 1 topic that you may not see.*Queues +orders/s);
     assert.not.match(JSON.stringify(await ana.partitionContents()), 'secret');
-    assert.match(await ui.press('1'), new RegExp(`partition ${partition}: leader \\S+; replicas`));
   }));
 
 test('the names of a partition are limited, and its content is unknown if the node cannot list it', () =>

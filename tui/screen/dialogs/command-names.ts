@@ -120,7 +120,6 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   feed: ['follow', 'watch', 'tail'],
   work: ['consume', 'push'],
   'queue work': ['queue subscribe'],
-  'sub work': ['sub subscribe'],
   'sub create': ['subscribe', 'topic subscribe'],
   'sub rm': ['unsub', 'unsubscribe'],
   'user passwd': ['password'],

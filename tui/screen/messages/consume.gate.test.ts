@@ -48,7 +48,9 @@ test('S and C both consume a queue or a subscription, but on home S adds to the 
       await ui.press('<escape>');
     }
 
-    await ui.press('0<ctrl-r>');
+    assert.match(await ui.press(':subscribe'), '▸ sub create');
+
+    await ui.press('<escape>0<ctrl-r>');
     await ui.until(/└ archive/);
     assert.match(await ui.press('<tab>GS'), 'Subscribe to news');
     assert.match(await ui.press('<escape>C'), 'Consume archive?');

@@ -268,7 +268,8 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
     ...consume,
     key: 'subscribe',
     label: 'subscribe',
-    name: `${noun} subscribe`,
+    // `:subscribe` creates a subscription, also where one is selected.
+    name: noun === 'queue' ? 'queue subscribe' : 'sub work',
     inFooter: noun === 'queue',
   };
   return [
@@ -300,8 +301,8 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
     postponeAction(screen, { noun, name }),
     undoPostponeAction(screen, { noun, name }, group),
     ...takeBackActions(screen, noun, group),
-    subscribe,
     consume,
+    subscribe,
     ...(noun === 'sub'
       ? [
           verbAction(screen, {

@@ -40,7 +40,7 @@ export interface ClientSymptom extends RefusalFacts {
 export interface RefusalFacts {
   readonly program?: RefusedProgram;
   /** The MQTT topic name or filter. */
-  readonly address?: string | undefined;
+  readonly address?: string;
   readonly reason?: RefusalReason;
   /** The user has the missing permission, but the client's token does not. */
   readonly isGranted?: boolean | undefined;

@@ -3,8 +3,6 @@ import type { RefusalReason } from '../../../proto/diagnosis/client-advice.ts';
 import { asClause, oneSentence } from '../../../proto/diagnosis/client-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { storedActor } from '../../core/catalog/resource-access.ts';
-import { keptAddress } from '../../router/diagnosis/recent-symptoms.ts';
 import type { ClientState } from './client-state.ts';
 import type { MqttError, ReasonName } from './packets/packet.ts';
 
@@ -13,27 +11,28 @@ const dropReasons: Partial<Record<ReasonName, RefusalReason>> = {
   quotaExceeded: 'limit',
 };
 
+/** A symptom keeps only the start of its sentence, so a long name must leave room for the reason. */
+const shownLengthMax = 100;
+
 export function noteDrop(client: ClientState, topic: string, error: MqttError): void {
   const { id, actor, context, counts } = client;
   const { sessions, mqttTopics } = context.router;
   counts.noteDrop('refused', `A message to ${topic} was refused: ${error.message}`);
 
-  const address = keptAddress(topic);
-  const shown = address ?? 'a very long topic name';
+  const shown = topic.length > shownLengthMax ? `${topic.slice(0, shownLengthMax)}…` : topic;
   const mayPublish = () => mqttTopics.mayPublish(actor, topic);
   const lacksPermission =
     error.reason === 'notAuthorized' && topic.length <= limits.addressBytesMax && !mayPublish();
   if (!lacksPermission) {
     const [reason, problem] = describeDrop(shown, error, mqttTopics.payloadBytesMax);
-    sessions.devices.noteDrop(actor.user, id, problem, { address, reason });
+    sessions.devices.noteDrop(actor.user, id, problem, { address: topic, reason });
     return;
   }
 
-  const account = actor.token && storedActor(sessions.log.catalog, actor.user);
-  const isGranted = account && mqttTopics.mayPublish({ ...account, client: id }, topic);
+  const isGranted = actor.token && mqttTopics.mayUserPublish(actor, topic);
   const holder = isGranted ? `Its token ${actor.token!.name}` : 'It';
   const problem = `${holder} lacks the publish permission on ${shown}.`;
-  const facts = { address, reason: 'permission', isGranted } as const;
+  const facts = { address: topic, reason: 'permission', isGranted } as const;
   sessions.devices.noteDrop(actor.user, id, problem, facts, mayPublish);
 }
 

@@ -21,7 +21,7 @@ import type { MessageToSend, SendResult } from '../messages/message-types.ts';
 import { addressOf } from '../messages/send-messages.ts';
 import { namesakeOf } from '../mqtt/share-members.ts';
 import { lackText } from './client-causes.ts';
-import { keptAddress, RecentSymptoms } from './recent-symptoms.ts';
+import { RecentSymptoms } from './recent-symptoms.ts';
 
 /** The upper limit covers a supervisor that restarts a crashed worker every five minutes. */
 const lifetime = { minMs: 30_000, maxMs: 600_000, restartsFrom: refusalsMin };
@@ -184,7 +184,7 @@ export class ProgramWatch {
       user,
       key: client,
       problem: `Device ${client} of user ${user} lacks the consume permission on ${filter}.`,
-      address: keptAddress(filter),
+      address: filter,
       program: { protocol: 'MQTT', target, permission: 'consume' },
     });
   }

@@ -33,7 +33,7 @@ interface Entry {
   readonly endsAt: number;
   readonly problem: string;
   readonly isCured: (() => boolean) | undefined;
-  readonly facts: RefusalFacts | undefined;
+  readonly facts: RefusalFacts;
 }
 
 /**
@@ -61,7 +61,7 @@ export class RecentSymptoms {
     client: string,
     text: string,
     isCured?: () => boolean,
-    facts?: RefusalFacts,
+    facts: RefusalFacts = {},
   ): void {
     const entries = this.#byUser.get(user) ?? new Map<string, Entry>();
     if (!entries.has(client)) {
@@ -90,7 +90,7 @@ export class RecentSymptoms {
     const problem = shortCopy(text);
     const count = (earlier?.count ?? 0) + 1;
     const since = earlier?.since ?? this.#clock.now;
-    entries.set(client, { count, since, at, endsAt, problem, isCured, facts });
+    entries.set(client, { count, since, at, endsAt, problem, isCured, facts: keptFacts(facts) });
     this.#latestAt.set(user, at);
     this.#byUser.set(user, entries);
   }
@@ -160,6 +160,8 @@ export class RecentSymptoms {
 /** Copies the start of a text. A slice alone would keep the whole text in memory. */
 const shortCopy = (text: string): string => Buffer.from(text.slice(0, problemLengthMax)).toString();
 
-/** An MQTT topic name or filter as a symptom keeps it. A cut one would be another name. */
-export const keptAddress = (address: string): string | undefined =>
-  address.length > problemLengthMax ? undefined : shortCopy(address);
+/** Limits the memory of a refusal's facts. A long address is left out: a cut one is another name. */
+function keptFacts({ address, ...facts }: RefusalFacts): RefusalFacts {
+  const isKept = address !== undefined && address.length <= problemLengthMax;
+  return isKept ? { ...facts, address: shortCopy(address) } : facts;
+}

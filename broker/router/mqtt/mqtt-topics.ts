@@ -16,6 +16,7 @@ import {
   readableParts,
   routesOf,
 } from '../../core/catalog/readers.ts';
+import { storedActor } from '../../core/catalog/resource-access.ts';
 import { messageSize } from '../../core/groups/group-fold.ts';
 import { payingPublisher } from '../../core/partition/over-quota.ts';
 import { coreFilters, isAddress, markPrivate } from '../../core/routing/filter.ts';
@@ -163,6 +164,12 @@ export class MqttTopics {
       this.#automatic.thingOf(topicOfName(name), actor),
       addressOfName(name),
     );
+  }
+
+  /** Whether the actor's user could publish without the limits of its token. */
+  mayUserPublish({ user, client }: Actor, name: string): boolean {
+    const account = storedActor(this.#directory.catalog, user);
+    return account !== undefined && this.mayPublish({ ...account, client }, name);
   }
 
   /** Whether the actor gets a message of this MQTT topic. */

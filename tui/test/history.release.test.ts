@@ -54,7 +54,8 @@ test('the chart goes on when a node is killed, with its mark, and the node has t
     }
     const sendToAll = () =>
       Promise.all(names.map((name) => client.queue(name).send({ payload: 1 })));
-    await withScreen(cluster, 'home', async (terminal) => {
+    // On home, the incident of a missing node takes the place of the broker's chart.
+    await withScreen(cluster, 'contexts', async (terminal) => {
       await sendToAll();
       await terminal.until(/backlog +12 /);
       // A clean stop writes a checkpoint, so after the kill n3 cannot count the first messages from

@@ -28,8 +28,8 @@ const signs = {
   scheduled: span('◌ ', 'accent'),
   dead: span('✖ ', 'danger'),
   acked: span('✔ ', 'ok'),
-  expired: span('✖ ', 'warn'),
-  dropped: span('✖ ', 'warn'),
+  expired: span('✖ ', 'danger'),
+  dropped: span('✖ ', 'danger'),
 };
 
 /** The local time of day, with milliseconds. */

@@ -41,7 +41,7 @@ export const formatColumn = {
   drop: 2,
   text: (message: Message | undefined) => (message && decodedRowOf(message)?.label) ?? '',
   token: (message: Message | undefined) =>
-    message && decodedRowOf(message)?.hasFailed ? 'warn' : 'muted',
+    message && decodedRowOf(message)?.hasFailed ? 'danger' : 'muted',
 } satisfies MessageColumn;
 
 /**

@@ -286,7 +286,7 @@ export function labelLines(message: Message, width: number): Line[] {
     return [];
   }
   return decoded.content === undefined
-    ? paragraph(`✖ ${decodingText(decoded)}`, width, 'warn')
+    ? paragraph(`✖ ${decodingText(decoded)}`, width, 'danger')
     : paragraph(`decoded from ${decodingText(decoded)}`, width, 'muted');
 }
 

@@ -35,7 +35,7 @@ export const signs = {
   'new leader': span('★', 'accent'),
   'catching up': span('▲', 'warn'),
   missing: span('✖', 'danger'),
-  'refuses messages': span('!', 'danger'),
+  'refuses messages': span('!', 'warn'),
   arriving: span('+', 'accent'),
   leaving: span('-', 'accent'),
   none: span('·', 'muted'),

@@ -1,5 +1,5 @@
-// The effect of a cause on messages. It ranks the incidents for people. Programs and alerts use the
-// severity instead, which says only whether something fails.
+// The effect of a cause on messages. It ranks the incidents of `why`, and on home those with the
+// same sign. Programs and alerts use the severity instead, which says only whether something fails.
 
 /** The classes of incidents, the worst first. */
 export const harms = ['broker', 'lost', 'late', 'failed', 'risk', 'dropped', 'none'] as const;

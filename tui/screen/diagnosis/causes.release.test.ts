@@ -142,7 +142,7 @@ test('a node that is too old to list causes gets a row for each finding, and its
   };
   await withScreen({ given }, async (ui, client) => {
     assert.match(ui.text, /▸ ✖ ledger\.export +Full.*5 of 5/s);
-    assert.match(await ui.press('j'), /▸ ! mail\.notify +Late: paused.*9 waiting/s);
+    assert.match(await ui.press('jj'), /▸ ! mail\.notify +Late: paused.*9 waiting/s);
     await ui.press('Z');
     assert.is((await client.queues.info('mail.notify')).paused, false);
   });

@@ -8,7 +8,7 @@ import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
 import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
-import { textWidth, truncateName, truncateText } from '../terminal/text-width.ts';
+import { textWidth, truncateName } from '../terminal/text-width.ts';
 import { type Incidents, readIncidents } from './current-incidents.ts';
 import { hasGroupChoice, incidentActions, readGroup } from './incident-actions.ts';
 import { detailsBox } from './incident-details.ts';
@@ -61,6 +61,7 @@ export class IncidentList extends List<IncidentRow> {
         },
         spoken: (row) => `${scopeText(row)} ${wordsOf(row)}`,
       },
+      rowToken: (row) => incidentLook(row).token,
       empty: () => [],
       copy: (row) => [headlineOf(row), 'the incident'],
       onMove,
@@ -214,24 +215,12 @@ export class IncidentList extends List<IncidentRow> {
       ...(name ? fitLine([span(name, 'title')], nameWidth + 2) : []),
     ];
     const room = this.#rowWidth - lineWidth(head) - start.length;
-    const words = span(fittedWords(row, room), row.hasEnded && 'muted');
+    const words = span(wordsOf(row), row.hasEnded && 'muted');
     return [...head, ...fitLine([words], room), span(start, 'muted')];
   }
 }
 
 const wordsOf = (row: IncidentRow): string => `${row.hasEnded ? 'Ended. ' : ''}${headlineOf(row)}`;
-
-/** Cuts a long headline. A culprit stands at its end, so the middle goes then. */
-function fittedWords(row: IncidentRow, width: number): string {
-  const hasCulprit = row.summary !== undefined && row.summary !== row.causes[0]!.title;
-  const words = wordsOf(row);
-  if (!hasCulprit || textWidth(words) <= width) {
-    return truncateText(words, width);
-  }
-
-  const cutWords = / \S*…\S* /;
-  return truncateName(words, width).replace(cutWords, ' … ');
-}
 
 const startText = (since: string, now: number): string =>
   now - Date.parse(since) < dayMs ? minuteText(since) : dayText(since);

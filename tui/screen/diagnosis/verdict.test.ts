@@ -1,8 +1,16 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { Harm } from '../../../proto/diagnosis/effects.ts';
 import type { Health } from '../../../proto/diagnosis/health.ts';
-import { causes, type Reason, troubleScore, verdict } from '../../../proto/diagnosis/verdict.ts';
-import { lookOf, troublesIn } from './verdict.ts';
+import {
+  causes,
+  type Reason,
+  type Severity,
+  troubleScore,
+  verdict,
+} from '../../../proto/diagnosis/verdict.ts';
+import type { CurrentIncident } from '../../client/client.ts';
+import { incidentLook, lookOf, troublesIn } from './verdict.ts';
 
 const reason = (cause: string): Reason => ({ cause, since: null, facts: {}, sentence: '' });
 const now = 10_000_000;
@@ -21,23 +29,23 @@ const withDeadLetter = (ageMs: number): Health => ({
   symptoms: { lastDead: { since: now - ageMs, error: 'declined' } },
 });
 
-test('only outages and lost or refused messages are red, and they come first', () => {
-  const red = causes.filter((cause) => lookOf(reason(cause)).token === 'danger');
-  assert.equal(red, [
-    'no_leader',
-    'not_enough_copies',
-    'full',
-    'quota_full',
-    'sick_node',
-    'expiring',
-  ]);
-
+test('each sign has one colour, and a worse sign comes first', () => {
   const dropping = { ...reason('full'), facts: { overflow: 'drop-oldest' } };
-  const troubles = troublesIn([dropping, ...['failing', 'paused', 'expiring'].map(reason)]);
-  assert.equal(
-    troubles.map(lookOf).map(({ sign, token }) => `${sign} ${token}`),
-    ['✖ danger', '✖ warn', '! warn', '· muted'],
-  );
+  const troubles = troublesIn([dropping, ...causes.map(reason)]);
+  const looks = troubles.map(lookOf).map(({ sign, token }) => `${sign} ${token}`);
+  const changes = looks.filter((look, index) => look !== looks[index - 1]);
+  assert.equal(changes, ['✖ danger', '! warn', '· muted']);
+});
+
+test('an incident has the sign of its worst cause, unless that only drops messages', () => {
+  const signOf = (harm: Harm, ...own: [kind: string, severity: Severity][]) => {
+    const incident = { harm, causes: own.map(([kind, severity]) => ({ kind, severity })) };
+    return incidentLook(incident as CurrentIncident).sign;
+  };
+  assert.is(signOf('late', ['held_too_long', 'warning'], ['error', 'failure']), '✖');
+  assert.is(signOf('late', ['paused', 'warning'], ['full', 'failure']), '!');
+  assert.is(signOf('lost', ['expiring', 'warning']), '✖');
+  assert.is(signOf('dropped', ['full', 'failure']), '·');
 });
 
 test('a failing queue sorts above a larger one without consumers', () => {

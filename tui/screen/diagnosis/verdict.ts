@@ -29,12 +29,15 @@ export const severityLooks: Readonly<Record<Severity, VerdictLook>> = {
 /** The look of a harmless fact, or of a trouble that is over. */
 export const harmlessLook: VerdictLook = { sign: '·', token: 'muted' };
 
-/** The look of a trouble. Only a failure of the broker and lost or refused messages are red. */
+/** All looks, the worst first. Every list of troubles has this order. */
+const looks = [severityLooks.failure, severityLooks.warning, harmlessLook, severityLooks.fine];
+
+/** The look of a trouble. A failure of the broker, or a loss of messages, is always a failure. */
 function troubleLook(harm: Harm, severity: Severity): VerdictLook {
   if (harm === 'broker' || harm === 'lost') {
     return severityLooks.failure;
   }
-  return harm === 'dropped' ? harmlessLook : { ...severityLooks[severity], token: 'warn' };
+  return harm === 'dropped' ? harmlessLook : severityLooks[severity];
 }
 
 /** The sign and colour of a finding. */
@@ -46,15 +49,32 @@ export function lookOf(reason: Reason): VerdictLook {
   return harmlessLook;
 }
 
-/** The sign and colour of an incident. */
-export const incidentLook = (incident: CurrentIncident & { hasEnded?: true }): VerdictLook =>
-  incident.hasEnded ? severityLooks.fine : troubleLook(incident.harm, incident.causes[0]!.severity);
+/** The sign and colour of an incident: those of its worst cause. */
+export function incidentLook({ harm, causes: own }: CurrentIncident): VerdictLook {
+  // The harm already says whether a full queue refuses messages, or only drops them.
+  const fails = own.some(({ kind, severity }) => severity === 'failure' && kind !== 'full');
+  return troubleLook(harm, fails ? 'failure' : 'warning');
+}
 
-const tokenOrder: readonly Token[] = ['danger', 'warn', 'muted'];
+/** The sign and colour of a queue's or subscription's worst trouble, if it has any. */
+export function worstLook(why: readonly Reason[]): VerdictLook | undefined {
+  const [worst] = troublesIn(why);
+  return worst && lookOf(worst);
+}
 
-/** A number above 0 that is larger for a worse trouble: by its colour, and then by its cause. */
+const placeOf = (look: VerdictLook = severityLooks.fine): number => looks.indexOf(look);
+
+/** Sorts rows by their signs, the worst first. Rows with the same sign keep their order. */
+export function worstFirst<Row>(
+  rows: readonly Row[],
+  lookOfRow: (row: Row) => VerdictLook | undefined,
+): Row[] {
+  return rows.toSorted((a, b) => placeOf(lookOfRow(a)) - placeOf(lookOfRow(b)));
+}
+
+/** A number above 0 that is larger for a worse trouble: by its sign, and then by its cause. */
 export const weightOf = (trouble: Reason): number =>
-  (tokenOrder.length - tokenOrder.indexOf(lookOf(trouble).token)) * causes.length - rankOf(trouble);
+  (looks.length - placeOf(lookOf(trouble))) * causes.length - rankOf(trouble);
 
 /** Wraps a sentence behind its sign. Only the sign has the colour. */
 export function signedLines({ sign, token }: VerdictLook, text: string, width: number): Line[] {
@@ -88,10 +108,6 @@ export function countToken(why: readonly Reason[], ...counts: readonly Count[]):
   );
   return trouble && lookOf(trouble).token;
 }
-
-/** The colour of a figure that adds up all waiting messages. */
-export const waitingToken = (why: readonly Reason[]) =>
-  countToken(why, 'ready', 'leased', 'retrying');
 
 /**
  * A figure of a queue or subscription, or `?` while it has no leader, because nobody knows the

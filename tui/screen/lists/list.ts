@@ -9,6 +9,7 @@ import type { Screen } from '../screen.ts';
 import { type Box, clamp, type Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, type Span, span } from '../terminal/line.ts';
 import { truncateText } from '../terminal/text-width.ts';
+import type { Token } from '../terminal/theme.ts';
 import { type Column, nothing, tableLines } from './columns.ts';
 import { emptyLines } from './empty-list.ts';
 import { Marks } from './marks.ts';
@@ -53,6 +54,8 @@ export type ListSpec<Row> = ListSource<Row> & {
   /** A list is a table with `columns`, or else has `lines`. */
   readonly columns?: readonly Column<Row>[] | ((visible: readonly Row[]) => readonly Column<Row>[]);
   readonly lines?: RowLines<Row>;
+  /** The colour of a whole row, such as that of its sign. */
+  rowToken?(row: Row): Token | undefined;
   /** The name of the order in which the source delivers rows, such as `name`. */
   readonly order?: string;
   /**
@@ -512,6 +515,7 @@ export class List<Row> implements Pane {
   #rowLine(cells: Line, index: number, width: number, isFocused: boolean): Line {
     const { id } = this.#spec;
     const rowId = id(this.#window.items[index]!);
+    const rowToken = this.#spec.rowToken?.(this.#window.items[index]!);
     const isSelected = index === this.#index;
     const line = fitLine(
       [
@@ -520,7 +524,7 @@ export class List<Row> implements Pane {
         ...cells,
       ],
       width,
-    );
+    ).map((each): Span => ({ ...each, rowToken }));
     const styled = line.map(
       (each): Span =>
         isFocused

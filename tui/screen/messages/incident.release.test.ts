@@ -40,9 +40,6 @@ test('a retrying message is not also counted or listed as scheduled, and has a c
       await ui.resize(80, 24),
       /leased +retry +sched .*▸ ✖ +orders +· +· +12 +· .*12\] scheduled 0/s,
     );
-    const row = ui.frame.rows.find((line) => line.some(({ text }) => text.startsWith('orders  ')))!;
-    const marked = row.filter(({ token }) => token === 'warn').map(({ text }) => text.trim());
-    assert.equal(marked, ['✖', '12']);
     assert.match(await ui.press('l'), /No message is scheduled.*see 12 retrying/s);
     await client.queue('orders').send({ payload: { order: 7777 }, delayMs: 3_600_000 });
     await ui.until(/\[scheduled 1\].*7777.*1 of 1 ╯/s);

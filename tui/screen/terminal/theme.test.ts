@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Styled, styleOf, tokens } from './theme.ts';
+import { type Styled, styleOf, type Token, tokens } from './theme.ts';
 
 type Rgb = readonly number[];
 
@@ -104,6 +104,7 @@ function contrastOf(
 const everyText: Styled[] = tokens.flatMap((token) =>
   [false, true].flatMap((isSelected) => [
     { token, isSelected },
+    ...(['danger', 'warn'] as const).map((rowToken) => ({ token, isSelected, rowToken })),
     ...[0, 0.2, 0.4, 0.6, 0.8].map((shade) => ({ token, isSelected, shade })),
   ]),
 );
@@ -133,6 +134,24 @@ test('danger, warning and health differ in every theme that has colours', () => 
         styleOf({ token }, { colors, background }).join(),
       );
       assert.is(new Set(looks).size, 3, looks.join(' '));
+    }
+  }
+});
+
+test('all text in a row has the colour of the row, also under the cursor', () => {
+  const looks = ([16, 256] as const).flatMap((colors) =>
+    [0, 255].map((background) => ({ colors, background })),
+  );
+  for (const look of looks) {
+    for (const isSelected of [false, true]) {
+      const colorOf = (styled: Styled) =>
+        styleOf({ ...styled, isSelected }, look)
+          .filter((parameter) => parameter !== '1')
+          .join();
+      const colorsIn = (rowToken: Token) => tokens.map((token) => colorOf({ token, rowToken }));
+
+      const colors = new Set([...colorsIn('danger'), ...colorsIn('warn'), colorOf({})]);
+      assert.is(colors.size, 3, [...colors].join(' '));
     }
   }
 });

@@ -59,6 +59,8 @@ export interface Styled {
   readonly isMatch?: boolean;
   /** Whether the text is in the selected row. It keeps its colour, on a tinted background. */
   readonly isSelected?: boolean;
+  /** The token of the text's row. If it has a colour, the text takes that and keeps its weight. */
+  readonly rowToken?: Token | undefined;
   /**
    * The height of the text in its chart, from 0 to below 1. It chooses a colour of the gradient.
    */
@@ -123,10 +125,35 @@ const isHue = (parameter: number): boolean => parameter >= red;
 
 /** The SGR parameters of a text. Bold, dim, underline and inverse also apply without colours. */
 export function styleOf(styled: Styled, look: Look): string[] {
-  const { token = 'plain', isMatch, isSelected } = styled;
-  const style =
-    isSelected || token === 'selected' ? selectedStyleOf(token, look) : usualStyleOf(styled, look);
-  return isMatch ? [...style, String(underline)] : style;
+  const style = rowStyleOf(styled, look) ?? ownStyleOf(styled, look);
+  return styled.isMatch ? [...style, String(underline)] : style;
+}
+
+function ownStyleOf(styled: Styled, look: Look): string[] {
+  const { token = 'plain', isSelected } = styled;
+  return isSelected || token === 'selected'
+    ? selectedStyleOf(token, look)
+    : usualStyleOf(styled, look);
+}
+
+const parametersOf = (token: Token = 'plain'): readonly number[] => styles[token];
+
+/** The style of a text in a row that has a colour. Undefined in any other row. */
+function rowStyleOf({ token, rowToken, isSelected = false }: Styled, look: Look) {
+  if (!parametersOf(rowToken).some(isHue)) {
+    return undefined;
+  }
+
+  // With few colours, the selected row is inverse, so its colour becomes the background.
+  const isInverse = isSelected && look.colors !== 256;
+  const colored = ownStyleOf({ token: rowToken, isSelected: isSelected && !isInverse }, look);
+  const hue = colored.filter((parameter) => !isWeight(parameter));
+  if (isInverse) {
+    return [...hue, String(inverse)];
+  }
+
+  const isBold = parametersOf(token).includes(bold) && !(look.colors === 16 && isLight(look));
+  return isBold ? [...hue, String(bold)] : hue;
 }
 
 function usualStyleOf(styled: Styled, look: Look): string[] {

@@ -53,21 +53,6 @@ test('each view and dialog looks like its recorded frames, and fits from 60 to 3
     }
   }));
 
-test('in a list, only the sign and the number that is in trouble have its colour', () =>
-  withScreen({ given: createShop, isSteady: true }, async (ui) => {
-    const marked = (name: string) =>
-      ui.frame.picture.panes
-        .find(({ title }) => title[0]!.text === 'Queues')!
-        .lines.find((line) => line.some(({ text }) => text.startsWith(name)))!
-        .filter(({ token }) => token === 'danger' || token === 'warn')
-        .map(({ text, token }) => `${token} ${text.trim()}`);
-    assert.equal(marked('orders'), ['warn ✖', 'warn 3']);
-    assert.equal(marked('mail.notify'), ['warn !', 'warn 9']);
-    await ui.press('1');
-    assert.equal(marked('ledger.export'), ['danger ✖', 'danger 5 of 5']);
-    assert.equal(marked('media'), []);
-  }));
-
 test('an empty broker opens on the first steps', () =>
   withScreen({ isSteady: true }, (ui) => ui.expectFrames('first-frame', ['80x24', '120x40'])));
 

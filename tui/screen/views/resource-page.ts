@@ -7,6 +7,7 @@ import {
 } from '../../../proto/text/list-search.ts';
 import { type Listed, type ListWindow, listWindow } from '../../operations/lists-and-totals.ts';
 import { bytesText } from '../../text/numbers.ts';
+import { worstFirst, worstLook } from '../diagnosis/verdict.ts';
 import { isCommandName } from '../dialogs/command-names.ts';
 import { type Column, nameColumn, nothing } from '../lists/columns.ts';
 import type { List, RowsQuery } from '../lists/list.ts';
@@ -44,7 +45,19 @@ export async function fetchWindow<N extends Noun>(
   const sort = (query.sort ?? (noun === 'topic' ? 'name' : 'severity')) as ListSort;
   const seconds = screen.size.width > 160 || screen.zoomed ? trafficSecondsMax : 60;
   const order = sort === 'name' ? 'asc' : 'desc';
-  return await listWindow(screen.client, noun, { ...query, sort, order, seconds }, call);
+  const window = await listWindow(screen.client, noun, { ...query, sort, order, seconds }, call);
+  return sort === 'severity' ? bySigns(window) : window;
+}
+
+/**
+ * Sorts a window that has all troubled rows by their signs. The node's order differs for two
+ * causes: expiring messages are a warning there, and the drops of `drop-oldest` a failure.
+ */
+function bySigns<Row extends ListedResource>(window: ListWindow<Row>): ListWindow<Row> {
+  const { items, start, total } = window;
+  const lookOf = (row: Row) => ('why' in row ? worstLook(row.why) : undefined);
+  const hasAllTroubles = start === 0 && (items.length >= total || !items.every(lookOf));
+  return hasAllTroubles ? { ...window, items: worstFirst(items, lookOf) } : window;
 }
 
 /** Lowers the bars of a sparkline, so that it does not melt into the one in the row above. */

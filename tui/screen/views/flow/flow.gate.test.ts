@@ -55,7 +55,7 @@ test('the map looks like its recorded frames, and marks a failing edge with its 
   withScreen({ given: createAll, isSteady: true, view: 'flow' }, async (ui) => {
     await ui.until(/database is down/);
     await ui.expectFrames('flow', ['60x16', '80x24', '120x16', '120x40', '200x60']);
-    const marked = ui.frame.rows.flat().filter(({ token }) => token === 'warn');
+    const marked = ui.frame.rows.flat().filter(({ token }) => token === 'danger');
     assert.match(lineText(marked), /✖ database is down.*━+/);
     assert.not.match(toAscii(ui.text.split('\n').slice(2, -2).join('\n')), '?');
   }));

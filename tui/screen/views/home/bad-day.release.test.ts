@@ -10,7 +10,7 @@ import { detailsOf, TestScreen } from '../../test/with-screen.ts';
 const setOption = (value: string) => ({ offer: 'O options', answer: `<ctrl-u>${value}<enter>` });
 const postpone = { offer: 'P postpone', answer: '<enter>' };
 
-/** The incidents by harm: the words of the row, the key that home offers, and its dialog's keys. */
+/** The incidents by harm, as `why` lists them: the words of the row, the key that home offers, and its dialog's keys. */
 const ranks = [
   [
     { name: 'uploads', says: 'Full: no consumers', ...setOption('5000') },
@@ -40,16 +40,18 @@ const ranks = [
   [{ name: 'latest', says: 'Dropping: no consumers', ...setOption('5000') }],
 ];
 const incidents = ranks.flat();
+/** Home lists the failures above the warnings. */
+const ranksOnHome = [0, 2, 1, 3].map((index) => ranks[index]!);
 
 const rowsOf = ({ frame }: TestScreen): string[] =>
   frame.picture.panes[0]!.lines.map((line) => lineText(line).replace(/ +/g, ' '));
 const areasOf = ({ frame }: TestScreen) => frame.picture.panes.map(({ area }) => area);
 
 /** Fails unless there is one line for each incident, the worst first. */
-function expectRanks(lines: readonly string[]): true {
+function expectRanks(lines: readonly string[], order = ranks): true {
   const rankOf = (line: string) =>
-    ranks.findIndex((rank) => rank.some(({ name, says }) => line.includes(`${name} ${says}`)));
-  const wanted = ranks.flatMap((rank, index) => rank.map(() => index));
+    order.findIndex((rank) => rank.some(({ name, says }) => line.includes(`${name} ${says}`)));
+  const wanted = order.flatMap((rank, index) => rank.map(() => index));
   assert.equal(lines.map(rankOf), wanted, lines.join('\n'));
   return true;
 }
@@ -89,7 +91,7 @@ async function repair(ui: TestScreen, { name, offer, answer }: (typeof incidents
   assert.not.ok(ui.screen.page.isDialog, ui.text);
 }
 
-test('home lists ten incidents by their harm, and its keys repair each for a user who is no admin', () =>
+test('home lists ten incidents by their signs, and its keys repair each for a user who is no admin', () =>
   onOneNode({}, async (scene) => {
     await using day = new BadDay(scene);
     await day.stage();
@@ -97,7 +99,7 @@ test('home lists ten incidents by their harm, and its keys repair each for a use
     const patiently = { ...slowly, seen: () => ui.text };
 
     await ui.resize(80, 24);
-    await waitUntil('home lists all ten', () => expectRanks(rowsOf(ui)), patiently);
+    await waitUntil('home lists all ten', () => expectRanks(rowsOf(ui), ranksOnHome), patiently);
     assert.match(ui.text, /payments .* with currency JPY +\d\d:\d\d /);
     await expectSameInWhy();
 

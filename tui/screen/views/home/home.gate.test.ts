@@ -60,7 +60,7 @@ test('a full quota is one problem however many queues it stops, and Enter shows 
   });
 });
 
-test('failed attempts stand below late queues, with their whole error, and R retries in place', async () => {
+test('failed attempts stand above late queues, with their whole error, and R retries in place', async () => {
   const error = 'connect ECONNREFUSED: the database of the payment service is down';
   const given = async (client: Chasqui) => {
     for (const name of ['a', 'b', 'c', 'd', 'payments']) {
@@ -73,8 +73,8 @@ test('failed attempts stand below late queues, with their whole error, and R ret
   };
   await withScreen({ given }, async (ui, client) => {
     assert.match(
-      await ui.resize(80, 24).then(() => ui.press('j')),
-      /! a, b, c, d +Late: no consumers.*▸ ✖ payments +Failing: connect ECONN/s,
+      await ui.resize(80, 24),
+      /▸ ✖ payments +Failing: connect ECONN.*! a, b, c, d +Late: no consumers/s,
     );
     assert.match(detailsOf(ui), error);
     await ui.press('R');
@@ -112,8 +112,8 @@ test('in a large terminal, the lists and the feed stay in their places when trou
 test('the cursor reaches every cause, and a key acts on its queue', () =>
   withScreen({ given: createShop }, async (ui, client) => {
     await ui.resize(60, 16);
-    assert.match(await ui.press('G'), /▸ ✖ .* (\d) of \1 /s);
-    assert.match(await ui.press('gj'), /▸ ! mail\.notify +Late: paused/);
+    assert.match(await ui.press('G'), /▸ ! .* (\d) of \1 /s);
+    assert.match(await ui.press('gjj'), /▸ ! mail\.notify +Late: paused/);
     await ui.press('Z');
     assert.is((await client.queues.info('mail.notify')).paused, false);
   }));

@@ -4,7 +4,7 @@ import { waitingIn } from '../../../operations/group-view.ts';
 import { actionsOnGroup, repairsOf } from '../../diagnosis/incident-actions.ts';
 import { detailRows } from '../../diagnosis/incident-details.ts';
 import { IncidentList } from '../../diagnosis/incident-list.ts';
-import { knownText, troublesIn, waitingToken } from '../../diagnosis/verdict.ts';
+import { knownText, troublesIn, worstLook } from '../../diagnosis/verdict.ts';
 import type { Meaning } from '../../keys.ts';
 import { type Column, countColumn, countText } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
@@ -57,14 +57,7 @@ function queueColumns(screen: Screen, visible: readonly ListedGroup[]): Column<L
   });
   return [
     ...['', 'name'].map(named),
-    {
-      ...named('ready'),
-      title: 'backlog',
-      minWidth: 7,
-      sort: 'depth',
-      text,
-      token: ({ why }) => waitingToken(why),
-    },
+    { ...named('ready'), title: 'backlog', minWidth: 7, sort: 'depth', text },
     ...(hasPostponed && screen.size.width >= postponedWidthMin ? [postponed] : []),
     ...Object.entries(drops).map(([title, drop]) => ({ ...named(title), drop })),
   ];
@@ -107,6 +100,7 @@ class Home implements Page {
       window: (query, call) => fetchWindow(screen, 'queue', query, call),
       searchHint,
       columns: (visible) => queueColumns(screen, visible),
+      rowToken: ({ why }) => worstLook(why)?.token,
       empty: () => [
         'No queues yet. Each message goes to one consumer.',
         this.#chosen === this.#topics ? '' : 'c  create a queue',

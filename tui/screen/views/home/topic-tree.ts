@@ -2,24 +2,28 @@ import type { Subscription, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import type { Listed } from '../../../operations/lists-and-totals.ts';
 import { counted } from '../../../text/numbers.ts';
-import { knownText, lookOf, troublesIn, waitingToken } from '../../diagnosis/verdict.ts';
+import { knownText, worstFirst, worstLook } from '../../diagnosis/verdict.ts';
 import { countText, nameColumn, rateColumn } from '../../lists/columns.ts';
-import { List } from '../../lists/list.ts';
+import { List, type RowsQuery } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
+import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { fetchWindow, resourceColumns } from '../resource-page.ts';
 
 /** A topic, or one of the subscriptions below it. */
 export interface TreeRow {
   readonly topic: Topic;
-  readonly sub?: Listed['sub'];
+  readonly sub?: Listed['sub'] | undefined;
 }
 
 /** The most subscriptions that a broker may have for them to stand below their topics. */
 export const subscriptionsMax = 100;
 
+/** The most topics that a broker may have for them to be ranked, because all must be fetched. */
+const rankedTopicsMax = 100;
+
 const idOf = ({ topic, sub }: TreeRow): string => (sub ? rowIdOf(sub) : topic.name);
-const troubleOf = ({ sub }: TreeRow) => sub && troublesIn(sub.why).map(lookOf)[0];
+const troubleOf = ({ sub }: TreeRow) => sub && worstLook(sub.why);
 
 const topicLabel = ({ name, hiddenSubscriptions }: Topic): string =>
   hiddenSubscriptions ? `${name} (${counted(hiddenSubscriptions, 'hidden sub')})` : name;
@@ -35,7 +39,31 @@ interface TreeSpec {
   emptyHint(): string;
 }
 
-/** The topics by name, each followed by the subscriptions whose filter names it. */
+/** Fetches the rows near the cursor, or all rows of a small broker. */
+async function fetchTree(screen: Screen, { at, ...query }: RowsQuery, call: PollCall) {
+  const totals = screen.connection.totals().value;
+  const hasSubs = (totals?.subscriptions ?? 0) <= subscriptionsMax;
+  const isRanked = hasSubs && !query.sort && (totals?.topics ?? 0) <= rankedTopicsMax;
+
+  const place = typeof at === 'string' ? at : { around: at.around.split('/', 1)[0]! };
+  const part = isRanked ? ({ at: 'first', limit: rankedTopicsMax } as const) : { at: place };
+  const all = { search: '', sort: undefined, at: 'first', limit: subscriptionsMax } as const;
+  const [topics, subs] = await Promise.all([
+    fetchWindow(screen, 'topic', { ...query, ...part }, call),
+    hasSubs ? fetchWindow(screen, 'sub', all, call) : { items: [] },
+  ]);
+
+  const byTopic = Map.groupBy(subs.items, ({ filter }) => filter.split('/', 1)[0]);
+  const subsOf = (topic: Topic) => byTopic.get(topic.name) ?? [];
+  const worstOf = (topic: Topic) => troubleOf({ topic, sub: subsOf(topic)[0] });
+  const sorted = isRanked ? worstFirst(topics.items, worstOf) : topics.items;
+
+  const below = (topic: Topic) => subsOf(topic).map((sub) => ({ topic, sub }));
+  const items = sorted.flatMap((topic): TreeRow[] => [{ topic }, ...below(topic)]);
+  return { ...topics, items, total: topics.total + items.length - topics.items.length };
+}
+
+/** The topics, each followed by the subscriptions whose filter names it. The worst come first. */
 export function topicTree(screen: Screen, { actions, onMove, emptyHint }: TreeSpec) {
   const inPerSecond = ({ topic, sub }: TreeRow) => (sub?.rates ?? topic).inPerSecond;
   const rate = rateColumn('in/s', inPerSecond, { sort: 'in', drop: 2 });
@@ -43,24 +71,9 @@ export function topicTree(screen: Screen, { actions, onMove, emptyHint }: TreeSp
     title: 'Topics',
     noun: 'topic',
     id: idOf,
-    window: async ({ at, ...query }, call) => {
-      const all = { search: '', sort: 'name', at: 'first', limit: subscriptionsMax } as const;
-      const place = typeof at === 'string' ? at : { around: at.around.split('/', 1)[0]! };
-      const areFew = (screen.connection.totals().value?.subscriptions ?? 0) <= subscriptionsMax;
-      const [topics, subs] = await Promise.all([
-        fetchWindow(screen, 'topic', { ...query, at: place }, call),
-        areFew ? fetchWindow(screen, 'sub', all, call) : { items: [] },
-      ]);
-      const byTopic = Map.groupBy(subs.items, ({ filter }) => filter.split('/', 1)[0]);
-      const below = (topic: Topic) =>
-        (byTopic.get(topic.name) ?? []).map((sub) => ({ topic, sub }));
-      const items = topics.items.flatMap((topic) => [{ topic }, ...below(topic)]);
-      return {
-        ...topics,
-        items,
-        total: topics.total + items.length - topics.items.length,
-      };
-    },
+    isRanking: true,
+    window: (query, call) => fetchTree(screen, query, call),
+    rowToken: (row) => troubleOf(row)?.token,
     columns: [
       {
         title: '',
@@ -74,7 +87,6 @@ export function topicTree(screen: Screen, { actions, onMove, emptyHint }: TreeSp
         align: 'right',
         minWidth: 7,
         text: ({ sub }) => (sub ? knownText(sub, countText(waitingIn(sub))) : ' '),
-        token: ({ sub }) => sub && waitingToken(sub.why),
       },
       { ...rate, text: (row) => knownText(row.sub, rate.text(row)) },
       {

@@ -24,12 +24,12 @@ import { readCompared } from '../../diagnosis/comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
 import { refusalLines } from '../../diagnosis/refusals.ts';
 import {
-  countToken,
   harmlessLook,
   knownText,
   lookOf,
   signedLines,
   troublesIn,
+  worstLook,
 } from '../../diagnosis/verdict.ts';
 import {
   type Column,
@@ -121,6 +121,7 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
     window: (query, call) => fetchWindow(screen, noun, query, call),
     searchHint,
     columns: groupColumns(screen, noun === 'sub'),
+    rowToken: ({ why }) => worstLook(why)?.token,
     empty: () => empty,
   });
   const messages = new GroupBrowser(screen, noun, list);
@@ -151,12 +152,6 @@ export async function fetchGroup(
 
 const isFull = ({ why }: ListedGroup): boolean => why.some(({ cause }) => cause === 'full');
 
-/** The sign and colour of a group's worst trouble, if it has any. */
-function troubleLook({ why }: ListedGroup) {
-  const [worst] = troublesIn(why);
-  return worst && lookOf(worst);
-}
-
 export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedGroup>[] {
   const filter: Column<ListedGroup> = {
     title: 'filter',
@@ -172,8 +167,8 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedG
     {
       title: '',
       minWidth: 1,
-      text: (group) => troubleLook(group)?.sign ?? (group.paused ? '‖' : ''),
-      token: (group) => troubleLook(group)?.token ?? 'muted',
+      text: (group) => worstLook(group.why)?.sign ?? (group.paused ? '‖' : ''),
+      token: ({ why }) => worstLook(why)?.token ?? 'muted',
       spoken: ({ why }) => (troublesIn(why)[0] ?? why[0]!).sentence,
     },
     resourceColumns.name,
@@ -184,27 +179,17 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedG
       minWidth: 6,
       sort: 'ready',
       text: ready,
-      token: ({ why }) => countToken(why, 'ready'),
     },
-    countColumn('leased', ({ counts }) => counts.leased, {
-      sort: 'leased',
-      drop: 2,
-      token: ({ why }) => countToken(why, 'leased'),
-    }),
+    countColumn('leased', ({ counts }) => counts.leased, { sort: 'leased', drop: 2 }),
     {
       title: 'retry',
       align: 'right',
       minWidth: 5,
       drop: 1,
       text: ({ retrying = 0 }) => countText(retrying),
-      token: ({ why }) => countToken(why, 'retrying'),
     },
     countColumn<ListedGroup>('sched', delayedIn, { sort: 'scheduled', drop: 2 }),
-    countColumn('dead', ({ counts }) => counts.dead, {
-      sort: 'dead',
-      drop: 1,
-      token: ({ why }) => countToken(why, 'dead'),
-    }),
+    countColumn('dead', ({ counts }) => counts.dead, { sort: 'dead', drop: 1 }),
     rateColumn('in/s', ({ rates }) => rates.inPerSecond, { sort: 'in', drop: 3 }),
     rateColumn('out/s', ({ rates }) => rates.outPerSecond, { sort: 'out', drop: 4 }),
     {

@@ -51,15 +51,18 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
     }
   };
   const show = (view: ViewName) => terminal.type(String(views.indexOf(view)));
-  /** Waits for a cause and for the demo's fix, and gives the cause the focus. */
-  const goToCause = async (finding: RegExp): Promise<void> => {
+  /** Waits for the next incident, which takes the cursor, and for the demo's fix. */
+  const awaitCause = async (finding: RegExp): Promise<void> => {
     await terminal.until(finding, patienceMs);
-    await show('home');
     await terminal.until(/M redrives them/, patienceMs);
   };
   /** Presses the key of a repair, confirms its question, and waits until all is well. */
   const repair = async (key: string, caption: string): Promise<void> => {
     await terminal.type(key);
+    // After an earlier repair, the first press only names the new incident.
+    if (!(await terminal.until(/Enter confirm|Press . again/, patienceMs)).includes('confirm')) {
+      await terminal.type(key);
+    }
     await terminal.until(/Enter confirm/, patienceMs);
     await film(1, caption);
     await terminal.press('Enter');
@@ -74,10 +77,10 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await film(2.5, 'Jobs are late, and Chasqui names the customer who floods the queue');
   await repair('P', 'P postpones that customer');
   await film(1, 'The other customers go first');
-  await goToCause(/15 dead letters\..*All 15 have currency JPY/s);
+  await awaitCause(/15 dead letters\..*All 15 have currency JPY/s);
   await film(2.5, 'Orders fail, and Chasqui finds what they share');
   await repair('M', 'The bug is fixed, and M delivers the orders again');
-  await goToCause(/All 15 failures were on mailer-3/);
+  await awaitCause(/All 15 failures were on mailer-3/);
   await film(2.5, 'Mails fail, and Chasqui names the unhealthy worker');
   await repair('M', 'The worker is repaired, and M delivers the mails again');
   await terminal.until(/That was all/, patienceMs);

@@ -3,6 +3,7 @@ import type { DemoLine } from '../operations/demo/demo-story.ts';
 import { runTraffic } from '../operations/demo/demo-traffic.ts';
 import { writeCommand } from '../text/command-line.ts';
 import { errorText } from './broker-connection.ts';
+import { readIncidents } from './diagnosis/current-incidents.ts';
 import { repairsOf } from './diagnosis/incident-actions.ts';
 import { IncidentList } from './diagnosis/incident-list.ts';
 import { askIfProtected } from './dialogs/question.ts';
@@ -61,15 +62,16 @@ class Demo {
   }
 
   /**
-   * The key of a repair, once the selected incident offers it. From anywhere else, the key of home
-   * leads to the incidents.
+   * The key of a repair, once the selected incident offers it. If the user has left the incidents,
+   * the key of home leads back to them.
    */
   #hint({ key, effect }: NonNullable<DemoLine['cure']>): Line {
     const screen = this.#screen;
     const own = span(keysOf(key)[0]!, 'key');
     const pane = screen.focused(screen.pages.findLast(({ isDialog }) => !isDialog));
-    if (!(pane instanceof IncidentList) || pane.selected?.hasEnded) {
-      return [span('Press '), span('0', 'key'), span(', then '), own, span('.')];
+    if (!(pane instanceof IncidentList)) {
+      const isListed = Boolean(readIncidents(screen).value?.incidents.length);
+      return isListed ? [span('Press '), span('0', 'key'), span(', then '), own, span('.')] : [];
     }
     const offered = pane.selected ? repairsOf(screen, pane.selected) : [];
     return offered.some((action) => action.key === key && !action.refusal)

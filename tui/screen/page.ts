@@ -59,6 +59,8 @@ export interface Pane {
    * just jumped there.
    */
   holdCursor?(): boolean;
+  /** The name of the row under the cursor. */
+  selectedName?(): string | undefined;
 }
 
 /** The time that a person needs to notice that the cursor has jumped. */

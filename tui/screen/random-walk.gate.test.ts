@@ -158,7 +158,7 @@ class Walk {
     }
   }
 
-  /** Starts or ends a cause. The focus must stay, and a key for an ended cause must do no harm. */
+  /** Starts or ends a cause. Only a cause may take the focus, and a late key must do no harm. */
   async #changeCauses(): Promise<void> {
     const { screen } = this.#ui;
     const pane = screen.focused();
@@ -177,7 +177,7 @@ class Walk {
 
     if (screen.focusable().includes(pane!)) {
       this.checked.focus += 1;
-      this.#check(screen.focused() === pane, 'the focus has moved by itself');
+      this.#check(screen.focused() === pane || this.#isOnCauses, 'the focus has moved by itself');
     }
     if (wasOnCauses && wasOffered && marked.length === 1) {
       this.checked.lateKeys += 1;

@@ -1,4 +1,5 @@
 import { actionsHere } from './actions.ts';
+import type { Tone } from './activity.ts';
 import { errorText } from './broker-connection.ts';
 import { drawFrame, type Frame } from './frame.ts';
 import { keysOf, noEffectText } from './keys.ts';
@@ -12,9 +13,16 @@ import {
   type Terminal,
 } from './screen.ts';
 import { contains, isTooSmall } from './terminal/box.ts';
-import { type Input, type KeyEvent, type MouseEvent, undoEscape } from './terminal/input.ts';
+import {
+  type Input,
+  type KeyEvent,
+  keyLabel,
+  type MouseEvent,
+  undoEscape,
+} from './terminal/input.ts';
 import { sliceLine } from './terminal/line.ts';
 import { fieldKeys, type TextEdit } from './terminal/text-field.ts';
+import { truncateText } from './terminal/text-width.ts';
 import { welcomeIfLoggedOut } from './views/contexts/welcome.ts';
 import { openFlow } from './views/flow/flow.ts';
 
@@ -297,17 +305,19 @@ export class ScreenSession {
   #run(action: Action): void {
     const running = new AbortController();
     const refusal = this.screen.refusalOf(action);
+    if (refusal !== undefined) {
+      this.screen.activity.tell('note', refusal);
+      return;
+    }
+
     const hasJumped = usesCursor(action) && !this.#hold(action);
+    if (hasJumped && action.changes && action.key !== 'create') {
+      this.#fail(jumpText(this.screen, action), 'note');
+      return;
+    }
+
     try {
-      if (hasJumped && action.changes && action.key !== 'create') {
-        throw new Error(
-          'The cursor has just moved to another row. Check it, and press the key again.',
-        );
-      }
-      const result =
-        refusal === undefined
-          ? action.run(running.signal)
-          : this.screen.activity.tell('note', refusal);
+      const result = action.run(running.signal);
       if (result instanceof Promise) {
         void this.#await(result, running);
       }
@@ -339,12 +349,12 @@ export class ScreenSession {
   }
 
   /** Shows an error, and drops the keys that were typed in expectation of success. */
-  #fail(sentence: string): void {
+  #fail(sentence: string, tone: Tone = 'error'): void {
     const text =
       `${sentence} ${this.#typedAhead.length > 0 ? 'Keys typed since were dropped.' : ''}`.trim();
     this.#typedAhead = [];
     if (text !== '') {
-      this.screen.activity.tell('error', text);
+      this.screen.activity.tell(tone, text);
     }
   }
 
@@ -369,6 +379,14 @@ export class ScreenSession {
       activity.tell('note', 'Your text is not sent. Press Ctrl-C again to quit.');
     }
   }
+}
+
+/** Names the new target of a key, after the cursor has moved by itself. */
+function jumpText(screen: Screen, { key }: Action): string {
+  const name = truncateText(screen.focused()?.selectedName?.() ?? 'another row', screen.size.width);
+  const [pressed] = keysOf(key).map(keyLabel);
+  const again = pressed === undefined ? 'Run the command again' : `Press ${pressed} again`;
+  return `The cursor has moved to ${name}. ${again} to continue.`;
 }
 
 /** Runs the checks that each frame needs, which also keeps their polls alive. */

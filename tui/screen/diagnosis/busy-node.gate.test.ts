@@ -103,7 +103,30 @@ test('a key works on the list of causes that has replaced its stand-in', () => {
     await ui.until(/▸ ✖ a\.mail +Failing .*R retry now/s);
     isSlow = false;
     await ui.until(/Failing: smtp 421/);
-    assert.not.match(await ui.press('R'), 'The cursor has just moved');
+    assert.not.match(await ui.press('R'), 'The cursor has moved');
+  });
+});
+
+test('a new screen selects the worst incident, although its stand-in lacked that one', () => {
+  let isSlow = true;
+  const given = async (client: Chasqui) => {
+    await client.queues.create({ name: 'waiting', lateAfterMs: 1 });
+    await client.queue('waiting').send({ payload: 1 });
+
+    const why = client.why.bind(client);
+    mock.method(client, 'why', (...asked: Parameters<typeof why>) =>
+      isSlow ? timeOut() : why(...asked),
+    );
+  };
+  return withScreen({ given }, async (ui, client) => {
+    await ui.until(/▸ ! Late: no consumers +waiting/);
+    await ui.lookAway(async () => {
+      await client.queues.create({ name: 'full', maxLength: 1 });
+      await client.queue('full').send({ payload: 1 });
+      mock.method(client.queues, 'list', timeOut);
+      isSlow = false;
+    });
+    assert.match(await ui.until(/2 incidents/), /▸ ✖ full .* 1 of 2 /s);
   });
 });
 

@@ -93,7 +93,7 @@ test('a key that is pressed twice does not repair the next incident', async () =
       retry(...call).finally(() => client.queues.remove('first'));
   };
   await withScreen({ given }, async (ui, client) => {
-    assert.match(await ui.press('RR'), /▸ ✔ first +Ended/);
+    assert.match(await ui.press('RR'), 'The cursor has moved to second');
     assert.is(await retrying(client, 'second'), 1);
   });
 });

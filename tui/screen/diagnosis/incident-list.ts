@@ -1,5 +1,4 @@
 import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
-import type { CurrentIncident } from '../../client/client.ts';
 import { headlineOf, scopeText } from '../../operations/current-incidents.ts';
 import { counted, dayText, minuteText } from '../../text/numbers.ts';
 import { List } from '../lists/list.ts';
@@ -15,9 +14,7 @@ import { detailsBox } from './incident-details.ts';
 import { type IncidentRow, rowsAfter, withNextGroup } from './shown-incidents.ts';
 import { incidentLook } from './verdict.ts';
 
-/** The time after a move of the cursor for which the rows keep their order. */
-const steadyMs = 5_000;
-/** The time for which the list keeps an ended row, or its room, if nobody uses the list. */
+/** The time for which the list keeps the room of rows that have gone. */
 const keptMs = 10_000;
 /** The share of a row that the names may take. The details have a longer name whole. */
 const namesShare = 0.4;
@@ -33,13 +30,8 @@ export class IncidentList extends List<IncidentRow> {
   /** The answer from which the rows were made. */
   #answer: Incidents | undefined;
   #cursor: string | undefined;
-  #hasFocus = false;
   /** Whether the user has pressed a key in the list since home was opened. */
   #isUsed = false;
-  /** The time of the last refresh after which no row had ended. */
-  #liveAt = 0;
-  /** The time at which the user last moved the cursor. */
-  #movedAt = -Infinity;
   /** The most rows of late, and the time at which there were last so many. */
   #room = { rows: 0, at: 0 };
   /** The width at which the rows were drawn last. */
@@ -50,6 +42,7 @@ export class IncidentList extends List<IncidentRow> {
       title: () => titleOf(screen),
       noun: 'incident',
       id: ({ id }) => id,
+      name: (row) => [scopeText(row), headlineOf(row)].filter(Boolean).join(': '),
       rows: () => this.#read(),
       total: () =>
         this.search === '' ? this.all.length + (readIncidents(screen).value?.unlisted ?? 0) : 0,
@@ -59,7 +52,7 @@ export class IncidentList extends List<IncidentRow> {
           this.#rowWidth = width;
           return this.#rowLine(row);
         },
-        spoken: (row) => `${scopeText(row)} ${wordsOf(row)}`,
+        spoken: (row) => `${scopeText(row)} ${headlineOf(row)}`,
       },
       rowToken: (row) => incidentLook(row).token,
       empty: () => [],
@@ -122,7 +115,6 @@ export class IncidentList extends List<IncidentRow> {
   override move(by: number): void {
     super.move(by);
     this.#cursor = super.selected?.id;
-    this.#movedAt = by === -Infinity ? -Infinity : this.#screen.steadyNow();
   }
 
   /** Keys also wait for the selected queue, because some of them act on its messages. */
@@ -132,7 +124,6 @@ export class IncidentList extends List<IncidentRow> {
   }
 
   override draw(size: Size, isFocused: boolean): Box {
-    this.#hasFocus = isFocused || (this.#hasFocus && this.#screen.pages.length > 1);
     if (!this.isSingle) {
       return super.draw(size, isFocused);
     }
@@ -160,8 +151,7 @@ export class IncidentList extends List<IncidentRow> {
     // A dialog such as the help can run an action on the row that was selected when it opened.
     const isFrozen = this.#screen.page.isDialog && this.#shown.length > 0;
     if (value !== this.#answer && !isFrozen) {
-      this.#take(value?.incidents ?? []);
-      this.#answer = value;
+      this.#take(value);
     }
 
     const hasFailed = this.#shown.length === 0 && reading.error !== undefined;
@@ -169,24 +159,15 @@ export class IncidentList extends List<IncidentRow> {
     return { ...reading, value: isUnknown ? undefined : this.#shown };
   }
 
-  #take(incidents: readonly CurrentIncident[]): void {
+  #take(answer: Incidents | undefined): void {
+    // A stand-in lacks some incidents, so its first row may not be the worst.
+    const startsAfresh = this.isStandIn && !answer?.isStandIn && !this.#isUsed;
+    this.#shown = rowsAfter(startsAfresh ? [] : this.#shown, answer?.incidents ?? [], this.#cursor);
+    this.#answer = answer;
+
     const now = this.#screen.steadyNow();
-    const { isStandIn } = this;
-    // An unattended screen must go on to an incident that lasts.
-    const isWatched = this.#isUsed || now - this.#liveAt < keptMs;
-    this.#shown = rowsAfter(this.#shown, incidents, {
-      cursor: this.#cursor,
-      keepsEnded: this.#hasFocus && isWatched && !isStandIn,
-      keepsOrder: now - this.#movedAt < steadyMs,
-    });
-
-    if (!this.#shown.some(({ hasEnded }) => hasEnded)) {
-      this.#liveAt = now;
-    }
-
     const rows = this.#shown.length;
-    const isRoomInUse = now - Math.max(this.#room.at, this.#movedAt) < keptMs;
-    if (rows >= this.#room.rows || rows === 0 || isStandIn || !isRoomInUse) {
+    if (rows >= this.#room.rows || rows === 0 || startsAfresh || now - this.#room.at >= keptMs) {
       this.#room = { rows, at: now };
     }
   }
@@ -215,12 +196,10 @@ export class IncidentList extends List<IncidentRow> {
       ...(name ? fitLine([span(name, 'title')], nameWidth + 2) : []),
     ];
     const room = this.#rowWidth - lineWidth(head) - start.length;
-    const words = span(wordsOf(row), row.hasEnded && 'muted');
+    const words = span(headlineOf(row));
     return [...head, ...fitLine([words], room), span(start, 'muted')];
   }
 }
-
-const wordsOf = (row: IncidentRow): string => `${row.hasEnded ? 'Ended. ' : ''}${headlineOf(row)}`;
 
 const startText = (since: string, now: number): string =>
   now - Date.parse(since) < dayMs ? minuteText(since) : dayText(since);

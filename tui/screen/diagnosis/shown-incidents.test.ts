@@ -4,7 +4,7 @@ import { withTotals } from '../../../proto/diagnosis/affected-groups.ts';
 import { incidentsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import type { AffectedGroup } from '../../client/client.ts';
 import { scopeText } from '../../operations/current-incidents.ts';
-import { type Hold, type IncidentRow, rowsAfter, withNextGroup } from './shown-incidents.ts';
+import { type IncidentRow, rowsAfter, withNextGroup } from './shown-incidents.ts';
 
 /** Lists the incidents of causes such as `paused:ab`. Each letter is a queue, the worst first. */
 function listed(text: string) {
@@ -25,50 +25,34 @@ function listed(text: string) {
   return incidentsOf(causes);
 }
 
-const free: Hold = { cursor: undefined, keepsEnded: true, keepsOrder: false };
-const shown = (text: string) => rowsAfter([], listed(text), free);
+const shown = (text: string) => rowsAfter([], listed(text));
 
-/** The rows after a refresh. The cursor's row has a `>` and its chosen queue, an ended one a `✔`. */
-function refreshed(rows: readonly IncidentRow[], text: string, hold: Partial<Hold> = {}): string {
-  const wordOf = (row: IncidentRow) =>
-    `${row.id === hold.cursor ? `>${row.group!.name}` : scopeText(row)}${row.hasEnded ? '✔' : ''}`;
-  return rowsAfter(rows, listed(text), { ...free, ...hold })
-    .map(wordOf)
-    .join(' ');
+/** The rows after a refresh. The cursor's row has a `>` and its chosen queue. */
+function refreshed(rows: readonly IncidentRow[], text: string, cursor?: string): string {
+  const wordOf = (row: IncidentRow) => (row.id === cursor ? `>${row.group!.name}` : scopeText(row));
+  return rowsAfter(rows, listed(text), cursor).map(wordOf).join(' ');
 }
 
 test('rows keep their order while the node ranks them by changing counts', () => {
   assert.is(refreshed(shown('full:ab paused:cd'), 'full:ba paused:dc'), 'a b c d');
 });
 
-test('a row that is new or has become worse takes its place, unless the user is moving', () => {
+test('a row that is new or has become worse takes its place', () => {
   const rows = shown('paused:ab');
   assert.is(refreshed(rows, 'full:xb paused:a'), 'x b a');
-  assert.is(refreshed(rows, 'full:xb paused:a', { keepsOrder: true }), 'a b x');
 });
 
 test('the cursor stays on its queue when that joins other queues, or leaves them', () => {
   const apart = shown('no_consumers:a paused:b');
-  assert.is(refreshed(apart, 'no_consumers:ab', { cursor: apart[1]!.id }), '>b');
+  assert.is(refreshed(apart, 'no_consumers:ab', apart[1]!.id), '>b');
 
   const merged = withNextGroup(shown('no_consumers:abc')[0]!, 1);
-  assert.is(refreshed([merged], 'no_consumers:ac paused:b', { cursor: merged.id }), 'a, c >b');
+  assert.is(refreshed([merged], 'no_consumers:ac paused:b', merged.id), 'a, c >b');
 });
 
 test('an incident of several queues goes on when the chosen queue recovers', () => {
   const rows = shown('no_consumers:ab');
-  assert.is(refreshed(rows, 'no_consumers:b', { cursor: rows[0]!.id }), '>b');
-});
-
-test('the row under the cursor stays after its end, until it returns or the cursor leaves', () => {
-  const rows = shown('no_consumers:a paused:b');
-  const cursor = rows[0]!.id;
-  assert.is(refreshed(rows, 'no_consumers:x paused:b', { cursor }), '>a✔ x b');
-
-  const ended = rowsAfter(rows, listed('paused:b'), { ...free, cursor });
-  assert.is(refreshed(ended, 'paused:ba', { cursor }), '>a b');
-  assert.is(refreshed(ended, 'paused:b', { cursor: rows[1]!.id }), '>b');
-  assert.equal(rowsAfter(ended, [], { ...free, cursor }), []);
+  assert.is(refreshed(rows, 'no_consumers:b', rows[0]!.id), '>b');
 });
 
 test.run();

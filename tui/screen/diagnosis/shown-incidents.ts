@@ -2,8 +2,7 @@
 //
 // The node's list is a snapshot. Its ids change when incidents merge or split, and its order
 // follows counts that keep changing. So a row gets its own id here, and passes it to the incident
-// that continues it. The row under the cursor stays after its incident has ended, until the cursor
-// leaves it. A key therefore never reaches an incident that the user has not chosen.
+// that continues it. The cursor therefore stays on an incident for as long as that lasts.
 
 import { groupCount, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
 import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
@@ -11,6 +10,7 @@ import { effects } from '../../../proto/diagnosis/effects.ts';
 import { effectOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/current-incidents.ts';
+import { incidentLook } from './verdict.ts';
 
 export interface IncidentRow extends CurrentIncident {
   /** The queue or subscription that the details explain, and that the keys act on. */
@@ -18,33 +18,18 @@ export interface IncidentRow extends CurrentIncident {
   readonly hasEnded?: true;
 }
 
-/** The user's hold on the list. */
-export interface Hold {
-  /** The id of the row under the cursor. */
-  readonly cursor: string | undefined;
-  /** Whether that row stays after its end. */
-  readonly keepsEnded: boolean;
-  /** Whether the user is moving through the list, so that new rows come last. */
-  readonly keepsOrder: boolean;
-}
-
 let rowCount = 0;
 
-/** The rows after a refresh. */
+/** The rows after a refresh. `cursor` is the id of the selected row. */
 export function rowsAfter(
   shown: readonly IncidentRow[],
   incidents: readonly CurrentIncident[],
-  { cursor, keepsEnded, keepsOrder }: Hold,
+  cursor?: string,
 ): readonly IncidentRow[] {
   const selected = shown.find(({ id }) => id === cursor);
   const earlier = earlierRows(selected ? [selected, ...shown] : shown, incidents);
   const fresh = incidents.map((incident) => rowOf(incident, earlier.get(incident)));
-  const rows = keepsOrder ? inOrderOf(shown, fresh) : withoutSwaps(shown, fresh);
-
-  const hasEnded = selected !== undefined && !rows.some(({ id }) => id === cursor);
-  return hasEnded && keepsEnded && rows.length > 0
-    ? rows.toSpliced(shown.indexOf(selected), 0, { ...selected, hasEnded })
-    : rows;
+  return withoutSwaps(shown, fresh);
 }
 
 /** Finds the row that each incident continues. Of two rows that merge, the first one goes on. */
@@ -88,22 +73,21 @@ function rowOf(incident: CurrentIncident, earlier: IncidentRow | undefined): Inc
   return { ...incident, id: earlier?.id ?? String(++rowCount), group };
 }
 
-/** Sorts rows as they were `shown`. New ones come last. */
-function inOrderOf(shown: readonly IncidentRow[], rows: readonly IncidentRow[]): IncidentRow[] {
-  const places = new Map(shown.map(({ id }, index) => [id, index]));
-  const placeOf = ({ id }: IncidentRow) => places.get(id) ?? shown.length;
-  return rows.toSorted((a, b) => placeOf(a) - placeOf(b));
-}
+const classOf = (row: IncidentRow): string => `${incidentLook(row).sign} ${row.harm}`;
 
 /**
- * Keeps the rows of equal harm in the order in which they were `shown`. A row that is new, or whose
- * harm has changed, takes the place that the node gives it.
+ * Keeps the rows of equal sign and harm in the order in which they were `shown`. A row that is new,
+ * or whose sign or harm has changed, keeps its place in `rows`.
  */
 function withoutSwaps(shown: readonly IncidentRow[], rows: readonly IncidentRow[]): IncidentRow[] {
-  const harms = new Map(shown.map(({ id, harm }) => [id, harm]));
-  const isKnown = ({ id, harm }: IncidentRow) => harms.get(id) === harm;
-  const known = Map.groupBy(inOrderOf(shown, rows.filter(isKnown)), ({ harm }) => harm);
-  return rows.map((row) => (isKnown(row) ? known.get(row.harm)!.shift()! : row));
+  const byId = new Map(rows.map((row) => [row.id, row]));
+  const known = shown.flatMap((before) => {
+    const row = byId.get(before.id);
+    return row && classOf(row) === classOf(before) ? [row] : [];
+  });
+
+  const classes = Map.groupBy(known, classOf);
+  return rows.map((row) => (known.includes(row) ? classes.get(classOf(row))!.shift()! : row));
 }
 
 /** The row with the next or the previous of its listed groups, in the order of their names. */

@@ -120,7 +120,7 @@ test('an unused cursor returns to the worst row, and a key meant for the old row
         await client.queues.create({ name: nameOf(index), lateAfterMs: 1 });
         await client.queue(nameOf(index)).send({ payload: 1 });
       }
-      assert.match(await ui.press('1z'), /▸ ! +q-000.* 1 of 13 .*The cursor has just moved/s);
+      assert.match(await ui.press('1z'), /▸ ! +q-000.* 1 of 13 .*The cursor has moved to q-000/s);
       assert.match(
         await ui.press('ra'),
         /▸ +q-000.* 13 of 13 /s,

@@ -51,6 +51,8 @@ export type ListSpec<Row> = ListSource<Row> & {
   /** The word for one row, as in "No queue matches the filter." */
   readonly noun: string;
   id(row: Row): string;
+  /** The row in a message to the user. The default is its id. */
+  name?(row: Row): string;
   /** A list is a table with `columns`, or else has `lines`. */
   readonly columns?: readonly Column<Row>[] | ((visible: readonly Row[]) => readonly Column<Row>[]);
   readonly lines?: RowLines<Row>;
@@ -181,6 +183,12 @@ export class List<Row> implements Pane {
     this.#isHeld = true;
     this.#jumpedAt = -Infinity;
     return wasSeen;
+  }
+
+  selectedName(): string | undefined {
+    const { id, name = id } = this.#spec;
+    const row = this.selected;
+    return row === undefined ? undefined : name(row);
   }
 
   /** Selects a row as soon as it is loaded. Clears a search that hides the row. */

@@ -91,17 +91,77 @@ test('a settling key is typed into a field, and leaves a message that others hol
     assert.is((await countsOf(client, 'orders')).acked, 0);
   }));
 
-test('once the user has acted, a new cause never takes the focus, however long the user rests', async () => {
-  for (const keys of ['j', '10']) {
-    await withHome([], async (ui, client) => {
+test('once the user has moved the cursor, a new cause never takes the focus', () =>
+  withHome([], async (ui, client) => {
+    await ui.press('j');
+    await ui.pass(3_600_000);
+    await client.queue('orders').send({ payload: 1 });
+    assert.match(
+      await notice(ui, /╭ ! Late: no consumers +orders/),
+      /0 goes to the incidents.*│▸ /s,
+    );
+    assert.match(await ui.press('0'), '╭ ▸ ! Late: no consumers');
+  }));
+
+/** Pauses a queue with a message, which is an incident that Z repairs. */
+async function pauseWithMessage(client: Chasqui, name: string): Promise<void> {
+  await client.queues.pause(name);
+  await client.queue(name).send({ payload: 1 });
+}
+
+/** Opens home on paused queues, each with a worker that ends its incident after Z. */
+function withPaused(names: readonly string[], body: Parameters<typeof withScreen>[1]) {
+  const given = async (client: Chasqui) => {
+    for (const name of ['bills', 'mails', 'orders']) {
+      await client.queues.create({ name, lateAfterMs: 1 });
+    }
+    for (const name of names) {
+      await pauseWithMessage(client, name);
+    }
+
+    const resume = client.queues.resume.bind(client.queues);
+    client.queues.resume = (name, call) => client.queues.purge(name).then(() => resume(name, call));
+  };
+  return withScreen({ given }, body);
+}
+
+test('after a repair, the cursor goes to the next incident, and the first key only names it', () =>
+  withPaused(['bills', 'mails', 'orders'], async (ui, client) => {
+    assert.match(await ui.press('jZ'), /! bills.*▸ ! orders.* 2 of 2 /s);
+    await ui.pass(3_600_000);
+    assert.match(await ui.press('Z'), /The cursor has moved to orders: Late.*Press Z again/);
+    assert.equal(await pausedIn(client), ['bills', 'orders']);
+
+    assert.match(await ui.press('Z'), /▸ ! .*bills/);
+    assert.equal(await pausedIn(client), ['bills']);
+  }));
+
+test('after the last repair, the cursor goes to a later incident, also after a stray key', async () => {
+  for (const stray of ['', 'Z', 'z', '?<escape>']) {
+    await withPaused(['orders'], async (ui, client) => {
+      assert.match(await ui.press('Z'), /Nothing needs attention.*▸ +orders/s);
+      if (stray === 'z') {
+        await client.queues.remove('orders');
+        await ui.press('<ctrl-r>');
+      }
+      await ui.press(stray);
+
+      await pauseWithMessage(client, 'mails');
+      await notice(ui, /╭ ▸ ! Late: paused +mails/);
+      assert.match(await ui.press('Z'), 'The cursor has moved to mails', `after ${stray}`);
+      await ui.press('Z');
+      assert.equal(await pausedIn(client), []);
+    });
+  }
+});
+
+test('a cursor that the user has moved after a repair stays where it is', async () => {
+  for (const keys of ['k', '<tab>']) {
+    await withPaused(['orders'], async (ui, client) => {
+      await ui.press('Z');
       await ui.press(keys);
-      await ui.pass(3_600_000);
-      await client.queue('orders').send({ payload: 1 });
-      assert.match(
-        await notice(ui, /╭ ! Late: no consumers +orders/),
-        /0 goes to the incidents.*│▸ /s,
-      );
-      assert.match(await ui.press('0'), '╭ ▸ ! Late: no consumers');
+      await pauseWithMessage(client, 'mails');
+      await notice(ui, /╭ ! Late: paused +mails/);
     });
   }
 });
@@ -111,7 +171,7 @@ test('a key for a cause that has ended by itself changes no other queue, also se
     await client.queues.remove('orders');
     await notice(ui, /Nothing needs attention.*▸ +bills/s);
     await ui.pass(3_000);
-    assert.match(await ui.press('z'), 'The cursor has just moved');
+    assert.match(await ui.press('z'), 'The cursor has moved to bills. Press z again');
     assert.equal(await pausedIn(client), []);
 
     await ui.press('z');
@@ -132,7 +192,7 @@ test('a key does not follow a cause that has passed to another queue', () =>
       await client.queues.purge('orders');
       await client.queue('mails').send({ payload: 1 });
     });
-    await notice(ui, /▸ ✔ orders +Ended.*! mails +Late: no consumers/s);
+    await notice(ui, /▸ ! Late: no consumers +mails/);
     await ui.press('z');
     assert.equal(await pausedIn(client), []);
   }));
@@ -153,7 +213,7 @@ test('a key works in the moment in which "Falling behind" becomes "Late"', () =>
 
     stage({ orders: late });
     await notice(ui, /▸ ! Late +orders/);
-    assert.not.match(await pressAtOnce(ui, 'z'), 'The cursor has just moved');
+    assert.not.match(await pressAtOnce(ui, 'z'), 'The cursor has moved');
     assert.equal(await pausedIn(client), ['orders']);
   }));
 
@@ -210,7 +270,7 @@ test('a key for a queue does not reach a subscription of the same name', () =>
       await client.topic('shop').publish('paid', { payload: 1 });
       await client.topic('shop').publish('paid', { payload: 2 });
     });
-    await notice(ui, /▸ ✔ orders +Ended.*! orders +Late/s);
+    await notice(ui, /▸ ! Late: no consumers +orders.*2 waiting/s);
     await ui.press('z');
     assert.not.ok((await client.subscriptions.info('orders')).paused);
   }));
@@ -222,25 +282,6 @@ test('a worse incident takes the first row, but not the cursor, even if nobody h
     assert.match(await notice(ui, /✖ mails +Full/), /✖ mails.*\n│▸ ! orders/);
     assert.match(await ui.press('0'), '│▸ ✖ mails');
   }));
-
-test('an ended incident keeps a cursor that was used, but not that of an unattended screen', async () => {
-  for (const [keys, row] of [
-    ['y', /▸ ✔ orders/],
-    ['', /▸ ! .*mails/],
-  ] as const) {
-    await withHome(['orders'], async (ui, client) => {
-      await ui.press(keys);
-      await client.queues.pause('mails');
-      await client.queue('mails').send({ payload: 1 });
-      await notice(ui, /2 incidents/);
-      await client.queues.purge('orders');
-      await notice(ui, /▸ ✔ orders/);
-
-      ui.advance(60_000);
-      assert.match(await notice(ui, /./), row);
-    });
-  }
-});
 
 test('the arrows choose the queue of an incident that its details and keys are about', () =>
   withHome(['mails', 'orders'], async (ui) => {

@@ -1,12 +1,10 @@
 // The focus on home, while incidents come and go.
 //
-// Until the user acts, the incidents have the focus whenever there are any. After that, the focus
-// moves by itself only if its pane goes away. At the end of the last incident, it goes to the row of
-// that queue or subscription.
+// The cursor follows the incidents until the user takes it elsewhere. When its incident ends, it goes
+// to the next one. After the last one, it waits on that queue or subscription for a later incident.
 //
-// The user may be about to press a key at that moment, or when the chosen queue leaves an incident
-// of several. That key would hit another target. So the next key changes nothing, unless it does the
-// same to the same queue as it would have done before.
+// The user's next key may still be meant for the incident that has ended. So that key changes
+// nothing, unless it does the same to the same queue as it would have done before.
 
 import { groupCount, groupKey } from '../../../../proto/diagnosis/affected-groups.ts';
 import { groupsOf } from '../../../../proto/diagnosis/current-incidents.ts';
@@ -17,9 +15,6 @@ import type { IncidentRow } from '../../diagnosis/shown-incidents.ts';
 import { type Action, type Pane, reactionMs } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type ListedGroup, nounOf } from '../queues/queues.ts';
-
-/** The time for which a key may still be meant for an incident that has ended by itself. */
-const readingMs = 10_000;
 
 interface HomePanes {
   readonly incidents: IncidentList;
@@ -60,16 +55,13 @@ export class HomeFocus {
   pane: Pane | undefined;
   readonly #screen: Screen;
   readonly #panes: HomePanes;
-  #hasUserActed = false;
-  /** Whether the last frame had incidents. Undefined while they were loading. */
-  #hadIncidents: boolean | undefined;
-  /** The time at which the focus went to another pane by itself. */
-  #jumpedAt = -Infinity;
   #seen: SeenIncident | undefined;
-  /** The identity of the incident on which the user last pressed a key that changes something. */
-  #repaired: string | undefined;
-  /** The incident that ended under the cursor, and the time until which a key may be meant for it. */
-  #ended: { readonly incident: SeenIncident; readonly until: number } | undefined;
+  /** Set while the cursor waits in a list for an incident. `after` is the last one that it was on. */
+  #waiting: { readonly after: SeenIncident | undefined } | undefined;
+  /** The first incident that has ended under the cursor since the user's last key. */
+  #ended: SeenIncident | undefined;
+  /** The time at which the cursor last moved by itself for another reason. */
+  #jumpedAt = -Infinity;
 
   constructor(screen: Screen, panes: HomePanes) {
     this.#screen = screen;
@@ -79,18 +71,24 @@ export class HomeFocus {
   /** Chooses the pane with the focus. `current` is undefined when the user has just opened home. */
   choose(current: Pane | undefined): Pane {
     const { incidents, queues } = this.#panes;
-    const ended = this.#noteEnd();
+    const before = this.#seen;
+    if (before !== undefined && this.#hasEnded(before)) {
+      this.#noteEnd(before);
+    }
 
     let pane = current ?? incidents;
-    if (!this.#hasUserActed) {
-      this.#noteJump();
-      pane = incidents.isShown ? incidents : queues;
-    } else if (!incidents.isShown && (pane === incidents || ended)) {
-      pane = ended?.group ? this.#panes.select(ended.group) : queues;
+    if (!incidents.isShown && (pane === incidents || before)) {
+      pane = before?.group ? this.#panes.select(before.group) : queues;
+      this.#waiting = { after: before };
+    } else if (incidents.isShown && this.#waiting) {
+      pane = incidents;
+      this.#ended ??= this.#waiting.after;
+      this.#jumpedAt = this.#screen.steadyNow();
+      this.#waiting = undefined;
     } else if (pane !== incidents && !this.#panes.isPlaced(pane)) {
       // The incidents have taken the room of the feed or the map.
-      this.#jumpedAt = this.#screen.steadyNow();
       pane = queues;
+      this.#jumpedAt = this.#screen.steadyNow();
     }
 
     this.pane = pane;
@@ -100,24 +98,25 @@ export class HomeFocus {
 
   /** Notes that the user has moved the focus. */
   hold(): void {
-    this.#hasUserActed = true;
-    this.#jumpedAt = -Infinity;
     this.#seen = undefined;
+    this.#waiting = undefined;
     this.#ended = undefined;
+    this.#jumpedAt = -Infinity;
   }
 
   /** Notes the user's action in a pane. Returns false if it may be meant for another place. */
   holdFor(action: Action | undefined, pane: Pane | undefined): boolean {
-    const now = this.#screen.steadyNow();
-    const hasJumped = now - this.#jumpedAt <= reactionMs;
-    const ended = this.#ended && now <= this.#ended.until ? this.#ended.incident : undefined;
-    const isForEnded = ended !== undefined && !this.#doesTheSame(action, ended, pane);
+    const hasJumped = this.#screen.steadyNow() - this.#jumpedAt <= reactionMs;
+    const isForEnded = this.#ended !== undefined && !this.#doesTheSame(action, this.#ended, pane);
+    const isMeantHere = !hasJumped && !isForEnded;
 
-    const seen = this.#seen;
-    this.hold();
-    this.#seen = seen;
-    this.#repaired = action?.changes ? seen?.identity : undefined;
-    return !hasJumped && !isForEnded;
+    this.#ended = undefined;
+    this.#jumpedAt = -Infinity;
+    // A key that only names its target has not taken the cursor anywhere.
+    if (isMeantHere || !action?.changes) {
+      this.#waiting = undefined;
+    }
+    return isMeantHere;
   }
 
   /** Whether an action does in this pane what it would have done on the incident. */
@@ -136,29 +135,20 @@ export class HomeFocus {
     return isSameGroup(selected, incident.group) && !incident.repairKeys.includes(action?.key);
   }
 
-  /** Returns the incident that was under the cursor, if it has ended since the last look. */
-  #noteEnd(): SeenIncident | undefined {
-    const incident = this.#seen;
-    const row = this.#panes.incidents.all.find(({ id }) => id === incident?.rowId);
+  /** Whether an incident has left the list, or its chosen queue has left the incident. */
+  #hasEnded({ rowId, identity }: SeenIncident): boolean {
+    const row = this.#panes.incidents.all.find(({ id }) => id === rowId);
     const targets = row && [undefined, ...groupsOf(row)].map((group) => identityOf(row, group));
-    if (incident === undefined || targets?.includes(incident.identity)) {
-      return undefined;
-    }
-
-    // The user expects the end of an incident after a repair. Only a double press needs a guard then.
-    // A stand-in has not ended at all: the node's list tells of the same trouble.
-    const isExpected = incident.identity === this.#repaired || incident.isStandIn;
-    const guardMs = isExpected ? reactionMs : readingMs;
-    this.#ended = { incident, until: this.#screen.steadyNow() + guardMs };
-    return incident;
+    return !targets?.includes(identity);
   }
 
-  #noteJump(): void {
-    const { isShown, isKnown } = this.#panes.incidents;
-    if (this.#hadIncidents !== undefined && isShown !== this.#hadIncidents) {
+  #noteEnd(incident: SeenIncident): void {
+    // A stand-in has not ended: the node's list tells of the same trouble.
+    if (incident.isStandIn && !this.#panes.incidents.isStandIn) {
       this.#jumpedAt = this.#screen.steadyNow();
+    } else {
+      this.#ended ??= incident;
     }
-    this.#hadIncidents = isKnown ? isShown : undefined;
   }
 
   #readSelected(): SeenIncident | undefined {

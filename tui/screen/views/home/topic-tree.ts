@@ -71,6 +71,7 @@ export function topicTree(screen: Screen, { actions, onMove, emptyHint }: TreeSp
     title: 'Topics',
     noun: 'topic',
     id: idOf,
+    name: ({ topic, sub }) => (sub ?? topic).name,
     isRanking: true,
     window: (query, call) => fetchTree(screen, query, call),
     rowToken: (row) => troubleOf(row)?.token,

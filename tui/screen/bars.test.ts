@@ -1,7 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import type { Chasqui } from '../client/client.ts';
 import { plainText } from './terminal/components/picture-text.tsx';
+import { createShop } from './test/shop.ts';
 import { clickableText, TestScreen, withScreen } from './test/with-screen.ts';
 
 test('the top line names the user and the context, and does not repeat the user', () =>
@@ -57,6 +59,40 @@ test('live data is drawn at most four times a second', () =>
     // A busy machine only makes the time longer.
     assert.ok(performance.now() - since > 700);
   }));
+
+/** The keys in the footer. */
+const footerKeysOf = ({ frame }: TestScreen): string[] =>
+  frame.picture.footer.at(-1)!.flatMap(({ token, text }) => (token === 'key' ? text.trim() : []));
+
+test('a footer has at most eight keys, also in a wide terminal, and ? lists the others', () =>
+  withScreen({ given: createShop }, async (ui) => {
+    await ui.resize(250, 40);
+    for (const keys of [...'0123456789F', '0<tab>', '1<enter>', '1:orders<enter>D', '<enter>']) {
+      await ui.press(keys);
+      const shown = footerKeysOf(ui);
+      assert.ok(shown.length <= 8, ui.text);
+      assert.equal(shown.slice(-2), ['?', 'q']);
+    }
+    assert.match(await ui.press('0?'), /p send.*c create.*y copy/s);
+  }));
+
+test('the footer starts with the repair of the selected incident or queue, at every width', () => {
+  const given = async (client: Chasqui) => {
+    const name = `orders.${'of-a-very-long-name.'.repeat(4)}eu`;
+    await client.queues.create({ name, lateAfterMs: 1 });
+    await client.queues.pause(name);
+    await client.queue(name).send({ payload: 1 });
+  };
+  return withScreen({ given }, async (ui) => {
+    for (const keys of ['0', '<tab>', '1']) {
+      await ui.press(keys);
+      for (const width of [60, 200]) {
+        await ui.resize(width, 24);
+        assert.is(footerKeysOf(ui)[0], 'Z', ui.text);
+      }
+    }
+  });
+});
 
 test('Ink draws only ASCII where it must, and keeps the borders in place beside any script', () =>
   withScreen({ view: 'queues' }, async (ui, client) => {

@@ -223,10 +223,14 @@ function jobText({ command, dueAt, progress }: BackgroundJob): string {
 /** The keys that end the footer and always fit. */
 const lastKeys: readonly Meaning[] = ['undo', 'back', 'help', 'quit'];
 /** The keys that most lists have. They come after the page's keys. */
-const commonKeys: readonly Meaning[] = ['feed', 'copy', 'search', 'palette', ...lastKeys];
+const commonKeys: readonly Meaning[] = ['feed', 'search', 'palette', 'copy', ...lastKeys];
+const footerKeysMax = 8;
+/** The columns that a label leaves to its own key and to the last keys. */
+const besideLabel = 36;
 
-/** The most useful keys that work now, as many as fit. */
+/** The most useful keys that work now: at most eight, and as many as fit. */
 export function footerLine(screen: Screen, press: (key: string) => void): Line {
+  const { width } = screen.size;
   const working = actionsHere(screen).filter(
     (action) => action.key !== undefined && screen.refusalOf(action) === undefined,
   );
@@ -242,12 +246,14 @@ export function footerLine(screen: Screen, press: (key: string) => void): Line {
     .sort((a, b) => place(a.key!) - place(b.key!))
     .map(({ key, label }) => {
       const name = keysOf(key)[0]!;
+      const text = truncateText(label, width - besideLabel);
       return {
         isKept: lastKeys.includes(key!),
-        line: clickable([span(` ${keyLabel(name)}`, 'key'), span(` ${label} `)], () => press(name)),
+        line: clickable([span(` ${keyLabel(name)}`, 'key'), span(` ${text} `)], () => press(name)),
       };
     });
-  while (lineWidth(items.flatMap(({ line }) => line)) > screen.size.width) {
+
+  while (items.length > footerKeysMax || lineWidth(items.flatMap(({ line }) => line)) > width) {
     items.splice(
       items.findLastIndex(({ isKept }) => !isKept),
       1,

@@ -1,3 +1,4 @@
+import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
 import { effects, type Harm } from '../../../proto/diagnosis/effects.ts';
 import {
   causes,
@@ -9,6 +10,7 @@ import {
   severityOf,
 } from '../../../proto/diagnosis/verdict.ts';
 import type { CurrentIncident, Queue, Subscription } from '../../client/client.ts';
+import type { Meaning } from '../keys.ts';
 import { isLeaderless } from '../messages/message.ts';
 import { type Line, span } from '../terminal/line.ts';
 import { wrapWords } from '../terminal/text-width.ts';
@@ -115,6 +117,10 @@ export function countToken(why: readonly Reason[], ...counts: readonly Count[]):
  */
 export const knownText = (group: Queue | Subscription | undefined, text: string): string =>
   group !== undefined && isLeaderless(group) ? '?' : text;
+
+/** The keys that the advice for a queue's or subscription's troubles names, the worst first. */
+export const advisedKeys = (why: readonly Reason[]): Meaning[] =>
+  troublesIn(why).flatMap((reason) => adviceOf(reason, anyQueue, undefined, why).key?.[0] ?? []);
 
 /** The findings that need attention, worst first. */
 export function troublesIn(why: readonly Reason[]): readonly Reason[] {

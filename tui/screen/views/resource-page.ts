@@ -7,8 +7,9 @@ import {
 } from '../../../proto/text/list-search.ts';
 import { type Listed, type ListWindow, listWindow } from '../../operations/lists-and-totals.ts';
 import { bytesText } from '../../text/numbers.ts';
-import { worstFirst, worstLook } from '../diagnosis/verdict.ts';
+import { advisedKeys, worstFirst, worstLook } from '../diagnosis/verdict.ts';
 import { isCommandName } from '../dialogs/command-names.ts';
+import type { Meaning } from '../keys.ts';
 import { type Column, nameColumn, nothing } from '../lists/columns.ts';
 import type { List, RowsQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
@@ -185,6 +186,11 @@ export function resourcePage<Row extends ListedResource>(
   const open: Action = { key: 'open', label: 'messages', run: () => screen.focus(messages) };
   return {
     layout,
+    get footerKeys(): Meaning[] {
+      const row = screen.focused(screen.pages[0]) === list ? list.selected : undefined;
+      const why = row && 'why' in row ? row.why : [];
+      return worstLook(why) ? [...advisedKeys(why), 'open'] : [];
+    },
     select: (name) => list.select(name),
     actions: () => [
       ...(list.selected && screen.focused(screen.pages[0]) === list ? [open] : []),

@@ -4,7 +4,7 @@ import { waitingIn } from '../../../operations/group-view.ts';
 import { actionsOnGroup, repairsOf } from '../../diagnosis/incident-actions.ts';
 import { detailRows } from '../../diagnosis/incident-details.ts';
 import { IncidentList } from '../../diagnosis/incident-list.ts';
-import { knownText, troublesIn, worstLook } from '../../diagnosis/verdict.ts';
+import { advisedKeys, knownText, troublesIn, worstLook } from '../../diagnosis/verdict.ts';
 import type { Meaning } from '../../keys.ts';
 import { type Column, countColumn, countText } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
@@ -131,11 +131,17 @@ class Home implements Page {
   }
 
   get footerKeys(): readonly Meaning[] {
-    const incident =
-      this.#screen.focused(this) === this.#incidents ? this.#incidents.selected : undefined;
-    const repairs = incident && repairsOf(this.#screen, incident).map(({ key }) => key!);
-    const own: Meaning[] = repairs ? [...repairs, 'open'] : ['retry', 'resume', 'subscribe'];
-    return ['create', 'send', 'receive', ...own, 'nextPane', 'flow'];
+    const focused = this.#screen.focused(this);
+    const { selected, all } = this.#incidents;
+    if (all.length === 0) {
+      return ['create', 'send', 'receive', 'retry', 'resume', 'subscribe', 'nextPane', 'flow'];
+    }
+
+    const repairs =
+      focused === this.#incidents && selected
+        ? repairsOf(this.#screen, selected).map(({ key }) => key!)
+        : advisedKeys(this.#groupIn(focused)?.why ?? []);
+    return [...repairs, 'open', 'nextPane', 'receive', 'flow', 'palette'];
   }
 
   layout(area: Area): Placed[] {

@@ -76,8 +76,10 @@ export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputS
   }
   const focused = screen.focused();
   const panes = drawPanes(screen);
-  const hasPrompt = panes.some(({ area }) => area.top === size.height - 2);
-  const footer = [...(hasPrompt ? [] : statusLines(screen, waiting)), footerLine(screen, press)];
+  // A long status lies over the panes, but not over a dialog. A prompt takes its row.
+  const dialogEnds = panes.map(({ isDialog, area }) => (isDialog ? area.top + area.height : 0));
+  const statusRows = size.height - 1 - Math.max(0, ...dialogEnds);
+  const footer = [...statusLines(screen, waiting).slice(0, statusRows), footerLine(screen, press)];
   const { answer, notice } = screen.activity;
   const isLoading = focused?.isLoading?.();
   const moment = [

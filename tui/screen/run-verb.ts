@@ -18,7 +18,13 @@ import { errorText } from './broker-connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
 import type { PathField } from './dialogs/path-field.ts';
 import { PayloadRecall, payloadHistory, rememberPayload } from './dialogs/payload-history.ts';
-import { ask, askIfProtected, declining, protectedText } from './dialogs/question.ts';
+import {
+  ask,
+  askIfProtected,
+  commandWidthMax,
+  declining,
+  protectedText,
+} from './dialogs/question.ts';
 import { showSecret } from './dialogs/secret.ts';
 import { refuseWhileSaving, unsavedWarning } from './messages/last-save.ts';
 import type { Action } from './page.ts';
@@ -259,7 +265,7 @@ async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal):
     const { label: title, run } = answers[0]!;
     const change = {
       label: title,
-      text: `Run this command?\n${truncateText(first.call.shellText, 200)}`,
+      text: `Run this command?\n${truncateText(first.call.shellText, commandWidthMax)}`,
       run,
     };
     const mayAsk = changesBroker(verb) && !needsName(screen, first.use);

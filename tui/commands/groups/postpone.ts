@@ -78,7 +78,7 @@ export const postpone = (kind: GroupKind) =>
       const searches = searchesOf(kind, options);
       const current = await kind.group(await context.client(), name).postponement(context.call);
       const ready = await countEach(kind, { name, searches, state: 'ready' }, context);
-      const counts = countsText(ready);
+      const counts = countsText(ready, searches);
       const warnings = await warningsOf(kind, name, searches, context);
       if (isTimed(options)) {
         warnings.push(...(await expiryWarnings(kind, { name, searches, ready }, context)));
@@ -89,7 +89,7 @@ export const postpone = (kind: GroupKind) =>
       const fate = conditions ? `run ${conditions}.` : `wait until that time is over. ${allAtOnce}`;
       const plan = `They, and matches that arrive in the next ${period}, will ${fate}`;
       const pace = evenPaceText(options);
-      return [...warnings, ...replacedText(current), counts, plan, ...pace, 'Go on?'].join(' ');
+      return [counts, plan, ...pace, ...warnings, ...replacedText(current), 'Go on?'].join(' ');
     },
     sentence: ([row]: readonly Postponed[]) => `${resultText(row!).join(' ')} Undo: ${row!.undo}`,
     view: () => text((row: Postponed) => [...resultText(row), `Undo: ${row.undo}`].join('\n')),
@@ -173,11 +173,12 @@ function searchesOf(
 }
 
 /** Counts the ready messages that match any of the searches, each message once. */
-function countsText(found: readonly Matches[]): string {
+function countsText(found: readonly Matches[], searches: readonly string[]): string {
   const { size } = new Set(found.flatMap(({ pages }) => pages.flatMap(({ ids }) => ids)));
   // Messages may have arrived between two searches.
   const looked = Math.max(size, ...found.map((matches) => matches.looked));
-  return `${thousandsText(size)} of ${counted(looked, 'waiting message')} match.`;
+  const share = `${thousandsText(size)} of ${counted(looked, 'waiting message')}`;
+  return `${share} match ${searches.join(' or ')}.`;
 }
 
 /** Warns of terms that may not select what was meant, and of a limit that the matches will fill. */

@@ -128,7 +128,9 @@ export class IncidentList extends List<IncidentRow> {
       return super.draw(size, isFocused);
     }
 
-    const box = detailsBox(this.#screen, this.selected!, size, { hasFocus: isFocused });
+    // The details keep their words while a question about them is open.
+    const hasFocus = this.#screen.focused(this.#screen.pages[0]) === this;
+    const box = detailsBox(this.#screen, this.selected!, size, { hasFocus });
     const isCurrent = readIncidents(this.#screen).error === undefined;
     const age = isCurrent ? [] : [span('  not current', 'warn')];
     return { ...box, title: [span(isFocused ? '▸ ' : ''), ...box.title, ...age] };

@@ -21,6 +21,7 @@ import {
 } from '../terminal/text-field.ts';
 import { fitText, truncateName, wrapText } from '../terminal/text-width.ts';
 import type { PayloadRecall } from './payload-history.ts';
+import { questionArea } from './question.ts';
 
 export interface FormField extends Field {
   /** Returns a fixed text that is shown before the typed text, and cannot be edited. */
@@ -133,7 +134,8 @@ class Form implements Pane {
       ...this.#fieldRows(width - 2),
       this.#preview(width - 2),
     ].flat().length;
-    return centered(area, {
+    const placeIn = this.#spec.text === undefined ? centered : questionArea;
+    return placeIn(area, {
       width,
       height: rows + Math.max(hintRows, this.#hint(width - 2).length) + 2,
     });

@@ -1,13 +1,15 @@
+import { TextPane } from '../lists/text-pane.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { centered, clamp } from '../terminal/box.ts';
+import { type Area, centered, clamp, type Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, span } from '../terminal/line.ts';
+import { truncateText } from '../terminal/text-width.ts';
 
 export interface Choice {
   readonly label: string;
   /** Replaces the question's text while the cursor is on this answer. */
   readonly text?: string;
-  /** A dim line below the answers, such as the shell command. */
+  /** Dim text below the answers, such as the shell command. */
   readonly note?: string;
   readonly run: Action['run'];
 }
@@ -78,6 +80,20 @@ export function choiceLines(
   });
 }
 
+/** The columns of a command that are shown. A command may contain a whole payload. */
+export const commandWidthMax = 2_000;
+const questionWidth = 80;
+const menuWidth = 36;
+
+/** Places a question at the bottom, because the diagnosis that it is about stands at the top. */
+export function questionArea(area: Area, size: Size): Area {
+  const middle = centered(area, size);
+  return { ...middle, top: area.top + area.height - middle.height };
+}
+
+/** The lines of a part, after a blank line if there are any. */
+const spaced = (lines: readonly Line[]): Line[] => (lines.length > 0 ? [[], ...lines] : []);
+
 /**
  * Opens a question. The cursor and Enter choose an answer, and Esc cancels. No letter answers a
  * question.
@@ -88,13 +104,47 @@ export function ask(screen: Screen, question: Question): void {
   const move = (by: number): void => {
     chosen = clamp(chosen + by, 0, answers.length - 1);
   };
-  const linesFor = (answer: Choice, width: number, height = Infinity): Line[] => {
+  const partsOf = (answer: Choice, width: number) => {
     const asked = answer.text ?? text;
-    const above = asked === undefined ? [] : [...paragraph(asked, width).slice(0, height - 2), []];
-    const top = Math.max(0, above.length + chosen + 1 - height);
-    const below = answer.note === undefined ? [] : [[], [span(` ${answer.note}`, 'muted')]];
-    return [...above, ...choiceLines(answers, chosen, move, width).slice(top), ...below];
+    const note = truncateText(answer.note ?? '', commandWidthMax);
+    return {
+      above: asked === undefined ? [] : paragraph(asked, width),
+      choices: choiceLines(answers, chosen, move, width),
+      below: note === '' ? [] : paragraph(note, width, 'muted'),
+    };
   };
+  const wholeLines = (answer: Choice, width: number): Line[] => {
+    const { above, choices, below } = partsOf(answer, width);
+    return [...spaced(above), ...spaced(choices), ...spaced(below)].slice(1);
+  };
+
+  // If the question does not fit, its text and its note scroll above the answers.
+  const scrolled = new TextPane(({ width }) => {
+    const { above, below } = partsOf(answers[chosen]!, width);
+    return { title: [], lines: [...above, ...below] };
+  });
+  let canScroll = false;
+  const draw: Pane['draw'] = ({ width, height }) => {
+    const heading = [span(title, 'title')];
+    const whole = wholeLines(answers[chosen]!, width);
+    canScroll = false;
+    if (whole.length <= height) {
+      return { title: heading, lines: whole };
+    }
+
+    const { above, choices } = partsOf(answers[chosen]!, width);
+    const choiceRows = Math.min(choices.length, above.length > 0 ? Math.floor(height / 2) : height);
+    const top = Math.max(0, chosen + 1 - choiceRows);
+    const { lines, foot = [] } = scrolled.draw({ width, height: height - choiceRows });
+    canScroll = foot.length > 0;
+    return { title: heading, foot, lines: [...lines, ...choices.slice(top, top + choiceRows)] };
+  };
+  const scrollActions = (): Action[] =>
+    scrolled
+      .actions()
+      .filter(({ key }) => canScroll && (key === 'pageDown' || key === 'pageUp'))
+      .map((action) => ({ ...action, inFooter: action.key === 'pageDown' }));
+
   const confirm: Action['run'] = (signal) => {
     screen.close();
     return answers[chosen]!.run(signal);
@@ -104,13 +154,11 @@ export function ask(screen: Screen, question: Question): void {
     onCancel?.();
   };
   const pane: Pane = {
-    draw: ({ width, height }) => ({
-      title: [span(title, 'title')],
-      lines: linesFor(answers[chosen]!, width, height),
-    }),
+    draw,
     actions: () => [
       { key: 'open', label: 'confirm', inFooter: true, run: confirm },
       { key: 'down', label: 'next choice', inFooter: answers.length > 1, run: () => move(1) },
+      ...scrollActions(),
       { key: 'nextPane', label: 'next choice', run: () => move(1) },
       ...moveActions(answers.length, move),
       { key: 'back', label: 'cancel', inFooter: true, isInstant: true, run: cancel },
@@ -120,9 +168,10 @@ export function ask(screen: Screen, question: Question): void {
     isDialog: true,
     ignoresTypedAhead: isRisky,
     layout: (area) => {
-      const width = Math.min(area.width, text === undefined ? 36 : 72);
-      const height = Math.max(...answers.map((answer) => linesFor(answer, width - 2).length)) + 2;
-      return [[pane, centered(area, { width, height })]];
+      const isMenu = text === undefined;
+      const width = Math.min(area.width, isMenu ? menuWidth : questionWidth);
+      const height = Math.max(...answers.map((answer) => wholeLines(answer, width - 2).length)) + 2;
+      return [[pane, (isMenu ? centered : questionArea)(area, { width, height })]];
     },
   });
 }

@@ -23,7 +23,7 @@ test('an offered command keeps all its options, and its question counts each mat
     );
     assert.match(
       (await verb.question(client)) ?? '',
-      /^3 of 4 waiting messages match.*at most 2 at once/,
+      /^3 of 4 waiting messages match big or small text or text\. .*at most 2 at once/,
     );
   }));
 

@@ -50,16 +50,14 @@ test('home names a cause once, with one queue, with three, and beside another ca
   }
 });
 
-test('creating, sending and receiving are offered and work in each pane, while a cause is shown', () =>
+test('creating, sending and receiving work in each pane while a cause is shown, but do not lead', () =>
   withScreen({ given: lateQueues(['bills', 'mails', 'orders'], 10) }, async (ui) => {
-    const offer = /c create +p (send|publish) +r receive.*$/;
     await ui.until(/bills, mails, orders +Late: no consumers.*r receive from bills/s);
     await inEachPane(ui, async () => {
-      assert.match(ui.text, offer, ui.text);
+      assert.not.match(ui.text, /\n (c create|p send|p publish).*$/);
       assert.match(await ui.press('c'), /Create a (queue|topic)/);
       assert.match(await ui.press('<escape>p'), /(Send|Publish) to/);
       assert.match(await ui.press('<escape>r'), 'Received', ui.text);
-      assert.match(ui.text, offer, ui.text);
       assert.match(await ui.press('a'), 'Acked');
     });
   }));

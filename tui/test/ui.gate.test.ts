@@ -105,7 +105,7 @@ test('after a resize the screen is as if it were drawn anew', () =>
     await terminal.until(/of 3[\s\S]*No message is ready/);
     // Each pattern ends in the last row of its size, so the frame is complete when it matches.
     for (const [size, sign] of [
-      [wide, /queues \(3\)[\s\S]*No consumer is connected[\s\S]*y copy .* q quit$/m],
+      [wide, /queues \(3\)[\s\S]*No consumer is connected[\s\S]*f live feed .* q quit$/m],
       [{ columns: 50, rows: 12 }, /too small: 50×12[\s\S]*q quits/],
       [
         { columns: 60, rows: 16 },

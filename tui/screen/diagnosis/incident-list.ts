@@ -42,7 +42,7 @@ export class IncidentList extends List<IncidentRow> {
       title: () => titleOf(screen),
       noun: 'incident',
       id: ({ id }) => id,
-      name: (row) => [scopeText(row), headlineOf(row)].filter(Boolean).join(': '),
+      name: (row) => (scopeText(row) ? `${scopeText(row)} (${headlineOf(row)})` : headlineOf(row)),
       rows: () => this.#read(),
       total: () =>
         this.search === '' ? this.all.length + (readIncidents(screen).value?.unlisted ?? 0) : 0,

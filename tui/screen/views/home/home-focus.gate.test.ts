@@ -129,7 +129,7 @@ test('after a repair, the cursor goes to the next incident, and the first key on
   withPaused(['bills', 'mails', 'orders'], async (ui, client) => {
     assert.match(await ui.press('jZ'), /! bills.*▸ ! orders.* 2 of 2 /s);
     await ui.pass(3_600_000);
-    assert.match(await ui.press('Z'), /The cursor has moved to orders: Late.*Press Z again/);
+    assert.match(await ui.press('Z'), /The cursor has moved to orders \(Late.*Press Z again/);
     assert.equal(await pausedIn(client), ['bills', 'orders']);
 
     assert.match(await ui.press('Z'), /▸ ! .*bills/);

@@ -2,13 +2,14 @@
 import { pino } from 'pino';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { webhookTimeoutText } from '../../proto/diagnosis/words.ts';
 import { NodeRouter } from '../router/node-router.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
 import { Pusher } from './pusher.ts';
 import { SlotPool } from './slot-pool.ts';
 import { secret } from './test/with-target.ts';
-import { type TargetAnswer, timeoutText, type WebhookClient } from './webhook-client.ts';
+import type { TargetAnswer, WebhookClient } from './webhook-client.ts';
 
 const ana = { user: 'ana', admin: false };
 
@@ -95,7 +96,7 @@ async function finishPendingWork(): Promise<void> {
 
 const stepMs = 1_000;
 const minute = 60_000;
-const hang = { error: timeoutText, wasConnected: true };
+const hang = { error: webhookTimeoutText, wasConnected: true };
 const reset = { error: 'connection closed without an answer', wasConnected: true };
 const times = (count: number, text: string) => new Array<string>(count).fill(text);
 

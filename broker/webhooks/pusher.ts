@@ -14,7 +14,7 @@ import type { GroupCalls } from '../router/groups/group-types.ts';
 import type { Delivery, ReceiveRequest } from '../router/messages/message-types.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { withinTime } from '../runtime/time/clock.ts';
-import { refusalText } from './refusal-text.ts';
+import { redirectText, refusalText } from './refusal-text.ts';
 import { requestHeaders } from './request-headers.ts';
 import type { Slot, SlotHolder, SlotPool } from './slot-pool.ts';
 import { TargetHealth } from './target-health.ts';
@@ -73,6 +73,8 @@ export class Pusher {
    */
   #takesSlotsFirst = false;
   #health = new TargetHealth();
+  /** The address to which the latest response has redirected. */
+  #location: string | undefined;
   /** Ends the current wait, for messages or for the end of a pause. */
   #wait = new AbortController();
   #onRequestEnd = () => {};
@@ -101,7 +103,8 @@ export class Pusher {
     }
     const { outage } = this.#health;
     if (outage) {
-      return { webhookDown: { ...outage, host: new URL(options.webhook!.url).host } };
+      const { host } = new URL(options.webhook!.url);
+      return { webhookDown: { ...outage, host, location: this.#location } };
     }
     const { pool, runtime } = this.#tools;
     return pool.holdsBack(this.#holder)
@@ -385,6 +388,7 @@ export class Pusher {
         timeoutMs,
         signal: cancelled.signal,
       });
+      this.#location = 'location' in answer ? redirectText(answer.location!, webhook) : undefined;
       if ('body' in answer) {
         return { ...answer, body: refusalText(answer.body!, webhook) };
       }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
-import { refusalText } from './refusal-text.ts';
+import { redirectText, refusalText } from './refusal-text.ts';
 import { secret } from './test/with-target.ts';
 
 const headers = [
@@ -27,6 +27,21 @@ test('a refusal does not repeat a header, the secret or the path, even where it 
     'Cannot POST /in/***, expected ***',
   );
   assert.not.match(textOf(`${'x'.repeat(192)}0123456789abcdef`), '0123');
+});
+
+test('the address of a redirect is whole, but has no query, no password and no secret path', () => {
+  const webhook = { url: 'http://shop.example/in/pathtoken123', secret, headers };
+  const cases = {
+    '/v2/orders': 'http://shop.example/v2/orders',
+    'https://www.shop.example/in/pathtoken123': 'https://www.shop.example/***',
+    'https://ana:s3@login.example/?next=%2Fin%2Fpathtoken123': 'https://login.example/',
+    '/\u001b[2J': 'http://shop.example/%1B[2J',
+    'http://': undefined,
+    'mailto:ana@shop.example': undefined,
+  };
+  for (const [location, shown] of Object.entries(cases)) {
+    assert.is(redirectText(location, webhook), shown);
+  }
 });
 
 test.run();

@@ -24,3 +24,15 @@ export function refusalText(
   const line = escapeBare(hidden.replace(/\s+/g, ' ').trim());
   return line.length > lengthMax ? `${line.slice(0, lengthMax).toWellFormed()}…` : line;
 }
+
+/** Returns the address of a redirect without its secrets. Undefined if it is no URL. */
+export function redirectText(location: string, webhook: Webhook): string | undefined {
+  const url = URL.parse(location, webhook.url);
+  if (url === null || url.host === '') {
+    return undefined;
+  }
+
+  // The query of a login page repeats the webhook's URL, in an encoding that would not be hidden.
+  const path = refusalText(url.pathname, webhook, 100);
+  return `${url.protocol}//${url.host.slice(0, 255)}/${path.replace(/^\//, '')}`;
+}

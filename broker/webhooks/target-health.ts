@@ -17,9 +17,10 @@
 //   outage.
 // - If a message succeeds after a failure, the target itself was at fault. The messages that failed
 //   in the same streak are then no suspects.
+import { webhookTimeoutText } from '../../proto/diagnosis/words.ts';
 import { backoffMs } from '../core/backoff.ts';
 import type { Delivery, SettleRequest } from '../router/messages/message-types.ts';
-import { type TargetAnswer, timeoutText } from './webhook-client.ts';
+import type { TargetAnswer } from './webhook-client.ts';
 
 /** Statuses that blame the message. The target works. */
 const badMessageStatuses = [400, 409, 413, 415, 422, 431];
@@ -226,7 +227,7 @@ export class TargetHealth {
       return { nack: [{ lease, delayMs, error }] };
     }
 
-    const wasSlow = cause === timeoutText || at.steadyNow - sentAt >= hangMs;
+    const wasSlow = cause === webhookTimeoutText || at.steadyNow - sentAt >= hangMs;
     const hasHung = wasSlow && !unavailableStatuses.includes(status);
     const failure = { status, cause, error, askedMs, sentAt, hasHung };
     return this.#failed(delivery, failure, at, isLimited);

@@ -79,6 +79,7 @@ test('a redirect is not followed', () =>
       assert.equal(await clientAllowing('127.0.0.1').post(target.url), {
         status: 307,
         retryAfter: undefined,
+        location: other.url,
       });
       assert.is(other.connections, 0);
     }),

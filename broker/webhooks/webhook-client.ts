@@ -6,6 +6,7 @@ import https from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { devNull } from 'node:os';
 import type { Duplex } from 'node:stream';
+import { webhookTimeoutText } from '../../proto/diagnosis/words.ts';
 import { limits } from '../../proto/limits.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { type AddressGuard, addressIn } from '../webhook-security/address-guard.ts';
@@ -23,10 +24,15 @@ interface Post {
 
 /**
  * The result of a request. `error` never contains the URL or text from the target. `body` is a
- * refusal's start.
+ * refusal's start, and `location` the address of a redirect.
  */
 export type TargetAnswer =
-  | { readonly status: number; readonly retryAfter?: string | undefined; readonly body?: string }
+  | {
+      readonly status: number;
+      readonly retryAfter?: string | undefined;
+      readonly body?: string;
+      readonly location?: string;
+    }
   | { readonly error: string; readonly wasConnected: boolean }
   /** The node could not open a connection. That says nothing about the target. */
   | { readonly isOutOfFiles: true };
@@ -39,10 +45,9 @@ const idleMs = 4_000;
  */
 const keptBytesMax = 2 * limits.webhookHeaderBytesMax;
 
-export const timeoutText = 'no answer in time';
 const errorTexts: Readonly<Record<string, string>> = {
   FORBIDDEN_ADDRESS: 'its address is not public, and --webhook-allow does not list it',
-  TIMEOUT: timeoutText,
+  TIMEOUT: webhookTimeoutText,
   ENOTFOUND: 'its name is not in DNS',
   ECONNREFUSED: 'connection refused',
   ECONNRESET: 'connection closed without an answer',
@@ -202,10 +207,14 @@ async function exchange(request: http.ClientRequest, body: Uint8Array): Promise<
     answer ??= failure(code, wasConnected);
   });
   request.on('response', (response) => {
-    answer = { status: response.statusCode!, retryAfter: response.headers['retry-after'] };
+    const status = response.statusCode!;
+    const { 'retry-after': retryAfter, location } = response.headers;
+    const isRedirect = status >= 300 && status < 400;
+    answer = { status, retryAfter, ...(isRedirect && location && { location }) };
+
     let bytes = 0;
     response.on('data', (chunk: Buffer) => {
-      if (response.statusCode! >= 300 && bytes < keptBytesMax) {
+      if (status >= 300 && bytes < keptBytesMax) {
         kept.push(chunk.subarray(0, keptBytesMax - bytes));
       }
       bytes += chunk.length;

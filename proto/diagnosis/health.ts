@@ -29,7 +29,13 @@ export interface Symptoms extends LimitSymptoms {
   quotaFull?: FullQuota | undefined;
   webhookStopped?: WebhookStop;
   /** The webhook's target fails. `error` describes the latest failure. */
-  webhookDown?: { readonly host: string; readonly error: string; readonly since: number };
+  webhookDown?: {
+    readonly host: string;
+    readonly error: string;
+    readonly since: number;
+    /** The address to which the target redirects. Releases before 0.9.0 omit it. */
+    readonly location?: string | undefined;
+  };
   /** The webhook waits for a connection, because its node allows only `max` for all webhooks. */
   webhookWaiting?: { readonly node: string; readonly max: number };
   /**

@@ -2,6 +2,9 @@
 
 import type { WebhookStop } from './health.ts';
 
+/** The error of a webhook's request that has timed out. */
+export const webhookTimeoutText = 'no answer in time';
+
 const reasonWords = new Map([
   ['attempts_exhausted', 'no attempts left'],
   ['lease_expired', 'the lease ran out'],
@@ -89,3 +92,11 @@ export function failedCountText(
 }
 
 export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+const quotedOrFullStop = /"(?:\\.|[^"\\])*"|\. /g;
+
+/** Splits a text after its first sentence. A full stop in a quoted value ends none. */
+export function splitFirstSentence(text: string): [first: string, rest: string] {
+  const end = [...text.matchAll(quotedOrFullStop)].find(([found]) => found === '. ')?.index;
+  return end === undefined ? [text, ''] : [text.slice(0, end + 1), text.slice(end + 2)];
+}

@@ -3,6 +3,7 @@
 
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Incident } from '../../../proto/diagnosis/incidents.ts';
+import { isWait } from '../../../proto/diagnosis/missing-comparison.ts';
 import { rowOf, titleWords } from '../../../proto/diagnosis/verdict.ts';
 import { culpritsIn, starvationIn } from '../../../proto/diagnosis/wait-findings.ts';
 import { errorWords, instantOf, runTimeWords } from '../../../proto/diagnosis/words.ts';
@@ -43,8 +44,7 @@ function extentWords({ kind, worst }: StoredIncident): string {
 
 /** Whether the live answer names an incident's problem alone, without saying what has changed. */
 export function standsAlone({ problem }: StoredIncident): boolean {
-  const row = rowOf(problem);
-  return row !== undefined && !('arrivalsRoseAt' in row.facts);
+  return rowOf(problem) !== undefined && !isWait({ cause: problem, facts: {} });
 }
 
 /** The cause of an incident in the words that every caller may see. */
@@ -79,12 +79,16 @@ function standstillWords(incident: StoredIncident, { findings = [] }: Findings) 
   return incident.problem === 'held_too_long' ? titleWords(incident.problem) : undefined;
 }
 
+/** A flood by its value, or by the thing that its messages lack. */
+const floodWords = (search: string): string =>
+  `a flood ${search.startsWith('!') ? 'of messages ' : ''}${withWords(search)}`;
+
 /** The culprits of an incident. Empty if its findings name none. */
 export function culpritWords(incident: StoredIncident, found: Findings): string {
   const [cause] = found.causes ?? [];
   if (cause === undefined) {
-    const culprits = culpritsIn([found]).map(
-      ({ kind, search }) => `${kind === 'flood' ? 'a flood' : 'slow jobs'} ${withWords(search)}`,
+    const culprits = culpritsIn([found]).map(({ kind, search }) =>
+      kind === 'flood' ? floodWords(search) : `slow jobs ${withWords(search)}`,
     );
     const starvation = starvationIn([found]);
     const urgent = starvation && `jobs of priority ${starvation.priority} went first`;

@@ -98,7 +98,11 @@ export function questionOf(
   const flooded =
     changes.find(({ arrivalsRoseAt }) => arrivalsRoseAt) ??
     changes.findLast(({ troubleSince }) => troubleSince && postponed.length > 0);
-  const slowed = changes.find(({ runTimeRoseAt }) => runTimeRoseAt);
+  // Under a rate, slower jobs make nobody wait.
+  const slowed = waits
+    .filter(({ cause }) => cause !== 'rate_limited')
+    .map(({ facts }) => changesIn(facts))
+    .find((change) => change?.runTimeRoseAt);
   const question = {
     arrivals: flooded && {
       roseAt: msOf(flooded.arrivalsRoseAt ?? flooded.troubleSince!) - storingMs,

@@ -5,6 +5,7 @@ import {
   failureCauses,
   isWait,
   withoutComparison,
+  withWaitFindings,
 } from '../../../proto/diagnosis/missing-comparison.ts';
 import { type Reason, recounted } from '../../../proto/diagnosis/verdict.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
@@ -130,8 +131,13 @@ function withRecordedFindings(
     return reasons;
   }
   const earlier = recorded.map((finding) => recalledFinding(finding, leased));
-  const known = { findings: [...earlier, ...stuck], examinedAt: instantOf(incident!.examinedAt) };
-  return reasons.map((reason) => (reason === wait ? { ...reason, ...known } : reason));
+  const known = withWaitFindings(wait, [...earlier, ...stuck]);
+  if (known === wait) {
+    return reasons;
+  }
+
+  const examinedAt = instantOf(incident!.examinedAt);
+  return reasons.map((reason) => (reason === wait ? { ...known, examinedAt } : reason));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { isWait } from '../../../proto/diagnosis/missing-comparison.ts';
+import { isWait, withWaitFindings } from '../../../proto/diagnosis/missing-comparison.ts';
 import { ruleIn } from '../../../proto/diagnosis/postponing.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -44,9 +44,7 @@ export async function explainWaits(
     return reasons;
   }
   const findings = await survey.pace.finish(compareWaits(samples, question, runtime.now, lastEnds));
-  return reasons.map((reason) =>
-    reason === waits[0] && findings.length > 0 ? { ...reason, findings } : reason,
-  );
+  return reasons.map((one) => (one === waits[0] ? withWaitFindings(one, findings) : one));
 }
 
 /** Asks whether any partition has a message with a priority. That reads no message. */

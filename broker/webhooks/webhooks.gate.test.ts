@@ -97,6 +97,21 @@ test('an outage makes no dead letter, the verdict and the metrics show it, and R
     assert.match(await metrics(), 'chasqui_webhook_requests_total{outcome="succeeded"} 30\n');
   }));
 
+test('a redirect is named with its new address, and the advice is to set that', () =>
+  withScene(async (scene) => {
+    const { client, target } = scene;
+    target.answer = ({ response }) => void response.writeHead(307, { location: '/v2/in' }).end();
+    await fillQueue(scene, 30, {});
+
+    const location = `http://127.0.0.1:${target.port}/v2/in`;
+    const { sentence } = await causeAppears(client, 'webhook_down');
+    assert.match(sentence, `HTTP 307, a redirect to ${location}.`);
+
+    const [cause] = (await client.why()).causes;
+    assert.is(cause!.title, `The webhook target 127.0.0.1:${target.port} redirects`);
+    assert.match(cause!.advice, /^Set the new URL/);
+  }));
+
 test('a target that answers 500 to everything gets one request at a time, and the backlog survives', () =>
   withScene(async (scene) => {
     const { client, target } = scene;

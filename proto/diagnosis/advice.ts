@@ -1,7 +1,7 @@
 // Turns a finding into the lines and the advice that commands and screen show.
 
 import { allowedWait } from './allowances.ts';
-import type { Advice, Command, Reason } from './cause-row.ts';
+import { type Advice, type Command, type Reason, wholeText } from './cause-row.ts';
 import { inLocalTime } from './change-lines.ts';
 import type { FailureCause } from './failure-causes.ts';
 import { rowOf } from './verdict.ts';
@@ -46,8 +46,10 @@ function showsHang({ facts, findings = [] }: Reason): boolean {
 export const anyQueue: Named = { noun: 'queue', name: 'NAME' };
 
 /** The advice of a cause where no queue is meant, such as on the reference page. */
-export const generalAdvice = (cause: string, facts: Reason['facts'] = {}): Advice =>
-  adviceOf({ cause, since: null, facts, sentence: '' }, anyQueue);
+export function generalAdvice(cause: string, facts: Reason['facts'] = {}): Advice {
+  const advice = adviceOf({ cause, since: null, facts, sentence: '' }, anyQueue);
+  return { ...advice, text: wholeText(advice), more: undefined };
+}
 
 /** The lines below the sentence of a finding, or of one of its errors. */
 export function findingsOf(reason: Reason, failure?: FailureCause): string[] {
@@ -64,21 +66,24 @@ export function comparedLines(failure: FailureCause): string[] {
   return failure.note ? [...sentences, failure.note] : sentences;
 }
 
-/** Joins the advice with a step that must wait until the advice was followed. */
-export const followedBy = (text: string, step: string): string =>
-  `${text.replace(/\.$/, '')}, then: ${step}`;
+/** The step for which a repair must wait: `first stop mailer-3`. Undefined for a safe repair. */
+export function firstStep({ text, repair }: Advice): string | undefined {
+  const step = text.charAt(0).toLowerCase() + text.slice(1).replace(/\.$/, '');
+  return repair && !repair.isSafe ? `first ${step}` : undefined;
+}
 
 /**
- * One advice for all causes of an incident: that of the first cause, which explains the others. If
- * it has no repair, the first one that has a repair follows it.
+ * The lines of an advice for a shell, where `command` is its repair. Only a safe repair stands alone
+ * in its line. The parentheses keep a shell from running any other line that is pasted whole.
  */
-export function joinedAdvice(all: readonly Advice[]): Advice {
-  const lead = all[0]!;
-  const repair = all.find((advice) => advice.repair ?? advice.key) ?? lead;
-  const text = repair.text.startsWith(lead.text) ? repair.text : `${lead.text} ${repair.text}`;
-  return { ...repair, text };
+export function commandLines(advice: Advice, command: string | undefined): string[] {
+  const step = command && firstStep(advice);
+  const lines = step ? [`${command}  (${step})`] : [command, advice.text];
+  return [...lines, advice.more].filter((line): line is string => Boolean(line));
 }
 
 /** The advice for a reader who may not run its repair. */
-export const withoutPermission = ({ text }: Advice): string =>
-  `${text} Ask the owner or an admin for the repair.`.trim();
+export const withoutPermission = ({ text, more }: Advice): Advice => ({
+  text: `${text} Ask the owner or an admin for the repair.`.trim(),
+  more,
+});

@@ -100,10 +100,13 @@ export type CauseKey =
   | 'resume'
   | 'retry'
   | 'release'
-  | 'deadLetters'
+  | 'redriveAll'
   | 'postpone'
   | 'undoPostpone'
   | 4;
+
+/** The key that helps, its effect, and for `options` the field at which the form opens. */
+export type AdvisedKey = readonly [key: CauseKey, effect: string, field?: string];
 
 /** The way out of a cause. */
 export interface Advice {
@@ -112,18 +115,24 @@ export interface Advice {
   /** A second command that only looks. */
   readonly alsoLook?: Command;
   /**
-   * The advice for a person, as whole sentences. Before a repair that is not safe, it says what
-   * must be done first.
+   * The next step for a person, as an imperative sentence. A repair that is not safe must wait for
+   * that step.
    */
   readonly text: string;
+  /** Further advice, which a small pane may leave out. */
+  readonly more?: string | undefined;
   readonly repair?: Repair | undefined;
   /** The command that declares the state normal. */
   readonly allow?: Command | undefined;
   /** Whether `allow` would hide a job that seems to hang. It is then not offered to a person. */
   readonly hidesHang?: boolean;
-  /** The key that helps, its effect, and for `options` the field at which the form opens. */
-  readonly key?: readonly [key: CauseKey, effect: string, field?: string] | undefined;
+  readonly key?: AdvisedKey | undefined;
+  /** The sentence after the key's effect. Default: the step for which the repair must wait. */
+  readonly keyNote?: string | undefined;
 }
+
+/** The next step of an advice with its further sentences. */
+export const wholeText = ({ text, more }: Advice): string => (more ? `${text} ${more}` : text);
 
 /** A command that changes something. */
 interface Repair {
@@ -200,9 +209,11 @@ export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = st
   readonly countedBy?: keyof Found & string;
   sentence(facts: Shown<Found, Visible>, queue: Figures): string;
   details?(facts: Shown<Found, Visible>, queue: Figures): string[];
+  /** Whether the first sentence of the details names the culprit. */
+  namesCulprit?(facts: Shown<Found, Visible>): boolean;
   /** The cause in a few words, without counts. */
   readonly title: string;
-  /** The sentence for a place that already shows the title. Default: the whole sentence. */
+  /** One sentence for a place that already shows the title. Default: `sentence`. */
   short?(facts: Shown<Found, Visible>): string;
   /** The cause in the row of an incident, after "Late:". Default: the title. */
   summary?(facts: Partial<Found>): string | undefined;

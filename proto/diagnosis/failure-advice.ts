@@ -8,17 +8,29 @@ import type { Advice, Asked, Command } from './cause-row.ts';
 import { isRemote, isThrottling } from './error-pattern.ts';
 import { isExpiry } from './failed-attempts.ts';
 import type { FailureCause } from './failure-causes.ts';
+import { countWords } from './words.ts';
 
 const states = {
-  retrying: { verb: 'retry', again: 'Retry them.', key: ['retry', 'retries them'] },
-  dead: { verb: 'redrive', again: 'Redrive them.', key: ['deadLetters', 'repairs them'] },
+  retrying: { verb: 'retry', key: 'retry', does: 'retries', noun: 'failed message' },
+  dead: { verb: 'redrive', key: 'redriveAll', does: 'redrives', noun: 'dead letter' },
 } as const;
 
 type State = keyof typeof states;
 
 /** The advice for an error such as HTTP 429. The broker does not know the service's limit. */
-export const throttlingAdvice =
-  'A service refuses too many calls. Set --rate below its limit, or set --max-hold and nack with a hold.';
+export const throttlingAdvice: Advice = {
+  text: 'Set --rate below the limit of the service that refuses the calls.',
+  more: 'Workers can also wait as the service asks: set --max-hold, and nack with a hold.',
+  key: ['options', 'sets a rate', 'rate'],
+  keyNote: 'Choose one below the limit of the service that refuses the calls.',
+};
+
+/** The key that repairs `count` messages, such as "redrives the 15 dead letters". */
+export function failureKey(state: State, count: number, isEstimate = false): Advice['key'] {
+  const { key, does, noun } = states[state];
+  const amount = `${isEstimate ? 'about' : 'the'} ${countWords(count)} ${noun}s`;
+  return [key, `${does} ${count === 1 ? `the ${noun}` : amount}`];
+}
 
 const errorOf = ({ facts, failure }: Asked): string => failure?.error ?? String(facts.error ?? '');
 
@@ -28,34 +40,39 @@ const errorOf = ({ facts, failure }: Asked): string => failure?.error ?? String(
  */
 export function adviseOnFailures(state: State, asked: Asked): Advice {
   const { facts, failure, own } = asked;
-  const { verb, again, key } = states[state];
+  const count = failure?.count ?? Number(facts[state]);
+  const isThrottled = isThrottling(errorOf(asked));
+  const mend = isThrottled ? throttlingAdvice : { text: toMend(asked) };
+
   // The failed messages may be ready again, or acked. Then none can be shown or retried.
-  if ((failure?.count ?? facts[state]) === 0) {
-    return { look: own('consumers', '--workers'), text: toMend(asked) };
+  if (count === 0) {
+    return { ...mend, look: own('consumers', '--workers') };
   }
   if (typeof facts.deadTo === 'string') {
-    return adviseOnMoved(facts.deadTo, asked);
+    return { ...mend, ...adviseOnMoved(facts.deadTo, asked) };
   }
+
   const look = firstLook(state, asked);
-  const command = own(verb, ...searchOfError(asked));
+  const command = own(states[state].verb, ...searchOfError(asked));
   // One success says nothing about a burst. Retries come by themselves, each at its own time.
-  if (isThrottling(errorOf(asked))) {
+  if (isThrottled) {
     const slowly = { command: [...command, '--rate', '1/s'], isSafe: false };
-    const repair = state === 'dead' ? slowly : undefined;
-    return { look, text: toMend(asked), repair, key: ['options', 'sets the rate', 'rate'] };
+    return { ...mend, look, repair: state === 'dead' ? slowly : undefined };
   }
+
+  const key = failureKey(state, count, failure?.isEstimate);
   if (!failure?.succeedsAgain || sickWorkers(failure).length > 0) {
-    return { look, text: toMend(asked), repair: { command, isSafe: false }, key };
+    return { ...mend, look, repair: { command, isSafe: false }, key };
   }
-  const text = `Messages like these now succeed. ${again}`;
-  return { look, text, repair: { command, isSafe: true, isForScripts: true }, key };
+  const text = 'Messages like these now succeed.';
+  return { look, text, repair: { command, isSafe: true, isForScripts: true }, key, keyNote: text };
 }
 
 const sickWorkers = (failure: FailureCause | undefined): string[] =>
   failure?.workers.filter(({ isFailing }) => isFailing).map(({ name }) => name) ?? [];
 
 /** Advises on dead letters that have moved to the queue `target`. */
-function adviseOnMoved(target: string, asked: Asked): Advice {
+function adviseOnMoved(target: string, asked: Asked): Pick<Advice, 'look' | 'repair'> {
   const { failure, own } = asked;
   const [noun, , name = ''] = own('info');
   const source = searchTerm(
@@ -71,7 +88,6 @@ function adviseOnMoved(target: string, asked: Asked): Advice {
   // The command moves all messages of the target, whatever their source and their error.
   return {
     look,
-    text: toMend(asked),
     repair:
       noun === 'queue' ? { command: ['queue', 'move', target, name], isSafe: false } : undefined,
   };
@@ -79,10 +95,6 @@ function adviseOnMoved(target: string, asked: Asked): Advice {
 
 function toMend(asked: Asked): string {
   const { facts, failure } = asked;
-  if (isThrottling(errorOf(asked))) {
-    return throttlingAdvice;
-  }
-
   const sick = sickWorkers(failure);
   if (sick.length > 0) {
     return `Stop or repair ${sick.join(' and ')}.`;
@@ -92,12 +104,12 @@ function toMend(asked: Asked): string {
   }
   if (isExpiry(errorOf(asked))) {
     if (facts.lateAcks) {
-      return 'Raise the lease first.';
+      return 'Raise the lease.';
     }
-    return 'No ack came in time. Find out from the logs whether the node stalled, or whether these messages crash or hang their workers.';
+    return 'Check the logs for workers that crashed or hung, and for a node that stalled.';
   }
   if (!failure?.shared.length) {
-    return 'Fix the cause first.';
+    return 'Fix the cause of the error.';
   }
   return isRemote(failure.error)
     ? 'Check the service that these jobs call, and the values that they give it.'

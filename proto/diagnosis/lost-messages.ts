@@ -98,8 +98,9 @@ export const lostMessagesRow = queueRow({
     const limit = isMostlyDropped(facts) ? 'size limit' : 'time to live';
     return {
       look: own('info'),
-      text: `If messages must wait longer, as in an outage, raise the ${limit}. Raise it in your program's definitions too, or their next apply sets it back.`,
-      key: ['options', 'changes the options', isMostlyDropped(facts) ? 'maxLength' : 'ttl'],
+      text: `If messages must wait longer, as in an outage, raise the ${limit}.`,
+      more: "Raise it in your program's definitions too, or their next apply sets it back.",
+      key: ['options', `raises the ${limit}`, isMostlyDropped(facts) ? 'maxLength' : 'ttl'],
     };
   },
 });

@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../limits.ts';
 import { adviceOf } from './advice.ts';
+import { wholeText } from './cause-row.ts';
 import type { Health, Symptoms } from './health.ts';
 import { verdict } from './verdict.ts';
 import type { WaitFinding } from './wait-findings.ts';
@@ -58,7 +59,7 @@ function advise(findings: WaitFinding[] | undefined, health: Partial<Health> = {
   const all = reasons.map((one) => adviceOf(one, { noun: 'queue', name: 'q' }, undefined, reasons));
   const offers = all.flatMap(({ repair }) => (repair?.command[1] === 'postpone' ? repair : []));
   return {
-    text: all.map(({ text }) => text).join(' '),
+    text: all.map(wholeText).join(' '),
     offer: offers.map(({ command }) => command.slice(3).join(' ')).join(' AND '),
   };
 }
@@ -98,7 +99,7 @@ test('while a rule works, the advice says so and offers nothing', () => {
     advise([flood, slow], ruleWith({ or: ['b:2'], maxLeased: 2 })),
     advise([flood], { ...ruleWith({ rate: '5/s' }), featureLevel: 8 }),
   ]) {
-    assert.match(text, 'The rule that postpones these messages is at work.');
+    assert.match(text, 'Wait: a rule already postpones these messages.');
     assert.not.match(text, /add consumers/i);
     assert.is(offer, '');
   }
@@ -137,7 +138,10 @@ test('an offer covers no job that ranks above the other messages', () => {
   const urgent = { ...slow, othersPriority: 2, isUrgent: true };
   assert.is(advise([ranked, urgent]).offer, '--search a:1 priority:0..2 --when-idle');
   assert.is(advise([urgent]).offer, '');
-  assert.match(advise([urgent]).text, /^Find out why the jobs take longer.*their own queue/);
+  assert.match(
+    advise([urgent]).text,
+    /^Check the services that the slow jobs call.*their own queue/,
+  );
 });
 
 test('while a priority starves the others, no reason offers to postpone', () => {
@@ -153,7 +157,10 @@ test('while a priority starves the others, no reason offers to postpone', () => 
 test('an offer covers only priority 0 while a leader may not report priorities', () => {
   const featureLevel = 10;
   assert.is(advise([flood], { featureLevel }).offer, '--search a:1 priority:0 --when-idle');
-  assert.match(advise([flood], { ...ruleWith({ whenIdle: true }), featureLevel }).text, 'at work');
+  assert.match(
+    advise([flood], { ...ruleWith({ whenIdle: true }), featureLevel }).text,
+    'already postpones',
+  );
 });
 
 test('an offer does not tighten a rule that may cover urgent jobs', () => {
@@ -166,7 +173,7 @@ test('an offer does not tighten a rule that may cover urgent jobs', () => {
 });
 
 test('more consumers are advised for more arrivals only after the messages were compared', () => {
-  assert.is(advise(undefined).text, 'First find out whether one kind of message is the cause.');
+  assert.is(advise(undefined).text, 'Find out whether one kind of message fills the queue.');
   assert.match(advise([{ ...counted, kind: 'alike', state: 'ready' }]).text, /^Add consumers/);
 });
 

@@ -11,7 +11,7 @@ import { limits } from '../limits.ts';
 import { sampledPriorityFeatureLevel } from '../log/feature-level.ts';
 import { sumOf } from '../sum.ts';
 import { rateOf } from '../text/typed-rate.ts';
-import type { Advice, Asked } from './cause-row.ts';
+import { type Advice, type Asked, wholeText } from './cause-row.ts';
 import { type Conditions, type KnownRule, knowsConditions, ruleIn } from './postponing.ts';
 import { type Culprit, culpritsIn, priorityTerm, starvationIn } from './wait-findings.ts';
 
@@ -30,16 +30,16 @@ export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Asked
     .filter(({ isUrgent }) => !isUrgent)
     .map((culprit) => ({ ...culprit, search: upTo(ceiling, culprit.search) }));
   if (starvationIn(verdict) || (found.length > 0 && culprits.length === 0)) {
-    return { ...advice, text: `${advice.text} ${separateQueue}` };
+    return { ...advice, more: [advice.more, separateQueue].filter(Boolean).join(' ') };
   }
 
   const rule = ruleIn(verdict);
   // Slow jobs also need a repair of their own.
-  const kept = culprits.some(isSlow) ? `${advice.text} ` : '';
+  const more = culprits.some(isSlow) ? wholeText(advice) : undefined;
 
   const inTheWay = culprits.filter(isInTheWay);
   if (rule && culprits.length > 0 && isAtWork(rule, inTheWay, facts)) {
-    return { ...advice, text: `${kept}The rule that postpones these messages is at work.` };
+    return { look: advice.look, text: 'Wait: a rule already postpones these messages.', more };
   }
   if (inTheWay.length === 0 || mayStopUrgentMatches(rule, ceiling)) {
     return advice;
@@ -52,11 +52,13 @@ export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Asked
     return advice;
   }
   return {
-    ...advice,
-    text: `${kept}To let the others through, check that these messages may wait.`,
+    look: advice.look,
+    text: 'Check that these messages may wait.',
+    more,
     // The culprits wait longer, so a person must decide.
     repair: { command: own('postpone', ...options), isSafe: false },
-    key: ['postpone', 'postpones them'],
+    key: ['postpone', 'postpones these messages, to let the others through'],
+    keyNote: 'First check that they may wait.',
   };
 }
 

@@ -136,8 +136,9 @@ export const postponedRow = queueRow({
   effect: 'none',
   advise: ({ facts, own }) => ({
     look: own('browse', '--state', knowsConditions(facts) ? 'postponed' : 'scheduled'),
-    text: 'To undo this, check that the workers can take all of them.',
+    text: 'Check that the workers can take all postponed messages.',
     repair: { command: own('retry', '--postponed'), isSafe: false },
-    key: ['undoPostpone', 'undoes it'],
+    key: ['undoPostpone', 'makes them ready again'],
+    keyNote: 'First check that the workers can take all of them.',
   }),
 });

@@ -4,7 +4,7 @@
 import { limits } from '../limits.ts';
 import { fillerText } from '../quotas.ts';
 import { allowedFailures } from './allowances.ts';
-import { type Facts, queueRow } from './cause-row.ts';
+import { type Advice, type Asked, type Facts, queueRow } from './cause-row.ts';
 import { changeFacts } from './changes.ts';
 import { commonestError, isThrottling } from './error-pattern.ts';
 import {
@@ -21,6 +21,7 @@ import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
 import { allowedLosses } from './lost-messages.ts';
 import { noLeaderRow, tooFewCopiesRow } from './replica-causes.ts';
 import { checkNodes } from './sick-nodes.ts';
+import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letters.ts';
 import { deliverable, waitingFacts, waitingText } from './waiting-messages.ts';
 import {
   ageWords,
@@ -56,10 +57,11 @@ function leaderlessText({ partition, elected }: Facts): string {
 
 function fullText({ limit, used = 0, max = 0, overflow }: Full['facts']): string {
   if (limit === 'disk') {
-    return 'refuses new messages.';
+    return 'new messages are refused.';
   }
-  const amount = `${countWords(used)} of ${countWords(max)}${limit === 'maxBytes' ? ' bytes' : ''}`;
-  return `${amount}, ${overflow === 'reject' ? 'refuses new messages' : 'drops the oldest messages'}.`;
+  const amount = `${countWords(used)} of ${countWords(max)} ${limit === 'maxBytes' ? 'bytes' : 'messages'}`;
+  const effect = overflow === 'reject' ? 'new messages are refused' : 'the oldest are dropped';
+  return `${amount}, so ${effect}.`;
 }
 
 function lateAcksText({
@@ -67,8 +69,8 @@ function lateAcksText({
   runMs,
   leaseMs,
 }: Record<'lateAcks' | 'runMs' | 'leaseMs', number>): string {
-  const times = `they take up to ${secondsWords(runMs)}, and it ends after ${secondsWords(leaseMs)}`;
-  return `${times}. ${countWords(lateAcks)} acks came late.`;
+  const times = `take up to ${secondsWords(runMs)}, but the lease ends after ${secondsWords(leaseMs)}`;
+  return `${times}, so ${countWords(lateAcks)} acks came late.`;
 }
 
 function failingText({ retrying, failedPercent, error }: Facts): string {
@@ -77,6 +79,29 @@ function failingText({ retrying, failedPercent, error }: Facts): string {
     retrying && `${countWords(Number(retrying))} waiting for a retry`,
   ];
   return `${error ? `${errorWords(String(error))}. ` : ''}${amounts.filter(Boolean).join(', ')}.`;
+}
+
+const isRedirect = (error = ''): boolean => /^HTTP 30[12378]$/.test(error);
+
+function outageText({ error, location }: { error: string; location?: string | undefined }): string {
+  return isRedirect(error) ? `${error}, a redirect${location ? ` to ${location}` : ''}` : error;
+}
+
+function adviseOnOutage({ facts, own }: Asked): Advice {
+  const look = own('info');
+  const error = String(facts.error);
+  if (isRedirect(error)) {
+    return {
+      look,
+      text: 'Set the new URL with --webhook, because webhooks follow no redirects.',
+      key: ['options', 'sets the new URL', 'webhook'],
+      keyNote: 'Webhooks follow no redirects.',
+    };
+  }
+  if (isThrottling(error)) {
+    return { look, ...throttlingAdvice };
+  }
+  return { look, text: 'Repair the target, and delivery continues by itself.' };
 }
 
 export const failureRows = [
@@ -143,7 +168,7 @@ export const failureRows = [
       limit === 'disk' ? { kind: 'disk_full', title: 'A disk is full' } : undefined,
     advise({ facts: { limit, used = 0, max = 0 }, own }) {
       if (limit === 'disk') {
-        const text = 'Make room on the disk. The status of the cluster says what fills it.';
+        const text = 'Make room on the disk: chasqui cluster status says what fills it.';
         return { ...checkNodes(text), alsoLook: ['cluster', 'events'] };
       }
       const isBytes = limit === 'maxBytes';
@@ -154,7 +179,7 @@ export const failureRows = [
       const command = own('update', isBytes ? '--max-bytes' : '--max-length', String(doubled));
       return {
         look: own('info'),
-        text: 'Work off the backlog, or raise the limit.',
+        text: 'Raise the limit, or work off the backlog.',
         repair: { command, isSafe: true, isForScripts: true },
         key: ['options', 'raises the limit', isBytes ? 'maxBytes' : 'maxLength'],
       };
@@ -188,8 +213,8 @@ export const failureRows = [
     title: 'A quota is full',
     short: ({ largest, dropped }) =>
       dropped === undefined
-        ? `Takes no new messages. Largest part: ${largest}.`
-        : `No member of this group has room. It drops its oldest messages: ${dropped} so far.`,
+        ? `New messages are refused, and the largest part of the quota is ${largest}.`
+        : `No member of this group has room, so it has dropped its ${dropped} oldest messages.`,
     effect: 'overQuota',
     heading: ({ user }) => ({ title: `The quota of ${user} is full`, names: { user } }),
     advise: ({ facts: { user } }) => ({
@@ -209,7 +234,8 @@ export const failureRows = [
     advise: ({ own }) => ({
       look: own('info'),
       text: 'Restore the permission that the webhook needs, or set its URL again.',
-      key: ['options', 'sets the URL', 'webhook'],
+      key: ['options', 'sets the URL again', 'webhook'],
+      keyNote: 'First check that you trust it.',
     }),
   }),
   queueRow({
@@ -221,24 +247,28 @@ export const failureRows = [
       if (webhookDown === undefined) {
         return undefined;
       }
-      const { since, host, error } = webhookDown;
-      return { since, facts: { host, error, ...deliverable(health), ...changes } };
+      const { since, host, error, location } = webhookDown;
+      return { since, facts: { host, error, location, ...deliverable(health), ...changes } };
     },
-    facts: { host: 'public', error: 'public', ...waitingFacts, ...changeFacts },
+    facts: {
+      host: 'public',
+      error: 'public',
+      location: 'private',
+      ...waitingFacts,
+      ...changeFacts,
+    },
     countedBy: 'ready',
-    sentence: ({ host, error, ...facts }) =>
-      `Webhook down: ${error}. ${waitingText(facts)} for ${host}.`,
+    sentence: (facts) =>
+      `Webhook down: ${outageText(facts)}. ${waitingText(facts)} for ${facts.host}.`,
     title: 'A webhook target is down',
-    short: (facts) => `${facts.error}. ${waitingText(facts)}.`,
+    short: (facts) => `${waitingText(facts)}: ${outageText(facts)}.`,
     effect: 'notPushed',
     role: 'shared',
-    heading: ({ host }) => ({ title: `The webhook target ${host} is down`, names: { host } }),
-    advise: ({ facts: { error = '' }, own }) => ({
-      look: own('info'),
-      text: isThrottling(error)
-        ? throttlingAdvice
-        : 'Repair the target. Delivery then continues by itself.',
+    heading: ({ host, error }) => ({
+      title: `The webhook target ${host} ${isRedirect(error) ? 'redirects' : 'is down'}`,
+      names: { host },
     }),
+    advise: adviseOnOutage,
   }),
   queueRow({
     cause: 'dead_not_moved',
@@ -246,20 +276,11 @@ export const failureRows = [
     find: ({ symptoms: { notMoved } }) => notMoved && { facts: { ...notMoved } },
     facts: { target: 'public', reason: 'public' },
     sentence: ({ target, reason }) =>
-      `Dead letters cannot move to ${target}: ${reason.replaceAll('_', ' ')}.`,
+      `Dead letters cannot move to ${target}: ${notMovedText(reason)}.`,
     title: 'Dead letters cannot move',
-    short: ({ target, reason }) => `Target ${target}: ${reason.replaceAll('_', ' ')}.`,
+    short: ({ target, reason }) => `They cannot move to ${target}: ${notMovedText(reason)}.`,
     effect: 'failing',
-    advise: ({ facts: { target, reason }, own }) => ({
-      look: own('info'),
-      text: 'Check that the target queue exists, has room and may be used.',
-      // The user who sets the option again lends their own rights to it.
-      repair:
-        reason === 'setter_has_no_right'
-          ? { command: own('update', '--dead-to', target), isSafe: false, isForScripts: true }
-          : undefined,
-      key: ['options', 'sets the target', 'deadTo'],
-    }),
+    advise: adviseOnNotMoved,
     edge: 'dead',
   }),
   queueRow({
@@ -280,24 +301,25 @@ export const failureRows = [
     },
     isHarmless: ({ ageMs }) => ageMs !== undefined,
     allowance: () => allowedFailures(),
-    sentence: (facts) => `Jobs outlast their lease: ${lateAcksText(facts)}`,
+    sentence: (facts) => `Jobs outlast their lease: they ${lateAcksText(facts)}`,
     title: 'Jobs outlast their lease',
-    short: (facts) => capitalized(lateAcksText(facts)),
+    short: (facts) => `Jobs ${lateAcksText(facts)}`,
     effect: 'failing',
     role: 'longJob',
     advise({ facts: { runMs = 0, queueLeaseMs = 0 }, own }) {
       if (queueLeaseMs > runMs) {
-        const text =
-          "The queue's lease is long enough. Raise the lease or visibility timeout in workers that set their own.";
-        return { look: own('info'), text };
+        const text = 'Raise the lease or visibility timeout in the workers that set their own.';
+        return { look: own('info'), text, more: "The queue's lease is long enough." };
       }
 
       const seconds = Math.ceil(Math.min(2 * runMs, limits.leaseMsMax) / 1_000);
       return {
         look: own('info'),
-        text: 'Such jobs may run twice. Raise the lease or visibility timeout, also in workers that set their own.',
+        text: 'Raise the lease or visibility timeout, also in workers that set their own.',
+        more: 'Until then, such jobs may run twice.',
         repair: { command: own('update', '--lease', `${seconds}s`), isSafe: true },
         key: ['options', 'raises the lease', 'lease'],
+        keyNote: 'Workers that set their own lease or visibility timeout must raise it too.',
       };
     },
     mayFollowFrom: () => true,

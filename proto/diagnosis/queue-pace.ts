@@ -40,19 +40,24 @@ type Pace = Health['rates'] &
   Parameters<typeof waitingText>[0] &
   Partial<Record<'lateAfterMs' | 'waitedMs' | 'newWaitMs' | 'maxLeased', number | undefined>>;
 
+const waitText = ({ lateAfterMs = 0, waitedMs = 0, newWaitMs = 0 }: Pace): string =>
+  waitedMs > lateAfterMs
+    ? `the oldest message has waited ${ageWords(waitedMs)}`
+    : `a new message waits about ${ageWords(newWaitMs)}`;
+
 /** The rates of a queue that falls behind, or the wait in one that is late. */
 function paceText(facts: Pace): string {
-  const { inPerSecond, outPerSecond, lateAfterMs, waitedMs = 0, newWaitMs = 0 } = facts;
-  const out = outWords(outPerSecond, facts.maxLeased);
-  if (lateAfterMs === undefined) {
-    return `in ${rateWords(inPerSecond)}, ${out}.`;
-  }
+  const out = outWords(facts.outPerSecond, facts.maxLeased);
+  return facts.lateAfterMs === undefined
+    ? `in ${rateWords(facts.inPerSecond)}, ${out}.`
+    : `${waitText(facts)}. ${waitingText(facts)}, ${out}.`;
+}
 
-  const wait =
-    waitedMs > lateAfterMs
-      ? `the oldest message has waited ${ageWords(waitedMs)}`
-      : `a new message waits about ${ageWords(newWaitMs)}`;
-  return `${wait}. ${waitingText(facts)}, ${out}.`;
+function shortPaceText(facts: Pace): string {
+  const out = outWords(facts.outPerSecond, facts.maxLeased);
+  return facts.lateAfterMs === undefined
+    ? `${waitingText(facts)}, in ${rateWords(facts.inPerSecond)}, ${out}.`
+    : `${capitalized(waitText(facts))}: ${waitingText(facts)}, ${out}.`;
 }
 
 /**
@@ -131,8 +136,7 @@ export const fallingBehind = queueRow({
     const whose = key ? `the key "${key}"` : `the key of ${message}`;
     const isUnknown = changesIn(facts) === undefined && facts.consumers !== 0;
     return [
-      blocks &&
-        `The order of keys limits delivery: ${countWords(blocks)} messages of ${whose} wait their turn.`,
+      blocks && `The order of keys limits delivery: ${whose} has the most waiting messages.`,
       ...changeLines(facts, now, oldestJobMs !== undefined),
       lateAfterMs &&
         isUnknown &&
@@ -140,8 +144,10 @@ export const fallingBehind = queueRow({
       oldestJobMs && `The oldest job has run for ${ageWords(oldestJobMs)}.`,
     ].filter((line) => typeof line === 'string');
   },
+  namesCulprit: ({ blocks, arrivalsRoseAt, runTimeRoseAt, workersFellAt }) =>
+    Boolean(blocks ?? arrivalsRoseAt ?? runTimeRoseAt ?? workersFellAt),
   title: 'Falling behind',
-  short: (facts) => capitalized(paceText(facts)),
+  short: shortPaceText,
   summary({ maxLeased, blocks, key }) {
     if (blocks !== undefined) {
       return `${key ? `key "${key}"` : 'a key'} runs one job at a time`;

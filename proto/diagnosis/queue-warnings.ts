@@ -33,9 +33,9 @@ const keyWords = ({ key }: Facts): string => (key ? `Key "${key}"` : 'A key');
 
 function keyLimitText({ max, cancelled }: { max: number; cancelled?: number | undefined }): string {
   const jobs = cancelled
-    ? `, with ${countWords(cancelled)} cancelled but not stopped yet`
+    ? ` leased (${countWords(cancelled)} cancelled but not stopped yet)`
     : ' leased';
-  return `${countWords(max)}${jobs}. Its other messages wait.`;
+  return `${countWords(max)}${jobs}, so its other messages wait.`;
 }
 
 export const warningRows = [
@@ -63,7 +63,7 @@ export const warningRows = [
       // A queue is often paused because its workers fail.
       text: 'Check that the workers are ready.',
       repair: { command: own('resume'), isSafe: false, isForScripts: true },
-      key: ['resume', 'resumes'],
+      key: ['resume', 'resumes delivery'],
     }),
   }),
   queueRow({
@@ -81,10 +81,10 @@ export const warningRows = [
     countedBy: 'ready',
     allowance: () => allowedWait,
     sentence: ({ node, max, ...facts }) =>
-      `Webhook waits for a connection: all webhooks of ${node} share ${countWords(max)}. ${waitingText(facts)}.`,
+      `Webhook waits for a connection: all ${countWords(max)} of ${node} are in use. ${waitingText(facts)}.`,
     title: 'Webhooks wait for a connection',
     short: (facts) =>
-      `All webhooks of ${facts.node} share ${countWords(facts.max)}. ${waitingText(facts)}.`,
+      `${waitingText(facts)}: all ${countWords(facts.max)} webhook connections of ${facts.node} are in use.`,
     effect: 'late',
     role: 'shared',
     advise: ({ own }) => ({
@@ -121,7 +121,7 @@ export const warningRows = [
     effect: 'parked',
     advise: ({ own }) => ({
       look: own('browse'),
-      text: 'Their headers name the source and the error. Fix the cause before you move them back.',
+      text: 'Fix the error that their headers name, and then move them back to their source.',
     }),
   }),
   queueRow({
@@ -157,6 +157,7 @@ export const warningRows = [
         `${messages} leased, but no worker has polled or settled for ${ageWords(silentMs!)}.`,
       ];
     },
+    namesCulprit: ({ leased }) => leased !== undefined,
     title: 'No consumers',
     short: (facts) => `${waitingText(facts)}.`,
     effect: 'late',
@@ -186,9 +187,10 @@ export const warningRows = [
     facts: { awaited: 'public', consumer: 'public', message: 'public' },
     allowance: () => allowedWait,
     sentence: ({ awaited, message }, { ageMs }) =>
-      `Possible deadlock: a caller waits for ${awaited}, while ${message} has run for ${ageWords(ageMs!)}.`,
+      `Possible deadlock: a caller waits for job ${awaited}, while job ${message} has run for ${ageWords(ageMs!)}.`,
     title: 'Possible deadlock',
-    short: ({ awaited, message }) => `A caller waits for ${awaited}, while ${message} still runs.`,
+    short: ({ awaited, message }) =>
+      `A caller waits for job ${awaited}, while job ${message} still runs.`,
     effect: 'late',
     role: 'longJob',
     advise: ({ own }) => ({
@@ -284,13 +286,13 @@ export const warningRows = [
     effect: 'late',
     advise: ({ facts: { max }, own }) => ({
       look: own('browse', '--state', 'leased'),
-      text: 'Wait, or check that more jobs of one key may run at once.',
+      text: 'Check that more jobs of one key may run at once.',
       repair: {
         command: own('update', '--max-leased-per-key', String(2 * max)),
         isSafe: false,
         isForScripts: true,
       },
-      key: ['options', 'raises the limit', 'maxLeasedPerKey'],
+      key: ['options', 'raises the limit per key', 'maxLeasedPerKey'],
     }),
     mayFollowFrom: hangs,
   }),
@@ -316,7 +318,7 @@ export const warningRows = [
       const advice: Advice = {
         look: asked.own('info'),
         text: 'Wait, or raise the rate.',
-        key: ['options', 'sets the rate', 'rate'],
+        key: ['options', 'raises the rate', 'rate'],
       };
       return withPostponeOffer(advice, asked);
     },
@@ -333,16 +335,17 @@ export const warningRows = [
     allowance: () => allowedWait,
     isAside: waitsForJobs,
     sentence: ({ message, blocks, key }) =>
-      `Blocked key${key ? ` "${key}"` : ''}: ${message} failed and is retried, ${countWords(blocks)} waiting behind it.`,
+      `Blocked key${key ? ` "${key}"` : ''}: ${message} waits for a retry, with ${countWords(blocks)} waiting behind it.`,
     title: 'A failed message blocks its key',
     summary: ({ key }) => `a failed message blocks ${key ? `key "${key}"` : 'its key'}`,
     effect: 'late',
     role: 'afterFailures',
     advise: ({ facts: { message }, own }) => ({
       look: own('browse', '--state', 'blocking'),
-      text: 'Delete the message, or fix its failure.',
+      text: 'Fix the cause of its failure.',
+      more: 'Deleting the message also frees its key.',
       repair: { command: own('retry', message), isSafe: false },
-      key: ['retry', 'retries it'],
+      key: ['retry', `retries ${message} now`],
     }),
     example: 'blocking',
   }),
@@ -356,12 +359,12 @@ export const warningRows = [
     facts: { partition: 'public', earlyMs: 'public' },
     sentence: ({ earlyMs }) => `Too many dedup ids: they are forgotten ${ageWords(earlyMs)} early.`,
     title: 'Too many dedup ids',
-    short: ({ earlyMs }) => `They are forgotten ${ageWords(earlyMs)} early.`,
+    short: ({ earlyMs }) => `Dedup ids are forgotten ${ageWords(earlyMs)} early.`,
     effect: 'forgettingIds',
     advise: ({ own }) => ({
       look: own('info'),
       text: 'Shorten --dedup-window.',
-      key: ['options', 'sets the window', 'dedupWindow'],
+      key: ['options', 'shortens the dedup window', 'dedupWindow'],
     }),
     edge: 'in',
   }),
@@ -381,10 +384,10 @@ export const warningRows = [
     sentence({ keptMs, limit }) {
       const cause =
         limit === 'disk' ? 'the disk was nearly full' : 'the history reached --history-bytes';
-      return `Kept ids ended after ${ageWords(keptMs)}, because ${cause}.`;
+      return `The ids of finished jobs were kept for only ${ageWords(keptMs)}, because ${cause}.`;
     },
     details: ({ partition }) => [
-      `A job that is sent again then runs again. All queues and topics of partition ${partition} share the history.`,
+      `A job that is sent again after that time runs twice. All queues and topics of partition ${partition} share the history.`,
     ],
     title: 'History too short',
     effect: 'forgettingIds',
@@ -393,7 +396,7 @@ export const warningRows = [
       text:
         limit === 'disk'
           ? 'Free disk space.'
-          : 'An admin can keep more history: chasqui cluster settings --history-bytes SIZE.',
+          : 'Keep more history, as an admin: chasqui cluster settings --history-bytes SIZE.',
     }),
     edge: 'in',
   }),

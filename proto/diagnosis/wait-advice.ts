@@ -13,8 +13,9 @@ import { culpritsIn, findingsIn } from './wait-findings.ts';
 /** A worker is stuck after `ms` without the end of a job, and after `runs` of the longest job. */
 export const stuckAfter = { ms: 10_000, runs: 2 };
 
-const timeLimit = 'set a time limit (timeoutMs in the SDK, --job-timeout of queue work)';
-const restart = `If jobs hang, restart their workers, and ${timeLimit}.`;
+const timeLimit =
+  'A time limit ends hung jobs: timeoutMs in the SDK, or --job-timeout of queue work.';
+const restart = { text: 'If jobs hang, restart their workers.', more: timeLimit };
 /** The error with which the SDK fails a job at its time limit. */
 const timeLimitError = /^TimeoutError: The job took longer than /;
 
@@ -30,7 +31,7 @@ export function freeSlotsOf({ symptoms, now }: Health): 0 | undefined {
 function startWorkersText(verdict: Asked['verdict']): string {
   const hasTimeouts = verdict.some(({ facts }) => timeLimitError.test(String(facts.error)));
   return hasTimeouts
-    ? 'Start the workers. If hanging jobs have paused them, restart them.'
+    ? 'Start the workers, or restart them if hung jobs have paused them.'
     : 'Start the workers.';
 }
 
@@ -39,20 +40,27 @@ export function adviseOnNoConsumers({ facts, verdict, own }: Asked): Advice {
     return { look: own('info'), text: startWorkersText(verdict) };
   }
 
-  const text = `Start the workers. If they hang, restart them, and ${timeLimit}. The leased messages return when their leases end.`;
-  return { look: own('browse', '--state', 'leased'), text };
+  return {
+    look: own('browse', '--state', 'leased'),
+    text: 'Start the workers, or restart them if they hang.',
+    more: `The leased messages return when their leases end. ${timeLimit}`,
+  };
 }
 
 export function adviseOnLongLease({ facts, own }: Asked): Advice {
   const message = String(facts.message);
-  const advice = { look: ['message', 'status', message], text: restart };
+  const look = ['message', 'status', message];
   if (facts.freeSlots === 0) {
-    return advice;
+    return { look, ...restart };
   }
 
-  // A message that hangs because of its input would hang the next worker too.
-  const repair = { command: own('take-back', message), isSafe: false };
-  return { ...advice, repair, key: ['release', 'takes it back'] };
+  return {
+    look,
+    text: 'Check that the message would not hang the next worker too.',
+    more: `${restart.text} ${timeLimit}`,
+    repair: { command: own('take-back', message), isSafe: false },
+    key: ['release', `takes ${message} back from its worker`],
+  };
 }
 
 /** Advises on a queue or subscription that is late, or falls behind. */
@@ -60,7 +68,7 @@ export function adviseOnWait(asked: Asked): Advice {
   const { facts, own } = asked;
   const isHung = mayHang(asked);
   const advice = isHung
-    ? { look: own('browse', '--state', 'leased'), text: restart }
+    ? { look: own('browse', '--state', 'leased'), ...restart }
     : adviseOnChanges(asked);
 
   // Hung, idle or missing workers gain nothing from a rule.
@@ -93,13 +101,11 @@ const hasSlowKind = (verdict: Asked['verdict']): boolean =>
 function adviseOnChanges({ facts, reason, verdict, own }: Asked): Advice {
   const changes = changesIn(facts);
   if (changes?.runTimeRoseAt || hasSlowKind(verdict)) {
-    const text =
-      'Find out why the jobs take longer. Check the services that they call, and the latest deploy.';
+    const text = 'Check the services that the slow jobs call, and the latest deploy.';
     return { look: own('browse', '--state', 'leased'), text };
   }
   if (facts.blocks !== undefined) {
-    const text =
-      'The messages of one key run one at a time. Spread them over more keys, or make their jobs faster.';
+    const text = 'Spread these messages over more keys, or make their jobs faster.';
     return { look: own('browse', '--state', 'blocking'), text };
   }
   if (facts.maxLeased !== undefined) {
@@ -118,7 +124,7 @@ function adviseOnChanges({ facts, reason, verdict, own }: Asked): Advice {
   if (awaitsComparison && findingsIn(verdict).length === 0) {
     return {
       look: own('browse'),
-      text: 'First find out whether one kind of message is the cause.',
+      text: 'Find out whether one kind of message fills the queue.',
     };
   }
   const isUsual = changes && isRunTimeUsual(changes) && facts.oldestJobMs === undefined;
@@ -126,21 +132,22 @@ function adviseOnChanges({ facts, reason, verdict, own }: Asked): Advice {
     ? 'Add consumers.'
     : 'Check that the jobs take no longer than usual, and then add consumers.';
   // A leader before release 0.8.0 does not name its limit.
-  const doubt = facts.limit ? '' : ' If an option limits delivery, raise that limit instead.';
-  return { look: own('consumers'), text: `${add}${doubt}` };
+  const more = facts.limit ? undefined : 'If an option limits delivery, raise that limit instead.';
+  return { look: own('consumers'), text: add, more };
 }
 
 function adviseOnMaxLeased(maxLeased: number, own: Asked['own']): Advice {
   const look = own('consumers');
   if (maxLeased >= limits.leasedMax) {
-    return { look, text: 'No queue can lease more. Spread the jobs over several queues.' };
+    return { look, text: 'Spread the jobs over several queues: one cannot lease more.' };
   }
 
   const doubled = Math.min(2 * maxLeased, limits.leasedMax);
   return {
     look,
-    text: 'More consumers would not help. Check that more jobs may run at once.',
+    text: 'Check that more jobs may run at once.',
+    more: 'More consumers would not help.',
     repair: { command: own('update', '--max-leased', String(doubled)), isSafe: false },
-    key: ['options', 'raises the limit', 'maxLeased'],
+    key: ['options', 'raises --max-leased', 'maxLeased'],
   };
 }

@@ -54,8 +54,8 @@ export const onHoldRow = queueRow({
   effect: 'late',
   advise: ({ facts: { ended }, own }) => ({
     look: own('browse', '--state', 'retrying'),
-    text: 'Wait, or check that the service takes calls again.',
+    text: 'Check that the service takes calls again.',
     repair: { command: own(ended ? 'retry' : 'resume'), isSafe: false },
-    key: ended ? ['retry', 'retries them'] : ['resume', 'ends the hold'],
+    key: ended ? ['retry', 'retries these messages now'] : ['resume', 'ends the hold'],
   }),
 });

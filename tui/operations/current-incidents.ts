@@ -5,7 +5,6 @@ import { devicesText } from '../../proto/diagnosis/client-causes.ts';
 import { groupsOf, incidentsOf } from '../../proto/diagnosis/current-incidents.ts';
 import { byHarm } from '../../proto/diagnosis/effects.ts';
 import { type FoundCause, nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
-import { capitalized, deadLetterWords } from '../../proto/diagnosis/words.ts';
 import type {
   AffectedGroup,
   BrokerCause,
@@ -14,10 +13,9 @@ import type {
   CallOptions,
   Chasqui,
   CurrentIncident,
-  Reason,
 } from '../client/client.ts';
-import { counted, thousandsText } from '../text/numbers.ts';
-import { causesUnknownToNode, groupsText, queryFor, withCauses } from './broker-causes.ts';
+import { counted } from '../text/numbers.ts';
+import { causesUnknownToNode, queryFor, withCauses } from './broker-causes.ts';
 import { type ClusterReport, clusterReport } from './cluster-report.ts';
 import { hasCode } from './has-code.ts';
 
@@ -115,62 +113,4 @@ export function scopeText(incident: CurrentIncident): string {
     subscriptions && counted(subscriptions, 'sub'),
   ];
   return counts.filter(Boolean).join(', ');
-}
-
-/**
- * The numbers of an incident as sentences: its totals, and each of its causes in one group.
- * `causes` are those of `causesInGroup`, and `verdict` is that group's.
- */
-export function stateSentences(
-  incident: CurrentIncident,
-  causes: readonly BrokerCause[],
-  verdict: readonly Reason[],
-): string[] {
-  const lead = causes[0]!;
-  const [group] = lead.affected;
-  if (group === undefined) {
-    return [];
-  }
-
-  const others = causes
-    .slice(1)
-    .map(({ kind, title, affected: [own] }) =>
-      kind === 'error' ? `Failing: ${title}. ${own!.sentence}` : own!.sentence,
-    );
-  const isExpiring = causes.some(({ kind }) => kind === 'expiring');
-  const losses = verdict.filter(({ cause }) => isExpiring && cause === 'messages_lost');
-  const rest = [...others, ...losses.map(({ sentence }) => sentence)];
-
-  const first = group.short ?? group.sentence;
-  if (groupCount(incident) === 1) {
-    return [lead.kind === 'error' ? errorTotals(lead) : first, ...rest];
-  }
-
-  const totals = lead.kind === 'error' ? errorTotals(lead) : messageTotals(lead);
-  const elsewhere = incident.causes
-    .filter(({ id }) => !causes.some((cause) => cause.id === id))
-    .map(({ title, queues, subscriptions }) => `${title}: ${groupsText(queues, subscriptions)}.`);
-  const inGroup = `${capitalized(group.kind)} ${group.name}: ${first}`;
-  return [totals, ...elsewhere, inGroup, ...rest].filter(Boolean);
-}
-
-const messageTotals = ({ messages }: BrokerCause): string =>
-  messages ? `${counted(messages, 'message')} in all.` : '';
-
-/** The messages of an error in each state. */
-function errorTotals(cause: BrokerCause): string {
-  const { retrying = 0, lastAttempt, dead = 0, messages = 0, affected } = cause;
-  const moved = messages - retrying - dead;
-  const target = groupCount(cause) > 1 ? 'other queues' : affected[0]?.movedTo;
-  const amounts = [
-    retrying && `${thousandsText(retrying)} waiting for a retry`,
-    lastAttempt && `${thousandsText(lastAttempt)} on the last attempt`,
-    dead && deadLetterWords(dead),
-    moved > 0 && deadLetterWords(moved, target),
-  ].filter(Boolean);
-
-  if (amounts.length === 0) {
-    return 'Recent attempts failed, but no message is waiting for a retry.';
-  }
-  return `${cause.estimated ? 'About ' : ''}${amounts.join(', ')}.`;
 }

@@ -1,6 +1,6 @@
 // Adds a queue's own findings to a cause of the broker.
 //
-// The list of causes and a queue's verdict are two readings, and messages fail between them. A pane
+// The list of causes and a queue's verdict are two readings, and messages fail between them. A list
 // must not say "33 dead letters" above "All 32 have currency JPY". So the verdict replaces all that
 // the list has said about its queue.
 
@@ -22,8 +22,6 @@ export interface Examined {
   readonly findings: readonly string[];
   /** The time of the comparison, if it comes from the record of an incident. */
   readonly examinedAt?: string | undefined;
-  /** The findings of a comparison. They may name the messages of a search, or a worker. */
-  readonly compared: readonly { sentence: string; search?: string; name?: string }[];
   /** The advice. An error has one for its retries and one for its dead letters, once compared. */
   readonly advice: readonly Advice[];
 }
@@ -58,7 +56,6 @@ export function examine(
     group: { ...group, sentence: reason.sentence, ...short, ...(isCounted && { messages }) },
     findings: findingsOf(reason),
     examinedAt: reason.examinedAt,
-    compared: reason.findings ?? [],
     advice: [adviceOf(reason, groupNameOf(group), undefined, reasons)],
   };
 }
@@ -101,7 +98,6 @@ function examineError(
     },
     findings: [...new Set(failures.flatMap(comparedLines))],
     examinedAt: found.find(({ reason }) => reason.examinedAt)?.reason.examinedAt,
-    compared: failures.flatMap((failure) => [...failure.shared, ...failure.workers]),
     advice: found.map(({ reason, failure }) => adviceOf(reason, groupNameOf(group), failure)),
   };
 }
@@ -117,7 +113,7 @@ function withState(failure: FailureCause, { cause }: Reason): FailureCause {
 function uncompared(group: AffectedGroup, reasons: readonly Reason[]): Examined | undefined {
   const reason = reasons.find(({ cause }) => cause === group.problem);
   const sentence = reason && missingComparisonText(reason);
-  return sentence ? { group, findings: [sentence], compared: [], advice: [] } : undefined;
+  return sentence ? { group, findings: [sentence], advice: [] } : undefined;
 }
 
 /** Replaces some of a cause's groups, by their index, and corrects its totals. */

@@ -80,7 +80,7 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await awaitCause(/15 dead letters\..*All 15 have currency JPY/s);
   await film(2.5, 'Orders fail, and Chasqui finds what they share');
   await repair('M', 'The bug is fixed, and M delivers the orders again');
-  await awaitCause(/All 15 failures were on mailer-3/);
+  await awaitCause(/All 15 failed attempts were on mailer-3/);
   await film(2.5, 'Mails fail, and Chasqui names the unhealthy worker');
   await repair('M', 'The worker is repaired, and M delivers the mails again');
   await terminal.until(/That was all/, patienceMs);

@@ -35,7 +35,7 @@ import { truncateText } from './terminal/text-width.ts';
 /** The form in which a verb asks for its values. */
 export interface VerbForm {
   readonly title?: string;
-  readonly text?: string;
+  readonly text?: string | undefined;
   /** Suggested values, which the user can change. */
   readonly values?: Values;
   /** Limits the form to these fields. */

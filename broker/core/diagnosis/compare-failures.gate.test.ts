@@ -279,10 +279,10 @@ const payments = times(128, (n) =>
 test('a finding has both counts, and says "all" only after a full count', () => {
   const sentenceOf = (isComplete: boolean) =>
     causesOf(payments, isComplete)[0]!.shared[0]!.sentence;
-  assert.is(sentenceOf(true), 'All 43 have currency JPY. None of the 84 that succeeded did.');
+  assert.is(sentenceOf(true), 'All 43 have currency JPY, but none of the 84 that succeeded did.');
   assert.is(
     sentenceOf(false),
-    '43 of 43 sampled failures have currency JPY. None of the 84 sampled successes did.',
+    '43 of 43 sampled failures have currency JPY, but none of the 84 sampled successes did.',
   );
   assert.is(causesOf(payments, false)[0]!.sentence, 'About 2,200 dead letters: bad.');
 });
@@ -292,7 +292,7 @@ test('a finding says so if the type, a size or a number sets the failures apart'
     const jobs = times(90, (n) =>
       jobOf(fieldsOf(n % 3 === 0, (n * 37) % 90), n % 3 ? 'acked' : 'bad'),
     );
-    return causesOf(jobs)[0]!.shared[0]!.sentence.split('. ')[0];
+    return causesOf(jobs)[0]!.shared[0]!.sentence.split(', but ')[0];
   };
   const sentences = [
     sentenceOf((isBad) => ({ id: isBad ? '4711' : 4711 })),
@@ -335,7 +335,7 @@ test('successes of another time are nothing to compare with', () => {
     times(100, (n) => jobOf({ day: n < 40 ? 1 : 2 }, n < 40 ? 'bad' : 'acked')),
   );
   assert.equal([cause!.shared, cause!.compared.acked], [[], 0]);
-  assert.match(cause!.note!, /^All 40 have day 1\. There is nothing to compare with/);
+  assert.match(cause!.note!, /^All 40 have day 1\. No message from that time/);
 });
 
 test('a field in the unread part of a payload does not count as missing', () => {

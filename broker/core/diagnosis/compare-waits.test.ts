@@ -100,7 +100,7 @@ test('if two jobs hold all places, the answer says what they share, and accuses 
   assert.equal([finding?.kind, finding?.search, more], ['worker', 'name:Backfill', []]);
   assert.match(
     finding!.sentence,
-    /^web runs 2 jobs, and has finished none for 1m\. These jobs all have the job name Backfill\./,
+    /^web runs 2 jobs, and has finished none for 1m\. These jobs all have the job name Backfill/,
   );
 });
 

@@ -1,5 +1,7 @@
 // Answers "who makes the messages wait?" from the samples of all partitions of a queue or
 // subscription.
+
+import type { Share } from '../../../proto/diagnosis/share-text.ts';
 import {
   culpritsIn,
   priorityTerm,
@@ -33,7 +35,6 @@ import {
   commonText,
   floodText,
   nobodyText,
-  type Share,
   slowText,
   starvationText,
   stuckText,

@@ -2,6 +2,15 @@
 
 import { runTimesAgree } from '../../../proto/diagnosis/changes.ts';
 import {
+  amountText,
+  type Compared,
+  failuresText,
+  partText,
+  percentText,
+  type Share,
+  type State,
+} from '../../../proto/diagnosis/share-text.ts';
+import {
   ageWords,
   capitalized,
   countWords,
@@ -19,14 +28,6 @@ import type { StuckWorkers } from './stuck-workers.ts';
 import { traitWords, withWords } from './trait-words.ts';
 import type { Shortage } from './wait-sample.ts';
 
-/** The number of compared messages, and whether no others exist. */
-interface Compared {
-  readonly of: number;
-  readonly isAll: boolean;
-}
-
-export type Share = Compared & { readonly having: number };
-
 export function causeText({ state, error, count, isEstimate }: Omit<CausePart, 'id'>): string {
   const amount = isEstimate
     ? `About ${countWords(Number(count.toPrecision(2)))}`
@@ -38,33 +39,9 @@ export function causeText({ state, error, count, isEstimate }: Omit<CausePart, '
 }
 
 export function sharedText(term: string, failed: Share, acked: Share): string {
-  const count = acked.having === 0 ? 'None' : `Only ${countWords(acked.having)}`;
+  const count = acked.having === 0 ? 'none' : `only ${countWords(acked.having)}`;
   const others = acked.isAll ? `${countWords(acked.of)} that succeeded` : successesText(acked);
-  return `${shareText(term, failed, 'failed')}. ${count} of the ${others} did.`;
-}
-
-/** Replaces the count of messages in a recorded sentence by a share, which a later count allows. */
-export function withoutCount(
-  sentence: string,
-  share: Omit<Share, 'isAll'>,
-  state: 'failed' | 'ready',
-): string {
-  const { having, of } = share;
-  const noun = state === 'failed' ? 'compared failures' : 'waiting messages';
-  const isWhole = having === of && state === 'failed';
-  const words = isWhole ? `all ${noun}` : `${percentText(having / of)} of the ${noun}`;
-
-  // The count of a sample begins with the words of a full count, so it is tried first.
-  for (const isAll of [false, true]) {
-    const count = partText({ having, of, isAll }, state);
-    if (sentence.startsWith(capitalized(count))) {
-      return capitalized(words) + sentence.slice(count.length);
-    }
-  }
-  return sentence.replace(
-    `They are ${partText({ having, of, isAll: true }, state)}`,
-    `They were ${words}`,
-  );
+  return `${shareText(term, failed, 'failed')}, but ${count} of the ${others} did.`;
 }
 
 /** Says how many messages have a trait, and which other values they share. */
@@ -83,11 +60,10 @@ export function floodText(
     2 * ready.having > ready.of ? '' : `Much of the rise came from messages ${withWords(term)}. `;
   const waiting = now ? `They are ${partText(ready, 'ready')}` : shareText(term, ready, 'ready');
   const share = earlierShare === 0 ? 'none' : percentText(earlierShare);
-  const earlier = `Before the rise, ${share} ${now ? 'were of this kind' : 'did'}.`;
   const isSenderNamed = [term, ...twins].some((one) => one.startsWith('sender:'));
   const from = sender === undefined || isSenderNamed ? '' : ` from ${sender}`;
   const state = goesOn ? `More keep arriving${from}.` : 'The flood has ended.';
-  return `${now}${waiting}. ${earlier}${twinsText(twins)} ${state}`;
+  return `${now}${waiting}, against ${share} before the rise.${twinsText(twins)} ${state}`;
 }
 
 export function starvationText(
@@ -160,14 +136,14 @@ export function stuckText(stuck: StuckWorkers, isAll: boolean): string {
   }
 
   const these = isAll ? 'These jobs' : 'The sampled ones';
-  const all = `${fact} ${these} all have ${traitWords(shared.term).object}.`;
+  const all = `${fact} ${these} all have ${traitWords(shared.term).object}`;
   if (successes === 0) {
-    return all;
+    return `${all}.`;
   }
 
   const having = Math.round(shared.otherShare * successes);
   const others = successesText({ of: successes, isAll: false });
-  return `${all} ${having === 0 ? 'None' : countWords(having)} of ${others} did.`;
+  return `${all}, but ${having === 0 ? 'none' : `only ${countWords(having)}`} of ${others} did.`;
 }
 
 /** The sentences of a comparison that names nobody. */
@@ -179,7 +155,7 @@ export const nobodyText = {
     alone: 'The earlier kinds of messages have stopped, so nothing could be compared.',
   },
   leased: {
-    alike: 'All kinds of jobs have slowed down. Look at what they all use, such as a database.',
+    alike: 'All kinds of jobs have slowed down.',
     spread: 'Only some jobs are slow, and nothing in their messages sets them apart.',
     alone: 'Hardly any other job has run since they got slow, so nothing could be compared.',
     few: 'No job like that was seen before, but there are too few of them to be sure.',
@@ -189,7 +165,7 @@ export const nobodyText = {
 /** The remark on a comparison that found nothing. Undefined after a full count. */
 export function noteText(failed: Compared, acked: Compared): string | undefined {
   if (acked.of === 0) {
-    return 'There is nothing to compare with: no message from that time is known to have succeeded.';
+    return 'No message from that time is known to have succeeded, so nothing could be compared.';
   }
   if (failed.isAll && acked.isAll) {
     return undefined;
@@ -197,17 +173,8 @@ export function noteText(failed: Compared, acked: Compared): string | undefined 
   return `Compared ${failuresText(failed)} with ${successesText(acked)} from the same time.`;
 }
 
-const amountText = ({ of, isAll }: Compared): string =>
-  `${countWords(of)}${isAll ? '' : ' sampled'}`;
-
-const failuresText = (failed: Compared): string =>
-  `${amountText(failed)} failure${failed.of === 1 ? '' : 's'}`;
-
 const successesText = (acked: Compared): string =>
   `${amountText(acked)} success${acked.of === 1 ? '' : 'es'}`;
-
-const nouns = { failed: '', ready: ' waiting messages', leased: ' running jobs' };
-type State = keyof typeof nouns;
 
 const verbFor = (verb: 'have' | 'lack', { having }: Share): string =>
   having > 1 ? verb : { have: 'has', lack: 'lacks' }[verb];
@@ -215,35 +182,6 @@ const verbFor = (verb: 'have' | 'lack', { having }: Share): string =>
 function shareText(term: string, share: Share, state: State): string {
   const { verb, object } = traitWords(term);
   return `${capitalized(partText(share, state))} ${verbFor(verb, share)} ${object}`;
-}
-
-/** A count among the messages of a state. A sample of waiting messages gives a percentage. */
-function partText(share: Share, state: State): string {
-  const { having, of, isAll } = share;
-  if (having === 0 && state === 'ready') {
-    return `none of the${isAll ? '' : ' sampled'}${nouns[state]}`;
-  }
-  if (isAll && having === of && of === 2 && state !== 'failed') {
-    return `both${nouns[state]}`;
-  }
-  if (isAll && having === of && of > 1) {
-    return `all ${countWords(of)}${nouns[state]}`;
-  }
-  if (!isAll && state === 'ready') {
-    return `${percentText(having / of)} of the${nouns[state]}`;
-  }
-  if (!isAll && state === 'failed') {
-    return `${countWords(having)} of ${failuresText(share)}`;
-  }
-  return `${countWords(having)} of ${amountText(share)}${nouns[state]}`;
-}
-
-/** A share of a sample, which never claims to be all or none. */
-function percentText(share: number): string {
-  if (share < 0.01) {
-    return 'under 1%';
-  }
-  return share > 0.99 ? 'over 99%' : `${Math.round(100 * share)}%`;
 }
 
 const twinsText = (twins: readonly string[]): string =>

@@ -105,7 +105,7 @@ test('an outage that has ended does not hide a sick worker, and is not in its co
   assert.equal(
     crew.named.map(({ sentence }) => sentence),
     [
-      'All 100 failures were on web-3:1. The other 2 workers had none in 198 jobs. Counted over the last 2s.',
+      'All 100 failed attempts were on web-3:1. The other 2 workers failed none of 198 jobs in the last 2s.',
     ],
   );
 });

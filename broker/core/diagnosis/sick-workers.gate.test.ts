@@ -141,7 +141,7 @@ test('a sick worker is described with both counts, and keeps the name that its p
   const deliver = (n: number) => ({ process: `web-${n % 4}:7`, fails: always(n % 4 === 3) });
   const [sick] = sickAfter(400, deliver);
   const sentence =
-    'All 100 failures were on web-3:7. The other 3 workers had none in 297 jobs. Counted over the last 3s.';
+    'All 100 failed attempts were on web-3:7. The other 3 workers failed none of 297 jobs in the last 3s.';
   assert.equal([sick!.sentence, sick!.isFailing], [sentence, true]);
   assert.is(
     namesOf(sickAfter(400, (n) => ({ ...deliver(n), consumer: `mailer-${n % 4}` }))),
@@ -168,9 +168,9 @@ const pods = (n: number, sickName: (pod: number) => string) => {
 test('seven sick pods of nine are named by the start of their names', () => {
   const sick = sickAfter(90, (n) => pods(n, (pod) => `api-7d9f4-${pod}`));
   assert.equal(
-    sick.map(({ sentence }) => sentence.split(' Counted')[0]),
+    sick.map(({ sentence }) => sentence.split(' in the last')[0]),
     [
-      'All 70 failures were on api-7d9f4-…, in 7 processes. The other 2 workers had none in 20 jobs.',
+      'All 70 failed attempts were on api-7d9f4-…, in 7 processes. The other 2 workers failed none of 20 jobs',
     ],
   );
 });
@@ -200,7 +200,7 @@ test('a worker is named in a queue so busy that the record is a sample, and the 
   }));
   assert.match(
     sick[0]!.sentence,
-    /^\d+ of \d+ sampled failures were on web:7\. .* none in [\d,]+ sampled jobs/,
+    /^\d+ of \d+ sampled failed attempts were on web:7\. .* none of [\d,]+ sampled jobs/,
   );
 });
 
@@ -214,7 +214,7 @@ test('a crash loop is one culprit, also beside healthy workers on its host', () 
     assert.is(sick.length, 1);
     assert.match(
       sick[0]!.sentence,
-      'All 25 failures were on web-3, in 25 processes. The other worker had none in 75 jobs.',
+      'All 25 failed attempts were on web-3, in 25 processes. The other worker failed none of 75 jobs in the last',
     );
   }
 });

@@ -207,7 +207,7 @@ function sickText(
   const sampled = counted.isSample ? ' sampled' : '';
   const where = processes > 1 ? `${name}, in ${countWords(processes)} processes` : name;
   const peers = others.workers === 1 ? 'worker' : `${countWords(others.workers)} workers`;
-  const theirs = `${others.failures === 0 ? 'none' : countWords(others.failures)} in ${countWords(others.attempts)}`;
+  const theirs = `${others.failures === 0 ? 'none' : countWords(others.failures)} of ${countWords(others.attempts)}`;
   const period = ageWords(Math.max(1_000, counted.ms));
-  return `${amount}${sampled} failures were on ${where}. The other ${peers} had ${theirs}${sampled} jobs. Counted over the last ${period}.`;
+  return `${amount}${sampled} failed attempts were on ${where}. The other ${peers} failed ${theirs}${sampled} jobs in the last ${period}.`;
 }

@@ -24,6 +24,9 @@ export function traitWords(term: string): {
 
 /** The words after a noun: `with currency JPY`, `without the header tenant`. */
 export function withWords(term: string): string {
+  if (term === '!json:*') {
+    return 'that are not JSON';
+  }
   const { verb, object } = traitWords(term);
   return `${verb === 'have' ? 'with' : 'without'} ${object}`;
 }

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
+import { wholeText } from '../../../proto/diagnosis/cause-row.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, buildsOf } from '../test/troubled-queue.ts';
@@ -44,7 +45,7 @@ function tools(rig: RuntimeRig) {
   async function advice(query = {}): Promise<string> {
     const reasons = await builds.why(query);
     const all = reasons.map((reason) => adviceOf(reason, anyQueue, reason.causes?.[0], reasons));
-    return all.map(({ text, repair }) => [text, ...(repair?.command ?? [])].join(' ')).join('\n');
+    return all.map((one) => [wholeText(one), ...(one.repair?.command ?? [])].join(' ')).join('\n');
   }
 
   const answer = async (query = {}) => JSON.stringify(await builds.why(query));
@@ -83,7 +84,7 @@ scenario('dead letters "now succeed" only after one of them has succeeded', {}, 
 
   await q.queues.redrive(ann, 'q', [id!]);
   await q.ack(await q.take(1));
-  assert.match(await q.advice(), 'Messages like these now succeed. Redrive them.');
+  assert.match(await q.advice(), 'Messages like these now succeed.');
   assert.match(await q.advice({ recorded: true }), 'now succeed');
 });
 
@@ -116,7 +117,7 @@ scenario('a recorded finding names no other number of dead letters', {}, async (
 
   await q.run(3, 'wonka', rejected('no licence'));
   const answer = await q.answer({ recorded: true });
-  assert.match(answer, /15 dead letters.*All compared failures have project wonka\. None of /);
+  assert.match(answer, /15 dead letters.*All sampled failures have project wonka, but none of /);
   assert.not.match(answer, 'All 12');
 });
 

@@ -102,7 +102,7 @@ test('each cause has its own count and finding, and its search selects its messa
     );
     assert.is(
       yen!.shared[0]!.sentence,
-      'All 86 have currency JPY. None of the 169 that succeeded did.',
+      'All 86 have currency JPY, but none of the 169 that succeeded did.',
     );
     assert.equal(
       [await found(yen!.shared[0]!.search), await found(`cause:${timeout!.id}`)],
@@ -157,7 +157,7 @@ test('many dead letters are sampled, and the answer says so', () =>
     assert.is(cause!.sentence, 'About 3,000 dead letters: amount # is not valid.');
     assert.match(
       cause!.shared[0]!.sentence,
-      /^(\d+) of \1 sampled failures have currency JPY\. None of the [\d,]+ sampled successes/,
+      /^(\d+) of \1 sampled failures have currency JPY, but none of the [\d,]+ sampled successes/,
     );
     assert.ok(cause!.compared.isSample && cause!.compared.failed + cause!.compared.acked <= 2_800);
   }));
@@ -174,7 +174,7 @@ test('a trimmed history leaves nothing to compare with', () =>
         return (await causes()).find(({ compared }) => compared.acked === 0);
       });
       assert.equal([cause.count, cause.shared], [30, []]);
-      assert.match(cause.note!, 'nothing to compare with');
+      assert.match(cause.note!, 'nothing could be compared');
     },
     { maintenance: { checkpointEntries: 10, checkpointMs: 0, history: { bytes: 1, ms: 1 } } },
   ));
@@ -194,7 +194,7 @@ test('recent failures are compared although the history has lost the time of mos
       await work(rejectYen);
       assert.match(
         (await causes())[0]!.shared[0]!.sentence,
-        '30 of 30 sampled failures have currency JPY. None of the 58 sampled',
+        '30 of 30 sampled failures have currency JPY, but none of the 58 sampled',
       );
     },
     { maintenance: { checkpointEntries: 10, checkpointMs: 0, history: { bytes: 1e9, ms: 1_000 } } },
@@ -293,7 +293,7 @@ test('a sick worker is a cause even if the others have finished its messages', (
     const { sentence } = reasons[0]!.causes![0]!.workers[0]!;
     assert.match(
       sentence,
-      'All 19 failures were on web-3:7. The other 3 workers had none in 57 jobs.',
+      'All 19 failed attempts were on web-3:7. The other 3 workers failed none of 57 jobs in the last',
     );
     rig.clock.tick(60_000);
     assert.equal(

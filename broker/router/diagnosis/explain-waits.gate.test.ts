@@ -92,7 +92,7 @@ test('a flood is named with its search, which selects the counted messages, but 
     await q.send(280, 88213);
     await q.work(10);
     const sentence =
-      '240 of 280 waiting messages have project 88213. Before the rise, none did. The flood has ended.';
+      '240 of 280 waiting messages have project 88213, against none before the rise. The flood has ended.';
     const search = 'json.project:88213';
     const counts = { having: 240, of: 280, isSample: false };
     const flood = {
@@ -120,7 +120,7 @@ test('a flood that goes on is sampled, and its sender is named', () =>
     const [{ sentence = '', ...finding } = {}] = await q.findings();
     assert.match(
       sentence,
-      /^9\d% of the waiting messages have project 3\. Before the rise, \d% did\. More keep arriving from ann\.$/,
+      /^9\d% of the waiting messages have project 3, against \d% before the rise\. More keep arriving from ann\.$/,
     );
     assert.equal(finding, { ...finding, kind: 'flood', isSample: true, goesOn: true });
   }));
@@ -241,7 +241,7 @@ test('if all workers are stuck, the answer also says what their jobs share', () 
     const [{ search = '', sentence = '' } = {}, ...more] = await q.findings();
     assert.match(
       sentence,
-      /none for 1m\. These jobs all have project 88213\. None of 120 sampled successes did\.$/,
+      /none for 1m\. These jobs all have project 88213, but none of 120 sampled successes did\.$/,
     );
     assert.equal([await q.found(search, 'leased'), more], [6, []]);
   }));

@@ -252,7 +252,7 @@ scenario(
     await rig.send(1, { key: 'acme' });
     assert.match(
       await rig.why(),
-      'The order of keys limits delivery: 25 messages of the key "acme" wait their turn.',
+      'The order of keys limits delivery: the key "acme" has the most waiting messages.',
     );
     stop.abort();
     await waiting;

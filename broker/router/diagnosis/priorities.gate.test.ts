@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
+import { wholeText } from '../../../proto/diagnosis/cause-row.ts';
 import { findingsIn } from '../../../proto/diagnosis/wait-findings.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
@@ -56,7 +57,9 @@ function tools(rig: RuntimeRig) {
   /** The worst reason, with its findings, its advice and the options of its offer. */
   async function verdict(query = {}, actor = ann) {
     const reasons = await why(query, actor);
-    const { text, repair } = adviceOf(reasons[0]!, anyQueue, undefined, reasons);
+    const advice = adviceOf(reasons[0]!, anyQueue, undefined, reasons);
+    const { repair } = advice;
+    const text = wholeText(advice);
     const findings = findingsIn(reasons);
     return {
       cause: reasons[0]!.cause,
@@ -176,7 +179,7 @@ scenario('the offer for a partly urgent flood leaves its urgent jobs running', {
   await q.rig.router.queues.matches.postpone(ann, 'q', { search, whenIdle: true });
   assert.equal(await q.work(10, ...arrivals), { 0: 30, 3: 10 });
   const { text, offer } = await q.verdict();
-  assert.equal([text, offer], ['The rule that postpones these messages is at work.', undefined]);
+  assert.equal([text, offer], ['Wait: a rule already postpones these messages.', undefined]);
 });
 
 test.run();

@@ -1,6 +1,7 @@
 // The headings and the advice under which the list of the broker's causes shows queues and
 // subscriptions.
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
+import { wholeText } from '../../../proto/diagnosis/cause-row.ts';
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import { throttlingAdvice } from '../../../proto/diagnosis/failure-advice.ts';
 import { idOf } from '../../../proto/diagnosis/node-causes.ts';
@@ -33,6 +34,6 @@ const failing = subjectOfReason({ cause: 'failing', facts: {} });
 
 /** The cause of an error. Without an id, the error was not read. */
 export function subjectOfError(id: string, error: string): Subject {
-  const advice = isThrottling(error) ? throttlingAdvice : failing.advice;
+  const advice = isThrottling(error) ? wholeText(throttlingAdvice) : failing.advice;
   return id === '' ? failing : { ...failing, id, kind: 'error', title: errorWords(error), advice };
 }

@@ -89,7 +89,7 @@ scenario(
     await router.queues.pause(ann, 'q', true);
     clock.tick(17 * 60_000);
     assert.equal(await why('q'), [
-      'full: Full: 5 of 5, refuses new messages.',
+      'full: Full: 5 of 5 messages, so new messages are refused.',
       'paused: Paused, 5 waiting.',
       'no_consumers: No consumers, 5 waiting, oldest 17m.',
     ]);
@@ -104,11 +104,14 @@ scenario(
   'a queue is also full by bytes, and when the disk is full',
   async ({ queue, why, runtime }) => {
     await queue('q', 200, { maxBytes: 1024 });
-    assert.match((await why('q'))[0]!, /^full: Full: [\d,]+ of 1,024 bytes, refuses/);
+    assert.match(
+      (await why('q'))[0]!,
+      /^full: Full: [\d,]+ of 1,024 bytes, so new messages are refused/,
+    );
     for (const runner of runtime.queueRunners) {
       runner.tell({ type: 'room', freeBytes: 0 });
     }
-    assert.is((await why('q'))[0], 'full: Full disk: refuses new messages.');
+    assert.is((await why('q'))[0], 'full: Full disk: new messages are refused.');
   },
 );
 
@@ -128,7 +131,7 @@ scenario(
       found = await why('q');
     }
     assert.equal(found, [
-      `deadlock: Possible deadlock: a caller waits for ${child}, while ${parent!.id} has run for 6s.`,
+      `deadlock: Possible deadlock: a caller waits for job ${child}, while job ${parent!.id} has run for 6s.`,
     ]);
     await take('q', 1);
     assert.equal(await why('q'), ['keeping_up: 0 ready, 2 leased, in 0.1/s, out 0/s.']);
@@ -327,7 +330,7 @@ scenario(
     assert.equal(
       items.map(({ why, traffic }) => `${traffic!.in} ${why![0]!.sentence}`),
       [
-        '30 Full: 2 of 2, drops the oldest messages.',
+        '30 Full: 2 of 2 messages, so the oldest are dropped.',
         '30 No consumers, 30 waiting, oldest 1s.',
         '0 Paused: 0 ready, 0 leased, in 0/s, out 0/s.',
       ],

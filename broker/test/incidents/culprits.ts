@@ -123,7 +123,7 @@ const oneProjectFloods = flood(
   'one project floods',
   finding(
     'Late: 1 queue',
-    '\\d+% of the waiting messages have project 88213\\. Before the rise, none did\\. .*',
+    '\\d+% of the waiting messages have project 88213, against none before the rise\\. .*',
     'json.project:88213',
   ),
   {},
@@ -132,7 +132,7 @@ const oneProjectFloods = flood(
 const largerThanHistory = flood(
   'a flood that is larger than the history',
   // A record may know the culprit, if its look came before the history was trimmed.
-  /^Late: 1 queue[\s\S]*(so nothing could be compared|Before the rise, none did)\./,
+  /^Late: 1 queue[\s\S]*(so nothing could be compared|against none before the rise)\./,
   { log: 'x'.repeat(6_000) },
 );
 

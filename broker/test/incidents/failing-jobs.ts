@@ -13,24 +13,23 @@ const yenHasNoCents: Fault = ({ payload }) =>
 const noPayouts: Fault = ({ name }) => name === 'payout' && 'handler is not a function';
 
 /** A pattern for a whole paragraph. Each argument matches one line. */
-const lines = (...patterns: string[]) =>
-  new RegExp(`^${patterns.join('\n +')}(\\n +If this is normal: .*)?$`);
+const lines = (...patterns: string[]) => new RegExp(`^${patterns.join('\n +')}$`);
 
 const heading = (error: string, count: number) =>
   new RegExp(`^${error}: 1 queue, ${count} messages `);
 
 /** The lines of `queue why` below the error, if they blame web-3 and nothing else. */
 const blamesWorker = (count: number) => [
-  `All ${count} failures were on web-3\\. The other 3 workers had none in \\d+ jobs\\..*`,
+  `All ${count} failed attempts were on web-3\\. The other 3 workers failed none of \\d+ jobs in the last.*`,
   'chasqui queue consumers payments.*',
-  'Stop or repair web-3, then: .*',
+  'chasqui .*  \\(first stop or repair web-3\\)',
 ];
 
 /** The lines of `queue why` below the error, if they blame one value and nothing else. */
 const blamesValue = (count: number, value: string) => [
-  `All ${count} have ${value}\\. None of the \\d+ that succeeded did\\.`,
+  `All ${count} have ${value}, but none of the \\d+ that succeeded did\\.`,
   'chasqui queue browse payments .*',
-  'Make the workers accept such messages, then: .*',
+  'chasqui .*  \\(first make the workers accept such messages\\)',
 ];
 
 async function stopWorker(crew: Crew, advice: Printed, verb: string): Promise<void> {
@@ -130,7 +129,7 @@ const byChance: Incident = {
         // No such job has been tried again, so nothing shows that a redrive will work.
         const steps = [
           'chasqui queue browse payments --state dead',
-          'Fix the cause first, then: .*',
+          'chasqui .*  \\(first fix the cause of the error\\)',
         ];
         expectParagraphs(advice, [lines(`${count} dead letters: timeout.*`, ...steps)]);
         await advice.follow('queue redrive');

@@ -80,7 +80,9 @@ const badDeploy: Incident = {
       (pod) => pod.includes('7d9f4') && 'column "vat" does not exist',
     );
     return {
-      causes: [/^column "vat" does not exist: .*failures were on api-7d9f4-…, in 7 processes\./s],
+      causes: [
+        /^column "vat" does not exist: .*failed attempts were on api-7d9f4-…, in 7 processes\./s,
+      ],
       async repair(why) {
         await stop(why.says(/Stop or repair (\S+)…,/));
         await why.follow('queue redrive');
@@ -96,7 +98,7 @@ const noDns: Incident = {
       pod === 'web-3' && `getaddrinfo ENOTFOUND hooks.${tenantOf(job)}.test`;
     const stop = await runPods(scene, ['web-1', 'web-2', 'web-3', 'web-4'], errorOf);
     return {
-      causes: [/^getaddrinfo ENOTFOUND hooks\.#\.test: .*failures were on web-3\./s],
+      causes: [/^getaddrinfo ENOTFOUND hooks\.#\.test: .*failed attempts were on web-3\./s],
       async repair(why) {
         assert.not.match(why.text, 'tenant');
         await stop(why.says(/Stop or repair (\S+),/));
@@ -209,7 +211,7 @@ const shortLease: Incident = {
     await Promise.allSettled(slow.map((job) => job.ack()));
     await Promise.allSettled(again.map((job) => job.ack()));
     return {
-      causes: [/^Jobs outlast their lease.*it ends after 1s\. 4 acks came late/s],
+      causes: [/^Jobs outlast their lease.*ends after 1s, so 4 acks came late/s],
       async repair(why) {
         await why.follow('queue update');
         await queue.send(jobs(1));

@@ -54,7 +54,7 @@ const sickWorker: Incident = {
     const crew = await Crew.start(scene, 5, (_job, worker) => worker === 'web-3' && 'EROFS');
     return {
       // The record counts the failures up to the node's last look before the restart.
-      causes: [/^EROFS: 1 queue, 60 messages .*All \d+ failures were on web-3\./s],
+      causes: [/^EROFS: 1 queue, 60 messages .*All \d+ failed attempts were on web-3\./s],
       past: { queue: 'payments', cause: 'EROFS, on web-3' },
       async repair(why) {
         await crew.stop(why.says(/Stop or repair (\S+),/));

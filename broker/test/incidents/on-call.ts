@@ -38,7 +38,7 @@ export class Printed {
    * rest.
    */
   get bareCommands(): string[] {
-    return this.text.match(/(?<=^ +)chasqui .*/gm) ?? [];
+    return this.text.match(/(?<=^ +)chasqui (?!.* {2}\(first ).*/gm) ?? [];
   }
 
   paragraph(wanted: RegExp): Printed {
@@ -56,7 +56,8 @@ export class Printed {
 
   /** Runs the printed command that begins with these words. */
   follow(words: string, ...more: string[]): Promise<Printed> {
-    return type(...wordsOf(this.says(new RegExp(`(chasqui ${words}\\b.*)`))), ...more);
+    const line = this.says(new RegExp(`(chasqui ${words}\\b.*)`));
+    return type(...wordsOf(line.replace(/ {2}\(first .*/, '')), ...more);
   }
 }
 

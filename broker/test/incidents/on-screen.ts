@@ -24,7 +24,7 @@ const nodesShown = { keys: '<enter>', answer: /\[4 cluster\]/ };
 
 const expected: Readonly<Record<string, OnScreen>> = {
   'a broken worker': {
-    names: /EROFS.*All 60 failures were on web-3/,
+    names: /EROFS.*All 60 failed attempts were on web-3/,
     keys: 'R',
     answer: /60 messages ready now/,
   },
@@ -77,11 +77,11 @@ const expected: Readonly<Record<string, OnScreen>> = {
     names: /The disk of node1 is full.*purge a backlog/,
     ...nodesShown,
   },
-  'a dead node': { names: /n3 does not respond.*Your data is safe.*Start the node/, ...nodesShown },
+  'a dead node': { names: /n3 does not respond.*Start the node.*Your data is safe/, ...nodesShown },
   'a cut-off node': { names: /n3 is cut off.*Repair the network/, ...nodesShown },
   'one broken link': { names: /link between n1 and n3 is broken.*Repair the route/, ...nodesShown },
   'two dead nodes of three': {
-    names: /n[23] does not respond.*newsletter.*Start the node/,
+    names: /n[23] does not respond.*Start the node/,
     ...nodesShown,
   },
 };

@@ -37,7 +37,7 @@ const allSlower: Incident = {
       causes: [new RegExp(`^Late: 1 queue.*\n +queue orders: Late: [\\s\\S]*${changed.source}`)],
       past: { queue: 'orders', cause: 'slower jobs' },
       async repair(why) {
-        why.says(/Find out why the jobs take longer/);
+        why.says(/Check the services that the slow jobs call/);
         assert.not.match(why.text, /add consumers/i);
         queryMs = 10;
         isSending = false;

@@ -37,7 +37,7 @@ const hangingInput: Incident = {
         ),
       ],
       async repair(why) {
-        why.says(/, then: chasqui queue take-back/);
+        why.says(/take-back .* {2}\(first check/);
         isMended = true;
         await why.follow('queue take-back');
       },

@@ -107,7 +107,7 @@ export const blockedKey: Incident = {
         const advice = await why.follow('queue why');
         expectParagraphs(advice, [/^Blocked key "order-7"/]);
         (await advice.follow('queue browse')).says(/order-7/);
-        why.says(/fix its failure, then: chasqui queue retry/);
+        why.says(/chasqui queue retry .* {2}\(first fix the cause of its failure/);
         isFixed = true;
         await why.follow('queue retry');
         await scene.allDone('steps');

@@ -290,7 +290,7 @@ sqsTest(
     const why = JSON.stringify(await node.rest('GET', `/queues/${name}/why`));
     assert.match(
       why,
-      /Jobs outlast their lease: they take up to [\d.]+s, and it ends after 1s\. 2 acks came late/,
+      /Jobs outlast their lease: they take up to [\d.]+s, but the lease ends after 1s, so 2 acks came late/,
     );
     assert.not.match(why, 'See its log');
   },

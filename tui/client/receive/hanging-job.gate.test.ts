@@ -126,7 +126,7 @@ test('queue why advises a restart of a worker that too many hanging jobs have pa
         everyMs: 1,
         deadlineMs: 120_000,
       });
-      assert.is(advice, 'Start the workers. If hanging jobs have paused them, restart them.');
+      assert.is(advice, 'Start the workers, or restart them if hung jobs have paused them.');
     }),
   ));
 

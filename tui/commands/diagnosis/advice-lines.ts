@@ -1,8 +1,8 @@
-// Prints advice. A command on its own line is safe to run at once. Any other follows the step that
-// must come first.
+// Prints advice. A command that stands alone in its line is safe to run at once. Any other has the
+// step that must come first beside it.
 
-import { followedBy, withoutPermission } from '../../../proto/diagnosis/advice.ts';
-import type { Advice, Command } from '../../../proto/diagnosis/cause-row.ts';
+import { commandLines, withoutPermission } from '../../../proto/diagnosis/advice.ts';
+import { type Advice, type Command, wholeText } from '../../../proto/diagnosis/cause-row.ts';
 import type { RightsQuery } from '../../../proto/http/users.ts';
 import { advisedCommand } from '../../text/command-line.ts';
 import { type CommandContext, isForPerson } from '../command.ts';
@@ -22,6 +22,8 @@ export interface PrintedAdvice {
   readonly allow?: string;
   /** The one command that a script should run. */
   readonly command: string | undefined;
+  /** Only for a person, and so never in JSON: the action, and then any further advice. */
+  readonly lines?: readonly string[];
 }
 
 /** Writes an advised command for the broker of this invocation. */
@@ -65,10 +67,8 @@ function adviceFor({ mayChange, mayBrowse, isAdmin }: Reader, advice: Advice): A
   const [look, alsoLook] = offered.filter(mayRun);
   const looks = { look, ...(alsoLook && { alsoLook }) };
 
-  if (mayChange || advice.repair === undefined) {
-    return { ...looks, text: advice.text, repair: advice.repair };
-  }
-  return { ...looks, text: withoutPermission(advice) };
+  const { text, more, repair } = mayChange || !advice.repair ? advice : withoutPermission(advice);
+  return { ...looks, text, more, repair };
 }
 
 export function printedAdvice(
@@ -76,7 +76,8 @@ export function printedAdvice(
   context: CommandContext,
   reader: Reader,
 ): PrintedAdvice {
-  const { look, alsoLook, text, repair } = adviceFor(reader, advice);
+  const allowed = adviceFor(reader, advice);
+  const { look, alsoLook, repair } = allowed;
   const looks = [look, alsoLook]
     .filter((words) => words !== undefined)
     .map((words) => commandLine(context, words));
@@ -86,18 +87,13 @@ export function printedAdvice(
 
   return {
     look: looks,
-    advice: text,
+    advice: wholeText(allowed),
     ...(line && (repair.isSafe ? { next: line } : { afterRepair: line })),
     ...(allow && { allow: commandLine(context, allow) }),
     command: repair?.isForScripts ? line : looks[0],
+    ...(isForPerson(context) && { lines: commandLines(allowed, line) }),
   };
 }
 
-export const allowLines = ({ allow }: PrintedAdvice): string[] =>
-  allow ? [`If this is normal: ${allow}`] : [];
-
-export function adviceLines(printed: PrintedAdvice): string[] {
-  const { look, advice, next, afterRepair } = printed;
-  const lines = [...look, afterRepair ? followedBy(advice, afterRepair) : advice, next ?? ''];
-  return [...lines.filter((line) => line !== ''), ...allowLines(printed)];
-}
+/** The commands that only look, and then the action with its further advice. */
+export const adviceLines = ({ lines = [], look }: PrintedAdvice): string[] => [...look, ...lines];

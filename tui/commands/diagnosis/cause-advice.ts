@@ -11,13 +11,7 @@ import { findingAgeText, lastIncidentText } from '../../text/incident-text.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
-import {
-  adviceLines,
-  allowLines,
-  type PrintedAdvice,
-  printedAdvice,
-  type Reader,
-} from './advice-lines.ts';
+import { adviceLines, type PrintedAdvice, printedAdvice, type Reader } from './advice-lines.ts';
 
 /**
  * `repair` is the advice of an error whose messages must not be tried again before it was followed.
@@ -82,12 +76,12 @@ function presentText(reason: AdvisedReason): string {
   const { cause, sentence, facts, causes = [], examinedAt } = reason;
   const age = findingAgeText(examinedAt, Date.now()) ?? [];
   if (causes.length === 0) {
-    return block(sentence, findingsOf(reason).concat(age, adviceLines(reason)));
+    return block(sentence, findingsOf(reason).concat(adviceLines(reason), age));
   }
   // The sentence of `failing` also has the share of failed attempts.
   const isWhole = cause === 'failing' && causes.length === 1;
   const blocks = causes.map((one) =>
-    block(isWhole ? sentence : one.sentence, findingsOf(reason, one).concat(age, adviceLines(one))),
+    block(isWhole ? sentence : one.sentence, findingsOf(reason, one).concat(adviceLines(one), age)),
   );
   const others = Number(facts.dead ?? facts.retrying) - sumOf(causes, ({ count }) => count);
   if (others > 0 && causes.length >= listedCausesMax) {
@@ -95,8 +89,13 @@ function presentText(reason: AdvisedReason): string {
     blocks.push(`${about}${thousandsText(others)} more with other errors.`);
   }
 
-  const notes = [...(reason.details ?? []), ...allowLines(reason)];
-  return [blocks.join('\n'), ...notes.map(safeText)].join('\n  ');
+  return [blocks.join('\n'), ...(reason.details ?? []).map(safeText)].join('\n  ');
+}
+
+/** The lines that say how to declare the states of a verdict normal. */
+export function offerLines(verdict: readonly AdvisedReason[]): string[] {
+  const commands = new Set(verdict.flatMap(({ allow }) => allow ?? []));
+  return Array.from(commands, (command) => safeText(`If this is normal: ${command}`));
 }
 
 /** A sentence with indented lines below it. All of it is escaped. */

@@ -78,17 +78,17 @@ test('why lists the worst cause first, with the totals of all its queues', () =>
       `smtp 421 try later, id #: 5 queues, 17 messages (cause ${smtp})`,
       '  queue mail-1: 3 waiting for a retry, 2 dead letters.',
       `    chasqui queue browse mail-1 --state retrying --search cause:${smtp}`,
-      `    Fix the cause first, then: chasqui queue retry mail-1 --search cause:${smtp}`,
+      `    chasqui queue retry mail-1 --search cause:${smtp}  (first fix the cause of the error)`,
       `    chasqui queue browse mail-1 --state dead --search cause:${smtp}`,
-      `    Fix the cause first, then: chasqui queue redrive mail-1 --search cause:${smtp}`,
+      `    chasqui queue redrive mail-1 --search cause:${smtp}  (first fix the cause of the error)`,
       '    If this is normal: chasqui queue update mail-1 --allow-failures 100%',
       '  queue mail-2: 3 waiting for a retry.',
       '  queue mail-3: 3 waiting for a retry.',
       '  queue mail-4: 3 waiting for a retry.',
       '  queue mail-5: 3 waiting for a retry.',
       '  chasqui queue why mail-1',
-      `  Fix the cause first, then: chasqui cause retry ${smtp}`,
-      `  Fix the cause first, then: chasqui cause redrive ${smtp}`,
+      `  chasqui cause retry ${smtp}  (first fix the cause of the error)`,
+      `  chasqui cause redrive ${smtp}  (first fix the cause of the error)`,
     ];
     assert.equal(out.split('\n').slice(0, lines.length), lines);
     assert.match(

@@ -138,7 +138,7 @@ function advised(
  * The advice for all queues of a cause. Evidence from a few of them does not make a repair of all
  * safe.
  */
-export function adviceForAll({
+function adviceForAll({
   id,
   kind,
   title,
@@ -153,7 +153,7 @@ export function adviceForAll({
     return [generalAdvice(kind, facts)];
   }
   if (kind === 'error' && isThrottling(title)) {
-    return [{ text: throttlingAdvice }];
+    return [throttlingAdvice];
   }
   const repairAll = (verb: string): Advice => ({
     text,

@@ -47,13 +47,13 @@ test('why shows each cause with its own advice, and no redrive at once without e
     const { out } = await run('queue why q', onTerminal);
     assert.equal(out.replace(/cause:\w{8}/g, 'cause:ID').split('\n'), [
       '30 dead letters: amount is not valid.',
-      '  All 30 have currency JPY. None of the 57 that succeeded did.',
+      '  All 30 have currency JPY, but none of the 57 that succeeded did.',
       "  chasqui queue browse q --state dead --search 'cause:ID json.currency:JPY'",
-      '  Make the workers accept such messages, then: chasqui queue redrive q --search cause:ID',
+      '  chasqui queue redrive q --search cause:ID  (first make the workers accept such messages)',
       '1 dead letter: timeout.',
       '  chasqui queue browse q --state dead --search cause:ID',
-      '  Fix the cause first, then: chasqui queue redrive q --search cause:ID',
-      '  If this is normal: chasqui queue update q --allow-failures 75%',
+      '  chasqui queue redrive q --search cause:ID  (first fix the cause of the error)',
+      'If this is normal: chasqui queue update q --allow-failures 75%',
       '',
     ]);
     const [{ cause, facts, command, causes }] = (await run('queue why q')).rows;
@@ -80,11 +80,12 @@ test('why names a sick worker, and the list of workers shows its failures', () =
     const { out } = await run('queue why q', onTerminal);
     assert.match(
       out,
-      '45 dead letters: EROFS.\n  All 45 failures were on web-2. The other worker had none in 45 jobs.',
+      '45 dead letters: EROFS.\n  All 45 failed attempts were on web-2. The other worker failed none of 45 jobs in the last',
     );
     await chasqui.queue('q').send({ payload: 1 });
     await chasqui.queue('q').receiveBatch({ consumer: 'web-2' });
-    const advice = 'consumers q --workers\n  Stop or repair web-2, then: chasqui queue redrive q\n';
+    const advice =
+      'consumers q --workers\n  chasqui queue redrive q  (first stop or repair web-2)\n';
     assert.match((await run('queue why q', onTerminal)).out, advice);
     const { rows } = await run('queue consumers q --workers');
     assert.equal(

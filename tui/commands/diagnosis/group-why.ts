@@ -4,11 +4,11 @@ import { comparedVerdict } from '../../operations/compared-verdict.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { noIncidentText } from '../../text/incident-text.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand, isForPerson } from '../command.ts';
 import type { GroupKind } from '../groups/group-kind.ts';
 import { text } from '../print/view.ts';
 import { readerOf } from './advice-lines.ts';
-import { type AdvisedReason, reasonText, withAdvice } from './cause-advice.ts';
+import { type AdvisedReason, offerLines, reasonText, withAdvice } from './cause-advice.ts';
 import { noteSlowComparison } from './more-time.ts';
 import { pastFlag, pastText } from './past-incidents.ts';
 
@@ -26,8 +26,7 @@ export const why = (kind: GroupKind) =>
       `chasqui ${kind.noun} why ${kind.example} --json | jq -r '.cause'`,
     ],
     client: true,
-    view: () =>
-      text((row: AdvisedReason | Incident) => ('cause' in row ? reasonText(row) : pastText(row))),
+    view: () => text(rowText),
     async *run({ args: { name }, options: { past }, context }) {
       const { client, call } = context;
       const groups = kind.calls(await client());
@@ -47,9 +46,19 @@ export const why = (kind: GroupKind) =>
         return verdict(healthFromCounts(await groups.info(name, call)), false);
       });
       const reader = await readerOf(context, { kind: kind.word, name });
-      for (const reason of reasons) {
-        yield withAdvice(reason, reasons, { noun: kind.noun, name }, context, reader);
+      const group = { noun: kind.noun, name };
+      const advised = reasons.map((one) => withAdvice(one, reasons, group, context, reader));
+      yield* advised;
+      if (isForPerson(context)) {
+        yield* offerLines(advised).map((offer) => ({ offer }));
       }
       noteSlowComparison(reasons, context);
     },
   });
+
+function rowText(row: AdvisedReason | Incident | { readonly offer: string }): string {
+  if ('offer' in row) {
+    return row.offer;
+  }
+  return 'cause' in row ? reasonText(row) : pastText(row);
+}

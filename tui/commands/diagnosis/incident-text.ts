@@ -1,24 +1,18 @@
-// The text of `chasqui why`. An incident has at most three lines: its headline, its numbers, and
-// the way out.
+// The text of `chasqui why`. Below its headline, an incident has one line each for its fact, its
+// culprit and its action. A last line has its other causes and queues, if there are any.
 
-import { followedBy, joinedAdvice } from '../../../proto/diagnosis/advice.ts';
 import { groupCount, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
 import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
-import type { BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
-import { causesInGroup, scopeText, stateSentences } from '../../operations/current-incidents.ts';
-import {
-  adviceOfBroker,
-  type Examined,
-  examine,
-  groupNameOf,
-  withExamined,
-} from '../../operations/examine-group.ts';
+import type { CurrentIncident, Reason } from '../../client/client.ts';
+import { scopeText } from '../../operations/current-incidents.ts';
+import { adviceOfBroker, groupNameOf } from '../../operations/examine-group.ts';
+import { reportOn } from '../../operations/incident-report.ts';
 import { clockText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { type PrintedAdvice, printedAdvice, readerOf } from './advice-lines.ts';
 import { block } from './cause-advice.ts';
-import { adviceForAll, fetchVerdicts, noTroubleText } from './cause-text.ts';
+import { fetchVerdicts, noTroubleText } from './cause-text.ts';
 
 /** Writes the lines of each incident. Its advice is that of its worst queue or subscription. */
 export async function incidentTexts(
@@ -45,29 +39,29 @@ function incidentText(
   verdict: readonly Reason[],
   print: (advice: Advice) => PrintedAdvice,
 ): string {
-  const listed = causesInGroup(incident, groupsOf(incident)[0]);
-  const examined = listed.map(
-    (cause) => cause.affected[0] && examine(cause, cause.affected[0], verdict),
-  );
-  const causes = listed.map((cause, index) => withExamined(cause, [examined[index]]));
-  const lead = causes[0]!;
-
-  const numbers = [...(lead.details ?? []), ...stateSentences(incident, causes, verdict)];
+  const { fact, culprits, advice, otherFacts } = reportOn(incident, groupsOf(incident)[0], verdict);
   if (incident.harm === 'none') {
-    return block(`${headline(incident)} ${numbers.join(' ')} ${noTroubleText}`, []);
+    return block([headline(incident, false), fact, noTroubleText].join(' '), []);
   }
 
-  const culprits = examined.flatMap((one) => culpritSentence(incident, one));
-  const state = [...numbers, ...culprits].join(' ');
-  const ofBroker = adviceOfBroker(lead);
-  const advice = print(ofBroker ?? adviceOfQueues(causes, examined));
-  const lines = [state, adviceLine(advice, ofBroker !== undefined)];
-  return block(headline(incident), lines.filter(Boolean));
+  const { lines: [action] = [], look } = print(advice[0]!);
+  const hasLook = adviceOfBroker(incident.causes[0]!) && look.length > 0;
+  const lines = [
+    fact,
+    ...culprits.map(({ sentence }) => sentence),
+    action,
+    [...otherFacts, ...(hasLook ? [`See: ${look.join('; ')}`] : [])].join(' '),
+  ];
+  return block(
+    headline(incident, culprits.length > 0),
+    lines.filter((line): line is string => Boolean(line)),
+  );
 }
 
 /** The first line, in the form of `why --past`. It has the id that the `cause` commands take. */
-function headline(incident: CurrentIncident): string {
-  const { title, summary, since, causes } = incident;
+function headline(incident: CurrentIncident, hasCulpritLine: boolean): string {
+  const { title, since, causes } = incident;
+  const summary = hasCulpritLine ? withoutCulprit(incident) : incident.summary;
   const [group] = groupsOf(incident);
   const isOfOne = groupCount(incident) === 1;
   const isOfDevice = causes[0]!.facts.client !== undefined;
@@ -79,36 +73,10 @@ function headline(incident: CurrentIncident): string {
   return `${where}${title}${start}${summary ? `: ${summary}` : ''}${id}.`;
 }
 
-/** The sentence about a culprit, unless the headline has taken it from the incident's record. */
-function culpritSentence({ summary, causes }: CurrentIncident, examined?: Examined): string[] {
-  const culprit = examined?.compared.find(({ search, name }) => search ?? name);
-  const isInHeadline = examined?.group.examinedAt && summary && summary !== causes[0]!.title;
-  return culprit && !isInHeadline ? [culprit.sentence] : [];
-}
-
-function adviceOfQueues(
-  causes: readonly BrokerCause[],
-  examined: readonly (Examined | undefined)[],
-): Advice {
-  const all = causes.map((cause, index) => {
-    const isWideError = cause.kind === 'error' && groupCount(cause) > 1;
-    const own = isWideError ? undefined : examined[index]?.advice[0];
-    // `cause resume` would also resume the paused queues of other incidents.
-    const general = cause.kind === 'error' ? adviceForAll(cause)[0]! : { text: cause.advice };
-    return own ?? general;
-  });
-  return joinedAdvice(all);
-}
-
-function adviceLine(
-  { look, advice, next, afterRepair }: PrintedAdvice,
-  needsLook: boolean,
-): string {
-  if (afterRepair) {
-    return followedBy(advice, afterRepair);
+/** The summary of an incident whose culprit has a line of its own. */
+function withoutCulprit({ summary, causes: [lead] }: CurrentIncident): string | undefined {
+  if (lead!.kind === 'error') {
+    return lead!.title;
   }
-  if (next) {
-    return `${advice} Run: ${next}`;
-  }
-  return needsLook && look.length > 0 ? `${advice} See: ${look.join('; ')}` : advice;
+  return lead!.kind === 'falling_behind' ? undefined : summary;
 }

@@ -97,7 +97,8 @@ test('a finding from a record has its age', () => {
   const late = { ...keepsUp, cause: 'falling_behind', findings: flood.findings, examinedAt };
   return withAnswers(
     (path) => (path.includes('/why') ? [late] : 'route_not_found'),
-    async (run) => assert.match((await run('queue why q')).out, 'do.\n  This finding is 2h old.\n'),
+    async (run) =>
+      assert.match((await run('queue why q')).out, /do\.\n.*\n {2}This finding is 2h old\.\n/s),
   );
 });
 

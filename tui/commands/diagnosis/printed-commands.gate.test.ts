@@ -11,7 +11,7 @@ const hourMs = 3_600_000;
 /** Returns all commands in the text of `why`, as the arguments that sh and bash both pass on. */
 async function printedBy({ run }: CommandRig, words: readonly string[]): Promise<string[][]> {
   const { out } = await run(words, { terminal: { stdout: true } });
-  return (out.match(/(?<=^ +|, then: )chasqui .*/gm) ?? []).map((command) => {
+  return (out.match(/(?<=^ +)chasqui .*?(?= {2}\(first |$)/gm) ?? []).map((command) => {
     assert.equal(wordsOf(command, 'bash'), wordsOf(command));
     return wordsOf(command);
   });

@@ -23,7 +23,7 @@ export const why = defineCommand({
   name: 'why',
   summary: 'Say what is wrong with the whole broker, the worst first',
   details:
-    'The text has up to three lines for each incident. JSON and --by-cause list the causes instead, by severity, with the findings of their worst queues. A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. The exit code is 0 even with problems.',
+    'The text gives each incident as a fact, a culprit and an action. JSON and --by-cause list the causes instead, by severity, with the findings of their worst queues. A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. The exit code is 0 even with problems.',
   arguments: { cause: optional('Id of one cause, to list all its queues and subscriptions') },
   options: {
     count: integer(

@@ -298,7 +298,10 @@ test('queue why says that the size of the history has ended kept ids, and only f
         return (await ana.queue('q').find(job.dedupId)) === undefined;
       });
       const { out } = await run('queue why q', onTerminal);
-      assert.match(out, /Kept ids ended after \S+, because the history reached --history-bytes/);
+      assert.match(
+        out,
+        /The ids of finished jobs were kept for only \S+, because the history reached --history-bytes/,
+      );
       assert.not((await causesOf('idle')).includes('kept_ids_cut'));
 
       await run('queue update q --keep-acked-ids no');

@@ -76,7 +76,7 @@ const places = ['0', '0<tab>', '1', '1<enter>', '0F'];
 test('P takes the same offer in every view, and : still opens the form', () =>
   withScreen({ given: lateWith([flood]) }, async (ui) => {
     await ui.resize(100, 24);
-    await ui.until(/may wait, then: P postpones them/);
+    await ui.until(/P postpones these messages/);
     for (const keys of places) {
       await ui.press(keys);
       assert.match(await ui.press('P'), /3 of 4 waiting.*json.project:88213 --when-idle/s, keys);

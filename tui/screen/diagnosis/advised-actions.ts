@@ -94,3 +94,12 @@ export function advisedOption(why: readonly Reason[]): string | undefined {
   const allowance = offer && (offer.startsWith('--late-after') ? 'lateAfter' : 'allowFailures');
   return fieldsOf(troubles)[0] ?? allowance ?? fieldsOf(why)[0];
 }
+
+/** The sentence above the form of `O` that says how to declare the present state normal. */
+export function offerText(why: readonly Reason[]): string | undefined {
+  const offers = why
+    .filter((reason) => !adviceOf(reason, anyQueue, undefined, why).hidesHang)
+    .flatMap(({ allowWith }) => allowWith ?? []);
+  const options = [...new Set(offers)].join(' and ');
+  return options === '' ? undefined : `If the present state is normal, set ${options}.`;
+}

@@ -80,7 +80,7 @@ test('home shows the troubled queues although the list of causes has never come'
     mock.method(client, 'why', timeOut);
   };
   return withScreen({ given }, async (ui) => {
-    assert.not.match(await ui.until(/! Falling behind +builds.*In 40\/s/s), 'in time');
+    assert.not.match(await ui.until(/! Falling behind +builds.*in 40\/s/s), 'in time');
   });
 });
 

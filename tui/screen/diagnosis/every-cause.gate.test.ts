@@ -9,15 +9,16 @@ import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { NodeRouter } from '../../../broker/router/node-router.ts';
 import { onlyLooks } from '../../../broker/test/incidents/on-call.ts';
-import { adviceOf } from '../../../proto/diagnosis/advice.ts';
+import { adviceOf, commandLines, generalAdvice } from '../../../proto/diagnosis/advice.ts';
+import { wholeText } from '../../../proto/diagnosis/cause-row.ts';
 import { nodeRowOf, nodeRows } from '../../../proto/diagnosis/node-causes.ts';
 import { causes, rowOf, severityOf, shortOf } from '../../../proto/diagnosis/verdict.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { type CommandRig, withCommands } from '../../commands/test/with-commands.ts';
 import { verbs } from '../../commands/verbs.ts';
-import { keysOf } from '../keys.ts';
 import { lineText } from '../terminal/line.ts';
 import { detailsOf, TestScreen } from '../test/with-screen.ts';
+import { actionText } from './advice-text.ts';
 import { calmQueue, nodeCases, queueCases, secret } from './test/cause-cases.ts';
 
 const onTerminal = { terminal: { stdout: true } };
@@ -70,7 +71,9 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
     [[cause, says]],
   );
   const [reason] = rows;
-  const { text, key, repair } = adviceOf(reason, { noun: 'queue', name: 'q' });
+  const advice = adviceOf(reason, { noun: 'queue', name: 'q' });
+  const { key, repair } = advice;
+  const text = wholeText(advice);
   if (key?.[0] === 'options') {
     assert.ok(
       verbs['queue update'].fields.some(({ name }) => name === key[2]),
@@ -79,7 +82,8 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   }
   // A queue that waits for a sick node gets the advice of that node's cause.
   const documented = referenceRow(cause === 'sick_node' ? reason.facts.problem : cause);
-  assert.ok(documented.endsWith(`| ${text} |`), `the reference page lacks "${text}"`);
+  const usual = cause === 'dead_not_moved' ? generalAdvice(cause).text : text;
+  assert.ok(documented.endsWith(`| ${usual} |`), `the reference page lacks "${usual}"`);
   const listed = (await run('why')).rows;
   if (isHarmless) {
     return assert.equal(listed, []);
@@ -88,10 +92,10 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
     listed.map(({ kind, advice }) => [kind, advice]),
     [[cause, text]],
   );
-  const commands = [...reason.look, ...(repair ? [`chasqui ${repair.command.join(' ')}`] : [])];
+  const [action, ...more] = commandLines(advice, repair && `chasqui ${repair.command.join(' ')}`);
   for (const line of ['queue why q', 'why --by-cause']) {
     const { out } = await run(line, onTerminal);
-    expectParts(line, out, says, text, ...commands);
+    expectParts(line, out, says, action!, ...more, ...reason.look);
     assert.match(/chasqui .*/.exec(out)![0], onlyLooks);
   }
   if (!changedFromTheStart.includes(cause)) {
@@ -102,16 +106,23 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   const { home, map } = await lookAtScreen();
   const { title } = listed[0];
   const brief = (await run('why', onTerminal)).out;
-  expectParts('why', brief, 'queue q: ', shortOf(reason), text);
-  assert.is(brief.trimEnd().split('\n').length, 3, brief);
-  expectParts('home', home, shortOf(reason), text);
+  const [headline, ...lines] = brief.trimEnd().split('\n  ');
+  assert.match(headline!, /^queue q: /);
+  assert.equal(lines.slice(0, 2), [shortOf(reason), action]);
+
+  // A key that has no real message to act on gives way to its command.
+  const actions = [actionText(advice), action!.replace('  (', ' --context ana (')];
+  const hasAction = actions.some((one) => home.includes(`${shortOf(reason)} ${one}`));
+  assert.ok(hasAction || key?.[0] === 4, `home lacks "${actions[0]}" after its fact:\n${home}`);
+  expectParts('home', home, shortOf(reason), key?.[0] === 4 ? text : '');
+  assert.not.match(home + map + brief, /normal/i);
   // The start of the incident stands in for the ages.
   expectParts('home', home, ...(says.match(/\b\d+\b/g) ?? []));
   const start = says.split(/[ :,]+/, 2).join(' ');
   for (const once of [title, start, /(?<!chasqui queue \S+) q\b/]) {
     assert.ok(home.split(once).length <= 2, `home repeats "${once}":\n${home}`);
   }
-  expectParts('the map', map, says, text, key ? `${keysOf(key[0])[0]} ${key[1]}` : '');
+  expectParts('the map', map, says, actionText(advice));
 }
 
 /** Fails if a user who may not read the messages gets a private fact. */

@@ -1,17 +1,13 @@
 // The keys of an incident. Each acts on the incident's own messages and queues.
 
 import { groupCount, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
+import type { AdvisedKey } from '../../../proto/diagnosis/cause-row.ts';
 import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/current-incidents.ts';
-import {
-  adviceOfBroker,
-  type Examined,
-  examine,
-  groupNameOf,
-  withExamined,
-} from '../../operations/examine-group.ts';
+import { adviceOfBroker, groupNameOf } from '../../operations/examine-group.ts';
 import { hasCode } from '../../operations/has-code.ts';
+import { type IncidentReport, reportOn } from '../../operations/incident-report.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { openDeadLetters } from '../messages/dead-letters.ts';
 import { redriveMany } from '../messages/repair-actions.ts';
@@ -36,54 +32,54 @@ export function readGroup(screen: Screen, group?: AffectedGroup): Reading<Listed
 export const hasGroupChoice = (row: IncidentRow): boolean =>
   groupCount(row) > 1 && !row.hasEnded && !adviceOfBroker(row.causes[0]!);
 
-/**
- * Reads the findings and the advice for the queue or subscription that a cause lists first. The
- * findings are read less often than the list of causes. If a finding repeats a count, the cause
- * gets the finding's older counts, so the two agree.
- */
-export function readExamined(
-  screen: Screen,
-  listed: BrokerCause,
-): { cause: BrokerCause; worst?: Examined } {
-  const [group] = listed.affected;
-  if (group === undefined || adviceOfBroker(listed)) {
-    return { cause: listed };
+/** Reads the report on an incident in its chosen queue or subscription. */
+export function readReport(screen: Screen, row: IncidentRow): IncidentReport {
+  const { group, causes } = row;
+  if (group === undefined || adviceOfBroker(causes[0]!)) {
+    return reportOn(row, group, []);
   }
+
+  // Only a comparison finds the failures of one sick worker, and the live verdict is newer.
   const named = groupNameOf(group);
-  const live = () => readGroup(screen, group)?.value?.why ?? [];
-  const worst =
-    examine(listed, group, readComparison(screen, named).value ?? []) ??
-    examine(listed, group, readCompared(screen, named, live()));
-  if (worst === undefined) {
-    return { cause: listed };
-  }
-  const count = thousandsText(worst.group.messages ?? 0);
-  const isCountedTwice = worst.findings.some(
-    (finding) => listed.kind === 'error' || finding.includes(count),
-  );
-  return { cause: isCountedTwice ? withExamined(listed, [worst]) : listed, worst };
+  const compared = readComparison(screen, named).value ?? [];
+  const live = readCompared(screen, named, readGroup(screen, group)?.value?.why ?? []);
+  return reportOn(row, group, [...new Set([...live, ...compared])]);
 }
 
-/** The actions that repair an incident, the most useful first. Each has its own key. */
+/** The actions that repair an incident. The first is the one that its advice names. */
 export function repairsOf(screen: Screen, row: IncidentRow): Action[] {
-  const causes = row.hasEnded ? [] : causesInGroup(row, row.group);
-  const all = causes.flatMap((cause) => causeRepairs(screen, row, cause));
+  if (row.hasEnded) {
+    return [];
+  }
+
+  const errors = causesInGroup(row, row.group).filter(({ kind }) => kind === 'error');
+  const ofErrors = errors.flatMap((cause) => errorRepairs(screen, cause));
+  const advised = readReport(screen, row).advice.flatMap(
+    ({ key }) => ofErrors.find((action) => action.key === key?.[0]) ?? onGroup(screen, row, key),
+  );
+
+  const all = [...advised, ...ofErrors];
   return all.filter(({ key }, index) => index === all.findIndex((action) => action.key === key));
 }
 
-function causeRepairs(screen: Screen, row: IncidentRow, listed: BrokerCause): Action[] {
-  const { cause, worst } = readExamined(screen, listed);
-  const keys = worst?.advice.flatMap(({ key }) => key?.[0] ?? []) ?? [];
-  const isAdvised = (action: Action) =>
-    keys.some(
-      (key) => action.key === key || (key === 'deadLetters' && action.key === 'redriveAll'),
-    );
+/** The action of an advised key on the chosen queue or subscription, if it works now. */
+function onGroup(screen: Screen, row: IncidentRow, [key, , field]: Partial<AdvisedKey> = []) {
+  const action: (Action & Partial<VerbUse>) | undefined = actionsOnGroup(screen, row).find(
+    (one) => key !== undefined && one.key === key && !one.refusal,
+  );
+  if (action === undefined) {
+    return [];
+  }
 
   const where = groupCount(row) > 1 ? ` in ${row.group!.name}` : '';
-  const advised = actionsOnGroup(screen, row)
-    .filter((action) => isAdvised(action) && !action.refusal)
-    .map((action) => ({ ...action, inFooter: true, label: action.label + where }));
-  return cause.kind === 'error' ? [...errorRepairs(screen, cause), ...advised] : advised;
+  const shown = { ...action, inFooter: true, label: action.label + where };
+  if (field === undefined) {
+    return [shown];
+  }
+
+  // Another incident of the same queue may name another option.
+  const form = { ...action.form, focus: field };
+  return [verbAction(screen, { ...shown, verb: action.verb!, form })];
 }
 
 /**

@@ -1,19 +1,15 @@
-// The details of an incident: its counts, findings and advice, an example, and its curve.
+// The details of an incident: its fact, culprit and action, then evidence, an example and a curve.
 
 import { traitWords } from '../../../broker/core/diagnosis/trait-words.ts';
-import { joinedAdvice, withoutPermission } from '../../../proto/diagnosis/advice.ts';
+import { commandLines, withoutPermission } from '../../../proto/diagnosis/advice.ts';
 import { groupCount } from '../../../proto/diagnosis/affected-groups.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
 import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { rowOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
-import {
-  causesInGroup,
-  headlineOf,
-  scopeText,
-  stateSentences,
-} from '../../operations/current-incidents.ts';
-import { type Examined, groupNameOf } from '../../operations/examine-group.ts';
+import { causesInGroup, headlineOf, scopeText } from '../../operations/current-incidents.ts';
+import { groupNameOf } from '../../operations/examine-group.ts';
+import type { Culprit } from '../../operations/incident-report.ts';
 import { advisedCommand } from '../../text/command-line.ts';
 import { findingAgeText } from '../../text/incident-text.ts';
 import { shortDurationText, thousandsText, timeOfDayText } from '../../text/numbers.ts';
@@ -31,9 +27,9 @@ import { textWidth } from '../terminal/text-width.ts';
 import type { Token } from '../terminal/theme.ts';
 import { safetyOf } from '../views/cluster/safety.ts';
 import { readChart } from '../views/queues/chart-pane.ts';
-import { adviceText, allowLines, keyHint } from './advice-text.ts';
+import { actionText } from './advice-text.ts';
 import { isOfCluster } from './current-incidents.ts';
-import { openAction, readExamined, readGroup, repairsOf } from './incident-actions.ts';
+import { openAction, readReport, repairsOf } from './incident-actions.ts';
 import type { IncidentRow } from './shown-incidents.ts';
 import { incidentLook } from './verdict.ts';
 
@@ -60,15 +56,15 @@ const chartRowsMin = 6;
 /** The interval at which the example is read. That of an error needs a search. */
 const exampleEveryMs = 10_000;
 
-/** The needs of the parts. Home makes room for those of a single incident up to `explanation`. */
-const needs = { repair: 0, culprit: 1, explanation: 2, command: 3, curve: 4, example: 5 };
+/** The needs of the parts. Home makes room for those of a single incident up to `facts`. */
+const needs = { action: 0, culprit: 1, facts: 2, evidence: 3, curve: 4, example: 5, age: 6 };
 
 /** The rows that an incident needs at a width: for its explanation, and for all with the curve. */
 export function detailRows(screen: Screen, row: IncidentRow, width: number) {
   const parts = partsOf(screen, row, width, { hasFocus: true });
   const rowsOf = (some: readonly Part[]) => some.flatMap(({ lines }) => lines).length;
   return {
-    least: rowsOf(parts.filter(({ need }) => need <= needs.explanation)),
+    least: rowsOf(parts.filter(({ need }) => need <= needs.facts)),
     all: rowsOf(parts) + (row.group ? 1 : 0),
   };
 }
@@ -127,80 +123,61 @@ function partsOf(screen: Screen, row: IncidentRow, width: number, around: Surrou
     lines: text ? paragraph(text, width, token) : [],
   });
   if (row.hasEnded) {
-    return [part(needs.repair, 'This incident has ended. 0 goes to the worst one.')];
+    return [part(needs.action, 'This incident has ended. 0 goes to the worst one.')];
   }
 
   const { group } = row;
-  const read = causesInGroup(row, group).map((cause) => readExamined(screen, cause));
-  const causes = read.map(({ cause }) => cause);
-  const examined = read.flatMap(({ worst }) => worst ?? []);
-  const lead = causes[0]!;
+  const lead = causesInGroup(row, group)[0]!;
+  const { fact, culprits, advice, otherFacts, evidence, examinedAt } = readReport(screen, row);
 
-  const state = stateSentences(row, causes, readGroup(screen, group)?.value?.why ?? []);
-  const examinedAt = examined.find((one) => one.examinedAt && one.findings.length > 0)?.examinedAt;
-
-  const advice = joinedAdvice(
-    read.map(({ cause, worst }) => worst?.advice[0] ?? { text: cause.advice }),
-  );
-  const { text, command } = wayOut(screen, row, advice, around);
-  const allowed = group?.mayChange ? examined.flatMap((one) => one.advice) : [];
+  const [[action, ...more] = [], ...others] = advice.map((one) => wayOut(screen, row, one, around));
+  const otherActions = others.flatMap(([first]) => (first === action ? [] : first!));
   return [
     part(needs.culprit, headingOf(row, width, around).below, 'title'),
-    part(needs.culprit, lead.details?.join(' ')),
-    part(needs.culprit, state.join(' ')),
-    { need: needs.explanation, lines: safetyLines(screen, lead, width) },
-    ...findingParts(examined, width),
-    part(needs.explanation, findingAgeText(examinedAt, screen.connection.now()), 'muted'),
-    part(needs.repair, text),
-    part(needs.command, command, 'muted'),
-    { need: needs.explanation, lines: allowLines(allowed, width, around.hasFocus) },
-    part(needs.command, otherGroupsText(row), 'muted'),
+    part(needs.culprit, fact),
+    ...culprits.map((one) => ({ need: needs.culprit, lines: culpritLines(one, width) })),
+    { need: needs.action, lines: action ? actionLines(action, width) : [] },
+    { need: needs.culprit, lines: safetyLines(screen, lead, width) },
+    part(needs.facts, otherFacts.join(' '), 'muted'),
+    ...[...more, ...otherActions, ...evidence].map((text) => part(needs.evidence, text, 'muted')),
+    part(needs.evidence, otherGroupsText(row), 'muted'),
     {
       need: needs.example,
       lines: group ? exampleLines(screen, lead, lead.affected[0]!, width) : [],
     },
+    part(needs.age, findingAgeText(examinedAt, screen.connection.now()), 'muted'),
   ];
 }
 
-/** The findings of all causes, each once. Those that name a culprit get their rows first. */
-function findingParts(examined: readonly Examined[], width: number): Part[] {
-  const compared = examined.flatMap((one) => one.compared);
-  const sentences = new Set(examined.flatMap(({ findings }) => findings));
-  return Array.from(sentences, (sentence) => {
-    const culprit = culpritIn(sentence, compared);
-    const need = culprit ? needs.culprit : needs.explanation;
-    return { need, lines: paragraphWith(sentence, width, culprit) };
-  });
-}
-
 /**
- * The advice with its next step. That is its key, or else its command. `command` repeats the
- * effect of a key for a shell.
+ * The action of an advice, and then its further sentences. The action begins with its key if that
+ * works here, or else with its command.
  */
 function wayOut(screen: Screen, row: IncidentRow, advice: Advice, { hasFocus }: Surroundings) {
-  if (!advice.repair && advice.key?.[0] !== 'options') {
-    return { text: advice.text };
-  }
-  if (!row.group?.mayChange) {
-    return { text: withoutPermission(advice) };
-  }
-
-  const command = advice.repair && advisedCommand(screen.connection.target, advice.repair.command);
-  const action = repairsOf(screen, row).find(({ key }) => key === advice.key?.[0]);
-  if (!hasFocus || action === undefined || screen.refusalOf(action) !== undefined) {
-    return { text: adviceText(advice, command) };
+  const { key, repair, more } = advice;
+  const needsPermission = repair !== undefined || typeof key?.[0] === 'string';
+  if (needsPermission && !row.group?.mayChange) {
+    return commandLines(withoutPermission(advice), undefined);
   }
 
-  // The key of a postponement does not say which messages it selects.
-  const text = adviceText(advice, keyHint(advice));
-  return { text, command: action.key === 'postpone' ? command : undefined };
+  const action = repairsOf(screen, row).find((one) => one.key === key?.[0]);
+  if (hasFocus && action !== undefined && screen.refusalOf(action) === undefined) {
+    return more ? [actionText(advice), more] : [actionText(advice)];
+  }
+  return commandLines(advice, repair && advisedCommand(screen.connection.target, repair.command));
 }
 
-/** The words that name the culprit in a finding, such as `customer Megacorp`. */
-function culpritIn(sentence: string, compared: Examined['compared']): string | undefined {
-  const { search, name } = compared.find((finding) => finding.sentence === sentence) ?? {};
-  return search === undefined ? name : traitWords(search).object;
+/** Wraps an action, and gives the key at its start the colour of keys. */
+function actionLines(action: string, width: number): Line[] {
+  const key = /^\S(?= )/.exec(action)?.[0];
+  return paragraphWith(action, width, key).map((line) =>
+    line.map((part) => (part.token ? span(part.text, 'key') : part)),
+  );
 }
+
+/** Wraps a culprit's sentence, and stresses the words that name it, such as `customer Megacorp`. */
+const culpritLines = ({ sentence, search, name }: Culprit, width: number): Line[] =>
+  paragraphWith(sentence, width, search === undefined ? name : traitWords(search).object);
 
 /** The start of an incident for the border, as precise as the width allows. */
 function noteOf({ connection }: Screen, { since, hasEnded }: IncidentRow, width: number): string {
@@ -229,7 +206,7 @@ function arranged(
   }));
   const textRows = curve ? height - chartRowsMin : height;
   const essentialLines = spaced
-    .filter(({ need }) => need <= needs.explanation)
+    .filter(({ need }) => need <= needs.facts)
     .flatMap(({ lines }) => lines);
   if (height < roomyHeight || essentialLines.length > textRows) {
     return fitted(

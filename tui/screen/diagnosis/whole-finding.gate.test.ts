@@ -45,10 +45,14 @@ test('home shows a long error, its finding and its advice whole, also on a small
       assert.ok(details.includes(errorLine(error)), ui.text);
       assert.match(
         details,
-        /All 32 have currency .?Japanese yen.?\. None of the \d+ that succeeded did\./,
+        /All 32 have currency .?Japanese yen.?, but none of the \d+ that succeeded did\./,
         ui.text,
       );
-      assert.match(details, 'Make the workers accept such messages, then: D repairs them', ui.text);
+      assert.match(
+        details,
+        'M redrives the 32 dead letters. First make the workers accept such messages.',
+        ui.text,
+      );
     }
   });
 });
@@ -63,12 +67,12 @@ test('chasqui why gives each of the ten worst queues its own finding', () =>
     );
     const { out } = await run('why --by-cause', onTerminal);
     for (const bad of currencies.slice(0, 10)) {
-      assert.match(out, `queue pay-${bad}: 32 dead letters.\n    All 32 have currency ${bad}.`);
+      assert.match(out, `queue pay-${bad}: 32 dead letters.\n    All 32 have currency ${bad},`);
     }
     assert.match(out, 'and 1 more');
   }));
 
-test('an answer or a pane has the numbers of one reading, although a message failed between two', () =>
+test('a culprit gives up its count if a message failed between two readings', () =>
   withCommands(async ({ run }) => {
     stopRecording();
     await using client = await connect({ context: 'ana' });
@@ -92,10 +96,10 @@ test('an answer or a pane has the numbers of one reading, although a message fai
       [32, '32 dead letters: amount is not valid.'],
     );
     await using ui = new TestScreen(client);
-    await ui.until(/All 32/);
+    await ui.until(/currency JPY/);
     for (const text of [(await run('why', onTerminal)).out, detailsOf(ui)]) {
-      assert.match(text, /32 dead letters.*All 32 have/s);
-      assert.not.match(text, /31 (dead|mess)|redrive 31/);
+      assert.match(text, /31 dead letters\.\s+All sampled failures have currency JPY/);
+      assert.not.match(text, /\b32 (dead|have)|redrive 32/);
     }
   }));
 
@@ -109,7 +113,7 @@ test('after HTTP 429, home names the rate and offers no retry', () => {
 
   stopRecording();
   return withScreen({ given }, async (ui) => {
-    await ui.until(/--rate/);
+    await ui.until(/O sets a rate/);
     assert.not.match(ui.text, 'R retry');
     assert.match(await ui.press('R'), 'A retry would repeat the burst');
   });

@@ -42,7 +42,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
   },
   full: {
     health: { symptoms: { full: { limit: 'maxLength', used: 50, max: 50 } } },
-    says: 'Full: 50 of 50, refuses new messages.',
+    says: 'Full: 50 of 50 messages, so new messages are refused.',
   },
   quota_full: {
     health: {
@@ -63,7 +63,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
   },
   dead_not_moved: {
     health: { symptoms: { notMoved: { target: 'morgue', reason: 'setter_has_no_right' } } },
-    says: 'Dead letters cannot move to morgue: setter has no right.',
+    says: 'Dead letters cannot move to morgue: the user who set --dead-to has lost the permission.',
   },
   lease_too_short: {
     health: {
@@ -73,7 +73,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
         lateAcks: [{ count: 6, runMs: 8_020, leaseMs: 5_000 }],
       },
     },
-    says: 'Jobs outlast their lease: they take up to 8s, and it ends after 5s. 6 acks came late.',
+    says: 'Jobs outlast their lease: they take up to 8s, but the lease ends after 5s, so 6 acks came late.',
   },
   failing: {
     health: {
@@ -97,7 +97,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
   paused: { health: { counts, paused: true }, says: 'Paused, 50 waiting.' },
   webhook_waiting: {
     health: { counts, symptoms: { webhookWaiting: { node: 'n1', max: 256 } } },
-    says: 'Webhook waits for a connection: all webhooks of n1 share 256. 50 waiting.',
+    says: 'Webhook waits for a connection: all 256 of n1 are in use. 50 waiting.',
   },
   dead_letters_wait: {
     health: { counts, consumers: 0, symptoms: { holdsDeadLetters: true } },
@@ -112,7 +112,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
       counts,
       symptoms: { awaited: { message: '1-2' }, held: { ...held, since: now - 9_000 } },
     },
-    says: 'Possible deadlock: a caller waits for 1-2, while 1-1 has run for 9s.',
+    says: 'Possible deadlock: a caller waits for job 1-2, while job 1-1 has run for 9s.',
   },
   held_too_long: {
     health: { symptoms: { held, holders: { '1-1': secret } } },
@@ -123,7 +123,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
       counts: { ready: 7, dead: 0 },
       symptoms: { blocked: { message: '1-1', attempts: 1, blocks: 7 }, keys: { '1-1': secret } },
     },
-    says: `Blocked key "${secret}": 1-1 failed and is retried, 7 waiting behind it.`,
+    says: `Blocked key "${secret}": 1-1 waits for a retry, with 7 waiting behind it.`,
   },
   postponed: {
     health: {
@@ -159,7 +159,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
         keys: { '1-1': secret },
       },
     },
-    says: `Key "${secret}" is at its limit of 2 leased. Its other messages wait.`,
+    says: `Key "${secret}" is at its limit of 2 leased, so its other messages wait.`,
   },
   rate_limited: {
     health: { counts, options: { leaseMs: 30_000, rate: '5/s' }, symptoms: { rateUsedUp: true } },
@@ -181,7 +181,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     health: {
       symptoms: { keptIdsCut: { partition: 1, since, keptMs: 20_000, limit: 'historyBytes' } },
     },
-    says: 'Kept ids ended after 20s, because the history reached --history-bytes.',
+    says: 'The ids of finished jobs were kept for only 20s, because the history reached --history-bytes.',
   },
   dedup_full: {
     health: { symptoms: { forgetsIds: { partition: 1, since, earlyMs: 60_000 } } },

@@ -284,7 +284,7 @@ test('the map names the workers, and marks one that fails every job while the ot
     }
   };
   await withScreen({ view: 'flow', given }, async (ui) => {
-    await ui.until(/admin .*▶ ✖ web-2.*▶ a, b .*All 30 failures were on web-2/s);
+    await ui.until(/admin .*▶ ✖ web-2.*▶ a, b .*All 30 failed attempts were on web-2/s);
   });
 });
 

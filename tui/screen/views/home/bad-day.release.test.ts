@@ -62,7 +62,7 @@ async function expectSameInWhy(): Promise<void> {
   expectRanks(headlines.map((line) => line.replace(':', '').replace(/ since .*?: /, ': ')));
 
   assert.ok(text.split('\n').length <= 40, text);
-  assert.match(text, 'may wait, then: chasqui queue postpone sync --search json.connection:c-77');
+  assert.match(text, 'chasqui queue postpone sync --search json.connection:c-77');
   assert.not.match(text, 'If this is normal');
 }
 

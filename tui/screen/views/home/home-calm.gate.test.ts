@@ -86,15 +86,13 @@ test('home stays calm while a user sends three messages and receives them by han
     }
   }));
 
-test('a warning says how to declare it normal, and O opens that option of the worst queue', () =>
+test('only the form of O says how to declare a warning normal, and it opens at that option', () =>
   withScreen({ given: lateQueues(['bills', 'orders']) }, async (ui) => {
-    const offer = /Normal\? O sets --late-after \w+/;
     await ui.resize(80, 24);
-    await ui.until(offer);
-    assert.match(await ui.press('<tab>'), 'Normal? Set --late-after');
-    assert.is((await ui.press('1')).split(offer).length, 2, ui.text);
+    assert.not.match(await ui.until(/Start the workers/), /normal/i);
+    assert.not.match(await ui.press('1'), /normal/i);
 
-    assert.match(await ui.press('0O'), 'Options of bills');
+    assert.match(await ui.press('0O'), /Options of bills.*is normal, set --late-after \w+\./s);
     await ui.press('<ctrl-u>1h<enter>');
     await ui.until(/no consumers +orders/);
   }));

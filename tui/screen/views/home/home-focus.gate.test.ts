@@ -341,12 +341,12 @@ test('in a finding, only the culprit and the keys stand out', () =>
     await notice(ui, /All 32 have/);
 
     const { lines } = ui.frame.picture.panes[0]!;
-    const sentences = lines.filter((line) => /dead letters|All 32|Make the/.test(lineText(line)));
+    const sentences = lines.filter((line) => /dead letters|All 32|make the/.test(lineText(line)));
     const stressed = sentences.flat().filter(({ token, text }) => token && text !== '');
     assert.is(sentences.length, 3);
     assert.equal(
       stressed.map(({ text }) => text),
-      ['currency JPY'],
+      ['currency JPY', 'M'],
     );
   }));
 

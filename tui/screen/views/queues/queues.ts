@@ -1,7 +1,6 @@
 // The views of queues and of subscriptions. Both are called groups, and they differ in little more
 // than a filter.
 
-import { adviceOf } from '../../../../proto/diagnosis/advice.ts';
 import { failureCauses } from '../../../../proto/diagnosis/missing-comparison.ts';
 import { runTimeWords } from '../../../../proto/diagnosis/words.ts';
 import { groupOptions } from '../../../../proto/options.ts';
@@ -18,8 +17,13 @@ import {
   thousandsText,
   timeLeftText,
 } from '../../../text/numbers.ts';
-import { allowLines, reasonText } from '../../diagnosis/advice-text.ts';
-import { advisedOption, advisedPostpone, advisedRetry } from '../../diagnosis/advised-actions.ts';
+import { reasonText } from '../../diagnosis/advice-text.ts';
+import {
+  advisedOption,
+  advisedPostpone,
+  advisedRetry,
+  offerText,
+} from '../../diagnosis/advised-actions.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
 import { refusalLines } from '../../diagnosis/refusals.ts';
@@ -264,7 +268,7 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
       label: 'options',
       values,
       refusal,
-      form: { title: `Options of ${name}`, focus },
+      form: { title: `Options of ${name}`, text: group && offerText(group.why), focus },
     }),
     verbAction(screen, {
       verb: `${noun} pause`,
@@ -386,14 +390,12 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
   const present = [...new Set([...troublesIn(why), ...why])].flatMap((reason) =>
     signedLines(lookOf(reason), reasonText(reason, compared), width),
   );
-  const advice = why.map((reason) => adviceOf(reason, named, undefined, compared));
   const past = lastIncidentLines(screen, named, troublesIn(why).length === 0, width);
   return {
     verdict: [
       ...present,
       ...(duplicates ? signedLines(harmlessLook, duplicatesSentence(duplicates), width) : []),
       ...refusalLines(screen, named, width),
-      ...allowLines(advice, width),
       ...past,
     ],
     counts: Object.entries(states).map(([state, count]) => [

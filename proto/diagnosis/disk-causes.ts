@@ -178,7 +178,8 @@ export const diskFullRow = nodeRow({
   ],
   advise(facts): Advice {
     // That event exists only for a disk below the minimum.
-    const hint = facts.freeBytes === undefined ? ' The events name the largest one.' : '';
+    const hint =
+      facts.freeBytes === undefined ? " The cluster's events name the largest backlog." : '';
     const makeRoom = roomWords(facts, hint);
     const drain = facts.spare
       ? ` Other nodes have room, so an admin can also run: chasqui cluster drain ${facts.spare}`

@@ -184,7 +184,7 @@ test('the row of a rule tells all its searches and conditions, also after its ti
 
   assert.is(
     rowFor(ruleWith({ or: ['b:2'], whenIdle: true, maxLeased: 6, until: now - 1 })).sentence,
-    '9 postponed: matches of a:1 or b:2 run when no other message can be delivered, at most 6 at once. ana set this rule. It covers no new messages. The rest get at least every tenth delivery.',
+    '9 postponed: matches of a:1 or b:2 run when no other message can be delivered, at most 6 at once. ana set this rule. It covers no new messages. The postponed ones get at least every tenth delivery.',
   );
   assert.equal([lookAt({}), lookAt({ featureLevel: 8 })], ['postponed', 'scheduled']);
 });

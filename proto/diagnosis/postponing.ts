@@ -75,7 +75,7 @@ function endText({ endsInMs = 0, whenIdle }: KnownRule): string {
   if (endsInMs > 0) {
     return `It ends in ${ageWords(endsInMs)}.`;
   }
-  const rest = whenIdle ? ' The rest get at least every tenth delivery.' : '';
+  const rest = whenIdle ? ' The postponed ones get at least every tenth delivery.' : '';
   return `It covers no new messages.${rest}`;
 }
 

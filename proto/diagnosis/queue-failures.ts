@@ -30,6 +30,7 @@ import {
   deadLetterWords,
   errorWords,
   fullQuotaText,
+  splitFirstSentence,
   webhookStopText,
 } from './words.ts';
 
@@ -99,7 +100,7 @@ function adviseOnOutage({ facts, own }: Asked): Advice {
     };
   }
   if (isThrottling(error)) {
-    return { look, ...throttlingAdvice };
+    return { ...throttlingAdvice, look, more: undefined };
   }
   return { look, text: 'Repair the target, and delivery continues by itself.' };
 }
@@ -154,7 +155,8 @@ export const failureRows = [
     allowance: ({ overflow }) => (overflow === 'drop-oldest' ? allowedLosses : undefined),
     sentence: (facts) => `Full${facts.limit === 'disk' ? ' disk' : ''}: ${fullText(facts)}`,
     title: 'Full',
-    short: (facts) => capitalized(fullText(facts)),
+    short: (facts) =>
+      facts.limit === 'disk' ? capitalized(fullText(facts)) : `It holds ${fullText(facts)}`,
     summary: ({ limit }) =>
       limit && `at the limit of --max-${limit === 'maxBytes' ? 'bytes' : 'length'}`,
     effect({ limit, overflow }) {
@@ -213,13 +215,13 @@ export const failureRows = [
     title: 'A quota is full',
     short: ({ largest, dropped }) =>
       dropped === undefined
-        ? `New messages are refused, and the largest part of the quota is ${largest}.`
-        : `No member of this group has room, so it has dropped its ${dropped} oldest messages.`,
+        ? `New messages are refused (largest part of the quota: ${largest}).`
+        : `The quotas of all members are full, so the group has dropped its ${dropped} oldest messages.`,
     effect: 'overQuota',
     heading: ({ user }) => ({ title: `The quota of ${user} is full`, names: { user } }),
-    advise: ({ facts: { user } }) => ({
+    advise: ({ facts: { user, dropped } }) => ({
       look: ['user', 'info', user],
-      text: 'Consume or purge the largest part, or raise the quota.',
+      text: `Consume or purge ${dropped === undefined ? 'the largest part' : 'some messages'}, or raise the quota.`,
     }),
   }),
   queueRow({
@@ -229,7 +231,10 @@ export const failureRows = [
     facts: { owner: 'public', setBy: 'public', endedToken: 'public' },
     sentence: (facts) => `Webhook stopped: ${webhookStopText(facts)}`,
     title: 'Webhook stopped',
-    short: (facts) => (facts.setBy ? webhookStopText(facts) : capitalized(webhookStopText(facts))),
+    short(facts) {
+      const [problem] = splitFirstSentence(webhookStopText(facts));
+      return facts.setBy ? problem : capitalized(problem);
+    },
     effect: 'notPushed',
     advise: ({ own }) => ({
       look: own('info'),
@@ -261,7 +266,7 @@ export const failureRows = [
     sentence: (facts) =>
       `Webhook down: ${outageText(facts)}. ${waitingText(facts)} for ${facts.host}.`,
     title: 'A webhook target is down',
-    short: (facts) => `${waitingText(facts)}: ${outageText(facts)}.`,
+    short: (facts) => `${waitingText(facts)}, because the requests fail: ${outageText(facts)}.`,
     effect: 'notPushed',
     role: 'shared',
     heading: ({ host, error }) => ({
@@ -396,8 +401,10 @@ export const failureRows = [
     allowance: () => allowedFailures(),
     sentence({ dead, error, errorPercent, lastError, deadTo }) {
       const letters = deadLetterWords(dead, deadTo);
-      const newest = lastError ? ` The newest: ${errorWords(lastError)}.` : '';
-      const share = errorPercent ? `, ${partWords(errorPercent, dead)} of them` : '';
+      const newest = lastError ? ` The newest error: ${errorWords(lastError)}.` : '';
+      const share = errorPercent
+        ? `, ${partWords(errorPercent, dead)} of them with this error`
+        : '';
       return `${error ? `${letters}${share}: ${errorWords(error)}` : letters}.${newest}`;
     },
     title: 'Dead letters',

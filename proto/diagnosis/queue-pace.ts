@@ -185,7 +185,7 @@ export const waitsForNode = queueRow({
   },
   title: 'An unhealthy node delays sends and acks',
   short: ({ node, ready }) =>
-    `Sends and acks wait for ${node}.${ready ? ` ${countWords(ready)} waiting.` : ''}`,
+    `Sends and acks are delayed by ${node}${ready ? `, with ${countWords(ready)} waiting` : ''}.`,
   effect: 'unavailable',
   advise: ({ facts }) =>
     sicknessRowOf(facts.problem)?.advise(facts) ?? checkNodes('Repair the node.'),

@@ -81,7 +81,7 @@ export const warningRows = [
     countedBy: 'ready',
     allowance: () => allowedWait,
     sentence: ({ node, max, ...facts }) =>
-      `Webhook waits for a connection: all ${countWords(max)} of ${node} are in use. ${waitingText(facts)}.`,
+      `Webhook waits for a connection: all ${countWords(max)} on ${node} are in use. ${waitingText(facts)}.`,
     title: 'Webhooks wait for a connection',
     short: (facts) =>
       `${waitingText(facts)}: all ${countWords(facts.max)} webhook connections of ${facts.node} are in use.`,
@@ -386,8 +386,8 @@ export const warningRows = [
         limit === 'disk' ? 'the disk was nearly full' : 'the history reached --history-bytes';
       return `The ids of finished jobs were kept for only ${ageWords(keptMs)}, because ${cause}.`;
     },
-    details: ({ partition }) => [
-      `A job that is sent again after that time runs twice. All queues and topics of partition ${partition} share the history.`,
+    details: () => [
+      'A job that is sent again after that time runs twice. Other queues and topics may fill the same history.',
     ],
     title: 'History too short',
     effect: 'forgettingIds',

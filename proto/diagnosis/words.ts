@@ -65,7 +65,7 @@ export function webhookStopText({ owner, setBy, endedToken }: WebhookStop): stri
  */
 export function fullQuotaText(user: string, largest: string, dropped?: number): string {
   if (dropped !== undefined) {
-    return `Full quota: ${user} pays for this group, and no member has room. It drops its oldest messages: ${dropped} so far.`;
+    return `Full quota: ${user} is charged for this group, and the quotas of all members are full. It drops its oldest messages: ${dropped} so far.`;
   }
   return `Full quota: the queues and topics of ${user} take no new messages. Largest part: ${largest}.`;
 }

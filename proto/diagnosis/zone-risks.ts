@@ -27,8 +27,8 @@ export const zoneRows: readonly NodeRow[] = [
     find: nodesWithoutZone,
     facts: { nodes: 'public' },
     title: ({ nodes }) => `${nodes} ${nodes.includes(' ') ? 'have' : 'has'} no zone`,
-    advise: () =>
-      checkNodes('Two replicas may share a zone unnoticed. Start every node with --zone.'),
+    details: () => ['Two replicas may share a zone unnoticed.'],
+    advise: () => checkNodes('Start every node with --zone.'),
   }),
   nodeRow({
     cause: 'coordinator_zone_risk',

@@ -217,7 +217,9 @@ test('dead letters lead for an hour, also after a restart, and only readers see 
     await reject('q', 1, 'timeout');
     assert.is((await why('q'))[0], 'dead_letters: 1 dead letter: timeout.');
     await reject('q', 2, 'card declined\n  at charge()');
-    assert.equal(await why('q'), ['dead_letters: 3 dead letters, 2 of them: card declined.']);
+    assert.equal(await why('q'), [
+      'dead_letters: 3 dead letters, 2 of them with this error: card declined.',
+    ]);
   }, node);
   await withRuntime(async (rig) => {
     const { why } = tools(rig);
@@ -227,7 +229,7 @@ test('dead letters lead for an hour, also after a restart, and only readers see 
     node.clock.tick(3_600_000);
     assert.equal(await why('q'), [
       'keeping_up: 0 ready, 0 leased, in 0/s, out 0/s.',
-      'dead_letters: 3 dead letters, 2 of them: card declined.',
+      'dead_letters: 3 dead letters, 2 of them with this error: card declined.',
     ]);
   }, node);
 });

@@ -126,7 +126,7 @@ const oddLastError: Incident = {
         const [worst] = await queue.why();
         assert.is(
           worst?.sentence,
-          '31 dead letters, 30 of them: amount is not valid. The newest: card declined.',
+          '31 dead letters, 30 of them with this error: amount is not valid. The newest error: card declined.',
         );
         error = undefined;
         for (const paragraph of why.paragraphs) {

@@ -48,7 +48,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     health: {
       symptoms: { quotaFull: { user: 'ana', max: 9, since, filler: undefined, dropped: 3 } },
     },
-    says: 'Full quota: ana pays for this group, and no member has room. It drops its oldest messages: 3 so far.',
+    says: 'Full quota: ana is charged for this group, and the quotas of all members are full. It drops its oldest messages: 3 so far.',
   },
   webhook_stopped: {
     health: { symptoms: { webhookStopped: { owner: 'ana' } } },
@@ -97,7 +97,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
   paused: { health: { counts, paused: true }, says: 'Paused, 50 waiting.' },
   webhook_waiting: {
     health: { counts, symptoms: { webhookWaiting: { node: 'n1', max: 256 } } },
-    says: 'Webhook waits for a connection: all 256 of n1 are in use. 50 waiting.',
+    says: 'Webhook waits for a connection: all 256 on n1 are in use. 50 waiting.',
   },
   dead_letters_wait: {
     health: { counts, consumers: 0, symptoms: { holdsDeadLetters: true } },

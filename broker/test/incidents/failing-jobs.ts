@@ -34,7 +34,7 @@ const blamesValue = (count: number, value: string) => [
 
 async function stopWorker(crew: Crew, advice: Printed, verb: string): Promise<void> {
   (await advice.follow('queue consumers')).says(/web-3/);
-  await crew.stop(advice.says(/Stop or repair (\S+),/));
+  await crew.stop(advice.says(/stop or repair (\S+)\)/));
   await advice.follow(`queue ${verb}`);
 }
 

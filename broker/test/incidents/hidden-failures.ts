@@ -84,7 +84,7 @@ const badDeploy: Incident = {
         /^column "vat" does not exist: .*failed attempts were on api-7d9f4-…, in 7 processes\./s,
       ],
       async repair(why) {
-        await stop(why.says(/Stop or repair (\S+)…,/));
+        await stop(why.says(/stop or repair (\S+)…\)/));
         await why.follow('queue redrive');
       },
     };
@@ -101,7 +101,7 @@ const noDns: Incident = {
       causes: [/^getaddrinfo ENOTFOUND hooks\.#\.test: .*failed attempts were on web-3\./s],
       async repair(why) {
         assert.not.match(why.text, 'tenant');
-        await stop(why.says(/Stop or repair (\S+),/));
+        await stop(why.says(/stop or repair (\S+)\)/));
         await why.follow('queue redrive');
       },
     };

@@ -57,7 +57,7 @@ const sickWorker: Incident = {
       causes: [/^EROFS: 1 queue, 60 messages .*All \d+ failed attempts were on web-3\./s],
       past: { queue: 'payments', cause: 'EROFS, on web-3' },
       async repair(why) {
-        await crew.stop(why.says(/Stop or repair (\S+),/));
+        await crew.stop(why.says(/stop or repair (\S+)\)/));
         await why.follow('queue retry');
       },
     };

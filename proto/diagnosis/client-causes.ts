@@ -135,7 +135,7 @@ export const clientRows: readonly ClientRow[] = [
     happened: (count) => `failed to log in ${times(count)}`,
     advise: (facts) => ({
       look: clientList(facts),
-      text: deviceAdvice({ reason: 'credentials', ...facts }),
+      ...deviceAdvice({ reason: 'credentials', ...facts }),
     }),
   },
   {
@@ -147,7 +147,7 @@ export const clientRows: readonly ClientRow[] = [
     advise: (facts) => ({
       look: clientList(facts),
       ...(facts.permission && { alsoLook: ['grant', 'ls', `${facts.clientUser}`] }),
-      text: deviceAdvice(facts),
+      ...deviceAdvice(facts),
     }),
   },
   {
@@ -199,7 +199,7 @@ export const clientRows: readonly ClientRow[] = [
     meaning: `A program [was refused](access.md#refused-programs) ${refusalsMin} times because it may not send or receive.`,
     find: atLeast(refusalsMin),
     title: 'Programs lack a permission',
-    advise: (facts) => ({ look: accessCheck(facts), text: permissionAdvice(facts) }),
+    advise: (facts) => ({ look: accessCheck(facts), ...permissionAdvice(facts) }),
   },
 ];
 

@@ -1,4 +1,5 @@
-import type { Reason, Refusals } from '../../../proto/diagnosis/cause-row.ts';
+import { commandLines } from '../../../proto/diagnosis/advice.ts';
+import type { Advice, Reason, Refusals } from '../../../proto/diagnosis/cause-row.ts';
 import {
   type ClientFinding,
   type ClientSymptom,
@@ -34,13 +35,17 @@ export function subjectOfClients(
     kind: row.cause,
     title: row.title,
     details: mayName ? clientDetails(finding) : [hidden],
-    advice: row.advise(facts).text,
+    advice: adviceLine(row.advise(facts)),
     facts,
     // These causes rank after those of a verdict.
     rank: queueRows.length + clientRows.indexOf(row),
     severity: 'warning',
   };
 }
+
+/** The action of an advice. A client's repair has only plain words, which need no quotes. */
+const adviceLine = (advice: Advice): string =>
+  commandLines(advice, advice.repair && `chasqui ${advice.repair.command.join(' ')}`)[0]!;
 
 /**
  * Adds the permissions of the grant that helps, if the actor may give it. A grant replaces the

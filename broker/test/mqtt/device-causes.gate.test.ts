@@ -184,7 +184,7 @@ scenario('the advice for a drop fits its reason and its reader', async (node) =>
   const lack = 'it lacks the publish permission on';
   assert.is(
     await told('vault/door', 'open'),
-    `${lack} vault/door. chasqui grant add ana vault/door --consume --publish grants the permission.`,
+    `${lack} vault/door. chasqui grant add ana vault/door --consume --publish  (first check that ana should have the publish permission)`,
   );
   assert.is(
     await told('vault/door', 'open', {}, { user: 'ana', admin: false }),
@@ -192,11 +192,11 @@ scenario('the advice for a drop fits its reason and its reader', async (node) =>
   );
   assert.is(
     await told('vault/a; b', 'open'),
-    `${lack} vault/a; b. chasqui grant add gives ana the publish permission on vault/a; b.`,
+    `${lack} vault/a; b. If ana should have the publish permission on vault/a; b, grant it.`,
   );
   assert.is(
     await told('vault/door', 'open', { password }),
-    'its token meters lacks the publish permission on vault/door. chasqui token create creates a token with the publish permission.',
+    'its token meters lacks the publish permission on vault/door. Create a token with the publish permission.',
   );
   assert.is(
     await told('camera/a', 'x'.repeat(5 * 2 ** 20)),

@@ -150,7 +150,7 @@ scenario("a queue's owner learns the user and the permission, and nothing else",
   ]);
   assert.is(
     first!.refusals![0]!.advice,
-    'chasqui grant add ana bills --publish --consume grants the permission.',
+    'chasqui grant add ana bills --publish --consume  (first check that ana should have the consume permission)',
   );
   assert.not.match(JSON.stringify(first), /127\.0|REST|token|-name|log in|orders|bob/);
   assert.not.match(JSON.stringify(first), id);

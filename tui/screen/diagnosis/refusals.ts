@@ -1,5 +1,6 @@
 // The refused programs of one queue or subscription, below its verdict.
 
+import { aimCommands } from '../../text/command-line.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';
 import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
@@ -12,7 +13,8 @@ export function refusalLines(screen: Screen, group: GroupName, width: number): L
   const key = `refusals ${group.noun} ${group.name}`;
   const [first] = screen.read(key, fetch, { delayMs: 60, everyMs: 5_000 }).value ?? [];
 
+  const { target } = screen.connection;
   return (first?.refusals ?? []).flatMap(({ details, advice }) =>
-    signedLines(severityLooks.warning, [...details, advice].join(' '), width),
+    signedLines(severityLooks.warning, [...details, aimCommands(advice, target)].join(' '), width),
   );
 }

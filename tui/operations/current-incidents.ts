@@ -89,7 +89,7 @@ export function causesInGroup({ causes }: CurrentIncident, group?: AffectedGroup
 }
 
 /** An incident in a few words: `Late: slow jobs with shard db-3`. */
-export const headlineOf = ({ title, summary }: CurrentIncident): string =>
+export const headlineOf = ({ title, summary }: { title: string; summary?: string | undefined }) =>
   summary ? `${title}: ${summary}` : title;
 
 /** The width up to which the names of several queues stand in place of their number. */

@@ -28,6 +28,8 @@ export interface Culprit {
 }
 
 export interface IncidentReport {
+  /** The incident's summary, without a culprit that has its own sentence. */
+  readonly summary: string | undefined;
   /** Undefined if the incident's title says all. */
   readonly fact: string | undefined;
   /** A queue may have two at once, such as a flood and slow jobs. */
@@ -65,6 +67,7 @@ export function reportOn(
   const evidence = [...split.map(([, rest]) => rest), ...reports.flatMap((one) => one.evidence)];
 
   return {
+    summary: found.length > 0 ? withoutCulprit(incident) : incident.summary,
     fact,
     culprits: found.map((culprit, index) => ({ ...culprit, sentence: split[index]![0] })),
     advice: reports.map(({ advice }) => advice),
@@ -72,6 +75,13 @@ export function reportOn(
     evidence: [...new Set(evidence.filter(Boolean))],
     examinedAt: reports.find((one) => one.examinedAt)?.examinedAt,
   };
+}
+
+function withoutCulprit({ summary, causes: [lead] }: CurrentIncident): string | undefined {
+  if (lead!.kind === 'error') {
+    return lead!.title;
+  }
+  return lead!.kind === 'falling_behind' ? undefined : summary;
 }
 
 function reportOnCause(cause: BrokerCause, verdict: readonly Reason[]): CauseReport {

@@ -39,9 +39,10 @@ function incidentText(
   verdict: readonly Reason[],
   print: (advice: Advice) => PrintedAdvice,
 ): string {
-  const { fact, culprits, advice, otherFacts } = reportOn(incident, groupsOf(incident)[0], verdict);
+  const report = reportOn(incident, groupsOf(incident)[0], verdict);
+  const { summary, fact, culprits, advice, otherFacts } = report;
   if (incident.harm === 'none') {
-    return block([headline(incident, false), fact, noTroubleText].join(' '), []);
+    return block([headline(incident, summary), fact, noTroubleText].join(' '), []);
   }
 
   const { lines: [action] = [], look } = print(advice[0]!);
@@ -53,15 +54,14 @@ function incidentText(
     [...otherFacts, ...(hasLook ? [`See: ${look.join('; ')}`] : [])].join(' '),
   ];
   return block(
-    headline(incident, culprits.length > 0),
+    headline(incident, summary),
     lines.filter((line): line is string => Boolean(line)),
   );
 }
 
 /** The first line, in the form of `why --past`. It has the id that the `cause` commands take. */
-function headline(incident: CurrentIncident, hasCulpritLine: boolean): string {
+function headline(incident: CurrentIncident, summary: string | undefined): string {
   const { title, since, causes } = incident;
-  const summary = hasCulpritLine ? withoutCulprit(incident) : incident.summary;
   const [group] = groupsOf(incident);
   const isOfOne = groupCount(incident) === 1;
   const isOfDevice = causes[0]!.facts.client !== undefined;
@@ -71,12 +71,4 @@ function headline(incident: CurrentIncident, hasCulpritLine: boolean): string {
   const start = since ? ` since ${clockText(since)}` : '';
   const id = causes[0]!.kind === 'error' || !isOfOne ? ` (cause ${causes[0]!.id})` : '';
   return `${where}${title}${start}${summary ? `: ${summary}` : ''}${id}.`;
-}
-
-/** The summary of an incident whose culprit has a line of its own. */
-function withoutCulprit({ summary, causes: [lead] }: CurrentIncident): string | undefined {
-  if (lead!.kind === 'error') {
-    return lead!.title;
-  }
-  return lead!.kind === 'falling_behind' ? undefined : summary;
 }

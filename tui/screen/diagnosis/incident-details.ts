@@ -42,16 +42,15 @@ interface Part {
 interface Surroundings {
   /** Whether the incidents have the focus. Only then do the details name their keys. */
   readonly hasFocus: boolean;
-  /** Whether the list above the details shows the whole headline. */
-  readonly isHeadlineListed?: boolean;
+  /** The text of the incident's row in the list above the details. It may be cut. */
+  readonly listed?: string;
   /** The list's actions that the border offers too. */
   readonly steps?: readonly Action[];
 }
 
-/** The height from which the parts stand apart, and the curve is a chart. */
-const roomyHeight = 14;
 /** The room on the border for the cursor, the sign and the incident's age. */
 const headingMargin = 15;
+/** The spare rows from which the curve is a chart, and no longer one row. */
 const chartRowsMin = 6;
 /** The interval at which the example is read. That of an error needs a search. */
 const exampleEveryMs = 10_000;
@@ -78,12 +77,10 @@ export function detailsBox(
 ): Box {
   const { group } = row;
   const { sign, token } = incidentLook(row);
-  const { title, scope } = headingOf(row, size.width, around);
+  const { title, scope } = headingOf(screen, row, size.width, around);
 
   const chart = group && readChart(screen, undefined, group);
-  const series = chart?.series.filter(({ name }) =>
-    isCharted(name, row.causes[0]!, size.height >= roomyHeight),
-  );
+  const series = chart?.series.filter(({ name }) => name === measureOf(row.causes[0]!));
   // The sentence above the curve counts the messages already.
   const waitingText = group?.messages === undefined || row.hasEnded ? undefined : '';
   const curve = chart && { ...chart, series: series!, waitingText };
@@ -100,9 +97,10 @@ export function detailsBox(
 }
 
 /** The words on the pane's border. `below` has those that fit neither there nor in the list. */
-function headingOf(row: IncidentRow, width: number, { isHeadlineListed }: Surroundings) {
+function headingOf(screen: Screen, row: IncidentRow, width: number, { listed }: Surroundings) {
   const fits = (text: string) => textWidth(text) + headingMargin <= width;
-  const headline = isHeadlineListed ? '' : headlineOf(row);
+  const words = headlineOf({ title: row.title, summary: readReport(screen, row).summary });
+  const headline = listed?.includes(words) ? '' : words;
   const scope = scopeText(row);
   if (headline && fits(`${headline}  ${scope}`)) {
     return { title: headline, scope, below: '' };
@@ -133,7 +131,7 @@ function partsOf(screen: Screen, row: IncidentRow, width: number, around: Surrou
   const [[action, ...more] = [], ...others] = advice.map((one) => wayOut(screen, row, one, around));
   const otherActions = others.flatMap(([first]) => (first === action ? [] : first!));
   return [
-    part(needs.culprit, headingOf(row, width, around).below, 'title'),
+    part(needs.culprit, headingOf(screen, row, width, around).below, 'title'),
     part(needs.culprit, fact),
     ...culprits.map((one) => ({ need: needs.culprit, lines: culpritLines(one, width) })),
     { need: needs.action, lines: action ? actionLines(action, width) : [] },
@@ -156,7 +154,7 @@ function partsOf(screen: Screen, row: IncidentRow, width: number, around: Surrou
 function wayOut(screen: Screen, row: IncidentRow, advice: Advice, { hasFocus }: Surroundings) {
   const { key, repair, more } = advice;
   const needsPermission = repair !== undefined || typeof key?.[0] === 'string';
-  if (needsPermission && !row.group?.mayChange) {
+  if (needsPermission && row.group?.mayChange === false) {
     return commandLines(withoutPermission(advice), undefined);
   }
 
@@ -191,42 +189,28 @@ function noteOf({ connection }: Screen, { since, hasEnded }: IncidentRow, width:
   return whole.length <= width ? whole : `  for ${age}`;
 }
 
-/**
- * Arranges the parts above the curve of the queue `name`. A small pane has one row for the curve.
- */
+/** Arranges the parts above the curve of the queue `name`, which gets the rows that they leave. */
 function arranged(
   parts: readonly Part[],
   curve: Chart | undefined,
   name: string,
   { width, height }: Size,
 ): Line[] {
-  const spaced = parts.map(({ need, lines }) => ({
-    need,
-    lines: lines.length > 0 ? [...lines, []] : [],
-  }));
-  const textRows = curve ? height - chartRowsMin : height;
-  const essentialLines = spaced
-    .filter(({ need }) => need <= needs.facts)
-    .flatMap(({ lines }) => lines);
-  if (height < roomyHeight || essentialLines.length > textRows) {
-    return fitted(
-      [...parts, { need: needs.curve, lines: curve ? [sparkRow(curve, width)] : [] }],
-      height,
-    );
-  }
-  const text = fitted(spaced, textRows);
+  const text = fitted(parts, height);
+  const spareRows = height - text.length;
   if (curve === undefined) {
     return text;
   }
-  const chart = chartLines({ ...curve, marks: [] }, { width, height: height - text.length });
+  if (spareRows < chartRowsMin) {
+    return fitted([...parts, { need: needs.curve, lines: [sparkRow(curve, width)] }], height);
+  }
+
   // The name of the queue takes the row of the marks.
+  const chart = chartLines({ ...curve, marks: [] }, { width, height: spareRows });
   return [...text, [span(` ${name}`, 'muted')], ...chart.slice(1)];
 }
 
-const isCharted = (measure: string, { kind }: BrokerCause, isRoomy: boolean): boolean =>
-  kind === 'error'
-    ? measure === 'failed' || (isRoomy && measure === 'done')
-    : measure === 'backlog';
+const measureOf = ({ kind }: BrokerCause): string => (kind === 'error' ? 'failed' : 'backlog');
 
 const sparkRow = (curve: Chart, width: number): Line => [span(' '), ...sparkLine(curve, width - 4)];
 

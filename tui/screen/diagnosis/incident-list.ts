@@ -143,9 +143,9 @@ export class IncidentList extends List<IncidentRow> {
       return { title: [], lines: [] };
     }
 
-    const isHeadlineListed = lineText(this.#rowLine(row)).includes(headlineOf(row));
+    const listed = lineText(this.#rowLine(row));
     const steps = this.#stepActions(row).slice(0, 1);
-    return detailsBox(this.#screen, row, size, { hasFocus, isHeadlineListed, steps });
+    return detailsBox(this.#screen, row, size, { hasFocus, listed, steps });
   }
 
   #read(): Reading<readonly IncidentRow[]> {

@@ -21,7 +21,7 @@ import {
 } from '../terminal/text-field.ts';
 import { fitText, truncateName, wrapText } from '../terminal/text-width.ts';
 import type { PayloadRecall } from './payload-history.ts';
-import { questionArea } from './question.ts';
+import { questionArea, questionWidth } from './question.ts';
 
 export interface FormField extends Field {
   /** Returns a fixed text that is shown before the typed text, and cannot be edited. */
@@ -128,13 +128,14 @@ class Form implements Pane {
   }
 
   place(area: Area): Area {
-    const width = Math.min(formWidth, area.width);
+    const isQuestion = this.#spec.text !== undefined;
+    const width = Math.min(isQuestion ? questionWidth : formWidth, area.width);
     const rows = [
       this.#intro(width - 2),
       ...this.#fieldRows(width - 2),
       this.#preview(width - 2),
     ].flat().length;
-    const placeIn = this.#spec.text === undefined ? centered : questionArea;
+    const placeIn = isQuestion ? questionArea : centered;
     return placeIn(area, {
       width,
       height: rows + Math.max(hintRows, this.#hint(width - 2).length) + 2,

@@ -82,7 +82,7 @@ export function choiceLines(
 
 /** The columns of a command that are shown. A command may contain a whole payload. */
 export const commandWidthMax = 2_000;
-const questionWidth = 80;
+export const questionWidth = 80;
 const menuWidth = 36;
 
 /** Places a question at the bottom, because the diagnosis that it is about stands at the top. */

@@ -30,7 +30,7 @@ export function readGroup(screen: Screen, group?: AffectedGroup): Reading<Listed
 
 /** Whether an incident has several queues or subscriptions, each with its own findings. */
 export const hasGroupChoice = (row: IncidentRow): boolean =>
-  groupCount(row) > 1 && !row.hasEnded && !adviceOfBroker(row.causes[0]!);
+  groupCount(row) > 1 && !adviceOfBroker(row.causes[0]!);
 
 /** Reads the report on an incident in its chosen queue or subscription. */
 export function readReport(screen: Screen, row: IncidentRow): IncidentReport {
@@ -48,10 +48,6 @@ export function readReport(screen: Screen, row: IncidentRow): IncidentReport {
 
 /** The actions that repair an incident. The first is the one that its advice names. */
 export function repairsOf(screen: Screen, row: IncidentRow): Action[] {
-  if (row.hasEnded) {
-    return [];
-  }
-
   const errors = causesInGroup(row, row.group).filter(({ kind }) => kind === 'error');
   const ofErrors = errors.flatMap((cause) => errorRepairs(screen, cause));
   const advised = readReport(screen, row).advice.flatMap(
@@ -88,7 +84,7 @@ function onGroup(screen: Screen, row: IncidentRow, [key, , field]: Partial<Advis
  */
 export function incidentActions(screen: Screen, row: IncidentRow): Action[] {
   const repairs = repairsOf(screen, row);
-  const hasAllKeys = groupCount(row) === 1 && !row.hasEnded;
+  const hasAllKeys = groupCount(row) === 1;
   const others = actionsOnGroup(screen, row)
     .filter(({ key }) => hasAllKeys || key === 'options' || key === 'undoPostpone')
     .filter(({ key }) => !repairs.some((repair) => repair.key === key));

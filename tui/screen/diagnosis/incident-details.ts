@@ -82,7 +82,7 @@ export function detailsBox(
   const chart = group && readChart(screen, undefined, group);
   const series = chart?.series.filter(({ name }) => name === measureOf(row.causes[0]!));
   // The sentence above the curve counts the messages already.
-  const waitingText = group?.messages === undefined || row.hasEnded ? undefined : '';
+  const waitingText = group?.messages === undefined ? undefined : '';
   const curve = chart && { ...chart, series: series!, waitingText };
 
   const parts = partsOf(screen, row, size.width, around);
@@ -120,10 +120,6 @@ function partsOf(screen: Screen, row: IncidentRow, width: number, around: Surrou
     need,
     lines: text ? paragraph(text, width, token) : [],
   });
-  if (row.hasEnded) {
-    return [part(needs.action, 'This incident has ended. 0 goes to the worst one.')];
-  }
-
   const { group } = row;
   const lead = causesInGroup(row, group)[0]!;
   const { fact, culprits, advice, otherFacts, evidence, examinedAt } = readReport(screen, row);
@@ -178,8 +174,8 @@ const culpritLines = ({ sentence, search, name }: Culprit, width: number): Line[
   paragraphWith(sentence, width, search === undefined ? name : traitWords(search).object);
 
 /** The start of an incident for the border, as precise as the width allows. */
-function noteOf({ connection }: Screen, { since, hasEnded }: IncidentRow, width: number): string {
-  if (since === undefined || hasEnded) {
+function noteOf({ connection }: Screen, { since }: IncidentRow, width: number): string {
+  if (since === undefined) {
     return '';
   }
 

@@ -15,7 +15,6 @@ import { incidentLook } from './verdict.ts';
 export interface IncidentRow extends CurrentIncident {
   /** The queue or subscription that the details explain, and that the keys act on. */
   readonly group: AffectedGroup | undefined;
-  readonly hasEnded?: true;
 }
 
 let rowCount = 0;

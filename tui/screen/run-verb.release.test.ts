@@ -80,7 +80,7 @@ test('the key in a verdict helps, on home and in the list, and a form sends only
       lateAfterMs: 1,
       maxAttempts: 9,
     });
-    assert.match(await ui.press('0<enter>'), /\[1 queues.*│ ! Paused, 9 waiting\..*Z resumes/s);
+    assert.match(await ui.press('0j<enter>'), /\[1 queues.*│ ! Paused, 9 waiting\..*Z resumes/s);
     assert.match(await ui.press('Z'), '│ ! No consumers, 9 waiting');
   }));
 

@@ -198,9 +198,17 @@ export class IncidentList extends List<IncidentRow> {
       ...(name ? fitLine([span(name, 'title')], nameWidth + 2) : []),
     ];
     const room = this.#rowWidth - lineWidth(head) - start.length;
-    const words = span(headlineOf(row));
+    const words = span(fittedHeadline(row, room));
     return [...head, ...fitLine([words], room), span(start, 'muted')];
   }
+}
+
+/** Drops the filler of a headline that is too long. The row cuts any further excess at its end. */
+function fittedHeadline(row: IncidentRow, width: number): string {
+  const headline = headlineOf(row);
+  return textWidth(headline) <= width
+    ? headline
+    : headline.replaceAll(' for messages with', ' with');
 }
 
 const startText = (since: string, now: number): string =>

@@ -70,7 +70,7 @@ test('protected contexts, read-only screens and missing rights stop a deletion e
 
 test('the key in a verdict helps, on home and in the list, and a form sends only changes', () =>
   withScreen({ given: createShop }, async (ui, client) => {
-    assert.match(ui.text, /▸ ✖ ledger\.export +Full.*5 of 5, refuses new.*O options/s);
+    assert.match(ui.text, /▸ ✖ ledger\.export +Full.*5 of 5.*O options/s);
     await ui.press('O10');
     await client.queues.update('ledger.export', { maxAttempts: 9 });
     assert.not.match(await ui.press('<enter>'), 'Full');

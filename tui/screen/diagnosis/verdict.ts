@@ -80,7 +80,7 @@ export const weightOf = (trouble: Reason): number =>
 
 /** Wraps a sentence behind its sign. Only the sign has the colour. */
 export function signedLines({ sign, token }: VerdictLook, text: string, width: number): Line[] {
-  return wrapWords(text, width - 3).map((words, row) => [
+  return wrapWords(text, width - 4).map((words, row) => [
     span(` ${row === 0 ? sign : ' '} `, token),
     span(words),
   ]);

@@ -84,8 +84,8 @@ async function expectOnly(why: Printed, value: string): Promise<void> {
 }
 
 /**
- * A paragraph with a sentence, and below it the search. The age of the finding may lie between, and
- * on a busy machine a remark on the run time.
+ * A paragraph with a sentence, and below it the search. On a busy machine, a remark on the run time
+ * may lie between.
  */
 const finding = (heading: string, sentence: string, search: string) =>
   new RegExp(
@@ -269,7 +269,7 @@ function failing<Job>(name: string, made: FailingJobs<Job>): Incident {
         causes: [
           finding(
             `cannot do that: 1 queue, ${bad} messages`,
-            `All ${bad} have ${made.words}\\. None of .*`,
+            `All ${bad} have ${made.words}, but none of .*`,
             made.search,
           ),
         ],

@@ -22,7 +22,9 @@ const leavesSlots: Check = ({ culpritSlots }) => culpritSlots <= 8;
 
 /** A late queue whose advice ends with these options of `postpone`. Both texts are patterns. */
 const staged = (site: Site, options: string, cause: string, holds = keepsWorkersBusy): Staged => ({
-  causes: [new RegExp(`^Late: 1 queue[^]*chasqui queue postpone ${queueName} ${options}\n`)],
+  causes: [
+    new RegExp(`^Late: 1 queue[^]*chasqui queue postpone ${queueName} ${options}  \\(first `),
+  ],
   past: { queue: queueName, cause },
   repair: (why) => site.cure(why, holds),
 });

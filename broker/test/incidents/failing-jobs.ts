@@ -13,7 +13,8 @@ const yenHasNoCents: Fault = ({ payload }) =>
 const noPayouts: Fault = ({ name }) => name === 'payout' && 'handler is not a function';
 
 /** A pattern for a whole paragraph. Each argument matches one line. */
-const lines = (...patterns: string[]) => new RegExp(`^${patterns.join('\n +')}$`);
+const lines = (...patterns: string[]) =>
+  new RegExp(`^${patterns.join('\n +')}(\nIf this is normal: .*)?$`);
 
 const heading = (error: string, count: number) =>
   new RegExp(`^${error}: 1 queue, ${count} messages `);

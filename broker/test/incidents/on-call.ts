@@ -29,7 +29,7 @@ export class Printed {
   get paragraphs(): Printed[] {
     return this.text
       .trimEnd()
-      .split(/\n(?! )/)
+      .split(/\n(?! |If this is normal)/)
       .map((paragraph) => new Printed(paragraph));
   }
 

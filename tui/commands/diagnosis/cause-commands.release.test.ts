@@ -81,7 +81,6 @@ test('why lists the worst cause first, with the totals of all its queues', () =>
       `    chasqui queue retry mail-1 --search cause:${smtp}  (first fix the cause of the error)`,
       `    chasqui queue browse mail-1 --state dead --search cause:${smtp}`,
       `    chasqui queue redrive mail-1 --search cause:${smtp}  (first fix the cause of the error)`,
-      '    If this is normal: chasqui queue update mail-1 --allow-failures 100%',
       '  queue mail-2: 3 waiting for a retry.',
       '  queue mail-3: 3 waiting for a retry.',
       '  queue mail-4: 3 waiting for a retry.',

@@ -79,7 +79,10 @@ test('a red cause says when such messages succeed again', async () => {
     await retried!.ack();
   };
   await withScreen({ given }, async (ui) => {
-    assert.match(detailsOf(ui), /Messages like these now succeed\. Retry them/);
+    assert.match(
+      detailsOf(ui),
+      /R retries the \d+ failed messages\. Messages like these now succeed/,
+    );
   });
 });
 

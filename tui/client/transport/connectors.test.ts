@@ -1,3 +1,5 @@
+// Needs its own process: undici has one timer for all timeouts. If an earlier file has started it
+// under fake timers, it never fires.
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';

@@ -229,7 +229,7 @@ const webhookHangsForOneShop: Incident = {
     const slow = 'Jobs with shop north (take|have run for) \\S+ instead of \\d+ms\\. .*';
     return {
       causes: [
-        /^.*\n +queue orders: [\s\S]*have shop north\./,
+        /^.*\n +queue orders: [\s\S]*have shop north,/,
         finding('Late: 1 queue', slow, 'json.shop:north'),
       ],
       async repair(why) {

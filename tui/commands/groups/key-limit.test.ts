@@ -16,7 +16,7 @@ test('why names a key at its limit, and its advice lets the next message of that
       (await chasqui.queue('q').receiveBatch({ max: 9 })).map(({ key }) => key).sort();
     assert.equal(await receive(), ['acme', 'zeta']);
     const { out } = await run('queue why q', onTerminal);
-    assert.match(out, 'Key "acme" is at its limit of 1 leased.');
+    assert.match(out, 'Key "acme" is at its limit of 1 leased,');
     await run(/chasqui (queue update q .*)/.exec(out)![1]!);
     assert.equal(await receive(), ['acme']);
     assert.not.match((await run('queue why q', onTerminal)).out, 'limit');

@@ -25,7 +25,7 @@ test('the form of a subscription preselects private and explains it, and no make
       (await client.subscriptions.info(name)).options.private;
     await client.topics.create({ name: 'shop' });
 
-    assert.match(await ui.press('<ctrl-r>S'), /Private: only you.*every user can receive/s);
+    assert.match(await ui.press('<ctrl-r>S'), /Private: only you.*Otherwise.*ack its/s);
     await ui.press('mine<enter>');
     assert.is(await isPrivate('mine'), true);
 

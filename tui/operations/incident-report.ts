@@ -28,7 +28,7 @@ export interface Culprit {
 }
 
 export interface IncidentReport {
-  /** The incident's summary, without a culprit that has its own sentence. */
+  /** The incident's summary. That of an error leaves out a culprit that has its own sentence. */
   readonly summary: string | undefined;
   /** Undefined if the incident's title says all. */
   readonly fact: string | undefined;
@@ -66,8 +66,9 @@ export function reportOn(
   const split = found.map(({ sentence }) => splitFirstSentence(sentence));
   const evidence = [...split.map(([, rest]) => rest), ...reports.flatMap((one) => one.evidence)];
 
+  const lead = causes[0]!;
   return {
-    summary: found.length > 0 ? withoutCulprit(incident) : incident.summary,
+    summary: lead.kind === 'error' && found.length > 0 ? lead.title : incident.summary,
     fact,
     culprits: found.map((culprit, index) => ({ ...culprit, sentence: split[index]![0] })),
     advice: reports.map(({ advice }) => advice),
@@ -75,13 +76,6 @@ export function reportOn(
     evidence: [...new Set(evidence.filter(Boolean))],
     examinedAt: reports.find((one) => one.examinedAt)?.examinedAt,
   };
-}
-
-function withoutCulprit({ summary, causes: [lead] }: CurrentIncident): string | undefined {
-  if (lead!.kind === 'error') {
-    return lead!.title;
-  }
-  return lead!.kind === 'falling_behind' ? undefined : summary;
 }
 
 function reportOnCause(cause: BrokerCause, verdict: readonly Reason[]): CauseReport {

@@ -17,7 +17,7 @@ test('why names a key at its limit, and its advice lets the next message of that
     assert.equal(await receive(), ['acme', 'zeta']);
     const { out } = await run('queue why q', onTerminal);
     assert.match(out, 'Key "acme" is at its limit of 1 leased,');
-    await run(/chasqui (queue update q .*)/.exec(out)![1]!);
+    await run(/chasqui (queue update q .*) {2}\(first/.exec(out)![1]!);
     assert.equal(await receive(), ['acme']);
     assert.not.match((await run('queue why q', onTerminal)).out, 'limit');
   }));

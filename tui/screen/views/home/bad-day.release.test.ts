@@ -32,7 +32,7 @@ const ranks = [
     { name: 'eu.mail, us.mail', says: 'Failing: smtp 421', offer: 'R retry 60', answer: '<enter>' },
     {
       name: 'payments',
-      says: 'Failing: bad amount, ',
+      says: 'Failing: bad amount',
       offer: 'M redrive 32',
       answer: '<enter>',
     },
@@ -61,7 +61,8 @@ async function expectSameInWhy(): Promise<void> {
   const headlines = paragraphs.map((one) => one.says(/^.* since .*/));
   expectRanks(headlines.map((line) => line.replace(':', '').replace(/ since .*?: /, ': ')));
 
-  assert.ok(text.split('\n').length <= 40, text);
+  const lineCounts = paragraphs.map((one) => one.text.split('\n').length);
+  assert.ok(Math.max(...lineCounts) <= 5, text);
   assert.match(text, 'chasqui queue postpone sync --search json.connection:c-77');
   assert.not.match(text, 'If this is normal');
 }

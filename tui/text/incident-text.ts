@@ -62,6 +62,8 @@ export function incidentLines(incident: Incident): string[] {
   ];
 }
 
-/** The age of a finding that comes from the record of an incident. Undefined for a fresh one. */
-export const findingAgeText = (examinedAt: string | undefined, now: number): string | undefined =>
-  examinedAt && `This finding is ${ageWords(Math.max(0, now - Date.parse(examinedAt)))} old.`;
+/** The age of a finding that comes from the record of an incident. Undefined within a minute. */
+export function findingAgeText(examinedAt: string | undefined, now: number): string | undefined {
+  const ageMs = examinedAt === undefined ? 0 : now - Date.parse(examinedAt);
+  return ageMs < 60_000 ? undefined : `This finding is ${ageWords(ageMs)} old.`;
+}

@@ -27,7 +27,7 @@ test('the user follows a failing edge of the map to its error, retries, and sees
       await terminal.type('F');
       await terminal.until(/▸payments .*✖ database is down.*\n.* 20 ━+▶/);
       // biome-ignore lint/suspicious/noControlCharactersInRegex: the colour's escape sequence
-      assert.match(await terminal.styled(), /\u001b\[33m(\u001b\[1m)? ?━+▶/);
+      assert.match(await terminal.styled(), /\u001b\[91m(\u001b\[1m)? ?━+▶/);
       await terminal.press('Enter');
       await terminal.until(/\[retrying 20\].*database is down/s);
       isDown = false;

@@ -153,7 +153,7 @@ const movedLetters: Incident = {
     const haveMoved = async () => (await countsOf(scene, 'tasks')).dropped === count;
     await waitUntil('the dead letters have moved', haveMoved);
     await allTried(scene, 'tasks');
-    const finding = `${count} dead letters moved to tasks-dead\\.\n +All ${count} have the job name payout\\.`;
+    const finding = `${count} dead letters moved to tasks-dead\\.\n +All ${count} have the job name payout,`;
     return {
       causes: [new RegExp(`^no IBAN: 1 queue, ${count} messages.*${finding}`, 's')],
       async repair(why) {
@@ -189,7 +189,7 @@ const killedWorker: Incident = {
       async () => (await countsOf(scene, 'images')).dead === 1,
     );
     return {
-      causes: [/^the lease ran out: 1 queue, 1 message.*crash or hang their workers/is],
+      causes: [/^the lease ran out: 1 queue, 1 message.*workers that crashed or hung/is],
       async repair(why) {
         scene.work('images');
         await why.follow('queue redrive');

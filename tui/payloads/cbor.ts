@@ -8,7 +8,7 @@ const tags = { dateText: 0, epochSeconds: 1, bignum: 2, negativeBignum: 3, selfD
 /** The size of the longest bignum that is written in decimal. */
 const bignumBytesMax = 128;
 /** The sizes of floats, by their first byte. */
-const floatBits: Readonly<Record<number, 16 | 32 | 64>> = { 249: 16, 250: 32, 251: 64 };
+const floatBits: Readonly<Record<number, 32 | 64>> = { 250: 32, 251: 64 };
 
 /** Decodes one CBOR value to JSON text. */
 export function cborJson(bytes: Buffer): string {

@@ -71,7 +71,7 @@ function singleValue({ type, resolvedType }: Field, value: unknown): unknown {
   if (type === 'bytes') {
     return Buffer.from(value as Uint8Array);
   }
-  return type === 'float' ? shortestFloat(value as number, 32) : value;
+  return type === 'float' ? shortestFloat(value as number) : value;
 }
 
 /** A timestamp or a duration as text. One that is out of range keeps its fields. */

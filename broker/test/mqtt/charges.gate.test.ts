@@ -126,7 +126,7 @@ testUsers(
     const whyFor = (person: Person) => person.call('GET', `/subscriptions/${name}/why`);
     assert.match(
       JSON.stringify((await whyFor(fay)).body),
-      'no member has room. It drops its oldest messages: 3 so far',
+      'all members are full. It drops its oldest messages: 3 so far',
     );
     assert.is((await whyFor(await signUp(node, `stranger-${cam}`))).status, 403);
 

@@ -219,9 +219,9 @@ export const failureRows = [
         : `The quotas of all members are full, so the group has dropped its ${dropped} oldest messages.`,
     effect: 'overQuota',
     heading: ({ user }) => ({ title: `The quota of ${user} is full`, names: { user } }),
-    advise: ({ facts: { user, dropped } }) => ({
+    advise: ({ facts: { user } }) => ({
       look: ['user', 'info', user],
-      text: `Consume or purge ${dropped === undefined ? 'the largest part' : 'some messages'}, or raise the quota.`,
+      text: 'Consume or purge the messages that fill the quota, or raise it.',
     }),
   }),
   queueRow({

@@ -351,7 +351,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'unique ids: a deposed leader calls a send a duplicate',
-    find: "if (queue && 'offset' in outcome) { unconfirmed.add(outcome); }",
+    find: 'if (queue) { unconfirmed.add(outcome); }',
     replace: '',
     killer: { test: 'unique-sends.test' },
   },

@@ -30,6 +30,8 @@ export class IncidentList extends List<IncidentRow> {
   /** The answer from which the rows were made. */
   #answer: Incidents | undefined;
   #cursor: string | undefined;
+  /** The row that followed the cursor at the user's last key. A repair may sink the cursor's row. */
+  #next: string | undefined;
   /** Whether the user has pressed a key in the list since home was opened. */
   #isUsed = false;
   /** The most rows of late, and the time at which there were last so many. */
@@ -109,12 +111,14 @@ export class IncidentList extends List<IncidentRow> {
 
   override holdCursor(): boolean {
     this.#isUsed = true;
+    this.#next = this.#rowAfterCursor();
     return super.holdCursor();
   }
 
   override move(by: number): void {
     super.move(by);
     this.#cursor = super.selected?.id;
+    this.#next = this.#isUsed ? this.#rowAfterCursor() : undefined;
   }
 
   /** Keys also wait for the selected queue, because some of them act on its messages. */
@@ -166,11 +170,30 @@ export class IncidentList extends List<IncidentRow> {
     const startsAfresh = this.isStandIn && !answer?.isStandIn && !this.#isUsed;
     this.#shown = rowsAfter(startsAfresh ? [] : this.#shown, answer?.incidents ?? [], this.#cursor);
     this.#answer = answer;
+    this.#leaveEndedRow();
 
     const now = this.#screen.steadyNow();
     const rows = this.#shown.length;
     if (rows >= this.#room.rows || rows === 0 || startsAfresh || now - this.#room.at >= keptMs) {
       this.#room = { rows, at: now };
+    }
+  }
+
+  #rowAfterCursor(): string | undefined {
+    const { rows, selected } = this;
+    return rows[rows.indexOf(selected!) + 1]?.id;
+  }
+
+  /** Moves the cursor from an incident that has ended to the next one, or else to the worst. */
+  #leaveEndedRow(): void {
+    const ids = this.#shown.map(({ id }) => id);
+    if (this.#cursor === undefined || ids.includes(this.#cursor) || this.search !== '') {
+      return;
+    }
+
+    this.#cursor = ids.find((id) => id === this.#next) ?? ids[0];
+    if (this.#cursor !== undefined) {
+      this.select(this.#cursor);
     }
   }
 

@@ -136,6 +136,20 @@ test('after a repair, the cursor goes to the next incident, and the first key on
     assert.equal(await pausedIn(client), ['bills']);
   }));
 
+test('the next incident is the one that followed at the repair, although the repaired one sank', () =>
+  withHome(['bills', 'mails', 'orders'], async (ui) => {
+    const healthOf = (cause: string): Health => ({ ...calmQueue, ...queueCases[cause]!.health });
+    const others = { mails: healthOf('dead_letters'), orders: late };
+    stage({ bills: healthOf('webhook_down'), ...others });
+    await notice(ui, /✖ bills.*✖ mails.*! orders/s);
+    assert.match(await ui.press('gO<escape>'), '▸ ✖ bills');
+
+    stage({ bills: fallingBehind, ...others });
+    await notice(ui, /✖ mails.*▸ ! bills/s);
+    stage(others);
+    await notice(ui, /▸ ✖ mails/);
+  }));
+
 test('after the last repair, the cursor goes to a later incident, also after a stray key', async () => {
   for (const stray of ['', 'Z', 'z', '?<escape>']) {
     await withPaused(['orders'], async (ui, client) => {

@@ -95,11 +95,19 @@ export function advisedOption(why: readonly Reason[]): string | undefined {
   return fieldsOf(troubles)[0] ?? allowance ?? fieldsOf(why)[0];
 }
 
-/** The sentence above the form of `O` that says how to declare the present state normal. */
-export function offerText(why: readonly Reason[]): string | undefined {
-  const offers = why
-    .filter((reason) => !adviceOf(reason, anyQueue, undefined, why).hidesHang)
-    .flatMap(({ allowWith }) => allowWith ?? []);
-  const options = [...new Set(offers)].join(' and ');
-  return options === '' ? undefined : `If the present state is normal, set ${options}.`;
+/**
+ * The text above the form of `O`. The form may cover the diagnosis, so it repeats the findings that
+ * an option repairs. Then it says how to declare the present state normal.
+ */
+export function optionsText(why: readonly Reason[]): string | undefined {
+  const troubles = troublesIn(why);
+  const adviceFor = (reason: Reason) => adviceOf(reason, anyQueue, undefined, why);
+  const findings = troubles.filter((reason) => adviceFor(reason).key?.[0] === 'options');
+
+  // An offer would not help if the worst trouble stayed.
+  const allowed = troubles[0]?.allowWith ? troubles.filter((one) => !adviceFor(one).hidesHang) : [];
+  const options = [...new Set(allowed.flatMap(({ allowWith }) => allowWith ?? []))].join(' and ');
+  const offer = options && `If the present state is normal, set ${options}.`;
+
+  return [...findings.map(({ sentence }) => sentence), offer].join(' ').trim() || undefined;
 }

@@ -207,4 +207,21 @@ for (const { effect, stage, answer, isDone, isHarmless } of Object.values(cases)
   }
 }
 
+test('the form of O repeats the address of a redirect, and does not call the outage normal', () => {
+  const { webhookDown: outage } = webhookDown('HTTP 308').symptoms!;
+  const { retrying, symptoms } = healthOf('failing');
+  const redirect = { ...outage!, location: 'https://new.example/in' };
+  const given = async (client: Chasqui) => {
+    await fill(client);
+    pretend({ retrying: retrying!, symptoms: { ...symptoms, webhookDown: redirect } });
+  };
+
+  return withScreen({ given }, async (ui) => {
+    await ui.resize(80, 24);
+    await ui.until(/O sets the new URL/);
+    assert.match(await ui.press('O'), /Options of q.*https:\/\/new\.example\/in.*Webhook +┃/s);
+    assert.not.match(ui.text, /normal/);
+  });
+});
+
 test.run();

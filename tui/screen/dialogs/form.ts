@@ -144,14 +144,20 @@ class Form implements Pane {
 
   draw({ width, height }: Size): Box {
     const hint = this.#hint(width);
-    const blocks = [this.#intro(width), ...this.#fieldRows(width)];
     const preview = this.#preview(width);
     const room = height - Math.max(hintRows, hint.length) - preview.length;
-    const top = Math.max(0, blocks.slice(0, this.#index + 2).flat().length - room);
+
+    // The fields scroll below the text, which gives way only to the current field.
+    const fields = this.#fieldRows(width);
+    const intro = this.#intro(width);
+    const text = intro.slice(Math.max(0, intro.length + (fields[this.#index]?.length ?? 0) - room));
+    const fieldRoom = room - text.length;
+    const top = Math.max(0, fields.slice(0, this.#index + 1).flat().length - fieldRoom);
+
     return {
       title: [span(this.#spec.title, 'title')],
       foot: [span(this.#command(), 'muted')],
-      lines: [...blocks.flat().slice(top, top + room), ...preview, ...hint],
+      lines: [...text, ...fields.flat().slice(top, top + fieldRoom), ...preview, ...hint],
     };
   }
 

@@ -22,7 +22,7 @@ import {
   advisedOption,
   advisedPostpone,
   advisedRetry,
-  offerText,
+  optionsText,
 } from '../../diagnosis/advised-actions.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
@@ -268,7 +268,7 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
       label: 'options',
       values,
       refusal,
-      form: { title: `Options of ${name}`, text: group && offerText(group.why), focus },
+      form: { title: `Options of ${name}`, text: group && optionsText(group.why), focus },
     }),
     verbAction(screen, {
       verb: `${noun} pause`,

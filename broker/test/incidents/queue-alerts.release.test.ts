@@ -54,7 +54,8 @@ test('no healthy control makes an alert even pending, and each fires its alert w
           await once(server, 'request');
         }
       });
-      assert.is((await ask('last_over_time(chasqui_queue_late[1m])')).length, controls.length);
+      const scraped = () => ask('last_over_time(chasqui_queue_late[1m])');
+      await waitUntil('all are scraped', async () => (await scraped()).length === controls.length);
       assert.equal(await ask('count_over_time(ALERTS{name!=""}[1h])'), []);
 
       await run('broken');

@@ -208,7 +208,7 @@ const fullQuota: Incident = {
       ],
       async repair(why) {
         (await why.follow('user info')).says(/camera/);
-        why.says(/raise the quota/);
+        why.says(/the quota, or raise it/);
         await type('user', 'quota', why.says(/quota of (\w+)/), '--max-bytes', '100MiB');
         await using again = await connect(asBob);
         await waitUntil('the topic takes messages', () =>

@@ -85,7 +85,11 @@ async function repair(ui: TestScreen, { name, offer, answer }: (typeof incidents
 
   const isOffered = () => isSelected() && detailsOf(ui).includes(offer);
   await waitUntil(`home offers ${offer} for ${name}`, isOffered, { seen: () => ui.text });
-  await ui.press(offer[0]!);
+
+  // An earlier incident may have ended under the cursor. The first key then only names this one.
+  if ((await ui.press(offer[0]!)).includes('The cursor has moved')) {
+    await ui.press(offer[0]!);
+  }
   if (ui.screen.page.isDialog) {
     await ui.press(answer);
   }

@@ -73,8 +73,8 @@ export function firstStep({ text, repair }: Advice): string | undefined {
 }
 
 /**
- * The lines of an advice for a shell, where `command` is its repair. Only a safe repair stands alone
- * in its line. The parentheses keep a shell from running any other line that is pasted whole.
+ * The lines of an advice for a shell, where `command` is its repair. Only a safe repair stands
+ * alone in its line. The parentheses keep a shell from running any other line that is pasted whole.
  */
 export function commandLines(advice: Advice, command: string | undefined): string[] {
   const step = command && firstStep(advice);

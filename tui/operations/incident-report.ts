@@ -34,7 +34,9 @@ export interface IncidentReport {
   readonly fact: string | undefined;
   /** A queue may have two at once, such as a flood and slow jobs. */
   readonly culprits: readonly Culprit[];
-  /** The advice for each cause. The first cause explains the others, so its advice is the action. */
+  /**
+   * The advice for each cause. The first cause explains the others, so its advice is the action.
+   */
   readonly advice: readonly Advice[];
   /** The sentences about the other causes and the other queues. */
   readonly otherFacts: readonly string[];

@@ -11,7 +11,9 @@ const dropReasons: Partial<Record<ReasonName, RefusalReason>> = {
   quotaExceeded: 'limit',
 };
 
-/** A symptom keeps only the start of its sentence, so a long name must leave room for the reason. */
+/**
+ * A symptom keeps only the start of its sentence, so a long name must leave room for the reason.
+ */
 const shownLengthMax = 100;
 
 export function noteDrop(client: ClientState, topic: string, error: MqttError): void {

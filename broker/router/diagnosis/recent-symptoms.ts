@@ -160,7 +160,9 @@ export class RecentSymptoms {
 /** Copies the start of a text. A slice alone would keep the whole text in memory. */
 const shortCopy = (text: string): string => Buffer.from(text.slice(0, problemLengthMax)).toString();
 
-/** Limits the memory of a refusal's facts. A long address is left out: a cut one is another name. */
+/**
+ * Limits the memory of a refusal's facts. A long address is left out: a cut one is another name.
+ */
 function keptFacts({ address, ...facts }: RefusalFacts): RefusalFacts {
   const isKept = address !== undefined && address.length <= problemLengthMax;
   return isKept ? { ...facts, address: shortCopy(address) } : facts;

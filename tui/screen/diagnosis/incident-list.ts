@@ -30,7 +30,9 @@ export class IncidentList extends List<IncidentRow> {
   /** The answer from which the rows were made. */
   #answer: Incidents | undefined;
   #cursor: string | undefined;
-  /** The row that followed the cursor at the user's last key. A repair may sink the cursor's row. */
+  /**
+   * The row that followed the cursor at the user's last key. A repair may sink the cursor's row.
+   */
   #next: string | undefined;
   /** Whether the user has pressed a key in the list since home was opened. */
   #isUsed = false;

@@ -37,8 +37,8 @@ export interface Workers {
 }
 
 /**
- * The MQTT clients that subscribe to a topic, also offline ones, and the messages per second that go
- * to them.
+ * The MQTT clients that subscribe to a topic, also offline ones, and the messages per second that
+ * go to them.
  */
 interface Listeners {
   readonly count: number;

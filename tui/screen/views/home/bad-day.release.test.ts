@@ -10,7 +10,10 @@ import { detailsOf, TestScreen } from '../../test/with-screen.ts';
 const setOption = (value: string) => ({ offer: 'O options', answer: `<ctrl-u>${value}<enter>` });
 const postpone = { offer: 'P postpone', answer: '<enter>' };
 
-/** The incidents by harm, as `why` lists them: the words of the row, the key that home offers, and its dialog's keys. */
+/**
+ * The incidents by harm, as `why` lists them: the words of the row, the key that home offers, and
+ * its dialog's keys.
+ */
 const ranks = [
   [
     { name: 'uploads', says: 'Full: no consumers', ...setOption('5000') },

@@ -1,6 +1,6 @@
 // The places of home's panes. Home has up to three bands: the headline, the map, and the lists with
-// the feed. While all is well, the headline is a single line above the chart. One incident takes the
-// place of both. Several incidents also take that of the map, which would only repeat them.
+// the feed. While all is well, the headline is a single line above the chart. One incident takes
+// the place of both. Several incidents also take that of the map, which would only repeat them.
 //
 // A large terminal reserves the two upper bands, so its lists stay where they are while a few
 // incidents come and go. A small terminal has no rows to reserve: its headline takes what it needs,
@@ -137,7 +137,9 @@ function withoutIncidents(
   return { rows, areas };
 }
 
-/** Places a single incident above the map. In a small terminal it has only the rows that it needs. */
+/**
+ * Places a single incident above the map. In a small terminal it has only the rows that it needs.
+ */
 function withOneIncident(area: Area, rowsAt: RowsAt, reserved: Reserved): Upper {
   const { least, all } = rowsAt(area.width - 2);
   const spareRows = area.height < detailsMin ? 0 : Math.min(all + 2, rowsMin.single);
@@ -152,9 +154,9 @@ function withOneIncident(area: Area, rowsAt: RowsAt, reserved: Reserved): Upper 
 }
 
 /**
- * Places the list of incidents above the selected one's details. The number of incidents decides the
- * sizes, and the selected one has no say. In a small terminal, a long list takes the rows of the
- * feed, and then those of the queues and topics.
+ * Places the list of incidents above the selected one's details. The number of incidents decides
+ * the sizes, and the selected one has no say. In a small terminal, a long list takes the rows of
+ * the feed, and then those of the queues and topics.
  */
 function withList(area: Area, { count, keepsLists }: ListHeadline, reserved: Reserved): Upper {
   const hasDetails = area.height >= detailsMin;

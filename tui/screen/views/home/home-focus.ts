@@ -1,7 +1,8 @@
 // The focus on home, while incidents come and go.
 //
-// The cursor follows the incidents until the user takes it elsewhere. When its incident ends, it goes
-// to the next one. After the last one, it waits on that queue or subscription for a later incident.
+// The cursor follows the incidents until the user takes it elsewhere. When its incident ends, it
+// goes to the next one. After the last one, it waits on that queue or subscription for a later
+// incident.
 //
 // The user's next key may still be meant for the incident that has ended. So that key changes
 // nothing, unless it does the same to the same queue as it would have done before.
@@ -56,7 +57,9 @@ export class HomeFocus {
   readonly #screen: Screen;
   readonly #panes: HomePanes;
   #seen: SeenIncident | undefined;
-  /** Set while the cursor waits in a list for an incident. `after` is the last one that it was on. */
+  /**
+   * Set while the cursor waits in a list for an incident. `after` is the last one that it was on.
+   */
   #waiting: { readonly after: SeenIncident | undefined } | undefined;
   /** The first incident that has ended under the cursor since the user's last key. */
   #ended: SeenIncident | undefined;

@@ -140,7 +140,8 @@ function reportOnError(
     return { search, sentence: isCurrent ? sentence : withoutCount(sentence, share, 'failed') };
   });
   const place = groupCount(cause) > 1 ? `${placeText(group)}: ` : '';
-  const [culprit, ...others] = [...failure.workers, ...values];
+  const suspects = [...failure.workers, ...values];
+  const [culprit, ...others] = suspects;
 
   const own = adviceOf(reason, groupNameOf(group), failure, verdict);
   return {

@@ -124,7 +124,8 @@ function partsOf(screen: Screen, row: IncidentRow, width: number, around: Surrou
   const lead = causesInGroup(row, group)[0]!;
   const { fact, culprits, advice, otherFacts, evidence, examinedAt } = readReport(screen, row);
 
-  const [[action, ...more] = [], ...others] = advice.map((one) => wayOut(screen, row, one, around));
+  const [main = [], ...others] = advice.map((one) => wayOut(screen, row, one, around));
+  const [action, ...more] = main;
   const otherActions = others.flatMap(([first]) => (first === action ? [] : first!));
   return [
     part(needs.culprit, headingOf(screen, row, width, around).below, 'title'),

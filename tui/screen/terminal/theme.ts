@@ -144,7 +144,7 @@ function rowStyleOf({ token, rowToken, isSelected = false }: Styled, look: Look)
     return undefined;
   }
 
-  // With few colours, the selected row is inverse, so its colour becomes the background.
+  // The selected row is inverse in a terminal with few colours. Its colour is then the background.
   const isInverse = isSelected && look.colors !== 256;
   const colored = ownStyleOf({ token: rowToken, isSelected: isSelected && !isInverse }, look);
   const hue = colored.filter((parameter) => !isWeight(parameter));

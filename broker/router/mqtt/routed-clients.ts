@@ -87,7 +87,7 @@ const neverMs = 0xffff_ffff * 1000;
 /**
  * The deliveries of a node to one user's MQTT clients: their rate, and their number in each second.
  */
-interface Deliveries {
+export interface Deliveries {
   readonly perSecond: number;
   readonly counts: number[];
   /** Set in an extra item without deliveries, which a node of an older release ignores. */

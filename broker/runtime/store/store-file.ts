@@ -77,7 +77,7 @@ export async function readStoreNote(data: string): Promise<FoundNote | undefined
   return { writtenAt, ...(parse(text) ?? unreadable(path, writtenAt)) };
 }
 
-type Written = StoreFileRecord & Pick<FoundNote, 'code'>;
+export type Written = StoreFileRecord & Pick<FoundNote, 'code'>;
 
 function parse(text: string): Written | undefined {
   try {

@@ -13,7 +13,7 @@ const recordPath = '/var/lib/chasqui-last-backup.json';
 
 type Described = Pick<BackupSet, 'path' | 'begunAt' | 'cluster' | 'partial'>;
 
-interface BackupRecord extends Described {
+export interface BackupRecord extends Described {
   /** The machine that has the set. */
   readonly host: string;
 }

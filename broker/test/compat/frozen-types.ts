@@ -1,0 +1,79 @@
+// The types whose property names may never change, at any depth. Each member is a root, and its
+// name is a label in `properties.json`. The types and their files may be renamed; the labels not.
+import type { Manifest } from '../../../deploy/provision/backups/backup-set.ts';
+import type { BackupRecord } from '../../../deploy/provision/backups/last-backup.ts';
+import type { Changes } from '../../../proto/diagnosis/changes.ts';
+import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
+import type { Contexts } from '../../../tui/client/contexts/context-store.ts';
+import type { ClusterNote } from '../../../tui/commands/up/cluster/cluster-note.ts';
+import type { LocalNode } from '../../../tui/commands/up/local-node.ts';
+import type { AccessClaims } from '../../auth/access-tokens.ts';
+import type { ClusterRecord, ControllerSeat } from '../../cluster/coordinator.ts';
+import type { PeerCall } from '../../cluster/peer-network.ts';
+import type { LiveContents, NodeContents } from '../../cluster/zookeeper/znode-contents.ts';
+import type { Findings } from '../../core/diagnosis/known-findings.ts';
+import type { Announcement, RecoveryRequest } from '../../core/recovery/judge-store.ts';
+import type { MemberNote } from '../../core/recovery/member-note.ts';
+import type { StoreReport } from '../../core/recovery/store-report.ts';
+import type { Timeline } from '../../core/recovery/timeline.ts';
+import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import type * as main from '../../main.ts';
+import type * as plugin from '../../plugin.ts';
+import type { FeedView } from '../../router/feed/feed-types.ts';
+import type { ConnectionFacts } from '../../router/mqtt/client-types.ts';
+import type { Deliveries } from '../../router/mqtt/routed-clients.ts';
+import type { PartitionCharts } from '../../runtime/charts/partition-charts.ts';
+import type { NodeEvent } from '../../runtime/events/event-log.ts';
+import type { NodeDescription } from '../../runtime/membership/node-description.ts';
+import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
+import type { Answers, PartitionQuery } from '../../runtime/queries/partition-query.ts';
+import type { Written } from '../../runtime/store/store-file.ts';
+import type { WatchAnswer } from '../../runtime/waiting/watch-calls.ts';
+
+/** Data that nodes send to each other with its keys. A cluster may run two releases at once. */
+export interface PeerTypes {
+  query: PartitionQuery;
+  queryResult: Answers;
+  call: PeerCall;
+  requestResponse: PeerReply;
+  describeResponse: NodeDescription;
+  watchResponse: WatchAnswer;
+  feedResponse: FeedView;
+  clientFactsResponse: ConnectionFacts;
+  clientDeliveriesResponse: Deliveries;
+  clientSymptomsResponse: ClientSymptom;
+}
+
+/** Data that is stored with its keys. Another release may read it. */
+export interface StoredTypes {
+  clusterZnode: ClusterRecord;
+  partitionZnode: PartitionRecord;
+  controllerZnode: ControllerSeat;
+  nodeZnode: NodeContents;
+  liveZnode: LiveContents;
+  timelineZnode: Timeline;
+  recoveryRequestZnode: RecoveryRequest;
+  announcementZnode: Announcement;
+  storeReportZnode: StoreReport;
+  memberMetadata: MemberNote;
+  incidentFindings: Findings;
+  incidentMetrics: Changes;
+  feedTicketClaims: AccessClaims;
+  'store.json': Written;
+  'events.json': NodeEvent;
+  'history.bin': PartitionCharts;
+  'node.json': LocalNode;
+  'cluster.json': ClusterNote;
+  'contexts.json': Contexts;
+  'set.json': Manifest;
+  'last-backup.json': BackupRecord;
+}
+
+/** Everything that a plugin reaches, or a program that starts a node in its own process. */
+export interface PluginTypes {
+  context: plugin.PluginContext;
+  runningNode: main.RunningNode;
+  plugin: plugin.Plugin;
+  pluginExports: typeof plugin;
+  mainExports: typeof main;
+}

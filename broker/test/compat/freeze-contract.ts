@@ -8,21 +8,26 @@ import { missingEntries } from './missing-entries.ts';
 import { readMqttAnswers } from './mqtt-session.ts';
 import { readContract } from './read-contract.ts';
 import { readExports } from './read-exports.ts';
+import { readProperties } from './read-properties.ts';
 import { withAdditions } from './with-additions.ts';
 
 const byEntry = { findMissing: missingEntries, extend: withAdditions };
 const byRun = { findMissing: missingAnswers, extend: answersWithAdditions };
+
+const pathOf = (name: string) => `broker/test/compat/${name}`;
+const readFrozen = (name: string): unknown => JSON.parse(readFileSync(pathOf(name), 'utf8'));
 
 const files = [
   { name: 'contract.json', current: await readContract(), ...byEntry },
   { name: 'command-answers.json', current: await readAnswers(), ...byRun },
   { name: 'exports.json', current: await readExports(), ...byEntry },
   { name: 'mqtt-answers.json', current: await readMqttAnswers(), ...byEntry },
+  { name: 'properties.json', current: readProperties(readFrozen('properties.json')), ...byEntry },
 ];
 
 const updates = files.map(({ name, current, findMissing, extend }) => {
-  const path = `broker/test/compat/${name}`;
-  const frozen: unknown = JSON.parse(readFileSync(path, 'utf8'));
+  const path = pathOf(name);
+  const frozen = readFrozen(name);
   const broken = findMissing(frozen, current);
   if (broken.length > 0) {
     throw new Error(`${path} promises what the code no longer does:\n${broken.join('\n')}`);

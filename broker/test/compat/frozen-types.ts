@@ -1,5 +1,5 @@
-// The types whose property names may never change, at any depth. Each member is a root, and its
-// name is a label in `properties.json`. The types and their files may be renamed; the labels not.
+// The types whose property names may never change, at any depth. The names of these interfaces and
+// of their members are labels in `properties.json`, so they stay. Imported types may be renamed.
 import type { Manifest } from '../../../deploy/provision/backups/backup-set.ts';
 import type { BackupRecord } from '../../../deploy/provision/backups/last-backup.ts';
 import type { Changes } from '../../../proto/diagnosis/changes.ts';

@@ -72,14 +72,17 @@ function membersOf(checker: Checker, type: Type): string[] {
     return [];
   }
   const members = checker.getPropertiesOfType(type).filter(isPublic);
-  return members.map(({ name }) => name.replace(/^__@(\w+)@\d+$/, 'Symbol.$1')).sort();
+  return members.map(memberName).sort();
 }
+
+/** The name of a member, without the number that the compiler gives to a symbol key. */
+export const memberName = ({ name }: Name): string => name.replace(/^__@(\w+)@\d+$/, 'Symbol.$1');
 
 /**
  * Whether programs may use a member. Members from the language's library, such as those of `Error`,
  * do not count.
  */
-function isPublic({ name, declarations: [declaration] }: Name): boolean {
+export function isPublic({ name, declarations: [declaration] }: Name): boolean {
   if (/#|^prototype$/.test(name) || declaration?.path.includes('/node_modules/')) {
     return false;
   }

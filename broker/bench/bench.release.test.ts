@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { testUnless } from '../test/rig/test-unless.ts';
 import { startBroker } from './bench-broker.ts';
-import { causes } from './causes.bench.ts';
 import { distance, stores } from './distance.bench.ts';
 import { failures } from './failures.bench.ts';
 import { atTheLimits } from './limits.bench.ts';
@@ -99,12 +98,6 @@ test('the benchmark failures times a comparison that finds the planted value', a
     assert.ok(value > 0, `${what}: ${value}`);
   }
   assert.match(remarks![0]!, 'have currency JPY');
-});
-
-test('the benchmark causes times a chasqui why that names every affected queue', async () => {
-  for (const { what, value } of (await causes.answer(tinyScale)).findings) {
-    assert.ok(value > 0, `${what}: ${value}`);
-  }
 });
 
 test('the benchmark limits reports the CPU time and the memory of each heavy request', async () => {

@@ -3,12 +3,9 @@
 import { existsSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
-import { causes } from './causes.bench.ts';
-import { copies, failover, forward, partitions } from './cluster.bench.ts';
-import { costs } from './costs.bench.ts';
+import { failover, forward, partitions } from './cluster.bench.ts';
 import { cure } from './cure.bench.ts';
 import { distance, stores } from './distance.bench.ts';
-import { edge } from './edge.bench.ts';
 import { failures } from './failures.bench.ts';
 import { growth } from './growth.bench.ts';
 import { guards } from './guards.bench.ts';
@@ -17,7 +14,6 @@ import { incidents } from './incidents.bench.ts';
 import { atTheLimits, clusterAtTheLimits } from './limits.bench.ts';
 import { matches } from './matches.bench.ts';
 import { fleet, mqtt } from './mqtt.bench.ts';
-import { neighbour } from './neighbour.bench.ts';
 import { receive, send } from './node.bench.ts';
 import { overload } from './overload.bench.ts';
 import { clusterPeers, peers } from './peers.bench.ts';
@@ -33,7 +29,6 @@ import { clusterTopics, topics } from './topics.bench.ts';
 const questions: readonly Question[] = [send, receive];
 /** These benches run only when they are named. */
 const longQuestions: readonly Question[] = [
-  neighbour,
   stores,
   distance,
   guards,
@@ -43,10 +38,7 @@ const longQuestions: readonly Question[] = [
   peers,
   steady,
   topics,
-  costs,
-  edge,
   idle,
-  causes,
   incidents,
   timings,
   failures,
@@ -58,7 +50,6 @@ const longQuestions: readonly Question[] = [
 ];
 /** The benches for `--cluster`. */
 const clusterQuestions: readonly Question[] = [
-  copies,
   forward,
   failover,
   partitions,

@@ -18,26 +18,6 @@ import type { Answer, Finding, Question, Scale } from './question.ts';
 import { measureSlowDisks } from './slow-rows.ts';
 import { compareTraffic } from './traffic.ts';
 
-export const copies: Question = {
-  name: 'copies',
-  asks: 'Send, receive + ack and single sends on three nodes, with two of three copies',
-  answer: (scale) =>
-    withBenchZooKeeper(async (ensemble) => {
-      await using cluster = await startCluster(scale, ensemble, 'three');
-      const { send, receive, single, rows } = await compareTraffic(
-        [{ ...cluster, title: '3 nodes' }],
-        queue,
-        scale,
-      );
-      const findings: Finding[] = [
-        { what: 'send', value: send[0]!.perSecond, unit: '/s', atLeast: 22_000 },
-        { what: 'receive + ack', value: receive[0]!.perSecond, unit: '/s', atLeast: 50_000 },
-        { what: 'one at a time, p50', value: single[0]!.p50Ms!, unit: 'ms', atMost: 2 },
-      ];
-      return { rows, findings, durability: cluster.durability };
-    }),
-};
-
 export const forward: Question = {
   name: 'forward',
   asks: 'The cost of calling a node that does not lead the queue',

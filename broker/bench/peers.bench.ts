@@ -10,18 +10,18 @@ import type { Answer, Finding, Question, Row, Scale } from './question.ts';
 import { bullMq, bullMqOnPostgres } from './rivals/bull-mq.ts';
 import { chasquiCalls, otherCheckout } from './rivals/chasqui.ts';
 import { type Calls, findProgram, type Rival, type Send, startRival } from './rivals/rival.ts';
-import { mosquitto, nats, rabbitMq, redis } from './rivals/rivals.ts';
+import { mosquitto, rabbitMq, redis } from './rivals/rivals.ts';
 import { firstSends, producerCount, type Side, type Work, works } from './rivals/works.ts';
 
 export const peers: Question = {
   name: 'peers',
-  asks: 'The same work on Chasqui, BullMQ, RabbitMQ, Redis, NATS and Mosquitto, in turns',
+  asks: 'The same work on Chasqui, BullMQ, RabbitMQ, Redis and Mosquitto, in turns',
   async answer(scale) {
     await using node = await startBroker(scale);
     const checkouts = (scale.against ?? []).map((folder) => otherCheckout(folder, scale));
     return await compare(
       node,
-      [...checkouts, bullMq, bullMqOnPostgres, rabbitMq(1), redis, nats, mosquitto],
+      [...checkouts, bullMq, bullMqOnPostgres, rabbitMq(1), redis, mosquitto],
       scale,
     );
   },

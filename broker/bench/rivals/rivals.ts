@@ -3,8 +3,6 @@
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AckPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
-import { connect as connectNats } from '@nats-io/transport-node';
 import { connect as connectAmqp } from 'amqplib';
 import { connectAsync as connectMqtt } from 'mqtt';
 import { createClient as createRedis } from 'redis';
@@ -203,46 +201,6 @@ export async function startRabbitMq(
   await Promise.all(starts);
   return ports[0]!;
 }
-
-export const nats: Rival = {
-  name: 'NATS',
-  confirms: 'in the page cache, not on disk (JetStream syncs later)',
-  program: 'nats-server',
-  package: 'nats-server',
-  async start(servers) {
-    const [port] = await freePorts(1);
-    await servers.run(
-      this.program,
-      ['-js', '-sd', '.', '-a', host, '-p', String(port)],
-      'Server is ready',
-    );
-    const connection = await connectNats({ servers: `${host}:${port}` });
-    servers.defer(() => connection.close());
-    const manager = await jetstreamManager(connection);
-    await manager.streams.add({ name: queue, subjects: [queue] });
-    await manager.consumers.add(queue, {
-      durable_name: 'workers',
-      ack_policy: AckPolicy.All,
-      max_ack_pending: -1,
-    });
-    const client = jetstream(connection);
-    const consumer = await client.consumers.get(queue, 'workers');
-    const drain = async (count: number) => {
-      for (let left = count; left > 0; ) {
-        for await (const message of await consumer.fetch({
-          max_messages: Math.min(left, prefetch),
-        })) {
-          if (--left === 0) {
-            await message.ackAck();
-          } else if (left % max === 0) {
-            message.ack();
-          }
-        }
-      }
-    };
-    return { send: (payload) => client.publish(queue, payload), drain };
-  },
-};
 
 /** Starts Mosquitto, which stores nothing on disk and checks no password. Returns its port. */
 export async function startMosquitto(servers: RivalServers): Promise<number> {

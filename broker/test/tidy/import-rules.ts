@@ -304,8 +304,6 @@ export const rooms: readonly Room[] = [
       'graphile-worker',
       'redis',
       'amqplib',
-      '@nats-io/jetstream',
-      '@nats-io/transport-node',
     ],
     node: true,
   },

@@ -50,7 +50,7 @@ export interface Row {
   readonly nodeMicros: ThreadTimes;
 }
 
-export type Unit = '/s' | '×' | 'ms' | 's' | 'KB' | '%' | '% of a core';
+type Unit = '/s' | '×' | 'ms' | 's' | 'KB' | '%' | '% of a core';
 
 /** A published figure, or one that explains it. `atLeast` and `atMost` are its target. */
 export interface Finding {

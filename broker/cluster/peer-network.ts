@@ -19,7 +19,7 @@ import type { WatchRequest } from '../runtime/waiting/watch-calls.ts';
  * Asks another node for newly published messages, without consuming them. Exactly one of `queue`,
  * `subscription`, `topic` and `filter` is set.
  */
-export interface PeerFeedQuery {
+interface PeerFeedQuery {
   readonly queue?: string | undefined;
   readonly subscription?: string | undefined;
   readonly topic?: string | undefined;

@@ -2,7 +2,7 @@
  * A broken invariant: a bug, never an operating error. Checked in production too, where it stops
  * the node.
  */
-export class InvariantError extends Error {
+class InvariantError extends Error {
   override readonly name = 'InvariantError';
 }
 

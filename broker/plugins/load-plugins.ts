@@ -17,7 +17,7 @@ const deadlineMs = 15_000;
 /** The extra time that a listener gets to close, after it had to cut its connections. */
 const closeGraceMs = 2_000;
 
-export class PluginError extends Error {
+class PluginError extends Error {
   override readonly name = 'PluginError';
 
   constructor(file: string, problem: string, cause?: unknown) {

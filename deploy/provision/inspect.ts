@@ -11,7 +11,7 @@ export interface Release {
 }
 
 /** A node's certificate, and the CA file with which it verifies other nodes. */
-export interface TlsFiles {
+interface TlsFiles {
   readonly certificate: Buffer | undefined;
   readonly ca: Buffer | undefined;
 }

@@ -172,7 +172,7 @@ export interface Figures extends Pick<Health, 'now' | 'counts' | 'rates' | 'opti
  * A cause's heading in the list of the broker's causes. Queues with the same `kind` and `names`
  * share one.
  */
-export interface Heading {
+interface Heading {
   readonly title: string;
   readonly kind?: string;
   readonly names?: Reason['facts'];

@@ -140,7 +140,7 @@ export type WebhookStop = {
 };
 
 /** A user's full quota of bytes. */
-export interface FullQuota {
+interface FullQuota {
   /**
    * Set if the quota pays for this `$share` group: the messages that the group has dropped so far.
    */

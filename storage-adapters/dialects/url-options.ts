@@ -7,7 +7,7 @@ import { invalid } from '../partition-rules.ts';
  * certificate from the right CA, and with the server's name in that certificate.
  */
 const tlsModes = ['disable', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
-export type TlsMode = (typeof tlsModes)[number];
+type TlsMode = (typeof tlsModes)[number];
 
 /** The value of `sslrootcert` that means the CAs of the machine. */
 export const systemAuthorities = 'system';

@@ -48,7 +48,7 @@ export class FieldError extends Error {
   }
 }
 
-export interface VerbRunOptions {
+interface VerbRunOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** The id under which the node logs the requests. */

@@ -2,7 +2,7 @@
 export type Colour = number | string | undefined;
 
 /** The look of a terminal cell. */
-export interface CellStyle {
+interface CellStyle {
   readonly foreground: Colour;
   readonly background: Colour;
   readonly bold: boolean;

@@ -38,12 +38,12 @@ export const postgres: Store = {
   },
 };
 
-export const mariadb: Store = {
+const mariadb: Store = {
   name: 'MariaDB',
   server: { program: 'mariadbd', run: (body) => withMariadb(body, mysqlDefaults) },
 };
 
-export const mysql: Store = {
+const mysql: Store = {
   name: 'MySQL',
   server: {
     program: join(mysqlFolder, 'bin/mysqld'),

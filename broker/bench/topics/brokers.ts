@@ -24,7 +24,7 @@ export interface Route {
 }
 
 /** A route to open. `stack` closes its clients. */
-export interface Wiring extends Route {
+interface Wiring extends Route {
   readonly stack: AsyncDisposableStack;
   readonly onMessage: (payload: string) => void;
   readonly onError: (error: Error) => void;

@@ -4,7 +4,7 @@ import type { Coordinator } from '../coordinator.ts';
 import { ContractProcess, sampleCluster, sampleRecord, type Until } from './contract-process.ts';
 
 /** Coordinators of one cluster, one for each process. */
-export interface ContractCluster {
+interface ContractCluster {
   readonly until: Until;
   /** Creates a coordinator without opening it. */
   connect(node: string): Coordinator;

@@ -46,7 +46,7 @@ const width = fields.length;
 const workerField = fields.indexOf('workerMs');
 
 /** The most readings of one series. They take about 4 KB. */
-export const readingsMax = 48;
+const readingsMax = 48;
 /** A series of readings reaches at least this far back, unless its leader is newer. */
 const keptMs = 24 * 3_600_000;
 /**

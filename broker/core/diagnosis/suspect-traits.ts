@@ -162,7 +162,7 @@ const kindField = /^json.*\.(?:task|job|class|type|name|event)$/;
  * Then a plain term comes before an exact one, the kind of a job before other fields, and outer
  * fields before inner ones.
  */
-export function rankOf(term: string): number {
+function rankOf(term: string): number {
   const field = fieldOf(term);
   const path = field.split('.');
   const form = isValue(term) ? 0 : !isField(term) ? 3 : term.startsWith('!') ? 1 : 2;

@@ -4,7 +4,7 @@ import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import { ReturnTimes } from './return-times.ts';
 import { type GroupState, type RunningJob, WorkLog } from './work-log.ts';
 
-export const timingLimits = {
+const timingLimits = {
   /**
    * The groups of a partition that have a series of readings. Each takes up to 4 KB, and 150 bytes
    * for each worker.

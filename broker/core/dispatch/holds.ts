@@ -18,7 +18,7 @@ export interface PassingMessage extends Choice {
 }
 
 /** A nack that has begun or joined a hold. */
-export interface HoldingNack {
+interface HoldingNack {
   readonly lease: Lease;
   readonly at: number;
   readonly delayMs: number;

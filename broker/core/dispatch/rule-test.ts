@@ -4,7 +4,7 @@ import { postponedAt, waitedUnder } from '../groups/postponed-messages.ts';
 import type { Candidate } from './offset-window.ts';
 
 /** A message that is to be tested against a rule of postponement. */
-export interface Untested extends Candidate {
+interface Untested extends Candidate {
   readonly attempts: number;
   /** The due time of a message that is postponed already. */
   readonly dueAt: number | undefined;

@@ -9,7 +9,7 @@ import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
  * - `turns`: at times that are handed out in advance. The rule was set below feature level 9, and
  *   its search matches as in 0.5.0.
  */
-export type RuleKind = 'timed' | 'conditions' | 'undo' | 'turns';
+type RuleKind = 'timed' | 'conditions' | 'undo' | 'turns';
 
 /**
  * A group's order to postpone the messages that match a search. `partition/postponing.ts` explains

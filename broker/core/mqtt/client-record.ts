@@ -19,7 +19,7 @@ export interface SessionFilter {
 }
 
 /** The message that the broker publishes when a client's connection breaks. */
-export type Will = ReturnType<typeof willOf>;
+type Will = ReturnType<typeof willOf>;
 
 /** An MQTT session that is persistent or has a will. */
 export interface ClientRecord {

@@ -385,7 +385,7 @@ export interface PlannedChange {
 export type InputOf<T extends PartitionInput['type']> = Extract<PartitionInput, { type: T }>;
 
 /** The result of a seek: how many messages it skipped, and how many it delivers again. */
-export interface Moved {
+interface Moved {
   readonly dropped: number;
   readonly again: number;
   /** The seek is not finished. It continues as consumers settle messages. */

@@ -14,7 +14,7 @@ import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 
 /** Random offsets and counts, small and large. */
-export const natural = fc.oneof(fc.nat(300), fc.maxSafeNat());
+const natural = fc.oneof(fc.nat(300), fc.maxSafeNat());
 const uint32 = fc.nat(0xffffffff);
 const text = fc.string({ unit: 'grapheme', maxLength: 20 });
 const bytes = fc.uint8Array({ maxLength: 64 });

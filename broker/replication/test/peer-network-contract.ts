@@ -17,7 +17,7 @@ export interface ContractNode {
   snapshot: PeerEnd['snapshot'];
 }
 
-export interface ContractCluster {
+interface ContractCluster {
   readonly a: ContractNode;
   readonly b: ContractNode;
   /** Lets the network run until the condition holds. */

@@ -26,7 +26,7 @@ export interface Page<T> {
 export type ListPart = 'first' | 'last' | { readonly around: string };
 
 /** The position of a page in its list: the index of its first item, and the length of the list. */
-export interface ListPlace {
+interface ListPlace {
   readonly start: number;
   readonly total: number;
 }

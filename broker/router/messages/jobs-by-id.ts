@@ -11,7 +11,7 @@ import { ownJobsFrom } from './own-messages.ts';
 import { readEndOfJob } from './read-results.ts';
 import type { EndedMessage } from './result-types.ts';
 
-export interface UnfinishedJob {
+interface UnfinishedJob {
   readonly id: string;
   readonly state: 'ready' | 'scheduled' | 'leased';
   readonly attempts: number;

@@ -214,7 +214,7 @@ class PeerWatch {
 const processOf = (incarnation: string): string =>
   incarnation.slice(0, incarnation.lastIndexOf('-'));
 
-export type Records = ReadonlyMap<number, VersionedRecord>;
+type Records = ReadonlyMap<number, VersionedRecord>;
 
 /**
  * How long partition leaders and replicas must stay unchanged before a change is reported to

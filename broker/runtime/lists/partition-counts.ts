@@ -69,7 +69,7 @@ export const healthReport = (source: QuerySource, group: DeliveryGroup): GroupPa
 /** The times from send to ack are reported for this long after the last ack. */
 const ackTimesKeptMs = 3_600_000;
 
-export function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
+function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
   const { id, definition, liveBytes, fillFrom, seek, postponeRule: rule } = group;
   const dispatcher = leader?.dispatcher(id);
   const { inPerSecond, outPerSecond } = leader?.rates(id, now) ?? {

@@ -279,7 +279,7 @@ const examinedMax = 50_000;
 const eventsMax = 200;
 
 /** The state of a log scan that collects a message's delivery history in one group. */
-export interface HistorySearch {
+interface HistorySearch {
   readonly group: number;
   /**
    * The offset at which the scan for a message's history stops: the commit position when it began.

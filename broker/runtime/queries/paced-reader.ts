@@ -110,7 +110,7 @@ export class Pace {
  * Ends a read whose client has left. Nobody gets the error. It is a `BrokerError`, so that it is
  * not logged as a fault.
  */
-export function stopIfAborted(signal: AbortSignal | undefined): void {
+function stopIfAborted(signal: AbortSignal | undefined): void {
   if (signal?.aborted) {
     throw new BrokerError('shutting_down', { retryAfterMs: 1_000 });
   }

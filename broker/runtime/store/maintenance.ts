@@ -648,7 +648,7 @@ function cursorsOf({ parts }: CheckpointPlan, fold: GroupFold): Map<number, numb
 }
 
 /** The contents of a checkpoint: the partition's state at `offset`, captured at one instant. */
-export interface CheckpointPlan {
+interface CheckpointPlan {
   readonly offset: number;
   readonly header: Uint8Array;
   readonly parts: readonly FoldPart[];

@@ -28,8 +28,7 @@ export type Sighting = readonly [address: string, offset: number, at: number, cl
 
 export type TopicSpan = Readonly<Record<'id' | 'trimmed' | 'end' | 'retained', number>>;
 
-export interface ValueRow
-  extends Readonly<Record<'offset' | 'topic' | 'publishedAt' | 'size', number>> {
+interface ValueRow extends Readonly<Record<'offset' | 'topic' | 'publishedAt' | 'size', number>> {
   readonly publishedBy: string;
   readonly client: string | undefined;
   readonly payload: Uint8Array;

@@ -10,7 +10,7 @@ import { waitUntil } from '../rig/wait-until.ts';
 import { Random } from '../simulation/random.ts';
 import type { Scene } from './scene.ts';
 
-export interface Job {
+interface Job {
   readonly name: string;
   readonly payload: {
     readonly order: number;

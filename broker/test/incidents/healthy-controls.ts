@@ -29,7 +29,7 @@ interface Control {
 }
 
 const stepSeconds = 10;
-export const phaseMinutes = 24;
+const phaseMinutes = 24;
 
 const longWait = { lateAfterMs: 22 * 60_000 };
 const batch = (size: number, second: number, trickle = 0) => (second === 60 ? size : trickle);

@@ -7,7 +7,7 @@ export interface Scenario {
   readonly trace: readonly string[];
 }
 
-export interface ScenarioCommand {
+interface ScenarioCommand {
   readonly line: number;
   readonly text: string;
 }

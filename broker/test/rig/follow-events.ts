@@ -3,7 +3,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { waitUntil } from './wait-until.ts';
 
-export interface ReceivedEvent {
+interface ReceivedEvent {
   /** The event type; `message` if the stream names none. */
   readonly event: string;
   readonly id: string | undefined;

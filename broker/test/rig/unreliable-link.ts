@@ -139,17 +139,3 @@ export class UnreliableLink {
     client.write(other ?? bytes);
   }
 }
-
-/** Runs `body` with a link in front of a loopback port. */
-export async function withLink<T>(
-  targetPort: number,
-  body: (link: UnreliableLink) => Promise<T>,
-): Promise<T> {
-  const link = new UnreliableLink(targetPort);
-  await link.listen();
-  try {
-    return await body(link);
-  } finally {
-    await link.close();
-  }
-}

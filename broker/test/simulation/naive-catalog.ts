@@ -1,7 +1,7 @@
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { partitionOfQueue, partitionsOfTopic } from '../../../proto/log/partition-hash.ts';
 
-export interface NaiveStart {
+interface NaiveStart {
   readonly earliest: boolean;
   readonly time: number;
   /** Partition → offset. */

@@ -10,7 +10,7 @@ const droppedReasons: Readonly<Record<number, string>> = {
   [Outcome.DROPPED_DELETED]: 'deleted',
 };
 
-export type NaiveState = 'waiting' | 'scheduled' | 'dead' | 'acked' | 'expired' | 'dropped';
+type NaiveState = 'waiting' | 'scheduled' | 'dead' | 'acked' | 'expired' | 'dropped';
 
 export interface NaiveMessage {
   readonly offset: number;
@@ -161,7 +161,7 @@ export interface NaiveQueue {
   heldAtRemoval: number;
 }
 
-export interface NaiveLease {
+interface NaiveLease {
   readonly attempt: number;
   readonly leaderEpoch: number;
   readonly deadline: number;

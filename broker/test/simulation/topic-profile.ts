@@ -18,7 +18,7 @@ export interface TopicProfile {
 }
 
 /** One seed in three has topics. */
-export const topicsShare = 1 / 3;
+const topicsShare = 1 / 3;
 
 export function drawTopicProfile(
   random: Random,

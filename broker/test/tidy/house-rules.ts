@@ -26,7 +26,7 @@ export const ships = (path: string): boolean =>
 
 const isOwnChecker = (path: string): boolean => path.startsWith('broker/test/tidy');
 
-export const houseRules: readonly HouseRule[] = [
+const houseRules: readonly HouseRule[] = [
   {
     name: 'an error has a code: BrokerError, StorageError or assert, never a bare Error',
     appliesTo: (path) => /^(broker|proto|storage-adapters)\//.test(path) && ships(path),

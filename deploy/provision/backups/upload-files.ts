@@ -54,7 +54,7 @@ async function upload(
 }
 
 /** Provides a new SQLite store. Each has its own storage id. */
-export async function withEmptyStore(body: (file: Source) => Promise<void>): Promise<void> {
+async function withEmptyStore(body: (file: Source) => Promise<void>): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'chasqui-'));
   try {
     const path = fileIn(directory, 'empty');

@@ -11,7 +11,7 @@ import { firewallFiles, nodeFiles, settingsOf, zooKeeperFiles } from '../server-
 import { readTemplate } from '../settings.ts';
 
 export const names = ['n1', 'n2', 'n3'];
-export const dayMs = 24 * 3600_000;
+const dayMs = 24 * 3600_000;
 
 /** The steps that stop or start a service, or change a file. */
 const changingSteps =

@@ -6,7 +6,7 @@ import type { ExchangeError, HttpAnswer, HttpRequest } from './http-exchange.ts'
 import type { Pool } from './pool.ts';
 
 /** The queue or subscription of a receive or settle. */
-export type Group = { readonly queue: string } | { readonly subscription: string };
+type Group = { readonly queue: string } | { readonly subscription: string };
 
 /** A send, receive or settle. Each try takes a socket of its node if it can, and otherwise REST. */
 export interface MessageCall

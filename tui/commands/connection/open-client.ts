@@ -16,7 +16,7 @@ import type { Env } from '../shell/shell.ts';
 type Where = Pick<CommonValues, 'url' | 'ca' | 'token' | 'context'>;
 
 /** How long a command waits for an answer unless --timeout says otherwise. */
-export const timeoutMsDefault = 10_000;
+const timeoutMsDefault = 10_000;
 
 type Note = (sentence: string) => void;
 

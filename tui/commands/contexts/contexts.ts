@@ -35,7 +35,7 @@ export function checkContextName(name: string): void {
 }
 
 /** Checks that a node address is one that a client accepts. @throws CommandError `usage` */
-export function checkNodeAddress(node: string): void {
+function checkNodeAddress(node: string): void {
   if (parseNodeAddress(node) !== undefined) {
     return;
   }

@@ -67,7 +67,7 @@ export async function* runNode(
 }
 
 /** Converts an error from starting a node or opening its store to a CommandError. */
-export function refusalToStart(error: unknown): unknown {
+function refusalToStart(error: unknown): unknown {
   // Errors are matched by name, because broker classes are not imported here.
   const { name, code, reason, message } = error as {
     name?: string;

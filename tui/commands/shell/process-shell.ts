@@ -128,7 +128,7 @@ const isClosedPipe = (error: NodeJS.ErrnoException): boolean =>
   error.code === 'EPIPE' || error.code === 'ERR_STREAM_DESTROYED';
 
 /** Calls `action` at once, and not again within `ms`. */
-export function onceWithin(
+function onceWithin(
   ms: number,
   action: () => void,
   now: () => number = () => performance.now(),

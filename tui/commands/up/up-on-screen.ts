@@ -99,7 +99,7 @@ async function stopChild(child: KeptNode, data: string, { note }: CommandContext
   }
 }
 
-export type KeptNode = Pick<ChildNode, 'address' | 'addresses' | 'endReason' | 'stop' | 'release'>;
+type KeptNode = Pick<ChildNode, 'address' | 'addresses' | 'endReason' | 'stop' | 'release'>;
 
 /**
  * Starts a node as a child process and restarts it after a crash, because the terminal UI needs it.

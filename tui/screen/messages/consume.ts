@@ -16,7 +16,7 @@ import type { GroupName, Message } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 
 /** The most messages that wait for the user's ack. */
-export const heldMax = 20;
+const heldMax = 20;
 /** The most messages that stay in the list after an automatic ack. */
 const ackedMax = 100;
 /**

@@ -12,7 +12,7 @@ const pingXid = -2;
 const authXid = -4;
 
 /** Reads what a client has sent on one connection. */
-export function framesOf(sent: readonly Buffer[]): readonly SentFrame[] {
+function framesOf(sent: readonly Buffer[]): readonly SentFrame[] {
   const frames: SentFrame[] = [];
   let rest = Buffer.concat(sent);
   while (rest.length >= 4) {

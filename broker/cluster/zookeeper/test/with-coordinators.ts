@@ -5,10 +5,10 @@ import type { Coordinator } from '../../coordinator.ts';
 import { ContractProcess } from '../../test/contract-process.ts';
 import { ZooKeeperCoordinator } from '../zookeeper-coordinator.ts';
 
-export const secret = 'a secret of this test';
+const secret = 'a secret of this test';
 
 /** Session timeout: short enough for tests to wait for, and long enough for a busy machine. */
-export const timeoutMs = 2_000;
+const timeoutMs = 2_000;
 
 interface Connected {
   readonly coordinator: ZooKeeperCoordinator;

@@ -73,7 +73,7 @@ export interface SimulatedQueue {
 
 /** The time at which every simulation begins. */
 export const start = 1_896_098_400_000;
-export const pollMs = 5_000;
+const pollMs = 5_000;
 
 export const simulate = (plan: Plan): SimulatedQueue => new Simulation(plan).run();
 

@@ -20,7 +20,7 @@ export interface Target {
 export type Cut = (target: Target) => () => unknown;
 
 /** All links from one set of hosts to another. */
-export function linksFrom(senders: readonly string[], receivers: readonly string[]): Link[] {
+function linksFrom(senders: readonly string[], receivers: readonly string[]): Link[] {
   return senders.flatMap((from) => receivers.map((to): Link => [from, to]));
 }
 

@@ -10,7 +10,7 @@ import type { History, Send } from './history.ts';
  * The destination of a batch: its address fields, and the queues or subscriptions that should
  * receive it.
  */
-export interface Place {
+interface Place {
   readonly fields: Readonly<Record<string, unknown>>;
   readonly groups: readonly string[];
   /** The key of the producer's sequence counter. Each partition has its own counter. */

@@ -17,7 +17,7 @@ import { codeOf, isTransient } from '../world.ts';
 import type { Audited } from './audited.ts';
 import { compareStatus } from './compare-status.ts';
 
-export interface GroupPart {
+interface GroupPart {
   readonly partition: number;
   readonly queue: NaiveQueue;
 }

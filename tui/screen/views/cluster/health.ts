@@ -12,12 +12,7 @@ export const isLive = ({ nodes }: Cluster, name: string): boolean =>
   nodes.some((node) => node.name === name && (node.live || node.intermittent));
 
 /** The problems that a partition can have, worst first. With the first two it refuses messages. */
-export const troubles = [
-  'without a leader',
-  'below min in sync',
-  'missing a replica',
-  'moving',
-] as const;
+const troubles = ['without a leader', 'below min in sync', 'missing a replica', 'moving'] as const;
 export type Trouble = (typeof troubles)[number];
 
 /**

@@ -21,11 +21,11 @@ export function readTemplate(directory: string): string {
   } catch (error) {
     throw new Refusal((error as Error).message);
   }
-  return textOf([...valuesOf(text)]);
+  return [...valuesOf(text)].map(settingLine).join('');
 }
 
-const textOf = (values: readonly (readonly [string, string])[]): string =>
-  values.map(([name, value]) => `${name}=${quoted(value)}\n`).join('');
+const settingLine = ([name, value]: readonly [string, string]): string =>
+  `${name}=${quoted(value)}\n`;
 
 /** The settings in a text. Like systemd, it skips the lines that it cannot read. */
 function valuesOf(text: string): Map<string, string> {
@@ -52,7 +52,7 @@ export function withSetting(text: string, key: string, value: string | undefined
 
   const oldLines = new RegExp(`^[ \\t]*${prefix}${key}[ \\t]*=(?:\\\\[^]|[^\\\\\\n])*\\n?`, 'gm');
   const others = text.replace(oldLines, '').replace(/[^\n]$/, '$&\n');
-  return value === undefined ? others : `${others}${prefix}${key}=${quoted(value)}\n`;
+  return value === undefined ? others : others + settingLine([`${prefix}${key}`, value]);
 }
 
 const quoted = (value: string): string =>
@@ -60,7 +60,10 @@ const quoted = (value: string): string =>
 
 /** Only the node's own settings. `--config` refuses other variables, such as NODE_OPTIONS. */
 export function nodeSettingsOnly(text: string): string {
-  return textOf([...valuesOf(text)].filter(([name]) => name.startsWith(prefix)));
+  return [...valuesOf(text)]
+    .filter(([name]) => name.startsWith(prefix))
+    .map(settingLine)
+    .join('');
 }
 
 /** The feature level that these settings hold, if any. */

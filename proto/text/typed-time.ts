@@ -1,10 +1,12 @@
-const unitMs: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3600_000,
+/** The milliseconds in each unit of a duration. The largest unit comes first. */
+export const unitMs: Readonly<Record<string, number>> = {
   d: 24 * 3600_000,
+  h: 3600_000,
+  m: 60_000,
+  s: 1000,
+  ms: 1,
 };
+
 const part = /(\d+(?:\.\d+)?)(ms|s|m|h|d)/g;
 const whole = /^(?:\d+(?:\.\d+)?(?:ms|s|m|h|d))+$/;
 const dateTime =

@@ -1,6 +1,8 @@
 // Formats counts, rates, sizes, durations and times. The `short…` forms fit the narrow columns of
 // the screen.
 
+import { unitMs } from '../../proto/text/typed-time.ts';
+
 const nounFor = (count: number, noun: string): string => (count === 1 ? noun : `${noun}s`);
 
 /** Formats a count with its noun: `1 message`, `2004 messages`. */
@@ -78,19 +80,11 @@ export function sizeText(bytes: number): string {
   return power === undefined ? String(bytes) : `${bytes / 1024 ** power}${byteUnits[power]}`;
 }
 
-const durationUnits = [
-  ['d', 24 * 3600_000],
-  ['h', 3600_000],
-  ['m', 60_000],
-  ['s', 1000],
-  ['ms', 1],
-] as const;
-
 /** Formats milliseconds as a user would type them: `90000` → `1m30s`. */
 export function durationText(ms: number): string {
   let rest = Math.round(ms);
   let text = '';
-  for (const [unit, size] of durationUnits) {
+  for (const [unit, size] of Object.entries(unitMs)) {
     const amount = Math.floor(rest / size);
     rest -= amount * size;
     if (amount > 0) {

@@ -35,7 +35,9 @@ const choicesLengthMax = 8_000;
 /** The most rows of bytes in the details. A feed shows whole messages. */
 const byteRowsMax = 256;
 
-const countText = ({ addresses }: AddressRow): string => `${thousandsText(addresses)} addresses`;
+/** The number of addresses that a row stands for. Empty for a single address. */
+const addressCountText = ({ addresses }: AddressRow): string =>
+  addresses > 1 ? `${thousandsText(addresses)} addresses` : '';
 
 const shownValues = (screen: Screen, row: AddressRow) =>
   valuesOf(row).map((value) => withDecoding(screen, value));
@@ -61,13 +63,12 @@ function columnsOf(screen: Screen, earlier: readonly AddressRow[] = []): Column<
       title: 'latest value',
       cut: 'end',
       minWidth: 12,
-      text: (row) =>
-        values(row).slice(0, 1).map(summaryOf)[0] ?? (row.addresses > 1 ? countText(row) : ''),
+      text: (row) => values(row).slice(0, 1).map(summaryOf)[0] ?? addressCountText(row),
       line: (row, width) => {
         const [latest] = values(row);
         return latest
           ? summaryLine(latest, width, before(row))
-          : [span(row.addresses > 1 ? countText(row) : '', 'muted')];
+          : [span(addressCountText(row), 'muted')];
       },
     },
     {

@@ -61,7 +61,7 @@ const clusterQuestions: readonly Question[] = [
 ];
 
 const usage = [
-  'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--rounds N] [--only PATTERN] [--against FOLDER] [--profile FOLDER] [--megabytes N] [--rate N] [--keep]',
+  'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--rounds N] [--only PATTERN] [--against DIR] [--profile DIR] [--megabytes N] [--rate N] [--keep]',
   ...[...questions, ...longQuestions].map(lineOf),
   'Without a question it runs send and receive.',
   'With --cluster, which needs ZooKeeper and Java from Debian:',
@@ -69,8 +69,8 @@ const usage = [
   '  --seconds N       duration of each measurement (default 4)',
   '  --rounds N        rounds of peers, steady, stores and distance (default 5)',
   '  --only PATTERN    the rows of peers, steady, stores, distance, topics, failover or limits whose title matches, such as "one send, (Chasqui|Redis)"',
-  '  --against FOLDER  a built checkout of another commit, as one more side of peers, steady, distance and topics',
-  '  --profile FOLDER  CPU profiles of nodes and client',
+  '  --against DIR     a built checkout of another commit, as one more side of peers, steady, distance and topics',
+  '  --profile DIR     CPU profiles of nodes and client',
   '  --megabytes N     the backlog of growth (default 1000)',
   '  --rate N          the sends per second of growth (default 100)',
   '  --keep            leave the cluster of growth running until Ctrl-C',

@@ -211,7 +211,7 @@ export const partitions: Question = {
         },
         { what: 'after a restart', value: most.restartSeconds, unit: 's', atMost: 5 },
         {
-          what: 'an idle partition, all three copies',
+          what: 'an idle partition, all three replicas',
           value: eachCosts,
           unit: '% of a core',
           atMost: 0.01,

@@ -89,7 +89,7 @@ test('a request without an answer ends at its timeout', () =>
   withTarget(async (target) => {
     const { world, post } = clientAllowing('127.0.0.1');
     target.answer = () => void world.timeOut();
-    assert.equal(await post(target.url), { error: 'no answer in time', wasConnected: true });
+    assert.equal(await post(target.url), { error: 'request timed out', wasConnected: true });
   }));
 
 test('an endless response is cut off, and its status counts', () =>
@@ -114,7 +114,7 @@ test('a request is repeated once if the target closes a connection that was kept
     assert.equal(await post(target.url), { status: 200, retryAfter: undefined });
     target.answer = ({ response }) => void response.destroy();
     assert.equal(await post(target.url), {
-      error: 'connection closed without an answer',
+      error: 'connection closed without a response',
       wasConnected: true,
     });
     assert.is(target.requests.length, 5);

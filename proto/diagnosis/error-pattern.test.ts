@@ -100,6 +100,8 @@ test('an error with a status, a URL or a fault of the network comes from another
     '404 Client Error: Not Found',
     'cannot fetch https://shop.example/#',
     'getaddrinfo ENOTFOUND shop',
+    'request timed out',
+    'no answer in time',
   ];
   const own = ['exit code 1', 'unknown currency JPY', 'took 450 ms', 'amount 1.404 is not valid'];
   assert.equal([...remote, ...own].filter(isRemote), remote);

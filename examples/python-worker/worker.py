@@ -104,7 +104,7 @@ def settle(body: dict, give_up: Callable[[], bool]) -> Optional[str]:
         if refusal not in PASSING_REFUSALS:
             return refusal
         time.sleep(1)
-    return "no answer"
+    return "no response"
 
 
 def heartbeat(message: dict, lease_ms: int, done: threading.Event, abort: threading.Event) -> None:

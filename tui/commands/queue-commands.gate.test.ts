@@ -251,7 +251,7 @@ test('a receive that finds nothing after a lost answer says that a message may b
         `queue receive q --timeout 50ms --url ${nodes} --token ${token}`,
       );
       assert.is(exitCode, 8, err);
-      assert.match(err, 'Nothing came within 50ms. An answer was lost.');
+      assert.match(err, 'Nothing came within 50ms. A response was lost.');
     });
     assert.is((await countsOf(rig)).leased, 1);
   }));

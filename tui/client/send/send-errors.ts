@@ -89,7 +89,7 @@ export function isUnknown(error: unknown): error is ChasquiError {
 export function unknownOutcome(cause: unknown): ChasquiError {
   const why = cause instanceof Error ? cause.message : String(cause);
   return new ChasquiError('outcome_unknown', {
-    detail: `An answer was lost, so it may have been accepted (${why})`,
+    detail: `A response was lost, so it may have been accepted (${why})`,
     cause,
   });
 }

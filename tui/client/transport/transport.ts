@@ -383,7 +383,7 @@ export class Transport {
  * try.
  */
 function lostAnswer(last: ChasquiError, cause: unknown): ChasquiError {
-  const detail = `The answer was lost, so it may have taken effect (${last.message})`;
+  const detail = `The response was lost, so it may have taken effect (${last.message})`;
   return new ChasquiError('outcome_unknown', { cause, requestId: last.requestId, detail });
 }
 

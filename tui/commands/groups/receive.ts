@@ -89,7 +89,7 @@ export const receive = (kind: GroupKind) =>
 
 function nothingReceived(waitMs: number, { hasLostAnswer }: Fetcher): CommandError {
   const doubt = hasLostAnswer
-    ? ' An answer was lost. If it had messages, they come again when their leases expire.'
+    ? ' A response was lost. If it had messages, they come again when their leases expire.'
     : '';
   return new CommandError(
     'nothing_received',

@@ -27,6 +27,8 @@ function buildWithTodaysNode(commit: string, root: string): void {
   execFileSync('git', ['archive', '--output', archive, commit]);
   execFileSync('tar', ['-xf', archive, '-C', root]);
   symlinkSync(resolve('node_modules'), join(root, 'node_modules'));
+  // A benchmark of 0.8.0 and older releases imports packages that are no longer installed.
+  writeFileSync(join(root, 'broker/removed-packages.d.ts'), "declare module '@nats-io/*';\n");
   execFileSync(process.execPath, ['deploy/build/build.cjs'], { cwd: root, stdio: 'inherit' });
 
   // Today's bundle has its own protobufjs, whose message types the old modules cannot replace.

@@ -19,7 +19,8 @@ const notUnique: Refused = {
 };
 const notOwn: Refused = {
   refused: 'forbidden',
-  detail: 'Another user sent the message with this dedup id. Replacing it needs the right admin.',
+  detail:
+    'Another user sent the message with this dedup id. Replacing it needs the admin permission.',
 };
 const tooManyIds: Refused = {
   refused: 'limit_reached',

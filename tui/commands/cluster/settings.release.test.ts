@@ -27,7 +27,7 @@ test('an admin closes the broker, sees what stays public, and grants a prefix', 
     const { out } = await run('cluster settings --closed yes', { terminal: { stdout: true } });
     assert.match(
       out,
-      /closed +yes\nkeep absent QoS 0 +no\nhistory +2d\nhistory bytes +1 ?GiB\ncopies +1\nmin in sync +1\npublic queues +1: old\npublic topics +none/,
+      /closed +yes\nkeep absent QoS 0 +no\nhistory +2d\nhistory bytes +1 ?GiB\nreplication factor +1\nmin in sync +1\npublic queues +1: old\npublic topics +none/,
     );
     assert.match((await run('queue create team.a --context bob')).err, 'This broker is closed.');
     await run(['grant', 'add', 'bob', 'team.*', '--admin']);

@@ -48,7 +48,10 @@ export const settings = defineCommand({
       min: limits.historyBytesMin,
       max: limits.historyBytesMax,
     }),
-    copies: integer('Raise the replication factor, up to the number of nodes', 1, copiesMax),
+    copies: {
+      ...integer('Raise the replication factor, up to the number of nodes', 1, copiesMax),
+      label: 'replicas',
+    },
     yes: confirmFlag,
   },
   examples: [
@@ -171,7 +174,7 @@ function settingsText(settings: ClusterSettings): string {
     ['keep absent QoS 0', keepAbsentQos0],
     ['history', history],
     ['history bytes', historyBytes],
-    ['copies', copies],
+    ['replication factor', copies],
     ['min in sync', String(settings.minInSync ?? 'unknown')],
     ...lists,
   ]);

@@ -55,7 +55,7 @@ export const ls = defineCommand({
     table<Grant>('There are no grants that you may see.', [
       { title: 'USER', cell: ({ username }) => username },
       { title: 'NAMES', cell: ({ pattern }) => pattern },
-      { title: 'RIGHTS', cell: ({ rights }) => rights.join(' ') },
+      { title: 'PERMISSIONS', cell: ({ rights }) => rights.join(' ') },
       { title: 'OWNED BY', cell: ({ owner }) => owner ?? 'anybody' },
       { title: 'CREATED', cell: ({ createdAt }) => createdAt },
     ]),

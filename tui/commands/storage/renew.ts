@@ -30,6 +30,6 @@ function renewedText({ storageId, before, copies }: Renewed): string {
   return details([
     ['storage id', storageId],
     ['before', before],
-    ['copies', `${copies}, which the node fetches again where others have them`],
+    ['replicas', `${copies}, which the node fetches again where others have them`],
   ]);
 }

@@ -87,7 +87,7 @@ export const ls = defineCommand({
       { title: 'ID', isUncut: true, cell: ({ id, accessKeyId }) => accessKeyId ?? id },
       { title: 'NAME', cell: ({ name }) => name },
       { title: 'QUEUES AND TOPICS', cell: ({ pattern }) => pattern },
-      { title: 'RIGHTS', cell: ({ rights }) => rightsText(rights, ' ') },
+      { title: 'PERMISSIONS', cell: ({ rights }) => rightsText(rights, ' ') },
       { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
     ]),
   async *run({ args: { token }, options: { user }, context }) {

@@ -20,7 +20,7 @@ const rightsText = ({ admin, disabled, deleted }: User) =>
 
 const userTable: TableView<User> = table('There are no users.', [
   { title: 'NAME', cell: ({ username }) => username },
-  { title: 'RIGHTS', cell: rightsText },
+  { title: 'PERMISSIONS', cell: rightsText },
   { title: 'CREATED', cell: ({ createdAt }) => createdAt },
 ]);
 
@@ -59,7 +59,7 @@ export const info = defineCommand({
     text((user: User) =>
       details([
         ['user', user.username],
-        ['rights', rightsText(user) || undefined],
+        ['permissions', rightsText(user) || undefined],
         ['created', user.createdAt],
         ...quotaNames.map((name) => {
           const state = isFull(user, name) ? ' (full)' : user[name] ? '' : ' (no limit)';

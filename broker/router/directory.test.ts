@@ -1,16 +1,16 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { BrokerError } from '../core/broker-error.ts';
-import { Directory } from './directory.ts';
+import { CatalogService } from './directory.ts';
 
 const ann = { user: 'ann', admin: false };
 const codeOf = (error: BrokerError) => error.code;
 
 /**
- * A directory in which `orders` has the first id. Each catch-up moves on to the next id, and fails
- * if there is none.
+ * A catalog service in which `orders` has the first id. Each catch-up moves on to the next id, and
+ * fails if there is none.
  */
-function directoryWith(...ids: (number | undefined)[]): Directory {
+function catalogWith(...ids: (number | undefined)[]): CatalogService {
   const get = (name: string) =>
     ids[0] && { kind: 'queue', name, id: ids[0], owner: 'ann', options: {} };
   const catchUp = async () => {
@@ -21,7 +21,7 @@ function directoryWith(...ids: (number | undefined)[]): Directory {
   };
   const catalog = { log: { fold: { queues: { get } } } };
   const reach = { mustBeInContact: () => {} };
-  return new Directory({
+  return new CatalogService({
     cluster: { partitions: 1 },
     catalog,
     reach,
@@ -33,9 +33,9 @@ function directoryWith(...ids: (number | undefined)[]): Directory {
  * Uses `orders`, whose partition knows only the id 7. Returns the outcome, then the ids that were
  * tried.
  */
-async function use(directory: Directory): Promise<unknown[]> {
+async function use(catalog: CatalogService): Promise<unknown[]> {
   const tried: number[] = [];
-  const using = directory.use(ann, 'browse', 'queue', 'orders', async ({ record }) => {
+  const using = catalog.use(ann, 'browse', 'queue', 'orders', async ({ record }) => {
     tried.push(record.id);
     if (record.id !== 7) {
       throw new BrokerError('queue_not_found');
@@ -46,17 +46,17 @@ async function use(directory: Directory): Promise<unknown[]> {
 }
 
 test('a known name is used without catching up', async () => {
-  assert.equal(await use(directoryWith(7)), ['done', 7]);
+  assert.equal(await use(catalogWith(7)), ['done', 7]);
 });
 
 test('a name is reported as unknown only after the node has caught up', async () => {
-  assert.equal(await use(directoryWith(undefined, 7)), ['done', 7]);
-  assert.equal(await use(directoryWith(undefined, undefined)), ['queue_not_found']);
+  assert.equal(await use(catalogWith(undefined, 7)), ['done', 7]);
+  assert.equal(await use(catalogWith(undefined, undefined)), ['queue_not_found']);
 });
 
 test('a node that cannot catch up says so instead of refusing, and other errors pass unchanged', async () => {
   const failWith = (code: BrokerError['code']) =>
-    directoryWith(7)
+    catalogWith(7)
       .retryIfOutdated(() => Promise.reject(new BrokerError(code)))
       .catch(codeOf);
   for (const code of ['queue_not_found', 'queue_exists', 'forbidden'] as const) {
@@ -66,9 +66,9 @@ test('a node that cannot catch up says so instead of refusing, and other errors 
 });
 
 test('work is repeated only if the name belongs to a newer queue', async () => {
-  assert.equal(await use(directoryWith(3, 7)), ['done', 3, 7]);
-  assert.equal(await use(directoryWith(3, undefined)), ['queue_not_found', 3]);
-  assert.equal(await use(directoryWith(3, 3)), ['partition_unavailable', 3]);
+  assert.equal(await use(catalogWith(3, 7)), ['done', 3, 7]);
+  assert.equal(await use(catalogWith(3, undefined)), ['queue_not_found', 3]);
+  assert.equal(await use(catalogWith(3, 3)), ['partition_unavailable', 3]);
 });
 
 test('a change or a deletion applies to the queue that has the name now', async () => {
@@ -77,8 +77,8 @@ test('a change or a deletion applies to the queue that has the name now', async 
     ids.push(id);
     throw new BrokerError('shutting_down');
   };
-  await directoryWith(3, 7).alter(ann, 'alter', 'queue', 'orders', noteAndStop).catch(codeOf);
-  await directoryWith(3, 7).remove(ann, 'queue', 'orders', noteAndStop).catch(codeOf);
+  await catalogWith(3, 7).alter(ann, 'alter', 'queue', 'orders', noteAndStop).catch(codeOf);
+  await catalogWith(3, 7).remove(ann, 'queue', 'orders', noteAndStop).catch(codeOf);
   assert.equal(ids, [7, 7]);
 });
 

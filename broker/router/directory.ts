@@ -69,7 +69,7 @@ export const isNotFound = (error: unknown): error is BrokerError =>
  * node's copy of the catalog, and catches up with the leader when needed. Lists and statistics may
  * be stale.
  */
-export class Directory {
+export class CatalogService {
   readonly runtime: NodeRuntime;
   readonly ports: PartitionPorts;
   /** Decides which addresses the URL of a new webhook may have. */
@@ -86,7 +86,7 @@ export class Directory {
     this.fullQuotas = new FullQuotas(runtime);
   }
 
-  get catalog(): CatalogFold {
+  get state(): CatalogFold {
     return this.runtime.catalog.log.fold;
   }
 
@@ -131,7 +131,7 @@ export class Directory {
   }
 
   records<K extends Kind>(kind: K): NamedRecords<RecordOf<K>> {
-    return this.catalog[plurals[kind]] as NamedRecords<RecordOf<K>>;
+    return this.state[plurals[kind]] as NamedRecords<RecordOf<K>>;
   }
 
   /**
@@ -139,7 +139,7 @@ export class Directory {
    * names ignore case.
    */
   resolveOwner<Q extends ListNames>(query: Q): Q {
-    const user = this.catalog.users.find(query.owner ?? '');
+    const user = this.state.users.find(query.owner ?? '');
     return user === undefined ? query : { ...query, owner: user.name };
   }
 
@@ -154,9 +154,9 @@ export class Directory {
       throw this.#notFound(actor, kind, name);
     }
     if (action === 'see' && this.#isShownAsMember(actor, record)) {
-      return withTopicPrivacy(this.catalog, record);
+      return withTopicPrivacy(this.state, record);
     }
-    return allowed(this.catalog, actor, action, record);
+    return allowed(this.state, actor, action, record);
   }
 
   /**
@@ -164,7 +164,7 @@ export class Directory {
    * says so to the users who could see the subscription.
    */
   #notFound(actor: Actor, kind: Kind, name: string): BrokerError {
-    const deletion = kind === 'subscription' ? this.catalog.deletionOf(name) : undefined;
+    const deletion = kind === 'subscription' ? this.state.deletionOf(name) : undefined;
     const { removed, removedBy, withTopic } = deletion ?? {};
     if (removed === undefined || withTopic === undefined) {
       return new BrokerError(`${kind}_not_found`);
@@ -183,7 +183,7 @@ export class Directory {
     if (record.kind !== 'subscription' || !record.maker) {
       return false;
     }
-    const isShown = isShownTo(this.catalog, actor);
+    const isShown = isShownTo(this.state, actor);
     return (
       !isShown(record) &&
       isShown({ ...record, maker: actor.user }) &&
@@ -274,8 +274,8 @@ export class Directory {
     const existing = this.records(kind).get(name);
     const isTaken = existing !== undefined && !('automatic' in existing);
     // "Create if it does not exist" needs no grant for a resource that the actor can use.
-    if (!isTaken || !isShownTo(this.catalog, actor)(existing)) {
-      mustTakeName(this.catalog, actor, name);
+    if (!isTaken || !isShownTo(this.state, actor)(existing)) {
+      mustTakeName(this.state, actor, name);
     }
     if (isTaken) {
       throw new BrokerError(`${kind}_exists`);
@@ -297,7 +297,7 @@ export class Directory {
    * says otherwise.
    */
   withDefaultPrivacy<O extends { readonly private?: boolean | undefined }>(given: O): O {
-    return this.catalog.settings.closed && given?.private === undefined
+    return this.state.settings.closed && given?.private === undefined
       ? { ...given, private: true }
       : given;
   }
@@ -318,7 +318,7 @@ export class Directory {
    * has it.
    */
   async append(entry: IEntry): Promise<number> {
-    using _growth = this.runtime.memory.definitions.hold(...growthOf(this.catalog, entry));
+    using _growth = this.runtime.memory.definitions.hold(...growthOf(this.state, entry));
     return await this.runtime.sharedCatalog.append(entry);
   }
 

@@ -19,7 +19,7 @@ import { clusterView } from './cluster/cluster-view.ts';
 import { Examiner } from './diagnosis/examiner.ts';
 import { listCauses } from './diagnosis/list-causes.ts';
 import { ProgramWatch } from './diagnosis/program-watch.ts';
-import { Directory, type Kind } from './directory.ts';
+import { CatalogService, type Kind } from './directory.ts';
 import type { EventsView } from './events/gather-events.ts';
 import { type EventSources, gatherEvents } from './events/gather-events.ts';
 import { explainRoute } from './explain/explain-route.ts';
@@ -77,7 +77,7 @@ import type { TopicCalls } from './topics/topic-types.ts';
  */
 export class NodeRouter implements Router {
   readonly #runtime: NodeRuntime;
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #feeds: ClusterFeeds;
   readonly #storageKind: string;
   readonly #automatic: AutomaticTopics;
@@ -110,38 +110,38 @@ export class NodeRouter implements Router {
     this.memory = runtime.memory;
     this.lines = runtime.lines;
     this.contact = runtime.reach;
-    this.#directory = new Directory(runtime);
-    this.#feeds = new ClusterFeeds(this.#directory);
+    this.#catalog = new CatalogService(runtime);
+    this.#feeds = new ClusterFeeds(this.#catalog);
     if (webhookGuard) {
-      this.#directory.webhookGuard = webhookGuard;
+      this.#catalog.webhookGuard = webhookGuard;
     }
     this.#storageKind = storageKind;
-    this.#automatic = new AutomaticTopics(this.#directory);
-    this.mqttTopics = new MqttTopics(this.#directory, this.#automatic);
-    this.sessions = new ClientSessions(this.#directory, this.mqttTopics);
-    this.programs = new ProgramWatch(this.#directory);
-    this.clients = new RoutedClients(this.#directory, this.sessions, this.programs);
-    this.queues = new RoutedGroups(this.#directory, 'queue');
-    this.queueDefinitions = new QueueDefinitions(this.#directory);
-    this.sqsDeliveries = new SqsDeliveries(this.#directory);
-    this.jobsByPrefix = new JobsByPrefix(this.#directory);
-    this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
-    this.shareGroups = new ShareGroups(this.#directory, this.subscriptions);
-    this.#directory.isShareMember = (record, user) => this.shareGroups.hasMember(record, user);
+    this.#automatic = new AutomaticTopics(this.#catalog);
+    this.mqttTopics = new MqttTopics(this.#catalog, this.#automatic);
+    this.sessions = new ClientSessions(this.#catalog, this.mqttTopics);
+    this.programs = new ProgramWatch(this.#catalog);
+    this.clients = new RoutedClients(this.#catalog, this.sessions, this.programs);
+    this.queues = new RoutedGroups(this.#catalog, 'queue');
+    this.queueDefinitions = new QueueDefinitions(this.#catalog);
+    this.sqsDeliveries = new SqsDeliveries(this.#catalog);
+    this.jobsByPrefix = new JobsByPrefix(this.#catalog);
+    this.subscriptions = new RoutedSubscriptions(this.#catalog, this.#automatic);
+    this.shareGroups = new ShareGroups(this.#catalog, this.subscriptions);
+    this.#catalog.isShareMember = (record, user) => this.shareGroups.hasMember(record, user);
     this.sharedSubscriptions = new SharedSubscriptions(
-      this.#directory,
+      this.#catalog,
       this.shareGroups,
       this.mqttTopics,
     );
-    this.topics = new RoutedTopics(this.#directory);
-    this.schedules = new RoutedSchedules(this.#directory);
-    this.overview = new Overview(this.#directory, this.clients, (actor, cursor) =>
+    this.topics = new RoutedTopics(this.#catalog);
+    this.schedules = new RoutedSchedules(this.#catalog);
+    this.overview = new Overview(this.#catalog, this.clients, (actor, cursor) =>
       this.events(actor, cursor),
     );
-    this.quotas = new UserQuotas(this.#directory, this.clients, this.shareGroups);
-    this.examiner = new Examiner(this.#directory);
+    this.quotas = new UserQuotas(this.#catalog, this.clients, this.shareGroups);
+    this.examiner = new Examiner(this.#catalog);
     runtime.addHooks({
-      answerFeed: ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal),
+      answerFeed: ({ actor, query }, signal) => pollFeed(this.#catalog, actor, query, signal),
       answerClients: (question) => this.clients.answer(question),
       takeOver: (connections) => this.sessions.takenOver(connections),
       tickSessions: () => {
@@ -150,7 +150,7 @@ export class NodeRouter implements Router {
       },
       tickQuotas: () => this.quotas.tick(),
       tickIncidents: () => this.examiner.tick(),
-      moveDeadLetters: (runner) => moveDeadLetters(this.#directory, runner),
+      moveDeadLetters: (runner) => moveDeadLetters(this.#catalog, runner),
     });
   }
 
@@ -160,25 +160,23 @@ export class NodeRouter implements Router {
     patch: GroupPatch,
     isSqs?: boolean,
   ): Promise<QueueView> {
-    const directory = this.#directory;
-    await directory.mustBeCreatable(actor, 'queue', name);
-    const options = toGroupOptions('queue', directory.withDefaultPrivacy(patch));
+    const catalog = this.#catalog;
+    await catalog.mustBeCreatable(actor, 'queue', name);
+    const options = toGroupOptions('queue', catalog.withDefaultPrivacy(patch));
     const defined = { name, owner: actor.user, createdAt: this.#runtime.now, options };
-    const groupDefined = withCheckedTargets(directory, actor, defined, patch, { isSqs });
-    const record = await directory.create('queue', name, { groupDefined });
-    return (
-      (await directory.viewCreated(record, groupViews)) ?? groupView(directory.ports, record, [])
-    );
+    const groupDefined = withCheckedTargets(catalog, actor, defined, patch, { isSqs });
+    const record = await catalog.create('queue', name, { groupDefined });
+    return (await catalog.viewCreated(record, groupViews)) ?? groupView(catalog.ports, record, []);
   }
 
   getQueue(actor: Actor, name: string): Promise<QueueView> {
-    return this.#directory.view(actor, 'queue', name, (records) =>
-      groupViews(this.#directory.ports, records, true),
+    return this.#catalog.view(actor, 'queue', name, (records) =>
+      groupViews(this.#catalog.ports, records, true),
     );
   }
 
   listQueues(actor: Actor, query: ListRequest): Promise<ListPage<QueueView>> {
-    return listPage(this.#directory, actor, 'queue', query);
+    return listPage(this.#catalog, actor, 'queue', query);
   }
 
   async updateQueue(
@@ -188,35 +186,35 @@ export class NodeRouter implements Router {
     isSqs?: boolean,
   ): Promise<QueueView> {
     const change = { kind: 'queue', name, patch } as const;
-    const record = await changeOptions(this.#directory, actor, change, (before) =>
-      optionsUpdate(this.#directory, actor, before, patch, isSqs),
+    const record = await changeOptions(this.#catalog, actor, change, (before) =>
+      optionsUpdate(this.#catalog, actor, before, patch, isSqs),
     );
-    return (await groupViews(this.#directory.ports, [record]))[0]!;
+    return (await groupViews(this.#catalog.ports, [record]))[0]!;
   }
 
   definition(actor: Actor, kind: Kind, name: string) {
-    return readDefinition(this.#directory, actor, kind, name);
+    return readDefinition(this.#catalog, actor, kind, name);
   }
 
   previewChange(actor: Actor, change: OptionChange) {
-    return previewChange(this.#directory, actor, change);
+    return previewChange(this.#catalog, actor, change);
   }
 
   deleteQueue(actor: Actor, name: string, { ifEmpty } = { ifEmpty: false }): Promise<void> {
-    const directory = this.#directory;
+    const catalog = this.#catalog;
     const by = actor.user;
-    return directory.remove(actor, 'queue', name, async (record) => {
+    return catalog.remove(actor, 'queue', name, async (record) => {
       const { id } = record;
       const offset = await (ifEmpty
-        ? removeIfEmpty(directory, record, by)
-        : directory.append({ groupRemoved: { id, by } }));
-      await pauseSchedulesOf(directory, record);
+        ? removeIfEmpty(catalog, record, by)
+        : catalog.append({ groupRemoved: { id, by } }));
+      await pauseSchedulesOf(catalog, record);
       return offset;
     });
   }
 
   async send(actor: Actor, messages: readonly MessageToSend[], identity: SendIdentity = {}) {
-    this.#directory.mustServe();
+    this.#catalog.mustServe();
     const { featureLevel } = this.#runtime;
     const checked = checkSend(messages, identity, this.#runtime.now);
     if (!this.mqttTopics.isEnabled && checked.some(({ retain }) => retain)) {
@@ -237,7 +235,7 @@ export class NodeRouter implements Router {
         await this.#automatic.ensure(actor, topic.name, 'send');
       }
     }
-    return await sendMessages(this.#directory, actor, checked, identity);
+    return await sendMessages(this.#catalog, actor, checked, identity);
   }
 
   async messageStatus(
@@ -246,12 +244,12 @@ export class NodeRouter implements Router {
     { history = false } = {},
     signal?: AbortSignal,
   ): Promise<MessageStatus> {
-    this.#directory.mustServe();
-    return messageStatus(this.#directory, actor, id, history, signal);
+    this.#catalog.mustServe();
+    return messageStatus(this.#catalog, actor, id, history, signal);
   }
 
   findJob(actor: Actor, queue: string, dedupId: string, signal?: AbortSignal) {
-    return findJob(this.#directory, actor, queue, dedupId, signal);
+    return findJob(this.#catalog, actor, queue, dedupId, signal);
   }
 
   correct(actor: Actor, correction: Correction) {
@@ -260,39 +258,32 @@ export class NodeRouter implements Router {
       { idempotencyKey: correction.idempotencyKey },
       this.#runtime.now,
     );
-    return correctMessage(this.#directory, actor, { ...correction, message: message! });
+    return correctMessage(this.#catalog, actor, { ...correction, message: message! });
   }
 
   copy(actor: Actor, queue: string, request: CopyRequest) {
-    return copyMessages(this.#directory, actor, queue, request);
+    return copyMessages(this.#catalog, actor, queue, request);
   }
 
   cancelJob(actor: Actor, queue: string, dedupId: string) {
-    return cancelJob(this.#directory, actor, queue, dedupId);
+    return cancelJob(this.#catalog, actor, queue, dedupId);
   }
 
   messageEnds(actor: Actor, query: EndsQuery, signal: AbortSignal): Promise<Ends> {
-    return readEnds(this.#directory, actor, query, signal);
+    return readEnds(this.#catalog, actor, query, signal);
   }
 
   explainRoute(actor: Actor, query: ExplainQuery) {
-    return explainRoute(this.#directory, this, actor, query);
+    return explainRoute(this.#catalog, this, actor, query);
   }
 
   causes(actor: Actor, query: BrokerCausesQuery, signal?: AbortSignal) {
-    return listCauses(
-      this.#directory,
-      actor,
-      query,
-      () => this.cluster(actor),
-      this.clients,
-      signal,
-    );
+    return listCauses(this.#catalog, actor, query, () => this.cluster(actor), this.clients, signal);
   }
 
   async stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView> {
-    this.#directory.mustServe();
-    return statistics(this.#directory, actor, query, signal).then((stats) =>
+    this.#catalog.mustServe();
+    return statistics(this.#catalog, actor, query, signal).then((stats) =>
       this.clients.withDeliveries(actor, stats),
     );
   }
@@ -302,7 +293,7 @@ export class NodeRouter implements Router {
   }
 
   latest(actor: Actor, query: LatestQuery, signal?: AbortSignal) {
-    return readLatest(this.#directory, actor, query, signal);
+    return readLatest(this.#catalog, actor, query, signal);
   }
 
   async cluster(actor: Actor): Promise<ClusterView> {
@@ -326,11 +317,11 @@ export class NodeRouter implements Router {
   }
 
   settings(actor: Actor) {
-    return readSettings(this.#directory, actor);
+    return readSettings(this.#catalog, actor);
   }
 
   updateSettings(actor: Actor, patch: ClusterSettingsPatch) {
-    return changeSettings(this.#directory, actor, patch);
+    return changeSettings(this.#catalog, actor, patch);
   }
 
   async events(actor: Actor, cursor: string | undefined): Promise<EventsView> {
@@ -372,7 +363,7 @@ export class NodeRouter implements Router {
  * catalog.
  */
 async function removeIfEmpty(
-  directory: Directory,
+  catalog: CatalogService,
   record: QueueRecord,
   by: string,
 ): Promise<number> {
@@ -380,14 +371,13 @@ async function removeIfEmpty(
   // only counts if the definition is unchanged.
   const { id, catalogOffset: definedAt } = record;
   // The partition must have the definition that the seal names.
-  await directory.propagate(record);
+  await catalog.propagate(record);
   expectReply(
     'done',
-    await directory.ports.ofQueue(record).request({ type: 'seal', group: id, definedAt }),
+    await catalog.ports.ofQueue(record).request({ type: 'seal', group: id, definedAt }),
   );
-  const unseal = async () =>
-    directory.propagate(record, await directory.append(definedAnew(record)));
-  const offset = await directory
+  const unseal = async () => catalog.propagate(record, await catalog.append(definedAnew(record)));
+  const offset = await catalog
     .append({ groupRemoved: { id, by, ifDefinedAt: definedAt } })
     .catch((error) => {
       // The seal stays if the removal may still happen. The partition's leader ends any seal that
@@ -397,7 +387,7 @@ async function removeIfEmpty(
       }
       throw error;
     });
-  if (directory.catalog.groupById(id) === undefined) {
+  if (catalog.state.groupById(id) === undefined) {
     return offset;
   }
   throw new BrokerError('partition_unavailable', {

@@ -11,7 +11,7 @@ import type { Actor } from '../core/catalog/may.ts';
 import { tighteningOf } from '../core/groups/deleting-options.ts';
 import { exactly, mergeRanges } from '../runtime/messages/count-loss.ts';
 import type { Loss } from '../runtime/queries/partition-query.ts';
-import type { Directory, Kind, RecordOf } from './directory.ts';
+import type { CatalogService, Kind, RecordOf } from './directory.ts';
 import { toGroupOptions } from './groups/group-options.ts';
 import { checkFields } from './input-checks.ts';
 import type { PartitionPort } from './partition-ports.ts';
@@ -29,7 +29,7 @@ type LossCounter = (port: PartitionPort) => Promise<Loss>;
 
 /** Makes a change with the entry of `entryFor`, and reports an event if it deletes messages. */
 export async function changeOptions<K extends Kind>(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   change: OptionChange<K>,
   entryFor: (before: RecordOf<K>) => IEntry,
@@ -38,35 +38,35 @@ export async function changeOptions<K extends Kind>(
   const deleting = deletingOptionsIn(kind, patch);
   // The count comes first, because afterwards the messages are gone. If the change is not valid,
   // `alter` refuses it.
-  const preview = deleting && (await previewChange(directory, actor, change).catch(ignoreRefusal));
+  const preview = deleting && (await previewChange(catalog, actor, change).catch(ignoreRefusal));
 
   const noteLoss = () => {
     if (preview?.warning === undefined) {
       return;
     }
-    const facts = { ...directory.factsOfDeed(actor, change), loss: lossText(preview) };
+    const facts = { ...catalog.factsOfDeed(actor, change), loss: lossText(preview) };
     const options = Object.keys(deleting!).join(', ');
-    directory.runtime.events.note('options_delete', { ...facts, options });
+    catalog.runtime.events.note('options_delete', { ...facts, options });
   };
-  return directory.alter(actor, 'alter', kind, name, entryFor, noteLoss);
+  return catalog.alter(actor, 'alter', kind, name, entryFor, noteLoss);
 }
 
 /** Counts the messages that a change would delete. Changes nothing. */
 export async function previewChange(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   { kind, name, patch }: OptionChange,
 ): Promise<UpdatePreview> {
-  await directory.catchUp();
-  const record = directory.find(actor, 'alter', kind, name);
+  await catalog.catchUp();
+  const record = catalog.find(actor, 'alter', kind, name);
   const deleting = deletingOptionsIn(kind, patch) ?? {};
-  const canCount = directory.catalog.featureLevel >= lossCountFeatureLevel;
+  const canCount = catalog.state.featureLevel >= lossCountFeatureLevel;
   const count =
     record.kind === 'topic'
       ? topicCounter(record, deleting, canCount)
       : groupCounter(record, deleting, canCount);
 
-  const ports = directory.ports.ofRecord(record);
+  const ports = catalog.ports.ofRecord(record);
   const parts = count ? await Promise.all(ports.map(count)).catch(ignoreRefusal) : [];
   if (parts === undefined) {
     return {

@@ -10,7 +10,7 @@ import { timesByStep } from '../../runtime/charts/chart-times.ts';
 import { type ChartPart, chartPart, chartsOf, marksMax } from '../../runtime/charts/read-charts.ts';
 import { causesMax, keptSeconds, sameMarkMs } from '../../runtime/charts/series.ts';
 import { chartQuery } from '../../runtime/queries/carried-queries.ts';
-import type { Directory, Kind, RecordOf } from '../directory.ts';
+import type { CatalogService, Kind, RecordOf } from '../directory.ts';
 import type { EventsView } from '../events/gather-events.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { OverviewCalls } from '../lists/list-types.ts';
@@ -32,11 +32,14 @@ const instant = (ms: number): string => new Date(ms).toISOString();
  * Creates the router's call for chart data. It remembers the events of nodes, so that a poll
  * fetches only new ones.
  */
-export function chartCall(directory: Directory, readEvents: ReadEvents): OverviewCalls['history'] {
+export function chartCall(
+  catalog: CatalogService,
+  readEvents: ReadEvents,
+): OverviewCalls['history'] {
   const ofNodes = new Map<string, Mark>();
   let cursor: string | undefined;
   const marksOfNodes = async (actor: Actor): Promise<Mark[]> => {
-    if (!may(actor, 'manageNodes') || directory.runtime.membership.isAlone) {
+    if (!may(actor, 'manageNodes') || catalog.runtime.membership.isAlone) {
       return [];
     }
     const page = await readEvents(actor, cursor);
@@ -52,9 +55,9 @@ export function chartCall(directory: Directory, readEvents: ReadEvents): Overvie
     return [...ofNodes.values()];
   };
   return (actor, { span = '2m' }, of) =>
-    directory.retryIfOutdated(async () => {
-      directory.mustServe();
-      const record = of && directory.find(actor, 'see', of.kind, of.name);
+    catalog.retryIfOutdated(async () => {
+      catalog.mustServe();
+      const record = of && catalog.find(actor, 'see', of.kind, of.name);
       if (record && !seesAll(actor, record)) {
         throw new BrokerError('forbidden', {
           detail:
@@ -62,10 +65,10 @@ export function chartCall(directory: Directory, readEvents: ReadEvents): Overvie
         });
       }
       const { steps, stepSeconds } = chartSpans[span];
-      const until = Math.floor(directory.runtime.now / 1000);
+      const until = Math.floor(catalog.runtime.now / 1000);
       const from = (Math.ceil(until / stepSeconds) - steps) * stepSeconds;
       const [{ parts, missingPartitions }, nodes] = await Promise.all([
-        askPartitions(directory, actor, record, { from, until, stepSeconds }),
+        askPartitions(catalog, actor, record, { from, until, stepSeconds }),
         marksOfNodes(actor),
       ]);
       const sum = (measure: Measure) =>
@@ -75,7 +78,7 @@ export function chartCall(directory: Directory, readEvents: ReadEvents): Overvie
         });
       const known = parts.filter((part) => part !== undefined);
       const series = known.flatMap(({ readings }) => (readings ? [readings] : []));
-      const mayRead = record !== undefined && isAllowed(directory.catalog, actor, 'browse', record);
+      const mayRead = record !== undefined && isAllowed(catalog.state, actor, 'browse', record);
       return {
         from: instant(from * 1000),
         until: instant(until * 1000),
@@ -87,7 +90,7 @@ export function chartCall(directory: Directory, readEvents: ReadEvents): Overvie
         failed: sum('failed'),
         ...timesByStep(series, from, steps, stepSeconds),
         marks: mergeMarks(
-          directory,
+          catalog,
           known,
           nodes.filter(({ at }) => at >= from * 1000),
         ),
@@ -106,17 +109,17 @@ const seesAll = (actor: Actor, record: RecordOf<Kind>): boolean =>
  * answer.
  */
 async function askPartitions(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   record: RecordOf<Kind> | undefined,
   period: Record<'from' | 'until' | 'stepSeconds', number>,
 ) {
-  const { ports, runtime, catalog } = directory;
-  const survey = new LeaderSurvey(directory);
-  const isShown = isShownTo(catalog, actor);
+  const { ports, runtime, state } = catalog;
+  const survey = new LeaderSurvey(catalog);
+  const isShown = isShownTo(state, actor);
   const { hidden } = record
     ? {}
-    : hiddenFrom(directory, actor, (one) => isShown(one) && seesAll(actor, one));
+    : hiddenFrom(catalog, actor, (one) => isShown(one) && seesAll(actor, one));
   const asked = (record ? ports.ofRecord(record) : ports.all).map(async (port) => {
     const request = { ...period, id: record?.id, hidden: hidden?.get(port) };
     const answer = await survey.ask(port, chartQuery(request));
@@ -135,13 +138,13 @@ async function askPartitions(
 }
 
 function mergeMarks(
-  { catalog }: Directory,
+  { state }: CatalogService,
   parts: readonly ChartPart[],
   ofNodes: readonly Mark[],
 ): History['marks'] {
   const ofThings = parts.flatMap(({ marks }) =>
     marks.flatMap(({ id, at, what }) => {
-      const record = catalog.groupById(id) ?? catalog.topicById(id);
+      const record = state.groupById(id) ?? state.topicById(id);
       return record ? [{ at, what, kind: record.kind, name: record.name }] : [];
     }),
   );

@@ -4,20 +4,23 @@ import { limits } from '../../../proto/limits.ts';
 import { moreCopiesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { type Actor, mustBeAllowed } from '../../core/catalog/may.ts';
 import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
-import type { Directory, Kind } from '../directory.ts';
+import type { CatalogService, Kind } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 
 /**
  * Reads the cluster's settings. For a closed broker, it also lists the public resources that the
  * actor may see.
  */
-export async function readSettings(directory: Directory, actor: Actor): Promise<ClusterSettings> {
-  directory.mustServe();
-  await directory.catchUp();
-  const { catalog } = directory;
-  const { closed, dropsAbsentQos0 } = catalog.settings;
-  const { ms, bytes } = directory.runtime.historyLimits;
-  const { copies, minInSync } = directory.runtime.membership.copies.settings;
+export async function readSettings(
+  catalog: CatalogService,
+  actor: Actor,
+): Promise<ClusterSettings> {
+  catalog.mustServe();
+  await catalog.catchUp();
+  const { state } = catalog;
+  const { closed, dropsAbsentQos0 } = state.settings;
+  const { ms, bytes } = catalog.runtime.historyLimits;
+  const { copies, minInSync } = catalog.runtime.membership.copies.settings;
   const settings = {
     closed,
     dropsAbsentQos0,
@@ -29,11 +32,11 @@ export async function readSettings(directory: Directory, actor: Actor): Promise<
   if (!closed) {
     return settings;
   }
-  const isShown = isShownTo(catalog, actor);
+  const isShown = isShownTo(state, actor);
   const list = (kind: Kind) => {
-    const all = directory.records(kind).sorted();
+    const all = catalog.records(kind).sorted();
     const found = all.filter(
-      (record) => !withTopicPrivacy(catalog, record).options.private && isShown(record),
+      (record) => !withTopicPrivacy(state, record).options.private && isShown(record),
     );
     return {
       count: found.length,
@@ -53,32 +56,36 @@ export async function readSettings(directory: Directory, actor: Actor): Promise<
  * concurrent change.
  */
 export async function changeSettings(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   patch: ClusterSettingsPatch,
 ) {
-  directory.mustServe();
+  catalog.mustServe();
   mustBeAllowed(actor, 'manageNodes');
   const { copies, ...settingsDefined } = checkFields(ClusterSettingsPatch, patch);
   if (copies !== undefined) {
-    await raiseCopies(directory, actor, copies);
+    await raiseCopies(catalog, actor, copies);
   }
   const changes = Object.entries(settingsDefined).map(([name, value]) => `${name} to ${value}`);
   if (changes.length > 0) {
-    await directory.append({ settingsDefined });
-    directory.runtime.events.note('settings_changed', {
+    await catalog.append({ settingsDefined });
+    catalog.runtime.events.note('settings_changed', {
       user: actor.user,
       changes: changes.join(' and '),
     });
   }
-  return readSettings(directory, actor);
+  return readSettings(catalog, actor);
 }
 
 /**
  * Raises the number of copies. ZooKeeper stores it instead of the catalog, because the controller
  * needs it first.
  */
-async function raiseCopies({ runtime }: Directory, actor: Actor, copies: number): Promise<void> {
+async function raiseCopies(
+  { runtime }: CatalogService,
+  actor: Actor,
+  copies: number,
+): Promise<void> {
   const { membership, featureLevel, events } = runtime;
   const before = membership.copies.settings;
   if (copies === before.copies) {

@@ -54,7 +54,7 @@ import { OpenTrouble } from '../../runtime/diagnosis/open-trouble.ts';
 import type { QueueFigures } from '../../runtime/figures/queue-figures.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import { WorkMeter } from '../../runtime/queries/work-meter.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/views.ts';
 import { ExaminerFailures } from './examiner-failures.ts';
@@ -88,31 +88,31 @@ export class Examiner {
   listBrokerCauses: ((actor: Actor) => Promise<{ causes: readonly BrokerCause[] }>) | undefined;
   /** The broker's causes at the last survey. */
   brokerTrouble: readonly { readonly cause: string; readonly node: string }[] = [];
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #timetable: Timetable;
   readonly #running = new Map<Task, Promise<void>>();
   /** The last write to each partition. A leader takes one at a time. */
   readonly #writes = new WeakMap<QueueRunner, Promise<unknown>>();
   #completedAt: number;
 
-  constructor(directory: Directory) {
-    this.#directory = directory;
-    this.#completedAt = directory.runtime.steadyNow;
+  constructor(catalog: CatalogService) {
+    this.#catalog = catalog;
+    this.#completedAt = catalog.runtime.steadyNow;
     this.#timetable = new Timetable(this.#completedAt);
   }
 
   /** The time since the last survey that judged every group, or else since the node's start. */
   get surveyAgeMs(): number {
-    return this.#directory.runtime.steadyNow - this.#completedAt;
+    return this.#catalog.runtime.steadyNow - this.#completedAt;
   }
 
   queueTrouble(listed: readonly QueueFigures[], caller?: Actor) {
-    return troubleFigures(this.#directory, listed, caller);
+    return troubleFigures(this.#catalog, listed, caller);
   }
 
   /** Begins the work that is due. */
   tick(): void {
-    const { notServing, steadyNow } = this.#directory.runtime;
+    const { notServing, steadyNow } = this.#catalog.runtime;
     const timetable = this.#timetable;
     if (!notServing && !this.#running.has('survey') && timetable.isSurveyDue(steadyNow)) {
       const charge = (ms: number) => timetable.done('survey', steadyNow, ms);
@@ -136,8 +136,8 @@ export class Examiner {
   }
 
   get #mayWrite(): boolean {
-    const { runtime, catalog } = this.#directory;
-    const hasLevel = catalog.featureLevel >= incidentsFeatureLevel;
+    const { runtime, state } = this.#catalog;
+    const hasLevel = state.featureLevel >= incidentsFeatureLevel;
     return hasLevel && !runtime.notServing && !runtime.isStoreAway;
   }
 
@@ -147,11 +147,11 @@ export class Examiner {
       return;
     }
 
-    const { runtime } = this.#directory;
+    const { runtime } = this.#catalog;
     const timeout = new AbortController();
     const stopTimer = runtime.after(taskMsMax, () => timeout.abort());
     const meter = new WorkMeter(timeout.signal, () => runtime.cpuMs);
-    const survey = new LeaderSurvey(this.#directory, undefined, timeout.signal);
+    const survey = new LeaderSurvey(this.#catalog, undefined, timeout.signal);
 
     // The node's tick goes on first.
     const running = Promise.resolve()
@@ -168,7 +168,7 @@ export class Examiner {
   }
 
   #failed(task: Task, { signal }: LeaderSurvey, error: unknown): void {
-    const { steadyNow } = this.#directory.runtime;
+    const { steadyNow } = this.#catalog.runtime;
     this.failures.note(task, signal?.aborted ? new TaskTimeoutError() : error, steadyNow);
   }
 
@@ -176,7 +176,7 @@ export class Examiner {
     const onError = (error: unknown) => this.#failed('survey', survey, error);
     const { comparable, isComplete } = await surveyGroups(survey, onError);
     if (isComplete) {
-      this.#completedAt = this.#directory.runtime.steadyNow;
+      this.#completedAt = this.#catalog.runtime.steadyNow;
     }
     if (this.#mayWrite) {
       this.#start('records', (writing) => this.#updateRecords(writing, comparable));
@@ -192,12 +192,12 @@ export class Examiner {
 
   /** Brings the records up to date with the open trouble, and plans the looks at them. */
   async #updateRecords({ pace }: LeaderSurvey, comparable: readonly Trouble[]): Promise<void> {
-    const directory = this.#directory;
-    const updates = ledRunners(directory).map(async (runner) => {
+    const catalog = this.#catalog;
+    const updates = ledRunners(catalog).map(async (runner) => {
       await pace.giveWay();
-      await this.#write(runner, () => tidyingIn(directory, runner));
+      await this.#write(runner, () => tidyingIn(catalog, runner));
       await pace.giveWay();
-      await this.#write(runner, () => changesOf(directory, runner));
+      await this.#write(runner, () => changesOf(catalog, runner));
     });
     await Promise.all(updates);
 
@@ -206,14 +206,14 @@ export class Examiner {
 
   /** The open record of a trouble, if this node leads its partition. */
   #stored({ group, kind }: Trouble) {
-    const record = this.#directory.catalog.groupById(group);
-    const runner = record && runnerOf(this.#directory, record);
+    const record = this.#catalog.state.groupById(group);
+    const runner = record && runnerOf(this.#catalog, record);
     const incident = runner && openIncident(incidentsOf(runner, group), kind);
     return record && runner && incident && { record, runner, incident };
   }
 
   async #look(survey: LeaderSurvey, look: Look): Promise<void> {
-    const { ports, runtime } = this.#directory;
+    const { ports, runtime } = this.#catalog;
     const stored = this.#stored(look);
     if (!stored) {
       return;
@@ -266,7 +266,7 @@ export class Examiner {
         return true;
       }
 
-      const bytesMax = limits.incidentBytesMax / this.#directory.ports.all.length;
+      const bytesMax = limits.incidentBytesMax / this.#catalog.ports.all.length;
       const fitting = withinBudget(runner.log.fold.incidents.groups, wanted, bytesMax);
       const changes = fitting.slice(0, changesMax);
       const reply = await runner.request({ type: 'recordIncidents', changes });
@@ -282,18 +282,18 @@ export class Examiner {
 const incidentsOf = (runner: QueueRunner, group: number): readonly StoredIncident[] =>
   runner.log.fold.groups.get(group)?.incidents ?? [];
 
-function tidyingIn(directory: Directory, { log }: QueueRunner): IncidentChange[] {
-  const keeping = keepingOf(directory);
+function tidyingIn(catalog: CatalogService, { log }: QueueRunner): IncidentChange[] {
+  const keeping = keepingOf(catalog);
   return [...log.fold.incidents.groups].flatMap((group) => tidyingOf(group, keeping));
 }
 
 /** The differences between the open trouble of a partition and its records. */
-function changesOf({ catalog }: Directory, runner: QueueRunner): IncidentChange[] {
+function changesOf({ state }: CatalogService, runner: QueueRunner): IncidentChange[] {
   const open = OpenTrouble.of(runner);
   const { groups, incidents } = runner.log.fold;
   const troubled = [...open.groups.keys()].flatMap((id) => groups.get(id) ?? []);
   return [...new Set([...incidents.groups, ...troubled])].flatMap((group) =>
-    changesAfter(group, open.get(group.id), catalog.featureLevel),
+    changesAfter(group, open.get(group.id), state.featureLevel),
   );
 }
 

@@ -15,7 +15,7 @@ import { mergeWorkers } from '../../core/diagnosis/merge-workers.ts';
 import { sickWorkers } from '../../core/diagnosis/sick-workers.ts';
 import { withCauses } from '../../core/diagnosis/with-causes.ts';
 import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
@@ -24,7 +24,7 @@ import type { PartitionPort } from '../partition-ports.ts';
  * worker names.
  */
 export const mayCompare = (
-  catalog: Directory['catalog'],
+  catalog: CatalogService['state'],
   actor: Actor,
   record: GroupRecord,
 ): boolean =>
@@ -57,7 +57,7 @@ export async function explainFailures(
 
 /** Fetches the recent attempts from the leaders' memory, and finds the sick workers in them. */
 export async function askForAttempts(survey: LeaderSurvey, record: GroupRecord) {
-  const { ports, runtime } = survey.directory;
+  const { ports, runtime } = survey.catalog;
   const own = ports.ofRecord(record);
   const query = { type: 'workers', group: record.id, share: 1 / own.length } as const;
   const reports = await Promise.all(own.map((port) => askIfDefined(survey, port, query)));
@@ -87,7 +87,7 @@ export function askIfDefined<Q extends PartitionQuery>(
  */
 async function gatherSamples(survey: LeaderSurvey, record: GroupRecord): Promise<FailureSample[]> {
   const counted = await Promise.all(
-    survey.directory.ports.ofRecord(record).map(async (port) => {
+    survey.catalog.ports.ofRecord(record).map(async (port) => {
       const [part] =
         (await survey.ask(port, { type: 'groups', ids: [record.id], symptoms: true })) ?? [];
       return part
@@ -104,7 +104,7 @@ async function gatherSamples(survey: LeaderSurvey, record: GroupRecord): Promise
     failed ? 'failing' : 'quiet',
   );
   const total = sumOf(failing, ({ failed }) => failed);
-  const withExactTerms = survey.directory.catalog.featureLevel >= exactSearchFeatureLevel;
+  const withExactTerms = survey.catalog.state.featureLevel >= exactSearchFeatureLevel;
   const query = { type: 'failureSample', group: record.id, withExactTerms } as const;
   const asked = failing.map(({ port, failed }) =>
     askIfDefined(survey, port, { ...query, share: failed / total }),

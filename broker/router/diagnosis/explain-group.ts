@@ -208,14 +208,14 @@ export async function askForErrors(
   survey: LeaderSurvey,
   record: GroupRecord,
 ): Promise<GroupPart[]> {
-  const ports = survey.directory.ports.ofRecord(record);
+  const ports = survey.catalog.ports.ofRecord(record);
   const asked = ports.map((port) => survey.ask(port, troubledGroupsQuery([record.id])));
   return (await Promise.all(asked)).flatMap((answer) => answer ?? []);
 }
 
 /** Returns a function that gives a reason's causes with live counts, but without a comparison. */
 async function countErrors(survey: LeaderSurvey, { record, reasons }: Judged) {
-  const { runtime } = survey.directory;
+  const { runtime } = survey.catalog;
   const parts = await askForErrors(survey, record);
   if (survey.missing.size > 0) {
     return undefined;

@@ -27,9 +27,9 @@ export async function explainWaits(
   record: GroupRecord,
   reasons: readonly Reason[],
 ): Promise<readonly Reason[]> {
-  const { catalog, runtime } = survey.directory;
+  const { state, runtime } = survey.catalog;
   const waits = reasons.filter(isWait);
-  if (waits.length === 0 || catalog.featureLevel < waitSampleFeatureLevel) {
+  if (waits.length === 0 || state.featureLevel < waitSampleFeatureLevel) {
     return reasons;
   }
 
@@ -55,7 +55,7 @@ async function usesPriorities(survey: LeaderSurvey, record: GroupRecord): Promis
     share: 0,
     question: emptyQuestion,
   } as const;
-  const ports = survey.directory.ports.ofRecord(record);
+  const ports = survey.catalog.ports.ofRecord(record);
   const samples = await Promise.all(ports.map((port) => askIfDefined(survey, port, query)));
   return samples.some((sample) => sample?.usesPriorities);
 }
@@ -63,7 +63,7 @@ async function usesPriorities(survey: LeaderSurvey, record: GroupRecord): Promis
 /** Asks when each worker last ended a job. A sample of finished jobs could miss that one. */
 async function gatherLastEnds(survey: LeaderSurvey, record: GroupRecord): Promise<LastEnd[]> {
   const query = { type: 'workers', group: record.id, share: 0 } as const;
-  const ports = survey.directory.ports.ofRecord(record);
+  const ports = survey.catalog.ports.ofRecord(record);
   const reports = await Promise.all(ports.map((port) => askIfDefined(survey, port, query)));
   const { workers } = mergeWorkers(reports.filter((report) => report !== undefined));
   return workers.filter(({ acks, failures }) => acks + failures > 0);
@@ -78,7 +78,7 @@ async function gatherSamples(
   record: GroupRecord,
   question: WaitQuestion,
 ): Promise<WaitSample[]> {
-  const ports = survey.directory.ports.ofRecord(record);
+  const ports = survey.catalog.ports.ofRecord(record);
   const sizes = await Promise.all(
     ports.map(async (port) => {
       const [part] = (await survey.ask(port, { type: 'groups', ids: [record.id] })) ?? [];

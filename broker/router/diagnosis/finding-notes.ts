@@ -43,11 +43,11 @@ export class GroupNotes {
     const { record, parts, reasons } = judged;
     this.#survey = survey;
     this.#judged = judged;
-    this.#mayRead = isAllowed(survey.directory.catalog, actor, 'browse', record);
+    this.#mayRead = isAllowed(survey.catalog.state, actor, 'browse', record);
 
     const ended = parts.flatMap(({ endedFailure }) => endedFailure ?? []);
     const lasting = ended.filter((one) => reasons.some((reason) => coversFailure(one, reason)));
-    this.#records = keptOf(survey.directory, [...openIncidentsIn(parts), ...lasting]);
+    this.#records = keptOf(survey.catalog, [...openIncidentsIn(parts), ...lasting]);
 
     const recorded = this.#findingsIn(this.#recordOf('failing'));
     this.#failures = [...reasons, recorded].flatMap((found) => found?.causes ?? []);

@@ -20,7 +20,7 @@ import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/carried-queries.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { fullQuotasFor } from '../lists/statistics.ts';
 import { reasonsOf } from '../lists/views.ts';
@@ -49,7 +49,7 @@ interface Suspect extends Judged {
  * nodes are down.
  */
 export async function listCauses(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   query: BrokerCausesQuery,
   describeCluster: () => Promise<ClusterView>,
@@ -57,13 +57,13 @@ export async function listCauses(
   signal?: AbortSignal,
 ): Promise<BrokerCauses> {
   if (query.nodesOnly) {
-    return listNodeCauses(directory, actor, query, await describeCluster());
+    return listNodeCauses(catalog, actor, query, await describeCluster());
   }
-  directory.mustServe();
-  const { catalog } = directory;
-  const survey = new LeaderSurvey(directory, undefined, signal);
-  const records = [...catalog.queues.values(), ...catalog.subscriptions.values()].filter(
-    isShownTo(catalog, actor),
+  catalog.mustServe();
+  const { state } = catalog;
+  const survey = new LeaderSurvey(catalog, undefined, signal);
+  const records = [...state.queues.values(), ...state.subscriptions.values()].filter(
+    isShownTo(state, actor),
   );
   const [parts, earlier, ofClients] = await Promise.all([
     gatherParts(survey, records),
@@ -85,7 +85,7 @@ export async function listCauses(
   }
   await sorter.addSuspects();
   for (const finding of ofClients) {
-    sorter.list.add(subjectOfClients(catalog, actor, finding));
+    sorter.list.add(subjectOfClients(state, actor, finding));
   }
 
   const selected = await survey.pace.finish(selectCauses(sorter.list, query, sorter.notesOf));
@@ -101,7 +101,7 @@ export async function listCauses(
  * answer too.
  */
 function listNodeCauses(
-  { runtime, ports }: Directory,
+  { runtime, ports }: CatalogService,
   actor: Actor,
   query: BrokerCausesQuery,
   cluster: ClusterView,
@@ -137,7 +137,7 @@ function* selectCauses(
  * also gets the reports of its calm partitions, because their attempts belong to its share.
  */
 async function gatherParts(survey: LeaderSurvey, records: readonly GroupRecord[]) {
-  const { ports } = survey.directory;
+  const { ports } = survey.catalog;
   const parts = await askLeaders(survey, records);
 
   const partial = records.filter((record) => {
@@ -157,7 +157,7 @@ async function askLeaders(
   records: readonly GroupRecord[],
   wanted: { readonly withCalm?: true } = {},
 ): Promise<Map<number, GroupPart[]>> {
-  const { ports } = survey.directory;
+  const { ports } = survey.catalog;
   const ids = new Map<PartitionPort, number[]>(ports.all.map((port) => [port, []]));
   for (const record of records) {
     for (const port of ports.ofRecord(record)) {
@@ -189,22 +189,22 @@ class ProblemSorter {
   readonly #judged = new Map<string, Judged & { notes?: GroupNotes }>();
 
   constructor(survey: LeaderSurvey, actor: Actor, cluster: ClusterView) {
-    const { directory } = survey;
+    const { catalog } = survey;
     this.#survey = survey;
     this.#actor = actor;
     this.#cluster = cluster;
-    this.#nodeCauses = nodeCauses(cluster, directory.runtime.reach.brokenLinks, actor.admin);
+    this.#nodeCauses = nodeCauses(cluster, catalog.runtime.reach.brokenLinks, actor.admin);
     for (const cause of this.#nodeCauses) {
       this.list.add(cause.subject);
     }
-    for (const { user } of fullQuotasFor(directory, actor)) {
+    for (const { user } of fullQuotasFor(catalog, actor)) {
       this.list.add(subjectOfQuota(user));
     }
   }
 
   add(record: GroupRecord, parts: readonly GroupPart[]): void {
     const survey = this.#survey;
-    const { fullQuotas } = survey.directory;
+    const { fullQuotas } = survey.catalog;
     const isLeaderless = survey.missingOf(record) !== undefined;
     if (parts.length === 0 && !isLeaderless && fullQuotas.users.size === 0) {
       return;
@@ -224,7 +224,7 @@ class ProblemSorter {
       !isDelayed &&
       !record.options.allowFailuresPercent &&
       hasRetries(survey.health(record, parts));
-    if (isSuspect && mayCompare(survey.directory.catalog, this.#actor, record)) {
+    if (isSuspect && mayCompare(survey.catalog.state, this.#actor, record)) {
       const tries = parts.flatMap(({ symptoms }) => symptoms?.tries ?? []);
       this.#suspects.push({
         record,
@@ -296,10 +296,10 @@ class ProblemSorter {
     parts: readonly GroupPart[],
     reasons: readonly Reason[],
   ): boolean {
-    const errors = errorsOfGroup(parts, reasons, this.#survey.directory.runtime.now);
+    const errors = errorsOfGroup(parts, reasons, this.#survey.catalog.runtime.now);
     if (
       errors.length === 0 ||
-      !isAllowed(this.#survey.directory.catalog, this.#actor, 'browse', record)
+      !isAllowed(this.#survey.catalog.state, this.#actor, 'browse', record)
     ) {
       return false;
     }
@@ -346,7 +346,7 @@ class ProblemSorter {
       );
     }
     const lacksDisk = lack === 'disk';
-    const ports = this.#survey.directory.ports.ofRecord(record);
+    const ports = this.#survey.catalog.ports.ofRecord(record);
     const partitions = lacksDisk
       ? ports.map(({ partition }) => partition)
       : [Number(facts.partition)];
@@ -366,11 +366,11 @@ class ProblemSorter {
 
   /** The time of the recorded look at a group's problem, if the actor may see its findings. */
   #ageOfFindings(record: GroupRecord, parts: readonly GroupPart[], cause: string) {
-    const { directory } = this.#survey;
-    const incident = keptOf(directory, openIncidentsIn(parts)).find(
+    const { catalog } = this.#survey;
+    const incident = keptOf(catalog, openIncidentsIn(parts)).find(
       (one) => one.findings && isReasonOf(one, { cause, facts: {} }),
     );
-    const isShown = incident && mayCompare(directory.catalog, this.#actor, record);
+    const isShown = incident && mayCompare(catalog.state, this.#actor, record);
     return isShown ? { examinedAt: instantOf(incident.examinedAt) } : undefined;
   }
 }

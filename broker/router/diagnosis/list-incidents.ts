@@ -12,10 +12,10 @@ import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
 import { isExpired, type Keeping, mustBeErased } from '../../core/diagnosis/incident-rules.ts';
 import { incidentView } from '../../core/diagnosis/incident-view.ts';
 import { erased, isListed, type StoredIncident } from '../../core/groups/incident-records.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 
-export const keepingOf = ({ runtime }: Directory): Keeping => ({
+export const keepingOf = ({ runtime }: CatalogService): Keeping => ({
   now: runtime.earliest,
   historyMs: runtime.historyLimits.ms,
 });
@@ -24,8 +24,11 @@ export const keepingOf = ({ runtime }: Directory): Keeping => ({
  * The records that an answer may use, the newest first. The leader drops and erases the others a
  * little later, when it can write.
  */
-export function keptOf(directory: Directory, stored: readonly StoredIncident[]): StoredIncident[] {
-  const keeping = keepingOf(directory);
+export function keptOf(
+  catalog: CatalogService,
+  stored: readonly StoredIncident[],
+): StoredIncident[] {
+  const keeping = keepingOf(catalog);
   const isShown = (incident: StoredIncident, index: number) =>
     incident.until === 0 || (index < limits.incidentsKept && !isExpired(incident, keeping));
   return stored
@@ -40,50 +43,50 @@ export async function askForRecords(
   survey: LeaderSurvey,
   record: GroupRecord,
 ): Promise<StoredIncident[]> {
-  const { directory } = survey;
-  const [first] = directory.ports.ofRecord(record);
-  if (first === undefined || directory.catalog.featureLevel < incidentsFeatureLevel) {
+  const { catalog } = survey;
+  const [first] = catalog.ports.ofRecord(record);
+  if (first === undefined || catalog.state.featureLevel < incidentsFeatureLevel) {
     return [];
   }
   const [part] = (await survey.ask(first, { type: 'incidents', group: record.id })) ?? [];
-  return keptOf(directory, part?.incidents ?? []);
+  return keptOf(catalog, part?.incidents ?? []);
 }
 
 /** Lists the incidents of one group. Rejects if their leader does not answer. */
 export function listIncidents(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   kind: GroupRecord['kind'],
   name: string,
 ): Promise<Incident[]> {
-  return directory.use(actor, 'see', kind, name, async ({ record, ports: [first] }) => {
-    await directory.runtime.featureLevel.ensure(incidentsFeatureLevel);
+  return catalog.use(actor, 'see', kind, name, async ({ record, ports: [first] }) => {
+    await catalog.runtime.featureLevel.ensure(incidentsFeatureLevel);
     const [part] = (await first?.query({ type: 'incidents', group: record.id })) ?? [];
 
-    const mayRead = isAllowed(directory.catalog, actor, 'browse', record);
-    return keptOf(directory, part?.incidents ?? []).map((one) => incidentView(one, mayRead));
+    const mayRead = isAllowed(catalog.state, actor, 'browse', record);
+    return keptOf(catalog, part?.incidents ?? []).map((one) => incidentView(one, mayRead));
   });
 }
 
 /** Lists the incidents of all groups that the actor may see, also while nodes are down. */
 export async function listBrokerIncidents(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   { limit = limits.incidentsListed }: BrokerIncidentsQuery,
   signal?: AbortSignal,
 ): Promise<BrokerIncidents> {
-  directory.mustServe();
-  await directory.runtime.featureLevel.ensure(incidentsFeatureLevel);
-  const survey = new LeaderSurvey(directory, undefined, signal);
-  const asked = directory.ports.all.map((port) => survey.ask(port, { type: 'incidents' }));
+  catalog.mustServe();
+  await catalog.runtime.featureLevel.ensure(incidentsFeatureLevel);
+  const survey = new LeaderSurvey(catalog, undefined, signal);
+  const asked = catalog.ports.all.map((port) => survey.ask(port, { type: 'incidents' }));
   const parts = (await Promise.all(asked)).flatMap((answer) => answer ?? []);
 
-  const { catalog } = directory;
-  const isShown = isShownTo(catalog, actor);
+  const { state } = catalog;
+  const isShown = isShownTo(state, actor);
   const all = parts.flatMap(({ id, incidents }) => {
-    const record = catalog.groupById(id);
+    const record = state.groupById(id);
     return record && isShown(record)
-      ? keptOf(directory, incidents).map((incident) => ({ record, incident }))
+      ? keptOf(catalog, incidents).map((incident) => ({ record, incident }))
       : [];
   });
   all.sort((a, b) => b.incident.since - a.incident.since || a.record.id - b.record.id);
@@ -91,7 +94,7 @@ export async function listBrokerIncidents(
   const incidents = all.slice(0, limit).map(
     ({ record, incident }): BrokerIncident => ({
       group: { kind: record.kind, name: record.name },
-      ...incidentView(incident, isAllowed(catalog, actor, 'browse', record)),
+      ...incidentView(incident, isAllowed(state, actor, 'browse', record)),
     }),
   );
   return { incidents, total: all.length, missingPartitions: survey.missing.size };

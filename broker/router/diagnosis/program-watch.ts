@@ -16,7 +16,7 @@ import { parseShare } from '../../../proto/text/mqtt-names.ts';
 import type { Claimant } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
-import type { Directory, Kind } from '../directory.ts';
+import type { CatalogService, Kind } from '../directory.ts';
 import type { MessageToSend, SendResult } from '../messages/message-types.ts';
 import { addressOf } from '../messages/send-messages.ts';
 import { namesakeOf } from '../mqtt/share-members.ts';
@@ -63,15 +63,15 @@ interface Refusal extends RefusalFacts {
 export class ProgramWatch {
   readonly #logins: RecentSymptoms;
   readonly #permissions: RecentSymptoms;
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   /** The time of the latest event about each user, while it is recent. */
   readonly #eventAt = new Map<string, number>();
   #sweptAt = 0;
 
-  constructor(directory: Directory) {
-    this.#directory = directory;
-    this.#logins = new RecentSymptoms('program_logins_fail', directory.runtime, lifetime);
-    this.#permissions = new RecentSymptoms('permission_refused', directory.runtime, lifetime);
+  constructor(catalog: CatalogService) {
+    this.#catalog = catalog;
+    this.#logins = new RecentSymptoms('program_logins_fail', catalog.runtime, lifetime);
+    this.#permissions = new RecentSymptoms('permission_refused', catalog.runtime, lifetime);
   }
 
   get all(): RecentSymptoms[] {
@@ -80,7 +80,7 @@ export class ProgramWatch {
 
   /** Notes a refused password or token. It ignores an unknown user. */
   noteLoginRefused(claimant: Claimant, origin: CallOrigin, wanted?: CallTarget): void {
-    const account = this.#directory.catalog.users.find(claimant.user);
+    const account = this.#catalog.state.users.find(claimant.user);
     if (account === undefined) {
       return;
     }
@@ -104,7 +104,7 @@ export class ProgramWatch {
    * because its user may have logged in to look for it.
    */
   noteLogin(typedUser: string, origin: CallOrigin): void {
-    const user = this.#directory.catalog.users.find(typedUser)?.name ?? typedUser;
+    const user = this.#catalog.state.users.find(typedUser)?.name ?? typedUser;
     const { count = 0 } = this.#logins.get(user, keyOf(origin)) ?? {};
     if (count < refusalsMin) {
       this.#logins.forget(user, keyOf(origin));
@@ -122,7 +122,7 @@ export class ProgramWatch {
     { kind, name }: CallTarget,
     address?: string,
   ): void {
-    const record = this.#directory.records(kind).get(name);
+    const record = this.#catalog.records(kind).get(name);
     if (record === undefined) {
       return;
     }
@@ -135,7 +135,7 @@ export class ProgramWatch {
     }
 
     const permission = action === 'see' ? undefined : accessTable[action].right;
-    const account = storedActor(this.#directory.catalog, user);
+    const account = storedActor(this.#catalog.state, user);
     const isOfToken = token && account && this.#passes(account, action, target, address);
     const program = { protocol: origin.protocol, target, permission: permission ?? 'see' };
     const subject = programText(user, origin);
@@ -176,8 +176,8 @@ export class ProgramWatch {
 
   /** Notes an MQTT filter that a client may not read. */
   noteFilterRefused(user: string, client: string, filter: string): void {
-    const { catalog } = this.#directory;
-    const shared = parseShare(filter) && namesakeOf(catalog, filter);
+    const { state } = this.#catalog;
+    const shared = parseShare(filter) && namesakeOf(state, filter);
     const target = shared && { kind: shared.kind, name: shared.name };
 
     this.#count(this.#permissions, {
@@ -202,7 +202,7 @@ export class ProgramWatch {
 
   /** Forgets old counts. */
   tick(): void {
-    const now = this.#directory.runtime.steadyNow;
+    const now = this.#catalog.runtime.steadyNow;
     if (now - this.#sweptAt < sweepEveryMs) {
       return;
     }
@@ -225,7 +225,7 @@ export class ProgramWatch {
     }
     symptoms.note(user, key, problem, isCured, facts);
 
-    const { events, steadyNow } = this.#directory.runtime;
+    const { events, steadyNow } = this.#catalog.runtime;
     const counted = symptoms.get(user, key);
     if (counted !== undefined && counted.count >= refusalsMin && !this.#eventAt.has(user)) {
       this.#eventAt.set(user, steadyNow);
@@ -235,21 +235,21 @@ export class ProgramWatch {
 
   /** Whether an actor may do an action now. A deleted target refuses nobody. */
   #passes(actor: Actor, action: WorkerAction, target: CallTarget, address?: string): boolean {
-    const record = this.#directory.records(target.kind).get(target.name);
+    const record = this.#catalog.records(target.kind).get(target.name);
     if (record?.kind === 'topic') {
       return may(actor, action, record, address);
     }
-    return record === undefined || isAllowed(this.#directory.catalog, actor, action, record);
+    return record === undefined || isAllowed(this.#catalog.state, actor, action, record);
   }
 
   /** A target with the catalog's name, if it exists and the user may see it. */
   #shownTo(user: string, { kind, name }: CallTarget): CallTarget | undefined {
-    const { catalog } = this.#directory;
-    const record = this.#directory.records(kind).get(name);
-    const admin = catalog.user(user)?.admin ?? false;
-    const actor = { user, admin, grants: catalog.grants.of(user) };
+    const { state } = this.#catalog;
+    const record = this.#catalog.records(kind).get(name);
+    const admin = state.user(user)?.admin ?? false;
+    const actor = { user, admin, grants: state.grants.of(user) };
 
-    return record && isAllowed(catalog, actor, 'see', record)
+    return record && isAllowed(state, actor, 'see', record)
       ? { kind, name: record.name }
       : undefined;
   }

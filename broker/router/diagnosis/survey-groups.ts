@@ -9,18 +9,18 @@ import { healthReadsMax } from '../../runtime/diagnosis/oldest-messages.ts';
 import { OpenTrouble } from '../../runtime/diagnosis/open-trouble.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, diagnosedHealth } from '../lists/views.ts';
 
 /** The examiner reads everything. The answers decide who sees the values. */
 export const examinerActor = { user: '$examiner', admin: true };
 
-export const ledRunners = ({ runtime }: Directory): QueueRunner[] =>
+export const ledRunners = ({ runtime }: CatalogService): QueueRunner[] =>
   runtime.queueRunners.filter(({ isServing }) => isServing);
 
 /** The runner of a group's first partition, if this node leads it. */
-export function runnerOf({ ports, runtime }: Directory, record: GroupRecord) {
+export function runnerOf({ ports, runtime }: CatalogService, record: GroupRecord) {
   const [first] = ports.ofRecord(record);
   const runner = first && runtime.runner(first.partition);
   return runner?.isServing ? runner : undefined;
@@ -31,9 +31,9 @@ export function runnerOf({ ports, runtime }: Directory, record: GroupRecord) {
  * look has something to compare, and whether every group was judged.
  */
 export async function surveyGroups(survey: LeaderSurvey, onError: (error: unknown) => void) {
-  const { directory } = survey;
-  const beganAt = directory.runtime.now;
-  const led = new Map(ledRunners(directory).map((runner) => [runner, OpenTrouble.of(runner)]));
+  const { catalog } = survey;
+  const beganAt = catalog.runtime.now;
+  const led = new Map(ledRunners(catalog).map((runner) => [runner, OpenTrouble.of(runner)]));
   const suspects = led.size > 0 ? await suspectsOf(survey, led) : [];
   survey.waitForSlowLeaders();
 
@@ -41,7 +41,7 @@ export async function surveyGroups(survey: LeaderSurvey, onError: (error: unknow
   const comparable: Trouble[] = [];
   for (const kind of ['queue', 'subscription']) {
     const ofKind = suspects.filter((record) => record.kind === kind);
-    const byRunner = Map.groupBy(ofKind, (record) => runnerOf(directory, record));
+    const byRunner = Map.groupBy(ofKind, (record) => runnerOf(catalog, record));
     const judging = Array.from(led, async ([runner, open]) => {
       for (const records = byRunner.get(runner) ?? []; records.length > 0; ) {
         const batch = records.splice(0, healthReadsMax);
@@ -61,12 +61,11 @@ export async function surveyGroups(survey: LeaderSurvey, onError: (error: unknow
 
 /** The groups to judge: those that a leader suspects, and those that had trouble the last time. */
 async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, OpenTrouble>) {
-  const { directory } = survey;
-  const { catalog, ports, fullQuotas } = directory;
+  const { catalog } = survey;
+  const { state, ports, fullQuotas } = catalog;
 
   // A subscription may be in trouble in a partition of another node, while its first one is calm.
-  const asksOthers =
-    catalog.subscriptions.size > 0 && catalog.featureLevel >= incidentsFeatureLevel;
+  const asksOthers = state.subscriptions.size > 0 && state.featureLevel >= incidentsFeatureLevel;
   const asked = ports.all.map((port) => {
     if (port.lacksLeader) {
       survey.missing.add(port);
@@ -75,12 +74,12 @@ async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, Op
     return port.isLedHere || asksOthers ? survey.ask(port, query) : undefined;
   });
   const answers = await Promise.all(asked);
-  const suspected = answers.flatMap((ids = []) => ids.flatMap((id) => catalog.groupById(id) ?? []));
+  const suspected = answers.flatMap((ids = []) => ids.flatMap((id) => state.groupById(id) ?? []));
 
   for (const [runner, { groups }] of led) {
     for (const id of groups.keys()) {
-      const record = catalog.groupById(id);
-      if (record && runnerOf(directory, record) === runner) {
+      const record = state.groupById(id);
+      if (record && runnerOf(catalog, record) === runner) {
         suspected.push(record);
       } else {
         groups.delete(id);
@@ -90,9 +89,9 @@ async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, Op
 
   // The leaders know nothing of quotas.
   const isQuotaFull = fullQuotas.users.size > 0;
-  const queues = isQuotaFull ? catalog.queues.values() : [];
+  const queues = isQuotaFull ? state.queues.values() : [];
   const subscriptions =
-    isQuotaFull || answers.includes(undefined) ? catalog.subscriptions.values() : [];
+    isQuotaFull || answers.includes(undefined) ? state.subscriptions.values() : [];
   return [...new Set([...suspected, ...queues, ...subscriptions])];
 }
 
@@ -103,14 +102,14 @@ async function judgeBatch(
   records: readonly GroupRecord[],
   onError: (error: unknown) => void,
 ): Promise<Trouble[]> {
-  const { ports } = survey.directory;
+  const { ports } = survey.catalog;
   const comparable: Trouble[] = [];
   const left = new Set(records);
   try {
     await survey.pace.giveWay();
     const [parts] = await askGroups(ports, records, false, survey, { symptoms: true });
     // The reports are judged as of now. A pause of the node would make their consumers look gone.
-    const { now } = survey.directory.runtime;
+    const { now } = survey.catalog.runtime;
     for (const record of records) {
       await survey.pace.giveWay();
       comparable.push(...judge(survey, open, record, parts.get(record.id) ?? [], now));
@@ -133,7 +132,7 @@ function judge(
   parts: readonly GroupPart[],
   now: number,
 ): Trouble[] {
-  const { ports, runtime } = survey.directory;
+  const { ports, runtime } = survey.catalog;
   const { id } = record;
 
   // A partition that does not answer may be the one in trouble.

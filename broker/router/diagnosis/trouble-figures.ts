@@ -8,7 +8,7 @@ import {
   type QueueFigures,
   type TroubleFigures,
 } from '../../runtime/figures/queue-figures.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { ledRunners, runnerOf } from './survey-groups.ts';
 
 /** The most troubled groups that a node's metrics name. The rest share the name `other`. */
@@ -20,17 +20,17 @@ type Judged = TroubleFigures & { readonly record: GroupRecord };
 
 /** The figures of all troubled groups, and of the `listed` ones, which have the other metrics. */
 export function troubleFigures(
-  directory: Directory,
+  catalog: CatalogService,
   listed: readonly QueueFigures[],
   caller: Actor | undefined,
 ): TroubleFigures[] {
   const ids = new Set(listed.flatMap(({ id }) => id ?? []));
-  const open = ledRunners(directory).flatMap((runner) => [...OpenTrouble.of(runner).groups.keys()]);
-  const all = [...new Set([...ids, ...open])].flatMap((id) => figuresOf(directory, id) ?? []);
+  const open = ledRunners(catalog).flatMap((runner) => [...OpenTrouble.of(runner).groups.keys()]);
+  const all = [...new Set([...ids, ...open])].flatMap((id) => figuresOf(catalog, id) ?? []);
 
   const healthy = all.filter(({ record, causes }) => causes.length === 0 && ids.has(record.id));
   const troubled = all.filter(({ causes }) => causes.length > 0);
-  const isNamed = isNamedFor(directory.catalog, caller);
+  const isNamed = isNamedFor(catalog.state, caller);
   const hidden = troubled.filter(({ record }) => !isNamed(record));
   const named = troubled.filter(({ record }) => isNamed(record));
 
@@ -41,16 +41,16 @@ export function troubleFigures(
   return [...healthy, ...named, merged('private', hidden), merged('other', others)];
 }
 
-function figuresOf(directory: Directory, id: number): Judged | undefined {
-  const record = directory.catalog.groupById(id);
-  const runner = record && runnerOf(directory, record);
+function figuresOf(catalog: CatalogService, id: number): Judged | undefined {
+  const record = catalog.state.groupById(id);
+  const runner = record && runnerOf(catalog, record);
   if (!record || !runner) {
     return undefined;
   }
 
   const trouble = OpenTrouble.of(runner).get(id);
   const isLate = incidentOf(trouble, 'late') !== undefined;
-  const isKnown = !trouble.isUnsure && directory.runtime.now - trouble.at < surveyValidMs;
+  const isKnown = !trouble.isUnsure && catalog.runtime.now - trouble.at < surveyValidMs;
   const { kind, name } = record;
   return { record, kind, name, causes: trouble.causes, ...((isLate || isKnown) && { isLate }) };
 }

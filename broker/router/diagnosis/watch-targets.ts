@@ -3,7 +3,7 @@
 // purged or redriven.
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 
 /**
  * The pause between two looks at a target is this part of the time since the last move, but at
@@ -15,9 +15,9 @@ const pause = { part: 0.02, msMin: 1_000 };
 const nextLooks = new WeakMap<DeliveryGroup, number>();
 
 /** Starts the looks that are due in a partition. */
-export function watchTargets(directory: Directory, runner: QueueRunner): void {
+export function watchTargets(catalog: CatalogService, runner: QueueRunner): void {
   const { attempts } = runner.machine!;
-  const { runtime } = directory;
+  const { runtime } = catalog;
   for (const group of runner.log.fold.moving) {
     const moved = attempts.movedOf(group.id, runtime.now);
     if (moved === undefined || runtime.steadyNow < (nextLooks.get(group) ?? 0)) {
@@ -34,7 +34,7 @@ export function watchTargets(directory: Directory, runner: QueueRunner): void {
         runtime.steadyNow + Math.max(pause.msMin, pause.part * (runtime.now - lastAt)),
       );
     };
-    isEmptiedByHand(directory, group.definition.deadTo ?? '').then(end, () => end(false));
+    isEmptiedByHand(catalog, group.definition.deadTo ?? '').then(end, () => end(false));
   }
 }
 
@@ -42,8 +42,8 @@ export function watchTargets(directory: Directory, runner: QueueRunner): void {
  * Whether a queue is empty or gone. A queue with a consumer is always empty, which does not mean
  * that somebody has looked.
  */
-async function isEmptiedByHand({ catalog, ports }: Directory, name: string): Promise<boolean> {
-  const target = catalog.queues.get(name);
+async function isEmptiedByHand({ state, ports }: CatalogService, name: string): Promise<boolean> {
+  const target = state.queues.get(name);
   if (target === undefined) {
     return true;
   }

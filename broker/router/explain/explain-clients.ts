@@ -10,7 +10,7 @@ import {
 } from '../../../proto/text/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { ClientCalls } from '../mqtt/client-types.ts';
 import type { MqttTopics } from '../mqtt/mqtt-topics.ts';
 import {
@@ -41,7 +41,7 @@ interface Client {
  * topic name.
  */
 export async function explainClients(
-  directory: Directory,
+  catalog: CatalogService,
   sources: MqttSources,
   actor: Actor,
   name: string,
@@ -57,14 +57,14 @@ export async function explainClients(
   const seesAll = may(actor, 'manageClients');
   // A client that is missing from an incomplete list may still be connected.
   const isIncomplete = online.cursor !== undefined || online.downNodes.length > 0;
-  for (const { name, user, isConnected, filters } of directory.catalog.clients.values()) {
+  for (const { name, user, isConnected, filters } of catalog.state.clients.values()) {
     if (clients.has(name) || !(seesAll || user === actor.user)) {
       continue;
     }
     clients.set(name, { name, user, filters, connected: isConnected && isIncomplete });
   }
   const denialOf: DenialOf = ({ user, name: key }) => {
-    const reader = storedActor(directory.catalog, user, undefined, key.slice(user.length + 1));
+    const reader = storedActor(catalog.state, user, undefined, key.slice(user.length + 1));
     if (reader === undefined) {
       return no('forbidden', `The user ${user} is disabled.`);
     }

@@ -11,7 +11,7 @@ import { isShownTo } from '../../core/catalog/resource-access.ts';
 import { isAddress, markPrivate, oneLevel } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { explainClients, type MqttSources } from './explain-clients.ts';
 import {
@@ -31,26 +31,26 @@ type Refusal = RouteExplanation['refusal'];
  * see, and counts the others.
  */
 export async function explainRoute(
-  directory: Directory,
+  catalog: CatalogService,
   mqtt: MqttSources,
   actor: Actor,
   { address, key }: ExplainQuery,
 ): Promise<RouteExplanation> {
-  directory.mustServe();
+  catalog.mustServe();
   if (!isAddress(address)) {
     throw new BrokerError('invalid_address');
   }
-  await directory.catchUp();
+  await catalog.catchUp();
   const name = firstLevel(address);
-  const topic = directory.catalog.topics.get(name);
-  const thing = topicToBe(directory.catalog, name, actor);
+  const topic = catalog.state.topics.get(name);
+  const thing = topicToBe(catalog.state, name, actor);
   if (!may(actor, 'see', thing)) {
     throw new BrokerError('forbidden', {
       detail: `You have no permission on the topic ${name}, so you cannot publish.`,
     });
   }
-  const isShown = isShownTo(directory.catalog, actor);
-  const matched = matchSubscriptions(directory, address, thing.options.private);
+  const isShown = isShownTo(catalog.state, actor);
+  const matched = matchSubscriptions(catalog, address, thing.options.private);
   const subscriptions = matched.filter(({ record }) => isShown(record));
   const unseen = matched.filter(({ record, explanation }) => explanation.gets && !isShown(record));
   const spreadBy = key || address.slice(name.length + 1);
@@ -58,17 +58,17 @@ export async function explainRoute(
     name,
     topic?.partitions ?? 1,
     spreadBy,
-    directory.ports.all.length,
+    catalog.ports.all.length,
   );
   const ids = subscriptions.flatMap(({ record, explanation }) =>
     explanation.gets ? [record.id] : [],
   );
-  const survey = new LeaderSurvey(directory);
-  const port = directory.ports.of(partition)!;
+  const survey = new LeaderSurvey(catalog);
+  const port = catalog.ports.of(partition)!;
   const [parts, topicParts, clients, hiddenClients] = await Promise.all([
     survey.ask(port, { type: 'groups', ids, symptoms: true }),
     survey.ask(port, { type: 'topics', ids: topic ? [topic.id] : [], symptoms: true }),
-    explainClients(directory, mqtt, actor, nameOfAddress(address)),
+    explainClients(catalog, mqtt, actor, nameOfAddress(address)),
     mqtt.clients.countHidden(actor, { receives: address }),
   ]);
   const partsById = new Map(parts?.map((part) => [part.id, part]));
@@ -80,10 +80,10 @@ export async function explainRoute(
     code: 'forbidden',
     sentence: `You lack the publish permission on ${address}.`,
   } as const;
-  const overQuota = topic && directory.overQuota.get(topic.owner || topic.id);
+  const overQuota = topic && catalog.overQuota.get(topic.owner || topic.id);
   const quota = overQuota && { code: overQuota.refused, sentence: overQuota.detail! };
   const refusal =
-    (topic === undefined ? missingTopic(directory, actor, name) : undefined) ??
+    (topic === undefined ? missingTopic(catalog, actor, name) : undefined) ??
     (may(actor, 'send', thing, address)
       ? (quota ?? partitionRefusal(partition, topicParts))
       : forbidden);
@@ -102,11 +102,9 @@ export async function explainRoute(
  * Matches the subscriptions of a topic against an address, as its partition does with a
  * published message.
  */
-function matchSubscriptions({ catalog }: Directory, address: string, isPrivate: boolean) {
+function matchSubscriptions({ state }: CatalogService, address: string, isPrivate: boolean) {
   const topic = firstLevel(address);
-  const records = [...catalog.subscriptions.values()].filter((one) =>
-    isMeantFor(one.filter, topic),
-  );
+  const records = [...state.subscriptions.values()].filter((one) => isMeantFor(one.filter, topic));
   const trie = new FilterTrie<SubscriptionRecord>();
   for (const record of records) {
     for (const route of record.routes ?? [record.filter]) {
@@ -134,12 +132,12 @@ function stateOf({ options }: SubscriptionRecord, part: GroupPart | undefined): 
   return yes('full', options.paused ? `${sentence} ${paused}` : sentence);
 }
 
-function missingTopic({ catalog }: Directory, actor: Actor, name: string): Refusal {
+function missingTopic({ state }: CatalogService, actor: Actor, name: string): Refusal {
   // Any publish creates the reserved topic.
   if (name === reservedTopic) {
     return undefined;
   }
-  const queue = catalog.queues.get(name);
+  const queue = state.queues.get(name);
   const hint =
     queue && may(actor, 'see', queue)
       ? ` ${name} is a queue, and queues get no published messages.`

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { formatCursor } from '../lists/cursor.ts';
 import { ClusterFeeds } from './cluster-feeds.ts';
 import type { FeedQuery } from './feed-types.ts';
@@ -26,10 +26,10 @@ test('beyond their limit, polls ask a peer without waiting there', () =>
         steadyNow: 0,
         membership,
       },
-      catalog: runtime.catalog.log.fold,
+      state: runtime.catalog.log.fold,
       mustServe: () => {},
       retryIfOutdated: (open: () => unknown) => open(),
-    } as unknown as Directory);
+    } as unknown as CatalogService);
     const query = { filter: 'shop/1', cursor: undefined, waitMs: 1_000 };
     const { cursor } = await feeds.poll(ann, query, new AbortController().signal);
     const pollAtOnce = (length: number) =>

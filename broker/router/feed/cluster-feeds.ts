@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { limits } from '../../../proto/limits.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { plainActor } from '../partition-ports.ts';
 import type { FeedQuery, FeedView } from './feed-types.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
@@ -9,24 +9,24 @@ import { checkedAgain, pollFeed } from './poll-feed.ts';
 
 /** Reads feeds for the clients of this node, from all nodes of the cluster. */
 export class ClusterFeeds {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   #waitingAtPeers = 0;
 
-  constructor(directory: Directory) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService) {
+    this.#catalog = catalog;
   }
 
   async poll(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
-    const directory = this.#directory;
-    directory.mustServe();
-    const { name: own, after, membership } = directory.runtime;
+    const catalog = this.#catalog;
+    catalog.mustServe();
+    const { name: own, after, membership } = catalog.runtime;
     const others = this.#otherNodes();
     const sentActor = plainActor(actor);
     const waitsAtPeers = this.#waitingAtPeers < limits.feedPeerWaitsMax;
 
     const ask: FeedNodes['ask'] = async (node, query, signal) => {
       if (node === own) {
-        return pollFeed(directory, actor, query, signal);
+        return pollFeed(catalog, actor, query, signal);
       }
       const waitMs = waitsAtPeers ? query.waitMs : 0;
       const call = { type: 'feed', actor: sentActor, query: { ...query, waitMs } } as const;
@@ -38,14 +38,14 @@ export class ClusterFeeds {
     this.#waitingAtPeers += Number(waitsAtPeers);
     try {
       const view = await gatherFeed({ own, others, ask, after, isCurrent }, query, signal);
-      return checkedAgain(directory, actor, query, view);
+      return checkedAgain(catalog, actor, query, view);
     } finally {
       this.#waitingAtPeers -= Number(waitsAtPeers);
     }
   }
 
   #otherNodes(): string[] | undefined {
-    const { name, membership } = this.#directory.runtime;
+    const { name, membership } = this.#catalog.runtime;
     return membership.isAlone
       ? undefined
       : [...membership.nodes.keys()].filter((node) => node !== name);

@@ -18,7 +18,7 @@ import {
   gapMark,
 } from '../../runtime/feed/feed-buffer.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import type { FeedMessage, FeedOf, FeedQuery, FeedView } from './feed-types.ts';
@@ -48,28 +48,26 @@ function feedName({ queue, subscription, topic, filter = '' }: FeedOf): FeedName
  * or subscription passes. Returns whether the filter has a leading wildcard, and the caller may
  * watch private topics.
  */
-function mustWatch(directory: Directory, actor: Actor, { kind, name }: FeedName): boolean {
+function mustWatch(catalog: CatalogService, actor: Actor, { kind, name }: FeedName): boolean {
   if (kind !== 'filter') {
-    const record = directory.records(kind).get(name);
+    const record = catalog.records(kind).get(name);
     if (record !== undefined) {
-      allowed(directory.catalog, actor, 'watch', record);
+      allowed(catalog.state, actor, 'watch', record);
     }
     return false;
   }
   const levels = name.split('/');
   const topic = topicOfFilter(levels);
-  const thing = topic === undefined ? undefined : topicNamed(directory, topic);
+  const thing = topic === undefined ? undefined : topicNamed(catalog, topic);
   const isGranted = mustReadPart(actor, 'watch', thing, toMqttFilter(levels)).some(
     (part) => part.isGranted,
   );
-  return !thing && (isGranted || privateNamesOf(directory.catalog, actor, 'watch').length > 0);
+  return !thing && (isGranted || privateNamesOf(catalog.state, actor, 'watch').length > 0);
 }
 
 /** The topic of this name. A missing one counts as public. */
-function topicNamed({ catalog }: Directory, name: string): Thing {
-  return (
-    catalog.topics.get(name) ?? { kind: 'topic', name, owner: '', options: { private: false } }
-  );
+function topicNamed({ state }: CatalogService, name: string): Thing {
+  return state.topics.get(name) ?? { kind: 'topic', name, owner: '', options: { private: false } };
 }
 
 /**
@@ -77,7 +75,7 @@ function topicNamed({ catalog }: Directory, name: string): Thing {
  * when it began.
  */
 export function checkedAgain(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   query: FeedOf,
   view: FeedView,
@@ -86,12 +84,12 @@ export function checkedAgain(
     return view;
   }
   const feed = feedName(query);
-  mustWatch(directory, actor, feed);
+  mustWatch(catalog, actor, feed);
   if (feed.kind !== 'filter') {
     return view;
   }
   const isShown = ({ address }: FeedMessage) =>
-    may(actor, 'watch', topicNamed(directory, firstLevel(address!)), address);
+    may(actor, 'watch', topicNamed(catalog, firstLevel(address!)), address);
   return { ...view, messages: view.messages.filter(isShown) };
 }
 
@@ -100,21 +98,21 @@ export function checkedAgain(
  * source, not its name.
  */
 function visibleTo(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   subject: FeedSubject,
 ): (entry: FeedEntry) => boolean {
-  const { catalog } = directory;
+  const { state } = catalog;
   if (subject.kind !== 'filter') {
-    const group = catalog.groupById(subject.group) ?? catalog.deletedGroup(subject.group);
-    if (group === undefined || !isAllowed(catalog, actor, 'watch', group)) {
+    const group = state.groupById(subject.group) ?? state.deletedGroup(subject.group);
+    if (group === undefined || !isAllowed(state, actor, 'watch', group)) {
       return () => false;
     }
   }
   return ({ entry }) => {
     const { stream, address: logged } = entry.message!;
     const address = withoutMark(logged ?? '');
-    const topic = catalog.topicById(stream ?? 0);
+    const topic = state.topicById(stream ?? 0);
     // The rights to a private topic have ended with it.
     if (logged && logged !== address && !topic?.options.private) {
       return false;
@@ -122,7 +120,7 @@ function visibleTo(
     if (subject.kind !== 'filter') {
       return true;
     }
-    return may(actor, 'watch', topic ?? topicNamed(directory, firstLevel(address)), address);
+    return may(actor, 'watch', topic ?? topicNamed(catalog, firstLevel(address)), address);
   };
 }
 
@@ -141,16 +139,16 @@ interface FeedPosition {
  * consuming them. The same cursor gives the same messages again.
  */
 export async function pollFeed(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   query: FeedQuery,
   signal: AbortSignal,
 ): Promise<FeedView> {
-  directory.mustServe();
-  const { feeds, after } = directory.runtime;
+  catalog.mustServe();
+  const { feeds, after } = catalog.runtime;
   const name = feedName(query);
-  const resumed = resumeFeed(directory, actor, name, query.cursor);
-  const { feed, position, gap } = resumed ?? (await openFeed(directory, actor, query));
+  const resumed = resumeFeed(catalog, actor, name, query.cursor);
+  const { feed, position, gap } = resumed ?? (await openFeed(catalog, actor, query));
   feeds.touch(feed);
   const page = { entries: [] as readonly FeedEntry[], next: position, dropped: 0, gap };
   /**
@@ -162,20 +160,20 @@ export async function pollFeed(
       const { entries, next, dropped } = feed.read(page.next);
       // Since the poll began, the actor may have lost a right, or something private may have taken
       // the name.
-      mustWatch(directory, actor, name);
+      mustWatch(catalog, actor, name);
       const messages = entries.filter((entry) => entry !== gapMark);
-      page.entries = messages.filter(visibleTo(directory, actor, feed.subject));
+      page.entries = messages.filter(visibleTo(catalog, actor, feed.subject));
       page.gap ||= messages.length < entries.length;
       page.next = next;
       page.dropped += dropped;
     }
     return page.entries.length > 0 || page.dropped > 0 || page.gap || feed.hasEnded;
   };
-  const deadline = directory.runtime.steadyNow + query.waitMs;
+  const deadline = catalog.runtime.steadyNow + query.waitMs;
   for (
     let leftMs = query.waitMs;
     !hasNews() && leftMs > 0;
-    leftMs = deadline - directory.runtime.steadyNow
+    leftMs = deadline - catalog.runtime.steadyNow
   ) {
     mayWait(feed);
     await withinTime<void>(after, leftMs, (callback) => feed.onMore(callback), signal);
@@ -202,7 +200,7 @@ export async function pollFeed(
  * the feed, or if the feed lacks the private topics that the reader's rights now include.
  */
 function resumeFeed(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   { kind, name }: FeedName,
   cursor?: string,
@@ -211,7 +209,7 @@ function resumeFeed(
     return undefined;
   }
   const { id, position } = parseFeedCursor(cursor);
-  const feed = directory.runtime.feeds.find(id);
+  const feed = catalog.runtime.feeds.find(id);
   if (feed === undefined) {
     return undefined;
   }
@@ -219,7 +217,7 @@ function resumeFeed(
   if (subject.kind !== kind || subject.name !== name || position > feed.end) {
     throw new BrokerError('invalid_cursor', { detail: 'The cursor belongs to another feed.' });
   }
-  const isGranted = mustWatch(directory, actor, subject);
+  const isGranted = mustWatch(catalog, actor, subject);
   return isGranted && subject.kind === 'filter' && subject.levels[0] !== evenPrivate
     ? undefined
     : { feed, position, gap: false };
@@ -230,35 +228,35 @@ function resumeFeed(
  * from now on.
  */
 async function openFeed(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   query: FeedQuery,
 ): Promise<FeedPosition> {
   const open = () => {
-    const feed = directory.runtime.feeds.open(actor.user, subjectOf(directory, actor, query));
+    const feed = catalog.runtime.feeds.open(actor.user, subjectOf(catalog, actor, query));
     return { feed, position: feed.end, gap: query.cursor !== undefined };
   };
-  const first = await directory.retryIfOutdated(open);
+  const first = await catalog.retryIfOutdated(open);
   if (first.feed.subject.kind === 'filter') {
     return first;
   }
   // The feed of a group that was already deleted through another node would stay empty and never
   // end.
-  await directory.catchUp();
+  await catalog.catchUp();
   const current = open();
   return current.feed === first.feed ? first : current;
 }
 
-function subjectOf(directory: Directory, actor: Actor, query: FeedOf): FeedSubject {
+function subjectOf(catalog: CatalogService, actor: Actor, query: FeedOf): FeedSubject {
   const { kind, name } = feedName(query);
   if (kind !== 'filter') {
-    return { kind, name, group: directory.find(actor, 'watch', kind, name).id };
+    return { kind, name, group: catalog.find(actor, 'watch', kind, name).id };
   }
-  directory.mustServe();
+  catalog.mustServe();
   if (query.topic !== undefined) {
-    directory.find(actor, 'see', 'topic', query.topic);
+    catalog.find(actor, 'see', 'topic', query.topic);
   }
-  const isGranted = mustWatch(directory, actor, { kind, name });
+  const isGranted = mustWatch(catalog, actor, { kind, name });
   return { kind, name, levels: [...(isGranted ? [evenPrivate] : []), ...name.split('/')] };
 }
 

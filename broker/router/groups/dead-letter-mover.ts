@@ -22,7 +22,7 @@ import { Pace, readNonMessages } from '../../runtime/queries/paced-reader.ts';
 import type { BrowsedRow, PageOf } from '../../runtime/queries/partition-query.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { watchTargets } from '../diagnosis/watch-targets.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { headersFault } from '../input-checks.ts';
 import { messageOfRow, storedMessage } from '../messages/read-messages.ts';
 import { toEntry } from '../messages/send-messages.ts';
@@ -36,30 +36,30 @@ const browsing = {
 const retryMs = 1_000;
 
 /** Starts the moves that are due in a partition. */
-export function moveDeadLetters(directory: Directory, runner: QueueRunner): void {
+export function moveDeadLetters(catalog: CatalogService, runner: QueueRunner): void {
   // New letters wait for the earlier ones. Their move would hide from the next leader that those
   // are due.
   if (mustMoveAgain(runner.log)) {
-    startMovingAgain(directory, runner);
+    startMovingAgain(catalog, runner);
   } else {
-    startSweeps(directory, runner);
+    startSweeps(catalog, runner);
   }
-  watchTargets(directory, runner);
+  watchTargets(catalog, runner);
 }
 
 /**
  * Starts a sweep for each group that has dead letters to move, unless one runs or has just failed.
  */
-function startSweeps(directory: Directory, runner: QueueRunner): void {
+function startSweeps(catalog: CatalogService, runner: QueueRunner): void {
   const machine = runner.machine!;
   const { moves, movesAgain } = machine.activity;
   movesAgain.reason = undefined;
   for (const group of runner.log.fold.moving) {
-    if (!needsDeadTo(group) || directory.runtime.steadyNow < (moves.get(group)?.resumeAt ?? 0)) {
+    if (!needsDeadTo(group) || catalog.runtime.steadyNow < (moves.get(group)?.resumeAt ?? 0)) {
       continue;
     }
     if (group.dead.count === 0) {
-      moves.set(group, { reason: stopReasonOf(directory, group), resumeAt: 0 });
+      moves.set(group, { reason: stopReasonOf(catalog, group), resumeAt: 0 });
       continue;
     }
     moves.set(group, { ...moves.get(group), resumeAt: Number.POSITIVE_INFINITY });
@@ -68,18 +68,21 @@ function startSweeps(directory: Directory, runner: QueueRunner): void {
     const end = (reason = unfit[0]) =>
       moves.set(group, {
         reason,
-        resumeAt: reason ? directory.runtime.steadyNow + retryMs + unfit.length : 0,
+        resumeAt: reason ? catalog.runtime.steadyNow + retryMs + unfit.length : 0,
       });
-    sweep(directory, runner, group, unfit)
+    sweep(catalog, runner, group, unfit)
       .finally(() => machine.endCopies(group))
       .then(end, ({ code }) => end(code ?? 'internal'));
   }
 }
 
 /** The reason why a group's `deadTo` is stopped, if a right or the target is missing. */
-function stopReasonOf({ catalog, runtime }: Directory, { id }: DeliveryGroup): string | undefined {
-  const record = catalog.groupById(id);
-  const target = record ? deadTargetOf(catalog, record, runtime.now) : 'queue_not_found';
+function stopReasonOf(
+  { state, runtime }: CatalogService,
+  { id }: DeliveryGroup,
+): string | undefined {
+  const record = state.groupById(id);
+  const target = record ? deadTargetOf(state, record, runtime.now) : 'queue_not_found';
   return typeof target === 'string' ? target : undefined;
 }
 
@@ -88,7 +91,7 @@ function stopReasonOf({ catalog, runtime }: Directory, { id }: DeliveryGroup): s
  * up no others.
  */
 async function sweep(
-  directory: Directory,
+  catalog: CatalogService,
   runner: QueueRunner,
   group: DeliveryGroup,
   unfit: string[],
@@ -102,14 +105,14 @@ async function sweep(
   // A letter can be acked late until its copy begins. `copyLetter` begins none while the option is
   // stopped.
   const mayCopy = (letter: Exception) =>
-    letter.at < begun && (stopReasonOf(directory, group) || machine!.beginCopy(group, letter));
+    letter.at < begun && (stopReasonOf(catalog, group) || machine!.beginCopy(group, letter));
   const sendInOrder = async (ofOneKey: readonly BrowsedRow[]) => {
     for (const row of ofOneKey) {
       const letter = group.dead.get(row.offset);
       if (refused !== undefined || letter === undefined || !mayCopy(letter)) {
         continue;
       }
-      const sent = await copyLetter(directory, partition, group.id, { ...row, ...letter });
+      const sent = await copyLetter(catalog, partition, group.id, { ...row, ...letter });
       if (typeof sent !== 'string') {
         letters.push(sent);
       } else if (sent === 'too_many_headers' || sent === 'payload_too_large') {
@@ -121,13 +124,13 @@ async function sweep(
   };
   for (let from: number | undefined = 0; from !== undefined && refused === undefined; ) {
     // A right may have ended through another node.
-    await directory.catchUp();
-    const page: PageOf<BrowsedRow> = await directory.runtime.query(runner, {
+    await catalog.catchUp();
+    const page: PageOf<BrowsedRow> = await catalog.runtime.query(runner, {
       ...browsing,
       group: group.id,
       from,
     });
-    requireJournalCapacity(directory.runtime);
+    requireJournalCapacity(catalog.runtime);
     const byKey = Map.groupBy(page.rows, (row) => messageOfRow(partition, row).key || row.offset);
     await Promise.all(Array.from(byKey.values(), sendInOrder));
     // In a later term, the log may have other letters at these offsets.
@@ -148,14 +151,14 @@ async function sweep(
  * the next.
  */
 async function copyLetter(
-  directory: Directory,
+  catalog: CatalogService,
   partition: number,
   group: number,
   row: BrowsedRow & Exception,
 ) {
-  const record = directory.catalog.groupById(group);
+  const record = catalog.state.groupById(group);
   const target = record
-    ? deadTargetOf(directory.catalog, record, directory.runtime.now)
+    ? deadTargetOf(catalog.state, record, catalog.runtime.now)
     : 'queue_not_found';
   if (typeof target === 'string') {
     return target;
@@ -198,10 +201,10 @@ async function copyLetter(
   if (mark) {
     copy.origin = sqsIdOf(letter);
   }
-  if (directory.runtime.featureLevel.current >= jobOriginsFeatureLevel) {
+  if (catalog.runtime.featureLevel.current >= jobOriginsFeatureLevel) {
     copy.job = originOf(record!, { message: entry.message!, offset, sentAt: letter.publishedAt });
   }
-  const sent = await sendCopy(directory, { offset, queue: target.name, copy });
+  const sent = await sendCopy(catalog, { offset, queue: target.name, copy });
   if (typeof sent === 'string') {
     return sent;
   }
@@ -209,7 +212,7 @@ async function copyLetter(
     offset,
     size,
     at,
-    moved: directory.runtime.featureLevel.current >= marksFeatureLevel ? sent : undefined,
+    moved: catalog.runtime.featureLevel.current >= marksFeatureLevel ? sent : undefined,
   };
 }
 
@@ -218,7 +221,7 @@ async function copyLetter(
  * refusal.
  */
 async function sendCopy(
-  { ports }: Directory,
+  { ports }: CatalogService,
   letter: IMovedLetter,
   passesQuota = false,
 ): Promise<IMovedLetter | string> {
@@ -236,23 +239,26 @@ async function sendCopy(
     : { ...letter, id: formatMessageId(port.partition, outcome.offset) };
 }
 
-function startMovingAgain(directory: Directory, runner: QueueRunner): void {
+function startMovingAgain(catalog: CatalogService, runner: QueueRunner): void {
   const { movesAgain } = runner.machine!.activity;
-  if (directory.runtime.steadyNow < movesAgain.resumeAt) {
+  if (catalog.runtime.steadyNow < movesAgain.resumeAt) {
     return;
   }
   movesAgain.resumeAt = Number.POSITIVE_INFINITY;
   const end = (reason: string | undefined) => {
     movesAgain.reason = reason;
-    movesAgain.resumeAt = directory.runtime.steadyNow + retryMs;
+    movesAgain.resumeAt = catalog.runtime.steadyNow + retryMs;
   };
-  moveAgain(directory, runner).then(end, ({ code }) => end(code ?? 'internal'));
+  moveAgain(catalog, runner).then(end, ({ code }) => end(code ?? 'internal'));
 }
 
 /** Sends the copies in a partition's history again, and returns the refusal that ended this. */
-async function moveAgain(directory: Directory, runner: QueueRunner): Promise<string | undefined> {
+async function moveAgain(
+  catalog: CatalogService,
+  runner: QueueRunner,
+): Promise<string | undefined> {
   const { machine, partition, log } = runner;
-  const { storage, events } = directory.runtime;
+  const { storage, events } = catalog.runtime;
   const { movesAgain } = machine!.activity;
   const from = Math.max(movesAgain.from, firstKept(log));
   const history = readNonMessages(
@@ -265,7 +271,7 @@ async function moveAgain(directory: Directory, runner: QueueRunner): Promise<str
       break;
     }
     movesAgain.from = offset;
-    const refusal = await sendAgain(directory, entry.settled?.moved ?? []);
+    const refusal = await sendAgain(catalog, entry.settled?.moved ?? []);
     if (refusal === undefined) {
       continue;
     }
@@ -287,7 +293,7 @@ async function moveAgain(directory: Directory, runner: QueueRunner): Promise<str
  * Sends copies again, those of one key in order. A deleted target took its letters with it, and
  * gets none.
  */
-async function sendAgain(directory: Directory, letters: readonly IMovedLetter[]) {
+async function sendAgain(catalog: CatalogService, letters: readonly IMovedLetter[]) {
   let refusal: { readonly name: string; readonly reason: string } | undefined;
   const sendInOrder = async (ofOneKey: readonly IMovedLetter[]) => {
     for (const letter of ofOneKey) {
@@ -296,7 +302,7 @@ async function sendAgain(directory: Directory, letters: readonly IMovedLetter[])
       }
       // The target had accepted this copy. A wait for its quota would hold up all moves of the
       // partition.
-      const sent = await sendCopy(directory, letter, true);
+      const sent = await sendCopy(catalog, letter, true);
       if (typeof sent === 'string' && sent !== 'queue_not_found') {
         refusal = { name: letter.queue!, reason: sent };
       }

@@ -24,7 +24,7 @@ import {
   defaultGroupOptions,
   type GroupOptions as LoggedOptions,
 } from '../../core/groups/group-options.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import { toWebhook, withCheckedWebhook } from './webhook-options.ts';
 
@@ -138,7 +138,7 @@ function toStoredLabels(before: string | undefined, changes: Labels): string {
  * `deadTo` comes from a RedrivePolicy.
  */
 export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' | 'options'>>(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   defined: D,
   patch: GroupPatch,
@@ -147,17 +147,17 @@ export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' 
     isSqs = false,
   }: { readonly before?: LoggedOptions; readonly isSqs?: boolean | undefined } = {},
 ): D {
-  const hasSqsRules = directory.catalog.featureLevel >= sqsRulesFeatureLevel;
+  const hasSqsRules = catalog.state.featureLevel >= sqsRulesFeatureLevel;
   const hasDefaultAttempts =
     hasSqsRules && before === undefined && patch?.maxAttempts === undefined;
   const marked = hasDefaultAttempts
     ? { ...defined, options: { ...defined.options, hasDefaultAttempts } }
     : defined;
-  const checked = withCheckedWebhook(directory, actor, marked, patch, before?.webhook);
+  const checked = withCheckedWebhook(catalog, actor, marked, patch, before?.webhook);
   if (!patch?.deadTo) {
     return checked;
   }
-  const queueId = directory.catalog.queues.get(patch.deadTo)?.id ?? 0;
+  const queueId = catalog.state.queues.get(patch.deadTo)?.id ?? 0;
   const route = { queueId, setBy: actor.user, token: actor.token?.id ?? null };
   const options = {
     ...checked.options,
@@ -165,7 +165,7 @@ export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' 
   };
   // The caller has checked the token's expiry. The owner may get the rights later, as in a
   // definitions file.
-  const fault = deadTargetOf(directory.catalog, groupOf({ ...checked, options }, 0, 0), 0);
+  const fault = deadTargetOf(catalog.state, groupOf({ ...checked, options }, 0, 0), 0);
   if (fault === 'cycle') {
     throw invalidField('deadTo', `makes a cycle: dead letters would return to ${checked.name}`);
   }

@@ -7,7 +7,7 @@ import {
 } from '../../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isShownTo } from '../../core/catalog/resource-access.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { ListNames, Page } from '../lists/list-types.ts';
 import { pageOfNames } from '../lists/page-of-names.ts';
 import type { QueueView } from '../lists/view-types.ts';
@@ -28,16 +28,16 @@ export interface QueueDefinition extends Pick<QueueView, 'name' | 'id' | 'create
  * every message.
  */
 export class QueueDefinitions {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #views = new WeakMap<GroupRecord, QueueDefinition>();
 
-  constructor(directory: Directory) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService) {
+    this.#catalog = catalog;
   }
 
   /** Whether the cluster's feature level has the option `deadTtlMs`. */
   get takesDeadTtl(): boolean {
-    return this.#directory.catalog.featureLevel >= groupOptions.deadTtlMs.level;
+    return this.#catalog.state.featureLevel >= groupOptions.deadTtlMs.level;
   }
 
   /**
@@ -49,22 +49,13 @@ export class QueueDefinitions {
     name: string,
     { fresh = false, kind = 'queue' as GroupKind } = {},
   ): Promise<QueueDefinition> {
-    const directory = this.#directory;
+    const catalog = this.#catalog;
     if (fresh) {
-      await directory.catchUp();
+      await catalog.catchUp();
     }
-    const record = await directory.retryIfOutdated(() => directory.find(actor, 'see', kind, name));
-    const ignoresMaxAttempts = sqsIgnoresMaxAttempts(
-      directory.catalog,
-      record,
-      directory.runtime.now,
-    );
-    const deadToOutdated = isDeadToOutdated(
-      directory.catalog,
-      actor,
-      record,
-      directory.runtime.now,
-    );
+    const record = await catalog.retryIfOutdated(() => catalog.find(actor, 'see', kind, name));
+    const ignoresMaxAttempts = sqsIgnoresMaxAttempts(catalog.state, record, catalog.runtime.now);
+    const deadToOutdated = isDeadToOutdated(catalog.state, actor, record, catalog.runtime.now);
     return {
       ...this.#view(record),
       isDeadToStopped: this.#isStopped(record),
@@ -78,8 +69,8 @@ export class QueueDefinitions {
    * through other nodes.
    */
   async findKind(actor: Actor, name: string): Promise<GroupKind | undefined> {
-    this.#directory.mustServe();
-    await this.#directory.catchUp();
+    this.#catalog.mustServe();
+    await this.#catalog.catchUp();
     return this.#kindOf(actor, name);
   }
 
@@ -89,11 +80,11 @@ export class QueueDefinitions {
    * redirect a worker.
    */
   #kindOf(actor: Actor, name: string): GroupKind | undefined {
-    const { catalog } = this.#directory;
-    const both = [catalog.queues.get(name), catalog.subscriptions.get(name)].filter(
+    const { state } = this.#catalog;
+    const both = [state.queues.get(name), state.subscriptions.get(name)].filter(
       (one) => one !== undefined,
     );
-    const [first, second] = both.filter(isShownTo(catalog, actor));
+    const [first, second] = both.filter(isShownTo(state, actor));
     if (
       first === undefined ||
       second === undefined ||
@@ -113,27 +104,27 @@ export class QueueDefinitions {
     query: ListNames & { readonly deadTo?: string },
     kind: GroupKind = 'queue',
   ): Promise<Page<string>> {
-    const directory = this.#directory;
-    directory.mustServe();
-    await directory.catchUp();
-    const isShown = isShownTo(directory.catalog, actor);
+    const catalog = this.#catalog;
+    catalog.mustServe();
+    await catalog.catchUp();
+    const isShown = isShownTo(catalog.state, actor);
     const isWanted = (group: GroupRecord) =>
       query.deadTo
         ? group.options.deadTo === query.deadTo && !this.#isStopped(group) && isShown(group)
         : this.#kindOf(actor, group.name) === kind;
-    const { items, cursor } = pageOfNames(directory.records(kind), query, isWanted);
+    const { items, cursor } = pageOfNames(catalog.records(kind), query, isWanted);
     return { items: items.map(({ name }) => name), cursor };
   }
 
   #isStopped(record: GroupRecord): boolean {
-    return isDeadToStopped(this.#directory.catalog, record, this.#directory.runtime.now);
+    return isDeadToStopped(this.#catalog.state, record, this.#catalog.runtime.now);
   }
 
   #view(record: GroupRecord): QueueDefinition {
     if (!this.#views.has(record)) {
       const { webhook: _secret, ...shown } = record.options;
       const { name, id, createdAt, options } = groupView(
-        this.#directory.ports,
+        this.#catalog.ports,
         { ...record, options: shown },
         [],
       );

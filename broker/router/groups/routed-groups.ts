@@ -41,7 +41,7 @@ import { pause } from '../../runtime/time/clock.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
 import { gatherWorkers, withAttempts, workerViews } from '../diagnosis/list-workers.ts';
-import { type Directory, Target } from '../directory.ts';
+import { type CatalogService, Target } from '../directory.ts';
 import { checkFields, checkReceive, checkSettle } from '../input-checks.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { ConsumerView, WorkerView } from '../lists/view-types.ts';
@@ -74,23 +74,23 @@ const releaseTimeoutMs = 3_000;
 /** The calls that queues and subscriptions have in common. */
 export class RoutedGroups implements GroupCalls {
   readonly matches: RoutedMatches;
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #kind: GroupKind;
   readonly #leaseKey: SipKey;
   /** Counts receive calls, so that each starts at another partition of a subscription. */
   #turn = 0;
-  readonly #steady = () => this.#directory.runtime.steadyNow;
-  readonly #ensureRetries = () => this.#directory.runtime.featureLevel.ensure(retryFeatureLevel);
+  readonly #steady = () => this.#catalog.runtime.steadyNow;
+  readonly #ensureRetries = () => this.#catalog.runtime.featureLevel.ensure(retryFeatureLevel);
 
-  constructor(directory: Directory, kind: GroupKind) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService, kind: GroupKind) {
+    this.#catalog = catalog;
     this.#kind = kind;
-    this.matches = new RoutedMatches(directory, kind);
-    this.#leaseKey = leaseKeyOf(directory.runtime.cluster.leaseSecret);
+    this.matches = new RoutedMatches(catalog, kind);
+    this.#leaseKey = leaseKeyOf(catalog.runtime.cluster.leaseSecret);
   }
 
   get takesProcess(): boolean {
-    return this.#directory.catalog.featureLevel >= comparisonFeatureLevel;
+    return this.#catalog.state.featureLevel >= comparisonFeatureLevel;
   }
 
   async receive(
@@ -108,13 +108,13 @@ export class RoutedGroups implements GroupCalls {
     if (consumer.process && !this.takesProcess) {
       consumer.process = undefined;
     }
-    if (consumer.retries && this.#directory.catalog.featureLevel < untriedFeatureLevel) {
+    if (consumer.retries && this.#catalog.state.featureLevel < untriedFeatureLevel) {
       consumer.retries = undefined;
     }
 
     this.#turn += 1;
     const turn = this.#turn;
-    const { after, memory, backlogs } = this.#directory.runtime;
+    const { after, memory, backlogs } = this.#catalog.runtime;
     memory.mustHaveRoom(actor.user, 'receive');
     using own = given ? undefined : memory.answers.open(actor.user);
     const room = given ?? own!;
@@ -146,8 +146,7 @@ export class RoutedGroups implements GroupCalls {
       }
 
       // The options may have changed during the wait.
-      const record =
-        this.#directory.records(this.#kind).get(name) ?? (target.record as GroupRecord);
+      const record = this.#catalog.records(this.#kind).get(name) ?? (target.record as GroupRecord);
       return granted.map((one) => this.#delivery(one, record));
     });
   }
@@ -166,17 +165,15 @@ export class RoutedGroups implements GroupCalls {
     };
 
     if (late) {
-      await this.#directory.runtime.featureLevel.ensure(leasesFeatureLevel);
+      await this.#catalog.runtime.featureLevel.ensure(leasesFeatureLevel);
     }
     if (checked.extend.some(({ progress }) => progress !== undefined)) {
-      this.#directory.runtime.memory.mustHaveRoom(actor.user, 'receive');
-      await this.#directory.runtime.featureLevel.ensure(progressFeatureLevel);
+      this.#catalog.runtime.memory.mustHaveRoom(actor.user, 'receive');
+      await this.#catalog.runtime.featureLevel.ensure(progressFeatureLevel);
     }
 
     const withResults =
-      ackWithResult.length === 0
-        ? []
-        : await resultAcks(this.#directory, this.#kind, ackWithResult);
+      ackWithResult.length === 0 ? [] : await resultAcks(this.#catalog, this.#kind, ackWithResult);
     return await this.#use(actor, 'settle', name, (target) =>
       this.#settle(actor, target, actionsOf(checked, withResults), rules),
     );
@@ -189,11 +186,11 @@ export class RoutedGroups implements GroupCalls {
     signal?: AbortSignal,
   ): Promise<SearchedPage<BrowsedMessage>> {
     return this.#use(actor, 'browse', name, async (target) => {
-      await checkSearch(this.#directory, query.search);
+      await checkSearch(this.#catalog, query.search);
       if (query.state === 'retrying') {
         await this.#ensureRetries();
       }
-      await checkState(this.#directory, query.state);
+      await checkState(this.#catalog, query.state);
       return browseMessages(target, query, signal);
     });
   }
@@ -205,8 +202,8 @@ export class RoutedGroups implements GroupCalls {
     signal?: AbortSignal,
   ): Promise<FinishedPage> {
     return this.#use(actor, 'browse', name, async (target) => {
-      await this.#directory.runtime.featureLevel.ensure(finishedFeatureLevel);
-      await checkSearch(this.#directory, query.search);
+      await this.#catalog.runtime.featureLevel.ensure(finishedFeatureLevel);
+      await checkSearch(this.#catalog, query.search);
       return readFinished(target, query, signal);
     });
   }
@@ -218,7 +215,7 @@ export class RoutedGroups implements GroupCalls {
     attempt: number | undefined,
   ): Promise<TakenBack> {
     return this.#use(actor, 'redrive', name, async (target) => {
-      await this.#directory.runtime.featureLevel.ensure(takeBackFeatureLevel);
+      await this.#catalog.runtime.featureLevel.ensure(takeBackFeatureLevel);
       const { port, offset } = await this.#placeOf(target, id);
       const reply = await port.request({
         type: 'takeBack',
@@ -237,7 +234,7 @@ export class RoutedGroups implements GroupCalls {
    * that partition.
    */
   async #placeOf(target: Target, id: string) {
-    const place = this.#directory.ports.ofMessage(id);
+    const place = this.#catalog.ports.ofMessage(id);
     if (target.port(place.port.partition) !== undefined) {
       return place;
     }
@@ -262,7 +259,7 @@ export class RoutedGroups implements GroupCalls {
         throw new BrokerError(reply.refused, { detail });
       }
       expectReply('done', reply);
-      this.#directory.noteLoss('message_deleted', actor, target.record);
+      this.#catalog.noteLoss('message_deleted', actor, target.record);
     });
   }
 
@@ -324,7 +321,7 @@ export class RoutedGroups implements GroupCalls {
       checkFields(PurgeRequest, { scope });
       const request = { type: 'purge', group: target.record.id, scope, by: actor.user } as const;
       const dropped = await target.sumCounts((port) => port.request(request));
-      this.#directory.noteLoss('purged', actor, target.record);
+      this.#catalog.noteLoss('purged', actor, target.record);
       return { dropped };
     });
   }
@@ -335,14 +332,14 @@ export class RoutedGroups implements GroupCalls {
     { skipLeaderless } = { skipLeaderless: false },
   ): Promise<readonly ConsumerView[]> {
     return this.#use(actor, 'see', name, async (target) => {
-      const { catalog } = this.#directory;
+      const { state } = this.#catalog;
       const record = target.record as GroupRecord;
       const ports = target.ports.filter((port) => !(skipLeaderless && port.lacksLeader));
       const asked = new Target(record, ports, target.isDefined);
 
       const [parts, workers] = await Promise.all([
         asked.askAll((port) => port.query({ type: 'consumers', group: record.id })),
-        mayCompare(catalog, actor, record) ? gatherWorkers(asked) : [],
+        mayCompare(state, actor, record) ? gatherWorkers(asked) : [],
       ]);
       return withAttempts(consumerViews(parts), workers);
     });
@@ -350,14 +347,14 @@ export class RoutedGroups implements GroupCalls {
 
   workers(actor: Actor, name: string): Promise<readonly WorkerView[]> {
     return this.#use(actor, 'browse', name, async (target) => {
-      const { runtime } = this.#directory;
+      const { runtime } = this.#catalog;
       await runtime.featureLevel.ensure(comparisonFeatureLevel);
       return workerViews(await gatherWorkers(target), runtime.now);
     });
   }
 
   async pause(actor: Actor, name: string, paused: boolean): Promise<void> {
-    const { options } = await this.#directory.alter(actor, 'pause', this.#kind, name, (before) =>
+    const { options } = await this.#catalog.alter(actor, 'pause', this.#kind, name, (before) =>
       redefinition(before, { ...before.options, paused: Boolean(paused) }),
     );
 
@@ -375,13 +372,13 @@ export class RoutedGroups implements GroupCalls {
     name: string,
     work: (target: Target) => Promise<T>,
   ): Promise<T> {
-    return this.#directory.use(actor, action, this.#kind, name, work);
+    return this.#catalog.use(actor, action, this.#kind, name, work);
   }
 
   /** Returns a `forbidden` error if the actor lost the right to receive while the call waited. */
   #lostRight(actor: Actor, name: string): BrokerError | undefined {
     try {
-      this.#directory.find(actor, 'receive', this.#kind, name);
+      this.#catalog.find(actor, 'receive', this.#kind, name);
     } catch (error) {
       if (error instanceof BrokerError && error.code === 'forbidden') {
         return error;
@@ -395,7 +392,7 @@ export class RoutedGroups implements GroupCalls {
    * leases expire.
    */
   async #release(actor: Actor, target: Target, granted: readonly Granted[]): Promise<void> {
-    const { runtime } = this.#directory;
+    const { runtime } = this.#catalog;
     const until = runtime.steadyNow + releaseTimeoutMs;
     let leases = granted.map(({ partition, grant }) =>
       formatLease(this.#leaseKey, partition, grant.lease),
@@ -480,7 +477,7 @@ export class RoutedGroups implements GroupCalls {
     if (takenBack) {
       delivery.takenBack = takenBack;
     }
-    if (revivedAt && this.#directory.catalog.featureLevel >= longHandlesFeatureLevel) {
+    if (revivedAt && this.#catalog.state.featureLevel >= longHandlesFeatureLevel) {
       delivery.revivedAt = revivedAt;
     }
     if (maker && message.address !== delivery.address) {
@@ -548,23 +545,23 @@ function redefinition(
  * `private` needs a right of its own.
  */
 export function optionsUpdate(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   group: GroupRecord,
   patch: GroupPatch,
   isSqs?: boolean,
 ): IEntry {
-  const { catalog, ports } = directory;
+  const { state, ports } = catalog;
   const options = toGroupOptions(group.kind, patch, ports.ofRecord(group).length, group.options);
   if (
     options.private !== group.options.private &&
-    !isAllowed(catalog, actor, 'changePrivate', group)
+    !isAllowed(state, actor, 'changePrivate', group)
   ) {
     const kept = `private: ${group.options.private}`;
     const detail = `Only the owner of ${group.name} or an admin may change the option private, and not with a token. To keep it, give ${kept}.`;
     throw new BrokerError('forbidden', { detail });
   }
-  const checked = withCheckedTargets(directory, actor, { ...group, options }, patch, {
+  const checked = withCheckedTargets(catalog, actor, { ...group, options }, patch, {
     before: group.options,
     isSqs,
   });

@@ -20,7 +20,7 @@ import { decodePostponeRule, hasConditions } from '../../core/groups/postpone-ru
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
 import type { GroupPart, PostponementPart } from '../../runtime/queries/partition-query.ts';
-import type { Directory, Target } from '../directory.ts';
+import type { CatalogService, Target } from '../directory.ts';
 import { checkFields } from '../input-checks.ts';
 import type { GroupView } from '../lists/view-types.ts';
 import { checkState } from '../messages/check-search.ts';
@@ -35,13 +35,13 @@ const instant = (ms: number) => new Date(ms).toISOString();
 
 /** The calls that list, delete and postpone the matches of a search in a queue or subscription. */
 export class RoutedMatches {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #kind: GroupKind;
   /** The deletion that made the last event. One deletion takes many calls, and makes one event. */
   #notedDeletion = '';
 
-  constructor(directory: Directory, kind: GroupKind) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService, kind: GroupKind) {
+    this.#catalog = catalog;
     this.#kind = kind;
   }
 
@@ -56,7 +56,7 @@ export class RoutedMatches {
       checkFields(MatchesQuery, query);
       const { state = 'ready', search = '', limit = limits.matchesMax } = query;
       parseSearchInSteps(search, 0);
-      await checkState(this.#directory, state);
+      await checkState(this.#catalog, state);
       const selection = { type: 'matches', group: target.record.id, state, search } as const;
       const {
         items,
@@ -93,7 +93,7 @@ export class RoutedMatches {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       checkFields(DeleteMatchesRequest, request);
       mustSelect(request.search);
-      await checkState(this.#directory, request.state);
+      await checkState(this.#catalog, request.state);
       if (Number.isNaN(Date.parse(request.newestAt))) {
         throw invalid('newestAt is not a time.');
       }
@@ -129,7 +129,7 @@ export class RoutedMatches {
   ): void {
     const deletion = JSON.stringify([actor.user, record.id, state, search, newestAt]);
     if (deletion !== this.#notedDeletion) {
-      this.#directory.noteLoss('matches_deleted', actor, record);
+      this.#catalog.noteLoss('matches_deleted', actor, record);
     }
     this.#notedDeletion = deletion;
   }
@@ -141,26 +141,24 @@ export class RoutedMatches {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       checkFields(PostponeRequest, request);
       mustBeRule(request);
-      const rule = { ...(await ruleOf(this.#directory, target, request)), by: actor.user };
+      const rule = { ...(await ruleOf(this.#catalog, target, request)), by: actor.user };
 
       await target.sumCounts((port) =>
         port.request({ type: 'postpone', group: target.record.id, ...rule }),
       );
-      this.#directory.noteLoss('postponed', actor, target.record);
-      return gatherPostponement(this.#directory, target);
+      this.#catalog.noteLoss('postponed', actor, target.record);
+      return gatherPostponement(this.#catalog, target);
     });
   }
 
   postponement(actor: Actor, name: string): Promise<Postponement> {
-    return this.#use(actor, 'browse', name, (target) =>
-      gatherPostponement(this.#directory, target),
-    );
+    return this.#use(actor, 'browse', name, (target) => gatherPostponement(this.#catalog, target));
   }
 
   /** Ends the rule, and makes postponed messages ready. */
   retryPostponed(actor: Actor, name: string): Promise<RetryPostponedResult> {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
-      const { runtime } = this.#directory;
+      const { runtime } = this.#catalog;
       const request = { type: 'retryPostponed', group: target.record.id, by: actor.user } as const;
       const until = runtime.steadyNow + retryForMs;
       let retried = 0;
@@ -170,7 +168,7 @@ export class RoutedMatches {
         retried += count;
         more = count > 0;
       }
-      this.#directory.noteLoss('postponed_retried', actor, target.record);
+      this.#catalog.noteLoss('postponed_retried', actor, target.record);
       return { retried, more };
     });
   }
@@ -185,9 +183,9 @@ export class RoutedMatches {
     name: string,
     work: (target: Target) => Promise<T>,
   ): Promise<T> {
-    return this.#directory.use(actor, action, this.#kind, name, async (target) => {
-      allowed(this.#directory.catalog, actor, 'browse', target.record);
-      await this.#directory.runtime.featureLevel.ensure(matchesFeatureLevel);
+    return this.#catalog.use(actor, action, this.#kind, name, async (target) => {
+      allowed(this.#catalog.state, actor, 'browse', target.record);
+      await this.#catalog.runtime.featureLevel.ensure(matchesFeatureLevel);
       return work(target);
     });
   }
@@ -240,7 +238,10 @@ async function deleteBatch(
   ).count;
 }
 
-async function gatherPostponement({ catalog }: Directory, target: Target): Promise<Postponement> {
+async function gatherPostponement(
+  { state }: CatalogService,
+  target: Target,
+): Promise<Postponement> {
   const parts = await target.askAll((port) =>
     port.query({ type: 'postponement', group: target.record.id }),
   );
@@ -264,7 +265,7 @@ async function gatherPostponement({ catalog }: Directory, target: Target): Promi
     leftExpiring: sum((part) => part.rule?.left.expiring),
     leftOverLimit: sum((part) => part.rule?.left.overLimit),
   };
-  const earlier = catalog.featureLevel >= ruleIdFeatureLevel && {
+  const earlier = state.featureLevel >= ruleIdFeatureLevel && {
     postponedEarlier: sum((part) => part.postponedEarlier),
   };
   return { ...counts, ...earlier, rule };

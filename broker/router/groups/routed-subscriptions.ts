@@ -10,7 +10,7 @@ import { type Actor, may } from '../../core/catalog/may.ts';
 import { isShownTo, mustReadAll, privateTopicOf } from '../../core/catalog/resource-access.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { ListPage, ListRequest } from '../lists/list-types.ts';
 import { listPage } from '../lists/listing.ts';
 import type { SubscriptionStart, SubscriptionView } from '../lists/view-types.ts';
@@ -29,12 +29,12 @@ const kind = 'subscription';
 export type Shared = Pick<SubscriptionRecord, 'maker' | 'routes'>;
 
 export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCalls {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #automatic: AutomaticTopics;
 
-  constructor(directory: Directory, automatic: AutomaticTopics) {
-    super(directory, kind);
-    this.#directory = directory;
+  constructor(catalog: CatalogService, automatic: AutomaticTopics) {
+    super(catalog, kind);
+    this.#catalog = catalog;
     this.#automatic = automatic;
   }
 
@@ -44,19 +44,19 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     reading: Parameters<SubscriptionCalls['put']>[2],
     options: GroupPatch,
   ) {
-    const directory = this.#directory;
-    directory.mustServe();
+    const catalog = this.#catalog;
+    catalog.mustServe();
     const levels = typeof reading?.filter === 'string' ? parseFilter(reading.filter) : undefined;
     if (levels === undefined) {
       throw new BrokerError('invalid_filter');
     }
     const filter = formatLevels(levels);
-    const start = parseStart(reading.start ?? 'latest', directory.runtime);
-    if (directory.records(kind).get(name)) {
-      await directory.catchUp();
+    const start = parseStart(reading.start ?? 'latest', catalog.runtime);
+    if (catalog.records(kind).get(name)) {
+      await catalog.catchUp();
     }
     try {
-      const isNew = !directory.records(kind).get(name);
+      const isNew = !catalog.records(kind).get(name);
       if (isNew) {
         return { isNew, view: await this.#create(actor, name, filter, start, options) };
       }
@@ -64,12 +64,12 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
       // Another client may have created it at the same moment.
       if (
         (error as BrokerError).code !== 'subscription_exists' ||
-        !directory.records(kind).get(name)
+        !catalog.records(kind).get(name)
       ) {
         throw error;
       }
     }
-    const existing = directory.records(kind).get(name)!;
+    const existing = catalog.records(kind).get(name)!;
     if (
       existing.filter === filter &&
       (reading.start === undefined || isDeepEqual(existing.start, start))
@@ -79,35 +79,35 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     const detail = `Its filter is ${existing.filter}; filter and start never change.`;
     throw new BrokerError(
       'subscription_exists',
-      isShownTo(directory.catalog, actor)(existing) ? { detail } : {},
+      isShownTo(catalog.state, actor)(existing) ? { detail } : {},
     );
   }
 
   get(actor: Actor, name: string): Promise<SubscriptionView> {
-    const { ports } = this.#directory;
-    return this.#directory.view(actor, kind, name, (records) => groupViews(ports, records, true));
+    const { ports } = this.#catalog;
+    return this.#catalog.view(actor, kind, name, (records) => groupViews(ports, records, true));
   }
 
   list(actor: Actor, query: ListRequest): Promise<ListPage<SubscriptionView>> {
-    return listPage(this.#directory, actor, kind, query);
+    return listPage(this.#catalog, actor, kind, query);
   }
 
   async update(actor: Actor, name: string, options: GroupPatch): Promise<SubscriptionView> {
     const change = { kind, name, patch: options } as const;
-    const record = await changeOptions(this.#directory, actor, change, (before) =>
-      optionsUpdate(this.#directory, actor, before, this.#inheritPrivacy(before.filter, options)),
+    const record = await changeOptions(this.#catalog, actor, change, (before) =>
+      optionsUpdate(this.#catalog, actor, before, this.#inheritPrivacy(before.filter, options)),
     );
-    return (await groupViews(this.#directory.ports, [record]))[0]!;
+    return (await groupViews(this.#catalog.ports, [record]))[0]!;
   }
 
   seek(actor: Actor, name: string, to: SubscriptionStart): Promise<SeekResult> {
-    return this.#directory.use(actor, 'seek', kind, name, async (target) => {
+    return this.#catalog.use(actor, 'seek', kind, name, async (target) => {
       if (target.record.routes) {
         throw new BrokerError('invalid_request', {
           detail: 'The topics of this $share group follow its members, so it cannot seek.',
         });
       }
-      const start = parseStart(to, this.#directory.runtime);
+      const start = parseStart(to, this.#catalog.runtime);
       const ports = target.ports.filter((port) => seekPosition(start, port) !== undefined);
       if (ports.length === 0) {
         await target.mustExist();
@@ -126,12 +126,12 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
   }
 
   delete(actor: Actor, name: string): Promise<void> {
-    const directory = this.#directory;
-    return directory.remove(actor, kind, name, async (record) => {
+    const catalog = this.#catalog;
+    return catalog.remove(actor, kind, name, async (record) => {
       if (!may(actor, 'delete', { ...record, kind: 'queue' })) {
         await this.#mustBeOnlyMember(actor, record);
       }
-      return directory.append({ groupRemoved: { id: record.id, by: actor.user } });
+      return catalog.append({ groupRemoved: { id: record.id, by: actor.user } });
     });
   }
 
@@ -151,8 +151,8 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
    */
   async #mustBeOnlyMember({ user }: Actor, record: SubscriptionRecord): Promise<void> {
     const connected = await this.consumers(broker, record.name);
-    const { catalog } = this.#directory;
-    const stored = membersOf(catalog, record, membersInSessions(catalog));
+    const { state } = this.#catalog;
+    const stored = membersOf(state, record, membersInSessions(state));
     if ([...connected, ...stored].every((member) => member.user === user)) {
       return;
     }
@@ -169,33 +169,33 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     patch: GroupPatch,
     shared?: Shared,
   ) {
-    const directory = this.#directory;
-    await directory.mustBeCreatable(actor, kind, name);
+    const catalog = this.#catalog;
+    await catalog.mustBeCreatable(actor, kind, name);
     if (topicOfFilter(filter.split('/')) === reservedTopic) {
       await this.#automatic.ensureReserved(actor);
     }
-    await directory.retryIfOutdated(() => this.#mustReadTopic(actor, filter));
-    const topic = directory.catalog.topics.get(topicOfFilter(filter.split('/')) ?? '');
-    const ports = topic === undefined ? directory.ports.all : directory.ports.ofRecord(topic);
+    await catalog.retryIfOutdated(() => this.#mustReadTopic(actor, filter));
+    const topic = catalog.state.topics.get(topicOfFilter(filter.split('/')) ?? '');
+    const ports = topic === undefined ? catalog.ports.all : catalog.ports.ofRecord(topic);
     const options = toGroupOptions(
       kind,
-      this.#inheritPrivacy(filter, directory.withDefaultPrivacy(patch)),
+      this.#inheritPrivacy(filter, catalog.withDefaultPrivacy(patch)),
       ports.length,
     );
     const start = from && { start: { ...from, offsets: [...from.offsets] } };
     const groupDefined = {
       name,
       owner: actor.user,
-      createdAt: directory.runtime.now,
+      createdAt: catalog.runtime.now,
       filter,
       options,
       ...start,
       ...shared,
     };
-    const id = await directory.append({
-      groupDefined: withCheckedTargets(directory, actor, groupDefined, patch),
+    const id = await catalog.append({
+      groupDefined: withCheckedTargets(catalog, actor, groupDefined, patch),
     });
-    const record = directory.records(kind).get(name);
+    const record = catalog.records(kind).get(name);
     // The deletion of the topic, or another subscription of this name, may have come first in the
     // log.
     if (record === undefined) {
@@ -206,8 +206,8 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     }
     // The subscription must get every message that is published after this call returns. So wait
     // until all its partitions know it. If the wait fails, the caller can safely repeat `put`.
-    await directory.propagate(record);
-    return (await groupViews(directory.ports, [record]))[0]!;
+    await catalog.propagate(record);
+    return (await groupViews(catalog.ports, [record]))[0]!;
   }
 
   /**
@@ -215,9 +215,9 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
    * public topics.
    */
   #mustReadTopic(actor: Actor, filter: string): void {
-    const { catalog } = this.#directory;
+    const { state } = this.#catalog;
     const name = topicOfFilter(filter.split('/'));
-    const topic = catalog.topics.get(name ?? '');
+    const topic = state.topics.get(name ?? '');
     if (name === undefined || topic !== undefined) {
       mustReadAll(actor, topic, filter);
     } else {
@@ -229,7 +229,7 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
    * Returns a subscription's options, with `private` forced on if its filter reads a private topic.
    */
   #inheritPrivacy(filter: string, options: GroupPatch): GroupPatch {
-    return privateTopicOf(this.#directory.catalog, filter) === undefined
+    return privateTopicOf(this.#catalog.state, filter) === undefined
       ? options
       : { ...options, private: true };
   }

@@ -3,20 +3,20 @@
 import type { PostponeRequest } from '../../../proto/http/matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { conditionsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { Directory, Target } from '../directory.ts';
+import type { CatalogService, Target } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
 /** The limits of the search that tells whether a partition has matches. */
 const firstMatches = { rows: 200, looks: 10_000, bytes: 8 * 1024 * 1024 };
 
 /** The rule that each partition of a group gets. Rejects with `upgrade_needed`. */
-export async function ruleOf(directory: Directory, target: Target, request: PostponeRequest) {
+export async function ruleOf(catalog: CatalogService, target: Target, request: PostponeRequest) {
   const { search, or = [], whenIdle, maxLeased, rate = '' } = request;
   if (or.length > 0 || whenIdle || maxLeased) {
-    await directory.runtime.featureLevel.ensure(conditionsFeatureLevel);
+    await catalog.runtime.featureLevel.ensure(conditionsFeatureLevel);
   }
 
-  const hasLevel = directory.catalog.featureLevel >= conditionsFeatureLevel;
+  const hasLevel = catalog.state.featureLevel >= conditionsFeatureLevel;
   const isShared = hasLevel && Boolean(rate || maxLeased);
   const partitions = isShared ? await countSharing(target, [search, ...or]) : target.ports.length;
   const leasedInEach = maxLeased && Math.max(1, Math.floor(maxLeased / partitions));

@@ -12,7 +12,7 @@ import { isNonceOf } from '../../core/dispatch/lease-nonce.ts';
 import { type LeaseClaim, parseLease } from '../../core/dispatch/lease-token.ts';
 import type { SipKey } from '../../core/dispatch/sip-hash.ts';
 import type { BrowsedRow } from '../../runtime/queries/partition-query.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { leaseKeyOf } from './routed-groups.ts';
 
@@ -34,7 +34,7 @@ const searchPauseMs = 1_000;
 type Search = Readonly<Record<'from' | 'resumeAt', number>>;
 
 export class SqsDeliveries {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #leaseKey: SipKey;
   /**
    * For each queue or subscription, by partition: the offset and the monotonic time at which the
@@ -42,9 +42,9 @@ export class SqsDeliveries {
    */
   readonly #searches = new WeakMap<GroupRecord, Map<number, Search>>();
 
-  constructor(directory: Directory) {
-    this.#directory = directory;
-    this.#leaseKey = leaseKeyOf(directory.runtime.cluster.leaseSecret);
+  constructor(catalog: CatalogService) {
+    this.#catalog = catalog;
+    this.#leaseKey = leaseKeyOf(catalog.runtime.cluster.leaseSecret);
   }
 
   /**
@@ -58,7 +58,7 @@ export class SqsDeliveries {
     lease: string,
     revivedAt = 0,
   ): Promise<LateAck> {
-    return this.#directory.use(actor, 'settle', kind, name, async (target) => {
+    return this.#catalog.use(actor, 'settle', kind, name, async (target) => {
       const token = parseLease(this.#leaseKey, lease);
       const port = token && target.port(token.partition);
       if (!port || token.claim.group !== target.record.id) {
@@ -99,8 +99,8 @@ export class SqsDeliveries {
    * now.
    */
   async returnLetters(actor: Actor, name: string, kind: GroupKind = 'queue'): Promise<void> {
-    const { catalog, runtime } = this.#directory;
-    const record = this.#directory.records(kind).get(name);
+    const { state, runtime } = this.#catalog;
+    const record = this.#catalog.records(kind).get(name);
     if (record === undefined || !this.#hasRules) {
       return;
     }
@@ -108,7 +108,7 @@ export class SqsDeliveries {
     // The limit on attempts ends when the dead-letter queue or its policy is removed.
     // If there is no dead-letter queue, it ends when it is lifted.
     const isLimitGone = deadTo
-      ? sqsIgnoresMaxAttempts(catalog, record, runtime.now)
+      ? sqsIgnoresMaxAttempts(state, record, runtime.now)
       : maxAttempts >= limits.maxAttemptsMax;
     if (!isLimitGone) {
       return;
@@ -117,7 +117,7 @@ export class SqsDeliveries {
       this.#searches.set(record, new Map());
     }
     const searches = this.#searches.get(record)!;
-    await this.#directory.use(actor, 'receive', kind, name, (target) =>
+    await this.#catalog.use(actor, 'receive', kind, name, (target) =>
       target.askAll((port) => this.#returnPage(port, target.record.id, actor.user, searches)),
     );
   }
@@ -128,7 +128,7 @@ export class SqsDeliveries {
     by: string,
     searches: Map<number, Search>,
   ): Promise<boolean> {
-    const { runtime } = this.#directory;
+    const { runtime } = this.#catalog;
     const { from, resumeAt } = searches.get(port.partition) ?? { from: 0, resumeAt: 0 };
     if (runtime.steadyNow < resumeAt) {
       return false;
@@ -145,7 +145,7 @@ export class SqsDeliveries {
   }
 
   get #hasRules(): boolean {
-    return this.#directory.catalog.featureLevel >= sqsRulesFeatureLevel;
+    return this.#catalog.state.featureLevel >= sqsRulesFeatureLevel;
   }
 }
 

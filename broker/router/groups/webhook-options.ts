@@ -162,10 +162,10 @@ export function orderState(
  */
 export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' | 'options'>>(
   {
-    catalog,
+    state,
     webhookGuard,
     runtime,
-  }: { catalog: CatalogFold; webhookGuard: AddressGuard; runtime: NodeRuntime },
+  }: { state: CatalogFold; webhookGuard: AddressGuard; runtime: NodeRuntime },
   actor: Actor,
   defined: D,
   patch: Partial<GroupOptions>,
@@ -179,21 +179,21 @@ export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' 
   const isNewUrl = webhook.url !== before?.url;
   // Headers can choose the account that gets the messages, so they need the same rights as the URL.
   if (isNewUrl || patch.webhookHeaders) {
-    allowed(catalog, actor, 'receive', record);
+    allowed(state, actor, 'receive', record);
   }
   if (isNewUrl && webhookGuard.refuses(new URL(webhook.url))) {
     throw new BrokerError('forbidden_address');
   }
   const added = concurrencyOf(webhook) - concurrencyOf(before);
-  if (added > 0 && totalConcurrency(catalog) + added > limits.webhookRequestsMax) {
+  if (added > 0 && totalConcurrency(state) + added > limits.webhookRequestsMax) {
     const detail = `The total concurrency of all webhooks is limited to ${limits.webhookRequestsMax} (webhookRequestsMax).`;
     throw new BrokerError('limit_reached', { detail });
   }
   // New headers alone do not restart a stopped webhook: somebody must check its URL first.
   const takesOver =
-    patch.webhook || (patch.webhookHeaders && !webhookStop(catalog, record, runtime.now));
-  const setsUrl = isNewUrl || (takesOver && maySetWebhook(catalog, actor, record));
-  if (!setsUrl || catalog.featureLevel < teamsFeatureLevel) {
+    patch.webhook || (patch.webhookHeaders && !webhookStop(state, record, runtime.now));
+  const setsUrl = isNewUrl || (takesOver && maySetWebhook(state, actor, record));
+  if (!setsUrl || state.featureLevel < teamsFeatureLevel) {
     return defined;
   }
   const setter = { setBy: actor.user, token: actor.token?.id };

@@ -5,32 +5,32 @@ import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import { topicOfFilter } from '../../core/routing/filter.ts';
-import type { Directory, Kind, RecordOf } from '../directory.ts';
+import type { CatalogService, Kind, RecordOf } from '../directory.ts';
 import type { TopicView } from './view-types.ts';
 
 /** Lists the queues, topics or subscriptions that the actor may not see. */
 export function hiddenRecords<K extends Kind>(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   kind: K,
-  isShown = isShownTo(directory.catalog, actor),
+  isShown = isShownTo(catalog.state, actor),
 ): RecordOf<K>[] {
   if (actor.admin && !actor.scope) {
     return [];
   }
   const candidates = actor.scope
-    ? directory.records(kind).sorted()
-    : (privateRecords(directory, kind) as RecordOf<K>[]);
+    ? catalog.records(kind).sorted()
+    : (privateRecords(catalog, kind) as RecordOf<K>[]);
   return candidates.filter((record) => !isShown(record));
 }
 
 /** Adds to each topic the number of its subscriptions that the actor may not see. */
 export function withHiddenSubscriptions(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   topics: readonly TopicView[],
 ): TopicView[] {
-  const hidden = hiddenRecords(directory, actor, 'subscription');
+  const hidden = hiddenRecords(catalog, actor, 'subscription');
   const byTopic = Map.groupBy(hidden, ({ filter }) => topicOfFilter(filter.split('/')));
   const countOf = (topic: string | undefined) => byTopic.get(topic)?.length ?? 0;
 
@@ -45,8 +45,12 @@ export function withHiddenSubscriptions(
  * Whether the actor may learn the number of receivers of an address, or of `TOPIC/#`. The count for
  * one address can reveal that a device is online, so it needs a permission for that address.
  */
-export function mayCountReceivers({ catalog }: Directory, actor: Actor, address: string): boolean {
-  const topic = catalog.topics.get(firstLevel(address));
+export function mayCountReceivers(
+  { state }: CatalogService,
+  actor: Actor,
+  address: string,
+): boolean {
+  const topic = state.topics.get(firstLevel(address));
   if (topic === undefined) {
     return false;
   }
@@ -65,9 +69,9 @@ const privateCache = new WeakMap<
  * Lists the private queues, topics or subscriptions. Cached, because each open terminal UI asks
  * once a second.
  */
-function privateRecords(directory: Directory, kind: Kind) {
-  const records = directory.records(kind);
-  const { highWatermark: version, fold } = directory.runtime.catalog.log;
+function privateRecords(catalog: CatalogService, kind: Kind) {
+  const records = catalog.records(kind);
+  const { highWatermark: version, fold } = catalog.runtime.catalog.log;
   if (privateCache.get(records)?.version !== version) {
     const found = records
       .sorted()

@@ -11,7 +11,7 @@ import type {
   TrafficSpan,
 } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
 /** A leader that does not answer within this time counts as missing. */
@@ -38,16 +38,16 @@ export class LeaderSurvey {
   readonly missing = new Set<PartitionPort>();
   /** The time range for which the request wants per-second message counts, if any. */
   readonly span: TrafficSpan | undefined;
-  readonly directory: Directory;
+  readonly catalog: CatalogService;
   /** Aborts when the client has left. The leaders then stop their reads, and `ask` rejects. */
   readonly signal: AbortSignal | undefined;
   /** The pace of the work with the answers. It ends that work too when the client has left. */
   readonly pace: Pace;
   #isPatient = false;
 
-  constructor(directory: Directory, seconds?: number, signal?: AbortSignal) {
-    const until = Math.floor(directory.runtime.now / 1000);
-    this.directory = directory;
+  constructor(catalog: CatalogService, seconds?: number, signal?: AbortSignal) {
+    const until = Math.floor(catalog.runtime.now / 1000);
+    this.catalog = catalog;
     this.signal = signal;
     this.pace = new Pace(signal);
     this.span = seconds ? { from: until - seconds, until } : undefined;
@@ -65,7 +65,7 @@ export class LeaderSurvey {
     port: PartitionPort,
     query: Q,
   ): Promise<AnswerOf<Q> | undefined> {
-    const { runtime } = this.directory;
+    const { runtime } = this.catalog;
     if (runtime.membership.isAlone) {
       return port.query(query, this.signal);
     }
@@ -105,7 +105,7 @@ export class LeaderSurvey {
     if (this.missing.size === 0) {
       return undefined;
     }
-    return this.directory.ports.ofRecord(record).find((port) => this.missing.has(port));
+    return this.catalog.ports.ofRecord(record).find((port) => this.missing.has(port));
   }
 
   /**
@@ -114,7 +114,7 @@ export class LeaderSurvey {
    */
   health(record: GroupRecord, parts: readonly GroupPart[]): Health {
     const judged = { options: record.options, isSubscription: record.kind === 'subscription' };
-    const health = healthOf(judged, parts, this.directory.runtime.now);
+    const health = healthOf(judged, parts, this.catalog.runtime.now);
     const missing = this.missingOf(record);
     if (missing) {
       health.symptoms.noLeader = this.#leaderless(missing);
@@ -123,7 +123,7 @@ export class LeaderSurvey {
   }
 
   #leaderless({ partition }: PartitionPort): NonNullable<Symptoms['noLeader']> {
-    const { name, membership } = this.directory.runtime;
+    const { name, membership } = this.catalog.runtime;
     const {
       leader = '',
       replicas = [],

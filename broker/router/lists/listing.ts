@@ -18,7 +18,7 @@ import type {
   RankedQueue,
   RankPlace,
 } from '../../runtime/queries/partition-query.ts';
-import type { Directory, Kind, RecordOf } from '../directory.ts';
+import type { CatalogService, Kind, RecordOf } from '../directory.ts';
 import { seenBy } from '../groups/webhook-options.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
@@ -36,36 +36,36 @@ import { askGroups, diagnosedViews, groupView, groupViews, topicViews } from './
  * without the unavailable partitions.
  */
 export async function listPage<K extends Kind>(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   kind: K,
   query: ListRequest,
   isOverview = needsOverview(kind, query),
 ): Promise<ListPage<ViewsByKind[K]>> {
-  directory.mustServe();
-  const { catalog, ports } = directory;
-  const survey = isOverview ? new LeaderSurvey(directory, query.seconds) : undefined;
+  catalog.mustServe();
+  const { state, ports } = catalog;
+  const survey = isOverview ? new LeaderSurvey(catalog, query.seconds) : undefined;
   const page = await new Listing<Kind>(
-    directory,
+    catalog,
     actor,
     kind,
-    directory.resolveOwner(query),
+    catalog.resolveOwner(query),
     survey,
   ).page();
   const records = page.items.map((record) =>
-    seenBy(directory.runtime, actor, withTopicPrivacy(catalog, record)),
+    seenBy(catalog.runtime, actor, withTopicPrivacy(state, record)),
   );
   let views: Promise<object[]>;
   if (kind === 'topic') {
     views = topicViews(ports, records as TopicRecord[], survey, survey?.span).then((topics) =>
-      query.part ? withHiddenSubscriptions(directory, actor, topics) : topics,
+      query.part ? withHiddenSubscriptions(catalog, actor, topics) : topics,
     );
   } else if (survey) {
     views = diagnosedViews(survey, actor, records as GroupRecord[]);
   } else {
     views = groupViews(ports, records as GroupRecord[], query.oldest);
   }
-  const counted = query.part && { hidden: hiddenRecords(directory, actor, kind).length };
+  const counted = query.part && { hidden: hiddenRecords(catalog, actor, kind).length };
   return { ...page, ...counted, items: (await views) as ViewsByKind[K][] };
 }
 
@@ -88,7 +88,7 @@ type Selection = Omit<ListRequest, 'sort'> & {
  * this node sorts them.
  */
 export class Listing<K extends Kind> {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #actor: Actor;
   readonly #kind: K;
   readonly #query: Selection;
@@ -99,7 +99,7 @@ export class Listing<K extends Kind> {
   #queuesByPort: Map<PartitionPort, RecordOf<K>[]> | undefined;
 
   constructor(
-    directory: Directory,
+    catalog: CatalogService,
     actor: Actor,
     kind: K,
     query: Selection,
@@ -113,8 +113,8 @@ export class Listing<K extends Kind> {
     if (problem !== undefined) {
       throw new BrokerError('invalid_search', { detail: problem });
     }
-    const isShown = isShownTo(directory.catalog, actor);
-    this.#directory = directory;
+    const isShown = isShownTo(catalog.state, actor);
+    this.#catalog = catalog;
     this.#actor = actor;
     this.#kind = kind;
     this.#query = query;
@@ -130,7 +130,7 @@ export class Listing<K extends Kind> {
    * while the list changes.
    */
   async page(): Promise<ListPage<RecordOf<K>>> {
-    const records = this.#directory.records(this.#kind);
+    const records = this.#catalog.records(this.#kind);
     const {
       sort = 'name',
       order: given = sort === 'name' ? 'asc' : 'desc',
@@ -148,7 +148,7 @@ export class Listing<K extends Kind> {
     const measured = this.#kind === 'queue' ? undefined : await this.#measure(this.#wanted());
     const rankers: Ranker[] = measured
       ? [async (window) => rankAround(measured, window)]
-      : this.#directory.ports.all.map((port) => this.#queueRanker(port));
+      : this.#catalog.ports.all.map((port) => this.#queueRanker(port));
     const isCentred = typeof part === 'object';
     const from = isCentred ? await this.#placeOf(part.around) : (part ?? parseRank(sort, cursor));
     const { items, next, ...place } = await rankedPage(rankers, { order, from, limit, isCentred });
@@ -165,7 +165,7 @@ export class Listing<K extends Kind> {
 
   #wanted(): RecordOf<K>[] {
     const fits = nameFilter(this.#query);
-    const all = this.#directory.records(this.#kind).sorted();
+    const all = this.#catalog.records(this.#kind).sorted();
     return all.filter((record) => fits(record) && this.#isWanted(record));
   }
 
@@ -174,7 +174,7 @@ export class Listing<K extends Kind> {
    * otherwise comes first.
    */
   async #placeOf(name: string): Promise<RankPlace> {
-    const record = this.#directory.records(this.#kind).get(name);
+    const record = this.#catalog.records(this.#kind).get(name);
     const isListed = record !== undefined && this.#isWanted(record);
     if (this.#survey) {
       return { name, value: (isListed ? await this.#measure([record]) : [])[0]?.value ?? 0 };
@@ -183,7 +183,7 @@ export class Listing<K extends Kind> {
       return 'first';
     }
     const by = this.#query.sort as QueueMeasure;
-    const value = await this.#directory.ports
+    const value = await this.#catalog.ports
       .ofName(name)
       .query({ type: 'measure', group: record.id, by });
     return value === undefined ? 'first' : { value, name };
@@ -204,7 +204,7 @@ export class Listing<K extends Kind> {
     }
     const overview = { search, sort: sort as GroupSort };
     const isKnown =
-      sort !== 'severity' || this.#directory.catalog.featureLevel >= severitySortFeatureLevel;
+      sort !== 'severity' || this.#catalog.state.featureLevel >= severitySortFeatureLevel;
     return async (window) => {
       const part = isKnown
         ? await survey.ask(port, { ...ranking, by: 'held', overview, ...window })
@@ -212,7 +212,7 @@ export class Listing<K extends Kind> {
       if (part?.isOverview) {
         return part;
       }
-      const { ports } = this.#directory;
+      const { ports } = this.#catalog;
       this.#queuesByPort ??= Map.groupBy(this.#wanted(), (record) =>
         ports.ofQueue(record as GroupRecord),
       );
@@ -226,7 +226,7 @@ export class Listing<K extends Kind> {
    */
   async #measure(records: readonly RecordOf<Kind>[]): Promise<RankedQueue[]> {
     const survey = this.#survey!;
-    const { ports } = this.#directory;
+    const { ports } = this.#catalog;
     const { sort = 'name' } = this.#query;
     if (this.#kind === 'topic') {
       const field = sort === 'in' ? 'inPerSecond' : (sort as 'kept' | 'bytes' | 'accepted');

@@ -17,7 +17,7 @@ import { refusalsOfGroup } from '../diagnosis/client-causes.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
 import { explainGroup } from '../diagnosis/explain-group.ts';
 import { askForRecords, listBrokerIncidents, listIncidents } from '../diagnosis/list-incidents.ts';
-import type { Directory, Kind } from '../directory.ts';
+import type { CatalogService, Kind } from '../directory.ts';
 import { invalidField } from '../input-checks.ts';
 import type { RoutedClients } from '../mqtt/routed-clients.ts';
 import { LeaderSurvey } from './leader-survey.ts';
@@ -28,14 +28,18 @@ import type { ViewsByKind } from './view-types.ts';
 import { askGroups, groupView, reasonsOf } from './views.ts';
 
 export class Overview implements OverviewCalls {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #clients: Pick<RoutedClients, 'refusedAt'>;
   readonly history: OverviewCalls['history'];
 
-  constructor(directory: Directory, clients: Pick<RoutedClients, 'refusedAt'>, events: ReadEvents) {
-    this.#directory = directory;
+  constructor(
+    catalog: CatalogService,
+    clients: Pick<RoutedClients, 'refusedAt'>,
+    events: ReadEvents,
+  ) {
+    this.#catalog = catalog;
     this.#clients = clients;
-    this.history = chartCall(directory, events);
+    this.history = chartCall(catalog, events);
   }
 
   why(
@@ -45,24 +49,24 @@ export class Overview implements OverviewCalls {
     query: WhyQuery = {},
     signal?: AbortSignal,
   ): Promise<readonly Reason[]> {
-    const directory = this.#directory;
-    return directory.retryIfOutdated(async (isCaughtUp) => {
-      const survey = new LeaderSurvey(directory, undefined, signal);
-      const record = directory.find(actor, 'see', kind, name);
+    const catalog = this.#catalog;
+    return catalog.retryIfOutdated(async (isCaughtUp) => {
+      const survey = new LeaderSurvey(catalog, undefined, signal);
+      const record = catalog.find(actor, 'see', kind, name);
       const [[byId], incidents, refused] = await Promise.all([
-        askGroups(directory.ports, [record], false, survey, { symptoms: true }),
+        askGroups(catalog.ports, [record], false, survey, { symptoms: true }),
         askForRecords(survey, record),
         this.#clients.refusedAt(actor, record),
       ]);
       const parts = byId.get(record.id) ?? [];
       // A queue that was deleted through another node looks pending.
-      const { pending, duplicates } = groupView(directory.ports, record, parts);
+      const { pending, duplicates } = groupView(catalog.ports, record, parts);
       if (pending && survey.missing.size === 0 && !isCaughtUp) {
         throw new BrokerError(`${kind}_not_found`);
       }
 
       const reasons = reasonsOf(survey, actor, record, parts);
-      const mayRead = mayCompare(directory.catalog, actor, record);
+      const mayRead = mayCompare(catalog.state, actor, record);
       const isReadable = reasons.every(({ facts }) => facts.problem !== 'store_hung');
       const [worst, ...others] =
         query.compare && isReadable && mayRead
@@ -70,7 +74,7 @@ export class Overview implements OverviewCalls {
           : reasons;
 
       const [last] = incidents.filter((one) => !isOpen(one)).sort((a, b) => b.until - a.until);
-      const refusals = refusalsOfGroup(directory.catalog, actor, { record, reasons }, refused);
+      const refusals = refusalsOfGroup(catalog.state, actor, { record, reasons }, refused);
       const first = {
         ...worst!,
         ...(last && { lastIncident: incidentView(last, mayRead) }),
@@ -82,11 +86,11 @@ export class Overview implements OverviewCalls {
   }
 
   incidents(actor: Actor, kind: GroupRecord['kind'], name: string) {
-    return listIncidents(this.#directory, actor, kind, name);
+    return listIncidents(this.#catalog, actor, kind, name);
   }
 
   brokerIncidents(actor: Actor, query: BrokerIncidentsQuery, signal?: AbortSignal) {
-    return listBrokerIncidents(this.#directory, actor, query, signal);
+    return listBrokerIncidents(this.#catalog, actor, query, signal);
   }
 
   list<K extends Kind>(
@@ -94,22 +98,22 @@ export class Overview implements OverviewCalls {
     kind: K,
     query: ListRequest,
   ): Promise<ListPage<ViewsByKind[K]>> {
-    return listPage(this.#directory, actor, kind, query, true);
+    return listPage(this.#catalog, actor, kind, query, true);
   }
 
   async partitionContents(actor: Actor, query: PartitionContentsQuery) {
-    return partitionContents(this.#directory, actor, query);
+    return partitionContents(this.#catalog, actor, query);
   }
 
   async rights(actor: Actor, { kind, name }: RightsQuery): Promise<Rights> {
-    const directory = this.#directory;
-    directory.mustServe();
+    const catalog = this.#catalog;
+    catalog.mustServe();
     if (kind !== undefined && name === undefined) {
       throw invalidField('/query/name', 'is required with kind');
     }
     // An outdated catalog could deny a right that was just granted.
-    await directory.catchUp();
-    const record = kind && directory.records(kind).get(name!);
+    await catalog.catchUp();
+    const record = kind && catalog.records(kind).get(name!);
     if (kind && !record) {
       throw new BrokerError(`${kind}_not_found`);
     }
@@ -119,15 +123,15 @@ export class Overview implements OverviewCalls {
         return may(actor, action);
       }
       if (action === 'share' && name) {
-        return may(actor, 'manageGrants') || mayShare(directory.catalog, actor, name);
+        return may(actor, 'manageGrants') || mayShare(catalog.state, actor, name);
       }
-      if (action === 'create' && name && !mayTakeName(directory.catalog, actor, name)) {
+      if (action === 'create' && name && !mayTakeName(catalog.state, actor, name)) {
         return false;
       }
       if (action === 'create' && name && !record) {
         return may(actor, action, { name, owner: actor.user, options: { private: false } });
       }
-      return record !== undefined && isAllowed(directory.catalog, actor, action, record);
+      return record !== undefined && isAllowed(catalog.state, actor, action, record);
     });
     const owner = actions.includes('see') && record?.owner;
     const token = actor.token && { token: actor.token.name };
@@ -135,7 +139,7 @@ export class Overview implements OverviewCalls {
       actions,
       ...(owner && { owner }),
       ...token,
-      ...(directory.catalog.settings.closed && { closed: true }),
+      ...(catalog.state.settings.closed && { closed: true }),
     };
   }
 }

@@ -5,7 +5,7 @@ import {
 } from '../../../proto/http/partition-contents.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isShownTo } from '../../core/catalog/resource-access.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { invalidField } from '../input-checks.ts';
 
 const noNames = () => ({ names: [] as string[], total: 0, hidden: 0 });
@@ -15,12 +15,12 @@ const noNames = () => ({ names: [] as string[], total: 0, hidden: 0 });
  * partition that has no leader.
  */
 export function partitionContents(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   { partition: wanted }: PartitionContentsQuery,
 ): PartitionContents {
-  directory.mustServe();
-  const { catalog, ports } = directory;
+  catalog.mustServe();
+  const { state, ports } = catalog;
   const chosen = ports.all.filter(({ partition }) => partition === (wanted ?? partition));
   if (chosen.length === 0) {
     throw invalidField('/query/partition', `must be between 1 and ${ports.all.length}`);
@@ -33,9 +33,9 @@ export function partitionContents(
     ]),
   );
   const max = wanted === undefined ? namesMax.ofAll : namesMax.ofOne;
-  const isShown = isShownTo(catalog, actor);
+  const isShown = isShownTo(state, actor);
   for (const kind of ['queues', 'topics'] as const) {
-    for (const record of catalog[kind].sorted()) {
+    for (const record of state[kind].sorted()) {
       const name = isShown(record) ? record.name : undefined;
       for (const port of ports.ofRecord(record).filter((each) => contents.has(each))) {
         count(contents.get(port)![kind], name, max);

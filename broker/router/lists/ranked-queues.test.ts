@@ -5,7 +5,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { rankQueues } from '../../runtime/lists/rank-queues.ts';
 import type { RankPlace } from '../../runtime/queries/partition-query.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { Listing } from './listing.ts';
 import { type Ranker, rankedPage } from './ranked-page.ts';
 
@@ -55,8 +55,8 @@ test('a ranking query for a logged-in user is plain data', async () => {
       return { before: [], after: [], preceding: 0, total: 0 };
     },
   };
-  const directory = { ports: { all: [port] }, records: () => new Map() } as unknown as Directory;
-  await new Listing(directory, new LoggedIn(), 'queue', { sort: 'held', limit: 5 }).page();
+  const catalog = { ports: { all: [port] }, records: () => new Map() } as unknown as CatalogService;
+  await new Listing(catalog, new LoggedIn(), 'queue', { sort: 'held', limit: 5 }).page();
   const { shownTo } = asked[0]!;
   assert.is(Object.getPrototypeOf(shownTo), Object.prototype);
   assert.equal(shownTo, { user: 'ann', admin: false, grants: [], scope: undefined });

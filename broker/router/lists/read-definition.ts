@@ -1,7 +1,7 @@
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { Directory, Kind } from '../directory.ts';
+import type { CatalogService, Kind } from '../directory.ts';
 import { seenBy } from '../groups/webhook-options.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import type { DefinitionView } from './view-types.ts';
@@ -15,16 +15,16 @@ const catchUpMs = 1_000;
  * can start while some are unavailable.
  */
 export async function readDefinition(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   kind: Kind,
   name: string,
 ): Promise<DefinitionView> {
-  const { runtime, ports } = directory;
-  directory.mustServe();
-  await withinTime(runtime.after, catchUpMs, directory.catchUp().catch(ignoreRefusal));
+  const { runtime, ports } = catalog;
+  catalog.mustServe();
+  await withinTime(runtime.after, catchUpMs, catalog.catchUp().catch(ignoreRefusal));
 
-  const found = await directory.retryIfOutdated(() => directory.find(actor, 'see', kind, name));
+  const found = await catalog.retryIfOutdated(() => catalog.find(actor, 'see', kind, name));
   const record: GroupRecord | TopicRecord = seenBy(runtime, actor, found);
   return {
     name: record.name,

@@ -5,7 +5,7 @@ import { type Actor, may } from '../../core/catalog/may.ts';
 import { isShownTo } from '../../core/catalog/resource-access.ts';
 import { deletedId } from '../../runtime/charts/partition-charts.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { seenBy } from '../groups/webhook-options.ts';
 import { formatCursor, parseNumberCursor } from './cursor.ts';
 import { hiddenRecords } from './hidden-records.ts';
@@ -21,12 +21,12 @@ const fullQuotasMax = 100;
  * long-polls for a change.
  */
 export async function statistics(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   query: StatsQuery,
   signal: AbortSignal,
 ): Promise<StatsView> {
-  const { runtime } = directory;
+  const { runtime } = catalog;
   const seen = query.cursor === undefined ? undefined : parseNumberCursor('v', query.cursor);
   if (seen === runtime.version && query.waitMs > 0) {
     await withinTime<void>(
@@ -40,30 +40,30 @@ export async function statistics(
   // meanwhile.
   const { now, version } = runtime;
   const [node, queues] = await Promise.all([
-    nodeTotals(directory, actor, query.seconds),
-    chosenQueues(directory, actor, query),
+    nodeTotals(catalog, actor, query.seconds),
+    chosenQueues(catalog, actor, query),
   ]);
   const seenQueues = queues.map((record) => seenBy(runtime, actor, record));
   return {
     cursor: formatCursor('v', version),
     at: now,
     node,
-    queues: await groupViews(directory.ports, seenQueues),
+    queues: await groupViews(catalog.ports, seenQueues),
   };
 }
 
 async function chosenQueues(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   { scope, names, limit }: StatsQuery,
 ): Promise<readonly QueueRecord[]> {
   if (scope === 'names') {
     const named = names
-      .map((name) => directory.catalog.queues.get(name))
+      .map((name) => catalog.state.queues.get(name))
       .filter((record) => record !== undefined);
-    return named.filter(isShownTo(directory.catalog, actor));
+    return named.filter(isShownTo(catalog.state, actor));
   }
-  return (await new Listing(directory, actor, 'queue', { sort: 'held', limit }).page()).items;
+  return (await new Listing(catalog, actor, 'queue', { sort: 'held', limit }).page()).items;
 }
 
 /**
@@ -72,20 +72,20 @@ async function chosenQueues(
  * the call.
  */
 async function nodeTotals(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   seconds: number | undefined,
 ): Promise<StatsView['node']> {
-  const { ports } = directory;
-  const survey = new LeaderSurvey(directory, seconds);
-  const { hidden, queues, topics, subscriptions } = hiddenFrom(directory, actor);
+  const { ports } = catalog;
+  const survey = new LeaderSurvey(catalog, seconds);
+  const { hidden, queues, topics, subscriptions } = hiddenFrom(catalog, actor);
   const answers = ports.all.map((port) => {
     const query = { type: 'totals', hidden: hidden.get(port)!, span: survey.span } as const;
     return seconds === undefined ? port.query(query) : survey.ask(port, query);
   });
   const totals = (await Promise.all(answers)).filter((answer) => answer !== undefined);
   const traffic = survey.traffic(totals, ports.all.length);
-  const fullQuotas = fullQuotasFor(directory, actor);
+  const fullQuotas = fullQuotasFor(catalog, actor);
   return {
     queues,
     ...sumFields(totals, [
@@ -107,12 +107,12 @@ async function nodeTotals(
 }
 
 /** The full quotas of bytes that the caller may know of. */
-export function fullQuotasFor({ catalog, fullQuotas }: Directory, actor: Actor) {
+export function fullQuotasFor({ state, fullQuotas }: CatalogService, actor: Actor) {
   const users = [...fullQuotas.users].filter(
     (user) => user === actor.user || may(actor, 'manageUsers'),
   );
   return users.slice(0, fullQuotasMax).map((user) => {
-    const { filler } = fullQuotas.describe(user, isShownTo(catalog, actor))!;
+    const { filler } = fullQuotas.describe(user, isShownTo(state, actor))!;
     return { user, sentence: fullQuotaText(user, fillerText(filler)) };
   });
 }
@@ -122,22 +122,22 @@ export function fullQuotasFor({ catalog, fullQuotas }: Directory, actor: Actor) 
  * see.
  */
 export function hiddenFrom(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
-  isShown = isShownTo(directory.catalog, actor),
+  isShown = isShownTo(catalog.state, actor),
 ) {
-  const { ports } = directory;
+  const { ports } = catalog;
   const hidden = new Map(
     ports.all.map((port) => [port, actor.admin && !actor.scope ? [] : [deletedId]]),
   );
   const countShown = (kind: 'queue' | 'topic' | 'subscription'): number => {
-    const others = hiddenRecords(directory, actor, kind, isShown);
+    const others = hiddenRecords(catalog, actor, kind, isShown);
     for (const record of others) {
       for (const port of ports.ofRecord(record)) {
         hidden.get(port)!.push(record.id);
       }
     }
-    return directory.records(kind).size - others.length;
+    return catalog.records(kind).size - others.length;
   };
   return {
     hidden,

@@ -28,7 +28,7 @@ import type {
   TopicPart,
   TrafficSpan,
 } from '../../runtime/queries/partition-query.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { postponedIn } from '../groups/routed-matches.ts';
 import { orderState, shownWebhook } from '../groups/webhook-options.ts';
 import type { PartitionPorts } from '../partition-ports.ts';
@@ -62,15 +62,15 @@ export async function diagnosedViews(
   actor: Actor,
   records: readonly GroupRecord[],
 ) {
-  const { directory, span } = survey;
-  const [parts, oldest] = await askGroups(directory.ports, records, true, survey, {
+  const { catalog, span } = survey;
+  const [parts, oldest] = await askGroups(catalog.ports, records, true, survey, {
     symptoms: true,
     span,
   });
   return records.map((record) => {
     const own = parts.get(record.id) ?? [];
-    const view = groupView(directory.ports, record, own, oldest.get(record.id));
-    const traffic = survey.traffic(own, directory.ports.ofRecord(record).length);
+    const view = groupView(catalog.ports, record, own, oldest.get(record.id));
+    const traffic = survey.traffic(own, catalog.ports.ofRecord(record).length);
     return { ...view, why: reasonsOf(survey, actor, record, own), traffic };
   });
 }
@@ -84,7 +84,7 @@ export function reasonsOf(
   record: GroupRecord,
   own: readonly GroupPart[],
 ): Reason[] {
-  const mayRead = isAllowed(survey.directory.catalog, actor, 'browse', record);
+  const mayRead = isAllowed(survey.catalog.state, actor, 'browse', record);
   return verdict(diagnosedHealth(survey, actor, record, own), mayRead);
 }
 
@@ -96,9 +96,9 @@ export function diagnosedHealth(
   own: readonly GroupPart[],
   needsChanges: (health: Health) => boolean = () => true,
 ): Health {
-  const { directory } = survey;
+  const { catalog } = survey;
   const health = survey.health(record, own);
-  const quotaFull = fullQuotaOf(directory, actor, record, own);
+  const quotaFull = fullQuotaOf(catalog, actor, record, own);
   if (quotaFull) {
     health.symptoms.quotaFull = quotaFull;
   }
@@ -109,7 +109,7 @@ export function diagnosedHealth(
   if (own.some(({ openIncidents }) => openIncidents)) {
     Object.assign(health.symptoms, recalledChanges(own, health.symptoms));
   }
-  return { ...health, featureLevel: directory.catalog.featureLevel };
+  return { ...health, featureLevel: catalog.state.featureLevel };
 }
 
 function changesOf(work: readonly Work[], { counts, symptoms: { held } }: Health): Symptoms {
@@ -124,7 +124,7 @@ function changesOf(work: readonly Work[], { counts, symptoms: { held } }: Health
  * subscription's topic.
  */
 function fullQuotaOf(
-  { catalog, fullQuotas }: Directory,
+  { state, fullQuotas }: CatalogService,
   actor: Actor,
   record: GroupRecord,
   parts: readonly GroupPart[],
@@ -132,8 +132,8 @@ function fullQuotaOf(
   if (fullQuotas.users.size === 0) {
     return undefined;
   }
-  const isShown = isShownTo(catalog, actor);
-  const topic = catalog.topics.get(firstLevel(record.filter));
+  const isShown = isShownTo(state, actor);
+  const topic = state.topics.get(firstLevel(record.filter));
   const own = fullQuotas.describe(payerOf(record), isShown);
   if (own && record.maker) {
     return { ...own, dropped: sumOf(parts, ({ counts }) => counts.dropped) };

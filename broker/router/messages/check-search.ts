@@ -1,6 +1,6 @@
 import { postponedStateFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { parseSearch, searchFeatureLevel } from '../../core/search/parse-search.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 
 /**
  * Checks a search before any partition is asked, so that a mistake is reported even if there are no
@@ -8,7 +8,7 @@ import type { Directory } from '../directory.ts';
  * its terms.
  */
 export async function checkSearch(
-  { runtime }: Directory,
+  { runtime }: CatalogService,
   search: string | undefined,
 ): Promise<void> {
   if (search === undefined) {
@@ -19,7 +19,7 @@ export async function checkSearch(
 }
 
 /** Throws `upgrade_needed` for the state `postponed` while a leader may not know it. */
-export async function checkState({ runtime }: Directory, state: string): Promise<void> {
+export async function checkState({ runtime }: CatalogService, state: string): Promise<void> {
   if (state === 'postponed') {
     await runtime.featureLevel.ensure(postponedStateFeatureLevel);
   }

@@ -17,7 +17,7 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { isRefusedForNow } from '../../core/partition/publishing.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { SendResult } from './message-types.ts';
@@ -28,7 +28,7 @@ import { refusal, resultOf, toEntry } from './send-messages.ts';
 export type CopyResult = SendResult & { readonly withoutId?: true };
 
 interface Move {
-  readonly directory: Directory;
+  readonly catalog: CatalogService;
   readonly actor: Actor;
   readonly source: QueueRecord;
   readonly sourcePort: PartitionPort;
@@ -41,7 +41,7 @@ const ofLeaderChange: readonly ErrorCode[] = ['partition_unavailable', 'outcome_
 
 /** Returns one result for each id, in their order. Repeating the call stores nothing twice. */
 export async function copyMessages(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   from: string,
   request: CopyRequest,
@@ -51,30 +51,28 @@ export async function copyMessages(
     throw invalidField('to', 'must be another queue');
   }
 
-  const source = await directory.retryIfOutdated(() =>
-    directory.find(actor, 'receive', 'queue', from),
-  );
-  await directory.retryIfOutdated(() => directory.find(actor, 'send', 'queue', to));
-  await directory.runtime.featureLevel.ensure(jobOriginsFeatureLevel);
+  const source = await catalog.retryIfOutdated(() => catalog.find(actor, 'receive', 'queue', from));
+  await catalog.retryIfOutdated(() => catalog.find(actor, 'send', 'queue', to));
+  await catalog.runtime.featureLevel.ensure(jobOriginsFeatureLevel);
 
-  const sourcePort = directory.ports.ofQueue(source);
+  const sourcePort = catalog.ports.ofQueue(source);
   const places = ids.map(parseMessageId);
   const isOfSource = ({ partition }: { partition: number }) => partition === sourcePort.partition;
   const offsets = places.filter(isOfSource).map(({ offset }) => offset);
 
-  const results = await copyAll({ directory, actor, source, sourcePort, to }, offsets);
+  const results = await copyAll({ catalog, actor, source, sourcePort, to }, offsets);
   return places.map((place) => (isOfSource(place) && results.get(place.offset)) || ended);
 }
 
 /** Copies messages page by page, oldest first. Returns the results by offset. */
 async function copyAll(move: Move, offsets: readonly number[]): Promise<Map<number, CopyResult>> {
-  const { directory, actor, source, sourcePort } = move;
+  const { catalog, actor, source, sourcePort } = move;
   const results = new Map<number, CopyResult>();
 
   let left = offsets;
   while (left.length > 0) {
-    requireJournalCapacity(directory.runtime);
-    directory.runtime.memory.mustHaveRoom(actor.user, 'send');
+    requireJournalCapacity(catalog.runtime);
+    catalog.runtime.memory.mustHaveRoom(actor.user, 'send');
 
     const query = { type: 'unfinished', group: source.id, offsets: left } as const;
     const { rows, next = Number.POSITIVE_INFINITY } = await sourcePort.query(query);
@@ -89,9 +87,9 @@ async function copyAll(move: Move, offsets: readonly number[]): Promise<Map<numb
 
 /** Stores the copies of one page. Throws a refusal that passes, so that the client retries. */
 function storeCopies(move: Move, rows: readonly ReadRow[]): Promise<CopyResult[]> {
-  const { directory, actor, to } = move;
-  return directory.use(actor, 'send', 'queue', to, async ({ record: target }) => {
-    const port = directory.ports.ofQueue(target);
+  const { catalog, actor, to } = move;
+  return catalog.use(actor, 'send', 'queue', to, async ({ record: target }) => {
+    const port = catalog.ports.ofQueue(target);
     const messages = rows.map((row) => ({ message: copyOf(move, target, row), sequence: 0 }));
     const reply = await port.request({ type: 'publish', messages, producer: undefined });
     const { outcomes, copies } = expectReply('published', reply);
@@ -148,10 +146,10 @@ const needsKey = ({ options }: QueueRecord): boolean =>
   Boolean(options.dedupUntil) || options.dedupWindowMs < limits.dedupWindowMsDefault;
 
 /** The field `job` of a copy that returns to its job's own queue. */
-function asReturning({ directory, actor }: Move, target: QueueRecord, job: IJobOrigin): IJobOrigin {
+function asReturning({ catalog, actor }: Move, target: QueueRecord, job: IJobOrigin): IJobOrigin {
   // A new user with the name of a deleted sender must not get the job.
   const sent = { stream: target.id, sender: job.owner ?? '', sentAt: job.sentAt ?? 0 };
-  const owner = isSameAccount(directory.catalog, sent) ? sent.sender : '';
+  const owner = isSameAccount(catalog.state, sent) ? sent.sender : '';
   const returning = { ...job, owner };
 
   const mayReplace = owner === actor.user || may(actor, 'deleteMessage', target);

@@ -8,7 +8,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { MessageToSend } from './message-types.ts';
 import { isSameAccount } from './own-messages.ts';
@@ -35,14 +35,14 @@ export interface Corrected {
  * ended.
  */
 export function correctMessage(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   correction: Correction,
 ): Promise<Corrected> {
   const { message: given, idempotencyKey } = correction;
-  return directory.use(actor, 'deleteMessage', 'queue', given.queue, async (target) => {
-    const { runtime, ports } = directory;
-    const queue = directory.find(actor, 'send', 'queue', given.queue);
+  return catalog.use(actor, 'deleteMessage', 'queue', given.queue, async (target) => {
+    const { runtime, ports } = catalog;
+    const queue = catalog.find(actor, 'send', 'queue', given.queue);
     await runtime.featureLevel.ensure(repairsFeatureLevel);
     requireJournalCapacity(runtime);
     runtime.memory.mustHaveRoom(actor.user, 'send');
@@ -56,12 +56,12 @@ export function correctMessage(
     const original = await readMessage(port, offset);
     const message: IMessage = {
       ...toEntry(given, { stream: queue.id, address: '', isPrivate: false }, actor.user),
-      ...jobFieldsOf(directory, queue, original),
+      ...jobFieldsOf(catalog, queue, original),
       job: original.message.job ?? null,
       replaces: { offset, ...place, isCorrected: true },
       ttlFrom: original.publishedAt,
     };
-    const producer = producerOf(directory, actor, [given], { idempotencyKey });
+    const producer = producerOf(catalog, actor, [given], { idempotencyKey });
     const reply = await port.request({
       type: 'publish',
       messages: [{ message, sequence: 0, ttlMs: given.ttlMs }],
@@ -72,7 +72,7 @@ export function correctMessage(
     if ('refused' in outcome) {
       throw new BrokerError(outcome.refused, outcome.detail ? { detail: outcome.detail } : {});
     }
-    directory.noteLoss('message_deleted', actor, queue);
+    catalog.noteLoss('message_deleted', actor, queue);
     const corrected = {
       id: formatMessageId(partition, outcome.offset),
       partition,
@@ -97,7 +97,7 @@ async function readMessage(port: PartitionPort, offset: number): Promise<StoredM
 
 /** The fields with which a corrected unique job keeps its id, and stays the job of its sender. */
 function jobFieldsOf(
-  { catalog }: Directory,
+  { state }: CatalogService,
   queue: GroupRecord,
   { message, publishedAt }: StoredMessage,
 ): IMessage {
@@ -109,6 +109,6 @@ function jobFieldsOf(
   const sent = { stream: queue.id, sender: jobOwner, sentAt: publishedAt };
   return {
     dedupId: message.dedupId,
-    ...(isSameAccount(catalog, sent) && { jobOwner, tokenHash: message.tokenHash || null }),
+    ...(isSameAccount(state, sent) && { jobOwner, tokenHash: message.tokenHash || null }),
   };
 }

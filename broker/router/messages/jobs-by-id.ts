@@ -5,7 +5,7 @@ import { jobsByIdFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Action, type Actor, may } from '../../core/catalog/may.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { ownJobsFrom } from './own-messages.ts';
 import { readEndOfJob } from './read-results.ts';
@@ -26,8 +26,8 @@ export type FoundJob = UnfinishedJob | EndedMessage;
  * The stronger action if the actor may do it, and otherwise sending, which covers the actor's own
  * jobs.
  */
-function orSend({ catalog }: Directory, actor: Actor, action: Action, name: string): Action {
-  const queue = catalog.queues.get(name);
+function orSend({ state }: CatalogService, actor: Actor, action: Action, name: string): Action {
+  const queue = state.queues.get(name);
   return queue !== undefined && may(actor, action, queue) ? action : 'send';
 }
 
@@ -36,34 +36,32 @@ function orSend({ catalog }: Directory, actor: Actor, action: Action, name: stri
  * its result.
  */
 export function findJob(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   name: string,
   dedupId: string,
   signal?: AbortSignal,
 ) {
-  return directory.use(
+  return catalog.use(
     actor,
-    orSend(directory, actor, 'browse', name),
+    orSend(catalog, actor, 'browse', name),
     'queue',
     name,
     async ({ record }) => {
-      await directory.runtime.featureLevel.ensure(jobsByIdFeatureLevel);
-      const port = directory.ports.ofQueue(record);
+      await catalog.runtime.featureLevel.ensure(jobsByIdFeatureLevel);
+      const port = catalog.ports.ofQueue(record);
       const query = { type: 'job', group: record.id, dedupId } as const;
       let found = await port.query(query, signal);
       while (found.below !== undefined) {
         found = await port.query({ ...query, ...found }, signal);
       }
-      return found.offset === undefined
-        ? undefined
-        : describe(directory, actor, port, found.offset);
+      return found.offset === undefined ? undefined : describe(catalog, actor, port, found.offset);
     },
   );
 }
 
 async function describe(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   port: PartitionPort,
   offset: number,
@@ -76,7 +74,7 @@ async function describe(
     throw error;
   });
   // The end is read after the state, so a job that ends in between is reported with its result.
-  const { ends, refused } = await readEndOfJob(directory, actor, port, offset);
+  const { ends, refused } = await readEndOfJob(catalog, actor, port, offset);
   if (ends[0] !== undefined || refused.length > 0) {
     return ends[0];
   }
@@ -101,25 +99,25 @@ async function describe(
  * ones.
  */
 export function cancelJob(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   name: string,
   dedupId: string,
 ): Promise<CancelResult> {
-  return directory.use(
+  return catalog.use(
     actor,
-    orSend(directory, actor, 'deleteMessage', name),
+    orSend(catalog, actor, 'deleteMessage', name),
     'queue',
     name,
     async ({ record }) => {
-      await directory.runtime.featureLevel.ensure(jobsByIdFeatureLevel);
-      const port = directory.ports.ofQueue(record);
+      await catalog.runtime.featureLevel.ensure(jobsByIdFeatureLevel);
+      const port = catalog.ports.ofQueue(record);
       const mayCancelAnyJob = may(actor, 'deleteMessage', record);
       // Any other user may cancel only their own jobs, and not those of a deleted user who had the
       // same name.
       const ownFrom = mayCancelAnyJob
         ? undefined
-        : await ownJobsFrom(directory.catalog.user(actor.user), port, record.id);
+        : await ownJobsFrom(catalog.state.user(actor.user), port, record.id);
       const reply = await port.request({
         type: 'cancel',
         group: record.id,

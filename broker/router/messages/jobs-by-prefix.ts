@@ -12,7 +12,7 @@ import { type Actor, may } from '../../core/catalog/may.ts';
 import { allowed } from '../../core/catalog/resource-access.ts';
 import { notUnique } from '../../core/partition/cancelling.ts';
 import type { PrefixedJob, PrefixedJobs } from '../../runtime/queries/prefix-query.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { checkFields } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { ownJobsFrom } from './own-messages.ts';
@@ -28,10 +28,10 @@ interface Reach {
 }
 
 export class JobsByPrefix {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
 
-  constructor(directory: Directory) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService) {
+    this.#catalog = catalog;
   }
 
   /** Counts the jobs that `cancel` would drop. Its examples are those that the actor may find. */
@@ -39,7 +39,7 @@ export class JobsByPrefix {
     return this.#use(actor, queue, { prefix }, async (reach) => {
       // A job of another user is listed only for an actor who may read the whole queue.
       const mayFind = ({ tokenHash = 0 }: PrefixedJob) =>
-        mayReadEnd(this.#directory, actor, {
+        mayReadEnd(this.#catalog, actor, {
           queue: reach.record.id,
           sender: actor.user,
           tokenHash,
@@ -78,7 +78,7 @@ export class JobsByPrefix {
         throw result.cancelled > 0 ? interrupted(error, result) : error;
       } finally {
         if (result.cancelled > 0) {
-          this.#directory.noteLoss('matches_deleted', actor, reach.record);
+          this.#catalog.noteLoss('matches_deleted', actor, reach.record);
         }
       }
     });
@@ -89,15 +89,15 @@ export class JobsByPrefix {
    * sender reaches its own jobs. Throws `forbidden`.
    */
   #roleOf(actor: Actor, queue: QueueRecord): 'manager' | 'sender' {
-    const { catalog } = this.#directory;
+    const { state } = this.#catalog;
     const mayDelete = may(actor, 'deleteMessage', queue) && may(actor, 'browse', queue);
     if (!mayDelete && queue.options.sendersCancel) {
-      allowed(catalog, actor, 'send', queue);
+      allowed(state, actor, 'send', queue);
       return 'sender';
     }
 
-    allowed(catalog, actor, 'deleteMessage', queue);
-    allowed(catalog, actor, 'browse', queue);
+    allowed(state, actor, 'deleteMessage', queue);
+    allowed(state, actor, 'browse', queue);
     return 'manager';
   }
 
@@ -107,11 +107,11 @@ export class JobsByPrefix {
     request: CancelPrefixRequest,
     work: (reach: Reach) => Promise<T>,
   ): Promise<T> {
-    const directory = this.#directory;
-    return directory.use(actor, 'see', 'queue', name, async ({ record }) => {
-      const { catalog, ports, runtime } = directory;
-      const isSender = await directory.retryIfOutdated(
-        () => this.#roleOf(actor, directory.catalog.queueById(record.id) ?? record) === 'sender',
+    const catalog = this.#catalog;
+    return catalog.use(actor, 'see', 'queue', name, async ({ record }) => {
+      const { state, ports, runtime } = catalog;
+      const isSender = await catalog.retryIfOutdated(
+        () => this.#roleOf(actor, catalog.state.queueById(record.id) ?? record) === 'sender',
       );
 
       checkFields(CancelPrefixRequest, request);
@@ -121,7 +121,7 @@ export class JobsByPrefix {
       await runtime.featureLevel.ensure(groupOptions.sendersCancel.level);
 
       const port = ports.ofQueue(record);
-      const user = catalog.user(actor.user);
+      const user = state.user(actor.user);
       const ownFrom = isSender ? await ownJobsFrom(user, port, record.id) : undefined;
       return work({ record, port, scope: { group: record.id, by: actor.user, ownFrom } });
     });

@@ -6,7 +6,7 @@ import type { UserRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { PublishMessage } from '../../core/partition/partition-input.ts';
 import { agreeMs } from '../../runtime/time/compare-clocks.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
 interface SentMessage {
@@ -36,29 +36,29 @@ function earliestSend(user: UserRecord | undefined, stream: number): number {
  * their account.
  */
 export function isSentBy(
-  catalog: CatalogFold,
+  state: CatalogFold,
   { user }: Actor,
   { stream, sender, sentAt }: SentMessage,
 ): boolean {
   return (
-    sender === user && (sentAt === undefined || sentAt >= earliestSend(catalog.user(user), stream))
+    sender === user && (sentAt === undefined || sentAt >= earliestSend(state.user(user), stream))
   );
 }
 
 /** Whether the sender of a message is not a deleted user whose name a new one has taken. */
-export const isSameAccount = (catalog: CatalogFold, sent: SentMessage): boolean =>
-  isSentBy(catalog, { user: sent.sender, admin: false }, sent);
+export const isSameAccount = (state: CatalogFold, sent: SentMessage): boolean =>
+  isSentBy(state, { user: sent.sender, admin: false }, sent);
 
 /**
  * Tells each message that may replace only its user's jobs where the jobs of that account begin.
  */
 export async function limitReplacing(
-  { catalog, runtime }: Directory,
+  { state, runtime }: CatalogService,
   actor: Actor,
   port: PartitionPort,
   messages: readonly PublishMessage[],
 ): Promise<readonly PublishMessage[]> {
-  const user = catalog.user(actor.user);
+  const user = state.user(actor.user);
   if (user === undefined || runtime.featureLevel.current < accountAgeFeatureLevel) {
     return messages;
   }

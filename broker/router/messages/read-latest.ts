@@ -2,7 +2,7 @@ import { latestFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { FeedMessage, LatestQuery } from '../feed/feed-types.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';
 import { storedMessage } from './read-messages.ts';
@@ -16,25 +16,25 @@ const bytesMax = 1024 * 1024;
  * not answer are left out.
  */
 export async function readLatest(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   query: LatestQuery,
   signal?: AbortSignal,
 ): Promise<FeedMessage[]> {
-  directory.mustServe();
-  const { membership, featureLevel } = directory.runtime;
+  catalog.mustServe();
+  const { membership, featureLevel } = catalog.runtime;
   if (!membership.isAlone) {
     await featureLevel.ensure(latestFeatureLevel);
   }
   const ask = (port: PartitionPort, of?: number) =>
-    latestIn(directory, actor, port, { ...query, of }, signal);
+    latestIn(catalog, actor, port, { ...query, of }, signal);
   const kind = (['queue', 'subscription', 'topic'] as const).find(
     (each) => query[each] !== undefined,
   );
   const parts =
     kind === undefined
-      ? await Promise.all(directory.ports.all.map((port) => ask(port).catch(leaveOut)))
-      : await directory.use(
+      ? await Promise.all(catalog.ports.all.map((port) => ask(port).catch(leaveOut)))
+      : await catalog.use(
           actor,
           kind === 'topic' ? 'see' : 'browse',
           kind,
@@ -57,7 +57,7 @@ function leaveOut(error: unknown): FeedMessage[] {
 }
 
 async function latestIn(
-  { catalog }: Directory,
+  { state }: CatalogService,
   actor: Actor,
   port: PartitionPort,
   { of, since, limit }: LatestQuery & { readonly of: number | undefined },
@@ -70,8 +70,8 @@ async function latestIn(
   return rows.flatMap(({ offset, bytes }) => {
     const entry = Entry.decode(bytes);
     const { stream, dueAt } = entry.message!;
-    const queue = catalog.queueById(stream ?? 0);
-    const source = queue ?? catalog.topicById(stream ?? 0);
+    const queue = state.queueById(stream ?? 0);
+    const source = queue ?? state.topicById(stream ?? 0);
     const message = storedMessage(port.partition, offset, entry);
     if (source === undefined || !may(actor, 'browse', source, message.address ?? '')) {
       return [];

@@ -21,7 +21,7 @@ import type {
   PageOf,
   TopicSelection,
 } from '../../runtime/queries/partition-query.ts';
-import type { Directory, Target } from '../directory.ts';
+import type { CatalogService, Target } from '../directory.ts';
 import { checkFields } from '../input-checks.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
@@ -377,27 +377,26 @@ const deleted = { name: '', owner: '', options: { private: true } };
  * readers of its queue or topic. `name` is the message's id or UUID.
  */
 export async function messageStatus(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   name: string,
   history: boolean,
   signal?: AbortSignal,
 ): Promise<MessageStatus> {
   const id = fromMessageUuid(name);
-  const { port, offset } = directory.ports.ofMessage(id);
+  const { port, offset } = catalog.ports.ofMessage(id);
   const { bytes, groups } = await port.query({ type: 'status', offset, history }, signal);
   const entry = Entry.decode(bytes);
   const { stream, address, mark } = entry.message!;
-  const source = await directory.retryIfOutdated((isCaughtUp) => {
-    const record =
-      directory.catalog.queueById(stream ?? 0) ?? directory.catalog.topicById(stream ?? 0);
+  const source = await catalog.retryIfOutdated((isCaughtUp) => {
+    const record = catalog.state.queueById(stream ?? 0) ?? catalog.state.topicById(stream ?? 0);
     if (record === undefined && !isCaughtUp) {
       throw new BrokerError('queue_not_found');
     }
     return record ?? deleted;
   });
   const sent = { stream: stream ?? 0, sender: jobOwnerOf(entry.message!), sentAt: entry.timestamp };
-  const isSender = actor.scope === undefined && isSentBy(directory.catalog, actor, sent);
+  const isSender = actor.scope === undefined && isSentBy(catalog.state, actor, sent);
   if (!isSender && !may(actor, 'browse', source, withoutMark(address ?? ''))) {
     throw new BrokerError('message_not_found');
   }
@@ -407,23 +406,23 @@ export async function messageStatus(
       'This id is from another broker, or its message was lost in a restore or a recovery.';
     throw new BrokerError('message_not_found', { detail });
   }
-  const isShown = isShownTo(directory.catalog, actor);
+  const isShown = isShownTo(catalog.state, actor);
   const isSeen = ({ kind, name }: (typeof groups)[number]) => {
-    const record = directory.records(kind).get(name);
+    const record = catalog.records(kind).get(name);
     return record === undefined || isShown(record);
   };
   // Progress comes from the consumer, so it has the readers of a result and not those of the
   // message.
   const withRights = (group: (typeof groups)[number]) => {
-    const record = directory.records(group.kind).get(group.name);
+    const record = catalog.records(group.kind).get(group.name);
     const can = (action: Action) =>
-      record !== undefined && isAllowed(directory.catalog, actor, action, record);
+      record !== undefined && isAllowed(catalog.state, actor, action, record);
     return !group.progress || can('browse') || (isSender && !address && can('send'))
       ? group
       : { ...group, progress: undefined };
   };
   const shown = groups.filter(isSeen).map(withRights);
-  const isUnique = directory.catalog.queueById(stream ?? 0)?.options.dedupUntil === 'end';
+  const isUnique = catalog.state.queueById(stream ?? 0)?.options.dedupUntil === 'end';
   const unique = isUnique && { dedupId: entry.message!.dedupId ?? '' };
   return {
     ...storedMessage(port.partition, offset, entry),

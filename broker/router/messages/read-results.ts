@@ -4,7 +4,7 @@ import { hashText } from '../../../proto/log/partition-hash.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-query.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { isSentBy } from './own-messages.ts';
@@ -34,27 +34,27 @@ function resultGone({ shortHistoryMs }: EndReport) {
  * Tells how messages of queues have ended, with their results. If none has ended, it waits for one.
  */
 export async function readEnds(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   query: EndsQuery,
   signal: AbortSignal,
 ) {
-  directory.mustServe();
+  catalog.mustServe();
   const { ids, waitMs = 0, waiter } = checkFields(EndsRequest, query);
   const places = [...new Set(ids)].map(parseMessageId);
   const { partition } = places[0]!;
   if (places.some((place) => place.partition !== partition)) {
     throw invalidField('ids', 'are not of one partition');
   }
-  const port = directory.ports.of(partition);
+  const port = catalog.ports.of(partition);
   if (port === undefined) {
     return { ends: [], refused: ids.map((id) => ({ id, error: notFound })) };
   }
-  await directory.runtime.featureLevel.ensure(resultsFeatureLevel);
+  await catalog.runtime.featureLevel.ensure(resultsFeatureLevel);
   const asked = { type: 'ends', offsets: places.map(({ offset }) => offset), waitMs: 0 } as const;
   // Rights are checked twice. A wait would reveal the message's state, and a right may be revoked
   // during the wait.
-  const atOnce = await shownTo(directory, actor, partition, await port.query(asked));
+  const atOnce = await shownTo(catalog, actor, partition, await port.query(asked));
   if (waitMs === 0 || signal.aborted || atOnce.ends.length + atOnce.refused.length > 0) {
     return atOnce;
   }
@@ -62,18 +62,18 @@ export async function readEnds(
   const reports = await port
     .query(wait, signal)
     .catch((error) => (signal.aborted ? [] : Promise.reject(error)));
-  return shownTo(directory, actor, partition, signal.aborted ? [] : reports);
+  return shownTo(catalog, actor, partition, signal.aborted ? [] : reports);
 }
 
 /** Tells how one job has ended, without waiting. The end of a moved dead letter names its copy. */
 export async function readEndOfJob(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   port: PartitionPort,
   offset: number,
 ) {
   const reports = await port.query({ type: 'ends', offsets: [offset], waitMs: 0, withMoves: true });
-  return shownTo(directory, actor, port.partition, reports);
+  return shownTo(catalog, actor, port.partition, reports);
 }
 
 /**
@@ -81,16 +81,16 @@ export async function readEndOfJob(
  * read.
  */
 async function shownTo(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   partition: number,
   reports: readonly EndReport[],
 ) {
   const isHidden = ({ origin }: EndReport) =>
-    origin !== undefined && !mayReadEnd(directory, actor, origin);
+    origin !== undefined && !mayReadEnd(catalog, actor, origin);
   // This node may not know a new queue or grant yet.
   if (reports.some(isHidden)) {
-    await directory.catchUp();
+    await catalog.catchUp();
   }
   const ends: EndedMessage[] = [];
   const refused: Ends['refused'][number][] = [];
@@ -128,13 +128,17 @@ async function shownTo(
  * Whether the caller may read the queue's messages, or sent this one and may still send. A service
  * token counts as the sender only of its own messages, not of those of its user.
  */
-export function mayReadEnd({ catalog }: Directory, actor: Actor, origin: MessageOrigin): boolean {
+export function mayReadEnd(
+  { state }: CatalogService,
+  actor: Actor,
+  origin: MessageOrigin,
+): boolean {
   const { queue: id, sender, sentAt, tokenHash } = origin;
   const isSameToken = actor.token !== undefined && hashText(actor.token.id) === tokenHash;
   const isSender =
-    isSentBy(catalog, actor, { stream: id, sender, sentAt }) &&
+    isSentBy(state, actor, { stream: id, sender, sentAt }) &&
     (actor.scope === undefined || isSameToken);
-  const queue = catalog.queueById(id);
+  const queue = state.queueById(id);
   if (queue !== undefined) {
     return may(actor, 'browse', queue) || (isSender && may(actor, 'send', queue));
   }

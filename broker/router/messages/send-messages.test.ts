@@ -5,7 +5,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { PublishMessage } from '../../core/partition/partition-input.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { NodeRouter } from '../node-router.ts';
 import { override } from '../test/override.ts';
 import type { MessageToSend, SendResult } from './message-types.ts';
@@ -47,9 +47,9 @@ function staleNode(
       return { type: 'published', outcomes, copies: 1 };
     },
   };
-  const directory = {
+  const catalog = {
     runtime: { inFlightBytes: 0, memory: new NodeMemory() },
-    catalog: {
+    state: {
       queues: { get: (name: string) => (name in names ? recordOf(name, names[name]!) : undefined) },
     },
     ports: { ofQueue: () => port, ofName: () => port },
@@ -60,7 +60,7 @@ function staleNode(
       names = caughtUp;
     },
   };
-  return { directory: directory as unknown as Directory, taken };
+  return { catalog: catalog as unknown as CatalogService, taken };
 }
 
 const said = (result: SendResult) => ('error' in result ? result.error.code : result.offset);
@@ -71,7 +71,7 @@ async function sendTo(node: ReturnType<typeof staleNode>, ...queues: string[]) {
     return { queue, payload, contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence };
   });
   return (
-    await sendMessages(node.directory, { user: 'ann', admin: false }, messages, { producerId: 'p' })
+    await sendMessages(node.catalog, { user: 'ann', admin: false }, messages, { producerId: 'p' })
   ).map(said);
 }
 

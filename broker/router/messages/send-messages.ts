@@ -17,7 +17,7 @@ import { escapedSlash } from '../../core/partition/publishing.ts';
 import { isAddress, markPrivate, topicRefusal } from '../../core/routing/filter.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
-import { type Directory, isUnknownName } from '../directory.ts';
+import { type CatalogService, isUnknownName } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { MessageToSend, Refusal, SendIdentity, SendResult } from './message-types.ts';
 import { limitReplacing } from './own-messages.ts';
@@ -44,7 +44,7 @@ export function refusal(
 
 /** One call of `sendMessages`. `results` has a gap for each message that is not decided yet. */
 interface Send {
-  readonly directory: Directory;
+  readonly catalog: CatalogService;
   readonly actor: Actor;
   readonly messages: readonly MessageToSend[];
   readonly identity: SendIdentity;
@@ -57,19 +57,19 @@ interface Send {
  * message, in order.
  */
 export async function sendMessages(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   messages: readonly MessageToSend[],
   identity: SendIdentity,
 ): Promise<readonly SendResult[]> {
-  requireJournalCapacity(directory.runtime);
-  directory.runtime.memory.mustHaveRoom(actor.user, 'send');
+  requireJournalCapacity(catalog.runtime);
+  catalog.runtime.memory.mustHaveRoom(actor.user, 'send');
 
   const results = new Array<SendResult>(messages.length);
-  const producer = producerOf(directory, actor, messages, identity);
-  const send: Send = { directory, actor, messages, identity, producer, results };
+  const producer = producerOf(catalog, actor, messages, identity);
+  const send: Send = { catalog, actor, messages, identity, producer, results };
 
-  const routes = messages.map((message) => routeOf(directory, actor, message));
+  const routes = messages.map((message) => routeOf(catalog, actor, message));
   const areKnown = routes.every(({ stream }) => stream !== 0);
   const areDecided = areKnown && (await publishAll(send, routes));
   if (!areDecided) {
@@ -77,7 +77,7 @@ export async function sendMessages(
   }
 
   messages.forEach((message, index) => {
-    const why = 'error' in results[index]! && whyForbidden(directory, actor, message);
+    const why = 'error' in results[index]! && whyForbidden(catalog, actor, message);
     if (why) {
       results[index] = refusal('forbidden', why);
     }
@@ -91,12 +91,12 @@ export async function sendMessages(
  * published.
  */
 async function sendAfterCatchUp(send: Send, hasPublished: boolean): Promise<void> {
-  const { directory, actor, messages, results } = send;
+  const { catalog, actor, messages, results } = send;
   let code: ErrorCode = 'partition_unavailable';
   try {
-    await directory.catchUp();
+    await catalog.catchUp();
     const routes = messages.map((message, index) =>
-      results[index] ? undefined : routeOf(directory, actor, message),
+      results[index] ? undefined : routeOf(catalog, actor, message),
     );
     await publishAll(send, routes);
   } catch (error) {
@@ -119,9 +119,9 @@ function publishAll(
   send: Send,
   routes: readonly (MessageDestination | undefined)[],
 ): Promise<boolean> {
-  const { directory, actor } = send;
+  const { catalog, actor } = send;
   const batches = splitByPartition(send, routes);
-  if (actor.token && directory.runtime.featureLevel.current >= resultsFeatureLevel) {
+  if (actor.token && catalog.runtime.featureLevel.current >= resultsFeatureLevel) {
     noteToken(batches, actor.token);
   }
 
@@ -152,13 +152,13 @@ function noteToken(batches: readonly PartitionBatch[], { id }: { readonly id: st
  * that right, or if the destination does not exist.
  */
 function whyForbidden(
-  { catalog }: Directory,
+  { state }: CatalogService,
   actor: Actor,
   { queue, topic }: MessageToSend,
 ): string | undefined {
   // Such a message is routed as if its destination did not exist, so it uses up its sequence
   // number. Only the answer differs.
-  const record = topic === undefined ? catalog.queues.get(queue) : catalog.topics.get(topic.name);
+  const record = topic === undefined ? state.queues.get(queue) : state.topics.get(topic.name);
   const address = topic && addressOf(topic);
   return record === undefined || may(actor, 'send', record, address)
     ? undefined
@@ -230,18 +230,22 @@ interface MessageDestination {
   readonly readsQueue?: boolean;
 }
 
-function routeOf(directory: Directory, actor: Actor, message: MessageToSend): MessageDestination {
+function routeOf(
+  catalog: CatalogService,
+  actor: Actor,
+  message: MessageToSend,
+): MessageDestination {
   return message.topic
-    ? routeToTopic(directory, actor, message)
-    : routeToQueue(directory, actor, message);
+    ? routeToTopic(catalog, actor, message)
+    : routeToQueue(catalog, actor, message);
 }
 
 function routeToQueue(
-  { catalog, ports }: Directory,
+  { state, ports }: CatalogService,
   actor: Actor,
   { queue: name, replace }: MessageToSend,
 ): MessageDestination {
-  const queue = catalog.queues.get(name);
+  const queue = state.queues.get(name);
   const port = queue ? ports.ofQueue(queue) : ports.ofName(name);
   const stream = queue !== undefined && may(actor, 'send', queue) ? queue.id : 0;
   const route = { port, stream, address: '', isPrivate: false };
@@ -259,14 +263,14 @@ function routeToQueue(
  * not be sent.
  */
 function routeToTopic(
-  { catalog, ports }: Directory,
+  { state, ports }: CatalogService,
   actor: Actor,
   message: MessageToSend,
 ): MessageDestination {
   const { name, path } = message.topic!;
   const { key, partition: numberedFor } = message;
   const address = addressOf(message.topic!);
-  const topic = catalog.topics.get(name);
+  const topic = state.topics.get(name);
   const isOpen = isAddress(address) && topic !== undefined && may(actor, 'send', topic, address);
   const isPrivate = topic?.options.private ?? false;
 
@@ -345,11 +349,11 @@ function usesUpSequence({ topic }: MessageToSend, producer: Producer | undefined
  * name.
  */
 function publishReplacing(
-  { directory, actor }: Send,
+  { catalog, actor }: Send,
   batch: PartitionBatch,
   producer: Producer | undefined,
 ) {
-  return limitReplacing(directory, actor, batch.port, batch.messages).then(
+  return limitReplacing(catalog, actor, batch.port, batch.messages).then(
     (messages) => batch.port.request({ type: 'publish', messages, producer }),
     (error) => {
       if (!(error instanceof BrokerError)) {
@@ -439,7 +443,7 @@ export function toEntry(
  * one-shot producer of its user, whose messages are numbered by their position in the batch.
  */
 export function producerOf(
-  { runtime }: Directory,
+  { runtime }: CatalogService,
   { user }: Actor,
   messages: readonly MessageToSend[],
   { producerId, idempotencyKey }: SendIdentity,

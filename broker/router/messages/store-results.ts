@@ -5,7 +5,7 @@ import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { MessageResult } from '../../core/partition/partition-input.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { checkFields, contentTypeFault, invalidField, payloadFault } from '../input-checks.ts';
 
 type ResultAck = readonly [
@@ -15,7 +15,7 @@ type ResultAck = readonly [
 
 /** Checks that these results are valid and may be stored now. Returns the acks that store them. */
 export async function resultAcks(
-  { runtime }: Directory,
+  { runtime }: CatalogService,
   kind: 'queue' | 'subscription',
   ackWithResult: readonly AckWithResult[],
 ): Promise<ResultAck[]> {

@@ -7,7 +7,7 @@ import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { ignoreRefusal, retrying } from '../topics/retry.ts';
 import { ClientLog } from './client-log.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
@@ -60,7 +60,7 @@ export class ClientSessions implements SessionHost {
   readonly log: ClientLog;
   readonly devices: DeviceWatch;
   readonly #ports = new Map<number, InboxPort>();
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #topics: TopicRights;
   readonly #sweeper: SessionSweeper;
   readonly #routes: RouteUpdates;
@@ -97,14 +97,14 @@ export class ClientSessions implements SessionHost {
   #compared = -1;
 
   constructor(
-    directory: Directory,
+    catalog: CatalogService,
     topics: Pick<MqttTopics, 'publish' | 'routesOf'> & TopicRights,
   ) {
-    const { runtime } = directory;
-    this.#directory = directory;
+    const { runtime } = catalog;
+    this.#catalog = catalog;
     this.#topics = topics;
     this.log = new ClientLog(runtime, topics);
-    this.devices = new DeviceWatch(directory);
+    this.devices = new DeviceWatch(catalog);
     this.#routes = new RouteUpdates(this.log, topics);
     this.#sweeper = new SessionSweeper(this.log, ({ epoch, process, serial }) => {
       return (
@@ -116,7 +116,7 @@ export class ClientSessions implements SessionHost {
 
   /** The port of each partition. A revived partition gets a new one. */
   get ports(): ReadonlyMap<number, InboxPort> {
-    const { runtime, ports } = this.#directory;
+    const { runtime, ports } = this.#catalog;
     for (const port of ports.all) {
       const known = this.#ports.get(port.partition);
       if (known === undefined || known.isOutdated) {
@@ -132,7 +132,7 @@ export class ClientSessions implements SessionHost {
    * `BrokerError`.
    */
   async attach(actor: Actor, attachment: Attachment): Promise<ClientSession> {
-    this.#directory.mustServe();
+    this.#catalog.mustServe();
     const { now: at, membership } = this.log.runtime;
     const { client, from, isGeneratedId, onEnded } = attachment;
     const name = clientName(actor.user, client);
@@ -199,7 +199,7 @@ export class ClientSessions implements SessionHost {
     const sums = new Map(
       records.map(({ id }) => [id, { accepted: 0, waiting: 0, inFlight: 0, acked: 0, dropped: 0 }]),
     );
-    const asked = this.#directory.ports.all.map((port) => {
+    const asked = this.#catalog.ports.all.map((port) => {
       const ids = records
         .filter(({ partitions }) => partitions.includes(port.partition))
         .map(({ id }) => id);

@@ -1,7 +1,7 @@
 import { missedKeepAlivesMin, type RefusalFacts } from '../../../proto/diagnosis/client-causes.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { RecentSymptoms } from '../diagnosis/recent-symptoms.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { type Device, KnownDevices } from './known-devices.ts';
 
 const lifetimes = {
@@ -26,12 +26,12 @@ export class DeviceWatch {
   readonly takeovers: RecentSymptoms;
   /** The connections that the node has closed because they were silent. */
   readonly keepAlives: RecentSymptoms;
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
 
-  constructor(directory: Directory) {
-    const { runtime } = directory;
-    this.#directory = directory;
-    this.known = new KnownDevices(directory);
+  constructor(catalog: CatalogService) {
+    const { runtime } = catalog;
+    this.#catalog = catalog;
+    this.known = new KnownDevices(catalog);
     this.logins = new RecentSymptoms('device_logins_fail', runtime, lifetimes.logins);
     this.drops = new RecentSymptoms('dropped_publishes', runtime, lifetimes.drops);
     this.takeovers = new RecentSymptoms('client_id_shared', runtime, lifetimes.takeovers);
@@ -63,7 +63,7 @@ export class DeviceWatch {
 
     if (isFirst) {
       const { problem } = this.drops.get(user, client)!;
-      this.#directory.runtime.events.note('publish_dropped', { user, client, problem });
+      this.#catalog.runtime.events.note('publish_dropped', { user, client, problem });
     }
   }
 

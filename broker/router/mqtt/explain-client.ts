@@ -11,7 +11,7 @@ import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { readableParts } from '../../core/catalog/readers.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
-import { type Directory, Target } from '../directory.ts';
+import { type CatalogService, Target } from '../directory.ts';
 import { groupViews } from '../lists/views.ts';
 import { readTopic } from '../messages/read-messages.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
@@ -57,12 +57,12 @@ export function explainClient(
  * topic.
  */
 export function getsMessages(
-  { catalog }: Directory,
+  { state }: CatalogService,
   { user, client, filters }: Pick<ClientView, 'user' | 'client' | 'filters'>,
   address: string,
 ): boolean {
-  const topic = catalog.topics.get(firstLevel(address));
-  const actor = filters.length === 0 ? undefined : storedActor(catalog, user, undefined, client);
+  const topic = state.topics.get(firstLevel(address));
+  const actor = filters.length === 0 ? undefined : storedActor(state, user, undefined, client);
   if (topic === undefined || actor === undefined) {
     return false;
   }
@@ -87,14 +87,13 @@ export function getsMessages(
 
 /** Counts and explains the messages that the `$share` groups of a client have dropped. */
 export async function dropsOfShares(
-  { catalog, ports }: Directory,
+  { state, ports }: CatalogService,
   { user, client, filters }: ClientView,
 ) {
-  const actor = storedActor(catalog, user, undefined, client);
+  const actor = storedActor(state, user, undefined, client);
   const shares = filters.filter(({ filter }) => parseShare(filter)).slice(0, examined.filters);
   const records = shares.flatMap(
-    ({ filter }) =>
-      (actor && joinedBy(catalog, actor, filter)) ?? createdFor(catalog, filter) ?? [],
+    ({ filter }) => (actor && joinedBy(state, actor, filter)) ?? createdFor(state, filter) ?? [],
   );
   const views = await groupViews(ports, records).catch(ignoreRefusal);
   if (views === undefined) {
@@ -115,20 +114,20 @@ export async function dropsOfShares(
  * user may read.
  */
 export async function explainFilters(
-  directory: Directory,
+  catalog: CatalogService,
   { user, client, filters, sent, waiting }: ClientView,
 ): Promise<string[]> {
-  const { catalog } = directory;
+  const { state } = catalog;
   const actor = {
     user,
-    admin: catalog.user(user)?.admin ?? false,
-    grants: catalog.grants.of(user),
+    admin: state.user(user)?.admin ?? false,
+    grants: state.grants.of(user),
     client,
   };
   const reasons: string[] = [];
   for (const { filter } of filters.slice(0, examined.filters)) {
     const unshared = filter.replace(/^\$share\/[^/]+\//, '');
-    const reason = await explainFilter(directory, actor, unshared, !sent && waiting === 0);
+    const reason = await explainFilter(catalog, actor, unshared, !sent && waiting === 0);
     if (reason !== undefined) {
       reasons.push(`${filter}: ${reason}`);
     }
@@ -137,12 +136,12 @@ export async function explainFilters(
 }
 
 async function explainFilter(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   filter: string,
   hasNothing: boolean,
 ): Promise<string | undefined> {
-  const { topics, queues } = directory.catalog;
+  const { topics, queues } = catalog.state;
   const name = topicOfMqttFilter(filter);
   if (filter.startsWith('$SYS/')) {
     return undefined;
@@ -172,7 +171,7 @@ async function explainFilter(
   if (topic === undefined) {
     return `There is no topic ${name}.`;
   }
-  return compareWithLatest(directory, actor, topic, filter, hasNothing).catch(
+  return compareWithLatest(catalog, actor, topic, filter, hasNothing).catch(
     () => `The topic ${name} is unavailable.`,
   );
 }
@@ -191,7 +190,7 @@ function wildcardAdvice(user: string, granted: readonly string[]): string {
 }
 
 async function compareWithLatest(
-  { ports }: Directory,
+  { ports }: CatalogService,
   actor: Actor,
   topic: TopicRecord,
   filter: string,

@@ -30,12 +30,12 @@ function remember(map: Map<string, string>, key: string, value: string): void {
  * memory. Its answers are for diagnosis, and must give no access.
  */
 export class KnownDevices {
-  readonly #source: { readonly catalog: CatalogFold };
+  readonly #source: { readonly state: CatalogFold };
   readonly #usersByCredential = new Map<string, string>();
   readonly #hostsByName = new Map<string, string>();
   #hasStoredTokens = false;
 
-  constructor(source: { readonly catalog: CatalogFold }) {
+  constructor(source: { readonly state: CatalogFold }) {
     this.#source = source;
   }
 
@@ -59,7 +59,7 @@ export class KnownDevices {
   /** Whether a client of this user and id last logged in from the same host, and may be away. */
   isAtItsHost({ user, client, from }: Device): boolean {
     const name = clientName(user, client);
-    const stored = this.#source.catalog.clients.get(name);
+    const stored = this.#source.state.clients.get(name);
     const host = stored ? hostOf(stored.from) : this.#hostsByName.get(name);
     return host === hostOf(from) && !stored?.isConnected;
   }
@@ -67,7 +67,7 @@ export class KnownDevices {
   /** Learns the tokens that stored sessions used before this node started. */
   #addStoredTokens(): void {
     this.#hasStoredTokens = true;
-    for (const { token, user } of this.#source.catalog.clients.values()) {
+    for (const { token, user } of this.#source.state.clients.values()) {
       if (token && !this.#usersByCredential.has(token)) {
         remember(this.#usersByCredential, token, user);
       }

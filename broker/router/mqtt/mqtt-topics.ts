@@ -21,7 +21,7 @@ import { messageSize } from '../../core/groups/group-fold.ts';
 import { payingPublisher } from '../../core/partition/over-quota.ts';
 import { coreFilters, isAddress, markPrivate } from '../../core/routing/filter.ts';
 import { messageOverheadBytes } from '../../runtime/quotas/stored-bytes.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { contentFault } from '../input-checks.ts';
 import type { Refusal, SendResult } from '../messages/message-types.ts';
 import { refusal } from '../messages/send-messages.ts';
@@ -77,7 +77,7 @@ const quotaRetryMs = 2_000;
 
 /** The router's calls for MQTT. They take topic names and filters as the client wrote them. */
 export class MqttTopics {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #automatic: AutomaticTopics;
   readonly #queues: readonly PublishQueue[];
   /**
@@ -91,10 +91,10 @@ export class MqttTopics {
    */
   readonly #held = new Map<string, Unanswered[]>();
 
-  constructor(directory: Directory, automatic: AutomaticTopics) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService, automatic: AutomaticTopics) {
+    this.#catalog = catalog;
     this.#automatic = automatic;
-    this.#queues = directory.ports.all.map((port) => new PublishQueue(directory, port));
+    this.#queues = catalog.ports.all.map((port) => new PublishQueue(catalog, port));
   }
 
   /**
@@ -102,11 +102,11 @@ export class MqttTopics {
    * does.
    */
   get isEnabled(): boolean {
-    return this.#directory.runtime.featureLevel.current >= mqttFeatureLevel;
+    return this.#catalog.runtime.featureLevel.current >= mqttFeatureLevel;
   }
 
   get payloadBytesMax(): number {
-    return payloadBytesMaxAt(this.#directory.runtime.featureLevel.current);
+    return payloadBytesMaxAt(this.#catalog.runtime.featureLevel.current);
   }
 
   /** Whether a missing topic is created at its first use. */
@@ -127,7 +127,7 @@ export class MqttTopics {
     sender?: PublishOrigin,
   ): Promise<MqttResult[]> {
     return new Promise((resolve) => {
-      this.#directory.runtime.memory.mustHaveRoom(actor.user, 'send');
+      this.#catalog.runtime.memory.mustHaveRoom(actor.user, 'send');
       const results = new Array<MqttResult>(messages.length);
       let left = messages.length;
       if (left === 0) {
@@ -168,7 +168,7 @@ export class MqttTopics {
 
   /** Whether the actor's user could publish without the limits of its token. */
   mayUserPublish({ user, client }: Actor, name: string): boolean {
-    const account = storedActor(this.#directory.catalog, user);
+    const account = storedActor(this.#catalog.state, user);
     return account !== undefined && this.mayPublish({ ...account, client }, name);
   }
 
@@ -211,7 +211,7 @@ export class MqttTopics {
     }
     const topic = topicOfMqttFilter(filter);
     try {
-      await this.#directory.retryIfOutdated(() => this.mustRead(actor, filter));
+      await this.#catalog.retryIfOutdated(() => this.mustRead(actor, filter));
       if (topic !== undefined) {
         await this.#automatic.ensure(actor, topic, use);
       }
@@ -230,7 +230,7 @@ export class MqttTopics {
    */
   routesOf(actor: Actor, filter: string): string[] {
     return routesOf(
-      this.#directory.catalog,
+      this.#catalog.state,
       actor,
       this.#topicOf(filter),
       filter,
@@ -240,7 +240,7 @@ export class MqttTopics {
 
   /** Opens a reader of new messages. One reader serves all clients of the node. */
   openReader(listener: LiveListener): LiveReader {
-    return new LiveReader(this.#directory, this, listener);
+    return new LiveReader(this.#catalog, this, listener);
   }
 
   /** The topic that a filter reads. Undefined if the filter begins with a wildcard. */
@@ -254,7 +254,7 @@ export class MqttTopics {
     const { actor, message, finish } = unanswered;
     const address = addressOfName(message.name);
     const name = firstLevel(address);
-    const topic = this.#directory.catalog.topics.get(name);
+    const topic = this.#catalog.state.topics.get(name);
     const refused = refusalOf(unanswered, address);
     if (refused !== undefined) {
       finish(refused);
@@ -312,7 +312,7 @@ export class MqttTopics {
     };
     const passesQuota =
       sender === 'will' &&
-      this.#directory.fullQuotas.admitWill(
+      this.#catalog.fullQuotas.admitWill(
         payingPublisher(topic, message) ?? payerOf(topic),
         messageSize(message) + messageOverheadBytes,
       );
@@ -333,7 +333,7 @@ export class MqttTopics {
   #queueFor(topic: TopicRecord, address: string): PublishQueue {
     let queues = this.#queuesOf.get(topic);
     if (queues === undefined) {
-      queues = this.#directory.ports
+      queues = this.#catalog.ports
         .ofRecord(topic)
         .map(({ partition }) => this.#queues[partition - 1]!);
       this.#queuesOf.set(topic, queues);
@@ -359,7 +359,7 @@ export class MqttTopics {
       return;
     }
     this.#held.set(name, [unanswered]);
-    this.#directory.runtime.after(ms, () => {
+    this.#catalog.runtime.after(ms, () => {
       this.#dropAbandoned(name);
       const held = this.#held.get(name)!;
       this.#held.delete(name);
@@ -373,7 +373,7 @@ export class MqttTopics {
     this.#held.set(name, [first]);
     const create = () => this.#automatic.ensure(first.actor, name, 'send');
     const error = await retrying(
-      this.#directory.runtime,
+      this.#catalog.runtime,
       () => this.#dropAbandoned(name),
       create,
     ).catch(asBrokerError);
@@ -387,7 +387,7 @@ export class MqttTopics {
         this.#holdForQuota(name, unanswered, error.detail);
       } else if (error instanceof BrokerError && !isTemporary(error.code)) {
         unanswered.finish(refusal(error.code, error.detail));
-      } else if (this.#directory.runtime.notServing !== undefined) {
+      } else if (this.#catalog.runtime.notServing !== undefined) {
         unanswered.finish(refusal('shutting_down'));
       } else {
         this.#route(unanswered, error === undefined);

@@ -20,7 +20,7 @@ import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { subjectOfClients } from '../diagnosis/client-causes.ts';
 import type { ProgramWatch } from '../diagnosis/program-watch.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { mayCountReceivers } from '../lists/hidden-records.ts';
 import type { StatsView } from '../lists/list-types.ts';
 import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
@@ -99,15 +99,15 @@ export interface Deliveries {
  * that hold them.
  */
 export class RoutedClients implements ClientCalls {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #sessions: ClientSessions;
   readonly #programs: ProgramWatch;
   readonly #meters = new Map<string, DeliveryMeter>();
   /** This node's own MQTT connections. Undefined if it has no MQTT listener. */
   local: LocalConnections | undefined;
 
-  constructor(directory: Directory, sessions: ClientSessions, programs: ProgramWatch) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService, sessions: ClientSessions, programs: ProgramWatch) {
+    this.#catalog = catalog;
     this.#sessions = sessions;
     this.#programs = programs;
   }
@@ -120,14 +120,14 @@ export class RoutedClients implements ClientCalls {
       search,
       receives,
       ...paging
-    } = this.#directory.resolveOwner(given);
+    } = this.#catalog.resolveOwner(given);
     this.#mustManage(actor, owner);
     const [{ answers, downNodes }, hidden] = await Promise.all([
       this.#askNodes<string>({ what: 'names', user: owner, receives }),
       paging.part && this.countHidden(actor, { connected, receives }),
     ]);
     const online = new Set([...answers.values()].flat());
-    const stored = this.#directory.catalog.clients
+    const stored = this.#catalog.state.clients
       .sorted()
       .filter((one) => this.#isWanted(one, owner, receives));
     const names = new NamedRecords<{ name: string }>();
@@ -161,13 +161,13 @@ export class RoutedClients implements ClientCalls {
     if (may(actor, 'manageClients')) {
       return 0;
     }
-    if (receives !== undefined && !mayCountReceivers(this.#directory, actor, receives)) {
+    if (receives !== undefined && !mayCountReceivers(this.#catalog, actor, receives)) {
       return undefined;
     }
 
     const { answers } = await this.#askNodes<string>({ what: 'names', user: undefined, receives });
     const online = new Set([...answers.values()].flat());
-    const stored = this.#directory.catalog.clients.sorted().filter(({ user, client, filters }) => {
+    const stored = this.#catalog.state.clients.sorted().filter(({ user, client, filters }) => {
       // Without a connection, only a filter with routes collects messages.
       const collecting = filters.filter(({ routes }) => routes.length > 0);
       return this.#isWanted({ user, client, filters: collecting }, user, receives);
@@ -189,16 +189,16 @@ export class RoutedClients implements ClientCalls {
     if (view === undefined) {
       throw notFound(downNodes);
     }
-    const shared = await dropsOfShares(this.#directory, view);
+    const shared = await dropsOfShares(this.#catalog, view);
     const causes = findings.map((found) => {
-      const { details, advice } = subjectOfClients(this.#directory.catalog, actor, found);
+      const { details, advice } = subjectOfClients(this.#catalog.state, actor, found);
       return `${details[0]} ${advice}`;
     });
     const why = [
       ...view.why,
       ...causes,
       ...shared.reasons,
-      ...(await explainFilters(this.#directory, view)),
+      ...(await explainFilters(this.#catalog, view)),
     ];
     return { ...view, dropped: view.dropped + shared.dropped, why };
   }
@@ -209,7 +209,7 @@ export class RoutedClients implements ClientCalls {
     if ([...answers.values()].flat().length > 0) {
       return true;
     }
-    const record = this.#directory.catalog.clients.get(name);
+    const record = this.#catalog.state.clients.get(name);
     if (record === undefined) {
       throw notFound(downNodes);
     }
@@ -223,8 +223,8 @@ export class RoutedClients implements ClientCalls {
 
   async remove(actor: Actor, user: string, client: string): Promise<void> {
     const name = this.#nameOf(actor, user, client);
-    await this.#directory.catchUp();
-    const record = this.#directory.catalog.clients.get(name);
+    await this.#catalog.catchUp();
+    const record = this.#catalog.state.clients.get(name);
     await (record === undefined
       ? this.disconnect(actor, user, client)
       : this.#sessions.remove(record));
@@ -251,14 +251,12 @@ export class RoutedClients implements ClientCalls {
     }
 
     const { kind, name } = record;
-    const user = isAllowed(this.#directory.catalog, actor, 'share', record)
-      ? undefined
-      : actor.user;
+    const user = isAllowed(this.#catalog.state, actor, 'share', record) ? undefined : actor.user;
     const question: ClientsQuestion = { what: 'refusals', user, target: { kind, name }, names: [] };
     const { answers } = await this.#askNodes<ClientSymptom>(question);
 
     // An earlier group of this name may have had another owner.
-    const groupAgeMs = this.#directory.runtime.now - record.createdAt;
+    const groupAgeMs = this.#catalog.runtime.now - record.createdAt;
     const isCurrent = (one: ClientSymptom) => !one.program!.target || one.ageMs <= groupAgeMs;
     return [...answers.values()].flat().filter(isCurrent);
   }
@@ -283,7 +281,7 @@ export class RoutedClients implements ClientCalls {
   /** The meter of this node's deliveries to the clients of a user. */
   meterOf(user: string): DeliveryMeter {
     if (!this.#meters.has(user)) {
-      this.#meters.set(user, new DeliveryMeter(this.#directory.runtime));
+      this.#meters.set(user, new DeliveryMeter(this.#catalog.runtime));
     }
     return this.#meters.get(user)!;
   }
@@ -347,7 +345,7 @@ export class RoutedClients implements ClientCalls {
     }
     if (question.what === 'deliveries') {
       const { user, span } = question;
-      const { now } = this.#directory.runtime;
+      const { now } = this.#catalog.runtime;
       const busy = [...this.#meters].filter(
         ([name, { lastAt }]) => name === (user ?? name) && now - lastAt < 300_000,
       );
@@ -385,7 +383,7 @@ export class RoutedClients implements ClientCalls {
     receives?: string,
   ): boolean {
     return (
-      one.user === user && (receives === undefined || getsMessages(this.#directory, one, receives))
+      one.user === user && (receives === undefined || getsMessages(this.#catalog, one, receives))
     );
   }
 
@@ -393,18 +391,18 @@ export class RoutedClients implements ClientCalls {
    * Throws unless the actor may manage the clients of this user, or with `undefined` of all users.
    */
   #mustManage(actor: Actor, user: string | undefined): void {
-    this.#directory.mustServe();
+    this.#catalog.mustServe();
     mustBeAllowed(actor, user === actor.user ? 'manageOwnClients' : 'manageClients');
   }
 
   #nameOf(actor: Actor, typedUser: string, client: string): string {
-    const user = this.#directory.catalog.users.find(typedUser)?.name ?? typedUser;
+    const user = this.#catalog.state.users.find(typedUser)?.name ?? typedUser;
     this.#mustManage(actor, user);
     return clientName(user, client);
   }
 
   async #askNodes<T>(question: ClientsQuestion, nodes?: readonly string[]) {
-    const { name, membership, featureLevel, after } = this.#directory.runtime;
+    const { name, membership, featureLevel, after } = this.#catalog.runtime;
     // Older nodes do not know the call, and no node has MQTT clients while there are any.
     const asksPeers = !membership.isAlone && featureLevel.current >= mqttFeatureLevel;
     const all = nodes ?? [...new Set([name, ...(asksPeers ? membership.nodes.keys() : [])])];
@@ -424,7 +422,7 @@ export class RoutedClients implements ClientCalls {
    * unknown clients.
    */
   async #viewsOf(names: readonly string[], nodes?: readonly string[]) {
-    const { catalog } = this.#directory;
+    const { state } = this.#catalog;
     const { answers, downNodes } = await this.#askNodes<ConnectionFacts>(
       { what: 'facts', names },
       nodes,
@@ -435,7 +433,7 @@ export class RoutedClients implements ClientCalls {
     // During a takeover two nodes have the client. The later connection counts.
     all.sort((a, b) => a.connectedAt - b.connectedAt);
     const connections = new Map(all.map((facts) => [clientName(facts.user, facts.client), facts]));
-    const records = names.flatMap((name) => catalog.clients.get(name) ?? []);
+    const records = names.flatMap((name) => state.clients.get(name) ?? []);
     const counts = await this.#sessions.counts(records).catch(() => []);
     const sessions = new Map(
       records.map((record, index) => [record.name, { record, stored: counts[index] }]),

@@ -8,7 +8,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import { readableRoutes, storedFilterOf, widenedRoutes } from '../../core/catalog/share-routes.ts';
 import { CoalescedTask } from '../../runtime/coalesced-task.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { RoutedSubscriptions, Shared } from '../groups/routed-subscriptions.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import {
@@ -38,7 +38,7 @@ const checksMax = 3;
  * members, and deletes them.
  */
 export class ShareGroups {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #subscriptions: RoutedSubscriptions;
   /** This node's MQTT clients in each group, by its key. */
   readonly #local = new Map<string, Member[]>();
@@ -50,8 +50,8 @@ export class ShareGroups {
   readonly #found = new WeakMap<SubscriptionRecord, string[][]>();
   readonly #checking = new CoalescedTask(() => this.#check());
 
-  constructor(directory: Directory, subscriptions: RoutedSubscriptions) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService, subscriptions: RoutedSubscriptions) {
+    this.#catalog = catalog;
     this.#subscriptions = subscriptions;
   }
 
@@ -61,12 +61,12 @@ export class ShareGroups {
    * before does not wait for a partition without a leader.
    */
   async ensure(user: string, share: string, hasSubscribed: boolean): Promise<SubscriptionRecord> {
-    const directory = this.#directory;
-    await this.#removals.get(createdFor(directory.catalog, share)?.name ?? '');
+    const catalog = this.#catalog;
+    await this.#removals.get(createdFor(catalog.state, share)?.name ?? '');
     // A round is repeated only if another member's change came first.
     for (;;) {
-      const record = createdFor(directory.catalog, share);
-      const mayWiden = record && directory.catalog.featureLevel >= mixedSharesFeatureLevel;
+      const record = createdFor(catalog.state, share);
+      const mayWiden = record && catalog.state.featureLevel >= mixedSharesFeatureLevel;
       const change = mayWiden ? this.#routesFor(share, [user], record, false) : {};
       if (record === undefined) {
         await this.#create(user, share);
@@ -74,10 +74,10 @@ export class ShareGroups {
         await this.#change(record, change);
       } else {
         this.#found.get(record)?.at(-1)?.push(user);
-        const ports = directory.ports
+        const ports = catalog.ports
           .ofRecord(record)
           .filter((port) => !hasSubscribed || !port.lacksLeader);
-        await directory.propagate(record, record.catalogOffset, ports);
+        await catalog.propagate(record, record.catalogOffset, ports);
         return record;
       }
     }
@@ -95,12 +95,12 @@ export class ShareGroups {
       if (members.length === 0) {
         this.#local.delete(key);
       }
-      const record = createdFor(this.#directory.catalog, share);
+      const record = createdFor(this.#catalog.state, share);
       const mayChange =
         members.length === 0 ||
         (record?.maker === user && !members.some((one) => one.user === user));
       // A single node knows all members, so it need not wait for several checks.
-      if (record && mayChange && this.#directory.runtime.membership.isAlone) {
+      if (record && mayChange && this.#catalog.runtime.membership.isAlone) {
         await this.#left(record).catch(ignoreRefusal);
       }
     };
@@ -108,7 +108,7 @@ export class ShareGroups {
 
   /** Whether this node knows a client of the user to be a member. */
   hasMember(record: SubscriptionRecord, user: string): boolean {
-    const known = this.#known(record, membersInSessions(this.#directory.catalog));
+    const known = this.#known(record, membersInSessions(this.#catalog.state));
     return (
       known.some((member) => member.user === user) ||
       Boolean(this.#found.get(record)?.flat().includes(user))
@@ -140,14 +140,12 @@ export class ShareGroups {
   }
 
   async #check(): Promise<void> {
-    const { catalog } = this.#directory;
-    const created = [...catalog.subscriptions.values()].filter(
-      ({ owner }) => owner === broker.user,
-    );
+    const { state } = this.#catalog;
+    const created = [...state.subscriptions.values()].filter(({ owner }) => owner === broker.user);
     if (created.length === 0) {
       return;
     }
-    const inSessions = membersInSessions(catalog);
+    const inSessions = membersInSessions(state);
     for (const record of created) {
       await this.#follow(record, inSessions).catch(ignoreRefusal);
     }
@@ -168,14 +166,14 @@ export class ShareGroups {
   }
 
   async #left(record: SubscriptionRecord): Promise<void> {
-    const users = await this.#usersOf(record, membersInSessions(this.#directory.catalog));
+    const users = await this.#usersOf(record, membersInSessions(this.#catalog.state));
     await (users.length === 0
       ? this.#remove(record)
       : this.#change(record, this.#makerFor(users, record)));
   }
 
   #known(record: SubscriptionRecord, inSessions: Members): Member[] {
-    return membersOf(this.#directory.catalog, record, this.#local, inSessions);
+    return membersOf(this.#catalog.state, record, this.#local, inSessions);
   }
 
   /**
@@ -184,18 +182,18 @@ export class ShareGroups {
    */
   async #usersOf(record: SubscriptionRecord, inSessions: Members): Promise<string[]> {
     const knowsAll =
-      this.#directory.runtime.membership.isAlone && this.#known(record, inSessions).length > 0;
+      this.#catalog.runtime.membership.isAlone && this.#known(record, inSessions).length > 0;
     const consumers = knowsAll ? [] : await this.#subscriptions.consumers(broker, record.name);
     return [...new Set([...this.#known(record, inSessions), ...consumers].map(({ user }) => user))];
   }
 
   /** The users who can pay and read. Below feature level 6 a group follows nobody. */
   #active(users: readonly string[]): string[] {
-    const { catalog } = this.#directory;
-    if (catalog.featureLevel < sharesFeatureLevel) {
+    const { state } = this.#catalog;
+    if (state.featureLevel < sharesFeatureLevel) {
       return [];
     }
-    return [...new Set(users)].filter((user) => catalog.user(user)?.disabled === false);
+    return [...new Set(users)].filter((user) => state.user(user)?.disabled === false);
   }
 
   /**
@@ -215,31 +213,31 @@ export class ShareGroups {
    * other routes.
    */
   #routesFor(share: string, users: readonly string[], before: Shared, all: boolean): Shared {
-    const { catalog } = this.#directory;
+    const { state } = this.#catalog;
     const { filter } = parseShare(share)!;
-    const members = this.#active(users).map((user) => storedActor(catalog, user)!);
+    const members = this.#active(users).map((user) => storedActor(state, user)!);
     if (members.length === 0 || topicOfMqttFilter(filter) !== undefined) {
       return {};
     }
     const earlier = before.routes ?? [storedFilterOf(filter)];
     const routes = widenedRoutes(
-      catalog,
+      state,
       filter,
       members,
-      all ? readableRoutes(catalog, members, earlier) : earlier,
+      all ? readableRoutes(state, members, earlier) : earlier,
     );
     return routes.join('\n') === earlier.join('\n') ? {} : { routes };
   }
 
   async #create(user: string, share: string): Promise<void> {
-    const { catalog } = this.#directory;
-    if (!catalog.quotaIndex.numbers.subscription.hasShare(user, subscriptionsMax)) {
+    const { state } = this.#catalog;
+    if (!state.quotaIndex.numbers.subscription.hasShare(user, subscriptionsMax)) {
       throw new BrokerError('limit_reached', {
         detail: `The user's share of ${subscriptionsMax} subscriptions is used up. Create one named like the group yourself.`,
       });
     }
     let name = keyOf(share);
-    for (let number = 2; catalog.subscriptions.get(name); number++) {
+    for (let number = 2; state.subscriptions.get(name); number++) {
       name = `${keyOf(share)}-${number}`;
     }
     const description = share.slice(0, groupOptions.description.max).toWellFormed();
@@ -252,10 +250,7 @@ export class ShareGroups {
     const filter = storedFilterOf(parseShare(share)!.filter);
     await this.#subscriptions.createShared(name, filter, options, shared).catch((error) => {
       // Another member came at the same moment.
-      if (
-        error?.code !== 'subscription_exists' ||
-        !this.#directory.catalog.subscriptions.get(name)
-      ) {
+      if (error?.code !== 'subscription_exists' || !this.#catalog.state.subscriptions.get(name)) {
         throw error;
       }
     });
@@ -266,9 +261,9 @@ export class ShareGroups {
     if (Object.keys(change).length === 0) {
       return;
     }
-    const directory = this.#directory;
-    await directory.append({ groupDefined: { ...definedAnew(record).groupDefined, ...change } });
-    await directory.propagate(directory.catalog.subscriptions.get(record.name) ?? record);
+    const catalog = this.#catalog;
+    await catalog.append({ groupDefined: { ...definedAnew(record).groupDefined, ...change } });
+    await catalog.propagate(catalog.state.subscriptions.get(record.name) ?? record);
   }
 
   /** Deletes an unused subscription. If that fails, the next check tries again. */

@@ -44,7 +44,7 @@ import { coversRoute, privateRoutesOf } from '../../core/catalog/share-routes.ts
 import { parseLease } from '../../core/dispatch/lease-token.ts';
 import { coreFilters, markPrivate } from '../../core/routing/filter.ts';
 import { routesMatching } from '../../core/routing/filter-trie.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { leaseKeyOf } from '../groups/routed-groups.ts';
 import { expectReply } from '../partition-ports.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
@@ -78,12 +78,12 @@ export interface SharedSubscription {
  * members.
  */
 export class SharedSubscriptions {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #groups: ShareGroups;
   readonly #topics: MqttTopics;
 
-  constructor(directory: Directory, groups: ShareGroups, topics: MqttTopics) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService, groups: ShareGroups, topics: MqttTopics) {
+    this.#catalog = catalog;
     this.#groups = groups;
     this.#topics = topics;
   }
@@ -97,14 +97,14 @@ export class SharedSubscriptions {
     share: string,
     { hasSubscribed = false } = {},
   ): Promise<SharedSubscription> {
-    const directory = this.#directory;
+    const catalog = this.#catalog;
     const { group, filter } = parseShare(share)!;
     if (coreFilters(filter) === undefined || Buffer.byteLength(group) > limits.addressBytesMax) {
       throw new BrokerError('invalid_filter');
     }
 
-    await directory.catchUp();
-    const joined = joinedBy(directory.catalog, actor, share);
+    await catalog.catchUp();
+    const joined = joinedBy(catalog.state, actor, share);
     if (joined) {
       return { name: group, consumer: actor, judge: () => this.#judgeJoined(actor, joined) };
     }
@@ -120,7 +120,7 @@ export class SharedSubscriptions {
     const record = await this.#groups.ensure(actor.user, share, hasSubscribed);
 
     // The member's own name shows who uses the group, and charges the leases to that user.
-    const canNameMember = directory.catalog.featureLevel >= sharesFeatureLevel;
+    const canNameMember = catalog.state.featureLevel >= sharesFeatureLevel;
     return {
       name: record.name,
       consumer: canNameMember ? { ...broker, user: actor.user } : broker,
@@ -142,9 +142,9 @@ export class SharedSubscriptions {
     share: string,
     { name, routes }: SubscriptionRecord,
   ): string | undefined {
-    const { catalog } = this.#directory;
-    const namesake = namesakeOf(catalog, share);
-    if (namesake && isAllowed(catalog, actor, 'receive', namesake)) {
+    const { state } = this.#catalog;
+    const namesake = namesakeOf(state, share);
+    if (namesake && isAllowed(state, actor, 'receive', namesake)) {
       return `The group stays with its subscription ${name}. It moves to ${namesake.name} if you delete ${name}.`;
     }
 
@@ -155,21 +155,21 @@ export class SharedSubscriptions {
 
     const collected = new Set(routes);
     const member = { user: actor.user, admin: actor.admin, grants: actor.grants };
-    const ownRoutes = privateRoutesOf(catalog, member, filter);
+    const ownRoutes = privateRoutesOf(state, member, filter);
     if (ownRoutes.every((route) => collected.has(route))) {
       return undefined;
     }
 
-    if (catalog.featureLevel < mixedSharesFeatureLevel) {
+    if (state.featureLevel < mixedSharesFeatureLevel) {
       return `Below feature level ${mixedSharesFeatureLevel}, the group leaves out private topics. Name a topic in the filter.`;
     }
     return `The group has ${limits.shareRoutesMax} private topics, and takes no more. Use another group.`;
   }
 
   #judgeJoined(actor: Actor, { id }: SubscriptionRecord): 'wanted' | 'forbidden' {
-    const { catalog } = this.#directory;
-    const record = catalog.groupById(id);
-    return record && isAllowed(catalog, actor, 'receive', record) ? 'wanted' : 'forbidden';
+    const { state } = this.#catalog;
+    const record = state.groupById(id);
+    return record && isAllowed(state, actor, 'receive', record) ? 'wanted' : 'forbidden';
   }
 
   #judge(
@@ -179,7 +179,7 @@ export class SharedSubscriptions {
     topic: string,
     privateTopic?: number,
   ) {
-    if (this.#directory.catalog.groupById(id) === undefined) {
+    if (this.#catalog.state.groupById(id) === undefined) {
       return 'forbidden';
     }
     if (!matchesMqttFilter(filter, topic)) {
@@ -195,9 +195,7 @@ export class SharedSubscriptions {
 
   /** Whether a private topic is deleted. Its messages must not reach the next owner of its name. */
   #isGone(privateTopic: number | undefined): boolean {
-    return (
-      privateTopic !== undefined && this.#directory.catalog.topicById(privateTopic) === undefined
-    );
+    return privateTopic !== undefined && this.#catalog.state.topicById(privateTopic) === undefined;
   }
 
   #hiddenRoutesOf(actor: Actor, { id }: SubscriptionRecord): () => string | undefined {
@@ -208,21 +206,21 @@ export class SharedSubscriptions {
     let hidden: string | undefined;
 
     return () => {
-      const { catalog } = this.#directory;
-      if (mark === catalog.rightsMark) {
+      const { state } = this.#catalog;
+      if (mark === state.rightsMark) {
         return hidden;
       }
 
-      mark = catalog.rightsMark;
-      const routes = catalog.groupById(id)?.routes ?? [];
-      const unreadable = routes.filter((route) => !coversRoute(catalog, actor, route));
+      mark = state.rightsMark;
+      const routes = state.groupById(id)?.routes ?? [];
+      const unreadable = routes.filter((route) => !coversRoute(state, actor, route));
       hidden = unreadable.join('\n') || undefined;
       return hidden;
     };
   }
 
   async #drop({ id: group, owner }: SubscriptionRecord, lease: string): Promise<void> {
-    const { ports, runtime } = this.#directory;
+    const { ports, runtime } = this.#catalog;
     const { partition, claim } = parseLease(leaseKeyOf(runtime.cluster.leaseSecret), lease)!;
     const { offset, from, size } = claim;
 
@@ -244,12 +242,12 @@ export class SharedSubscriptions {
     privateTopic?: number,
   ): Promise<boolean> {
     // The topic or its route may have been added through another node.
-    await this.#directory.catchUp();
+    await this.#catalog.catchUp();
     if (this.#isGone(privateTopic)) {
       return true;
     }
 
-    const routes = this.#directory.catalog.groupById(id)?.routes;
+    const routes = this.#catalog.state.groupById(id)?.routes;
     if (routes === undefined) {
       return false;
     }

@@ -11,7 +11,7 @@ import type { Refused } from '../../core/partition/partition-input.ts';
 import { CoalescedTask } from '../../runtime/coalesced-task.ts';
 import type { StoredPart } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { RoutedClients } from '../mqtt/routed-clients.ts';
 import type { ShareGroups } from '../mqtt/share-groups.ts';
@@ -36,7 +36,7 @@ export type QuotaCalls = Pick<UserQuotas, 'user' | 'withUse' | 'countBytes'>;
  * is full.
  */
 export class UserQuotas {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #clients: RoutedClients;
   readonly #shares: ShareGroups;
   /** The last answer of each partition. It stands in for a partition that does not answer. */
@@ -48,9 +48,9 @@ export class UserQuotas {
   #informed = new WeakSet<object>();
   #countAt = 0;
 
-  constructor(directory: Directory, clients: RoutedClients, shares: ShareGroups) {
+  constructor(catalog: CatalogService, clients: RoutedClients, shares: ShareGroups) {
     this.#shares = shares;
-    this.#directory = directory;
+    this.#catalog = catalog;
     this.#clients = clients;
     // A full quota must hold from the first request after a restart.
     this.tick();
@@ -58,12 +58,12 @@ export class UserQuotas {
 
   /** The number of full quotas of bytes, by what fills them. */
   get fullCounts(): object {
-    return this.#directory.fullQuotas.counts;
+    return this.#catalog.fullQuotas.counts;
   }
 
   tick(): void {
-    const { runtime, catalog, fullQuotas } = this.#directory;
-    if (catalog.quotaIndex.byteLimits.size === 0 && fullQuotas.isEmpty) {
+    const { runtime, state, fullQuotas } = this.#catalog;
+    if (state.quotaIndex.byteLimits.size === 0 && fullQuotas.isEmpty) {
       return;
     }
     this.#informLeaders();
@@ -87,9 +87,9 @@ export class UserQuotas {
    * about others.
    */
   async user(actor: Actor, name: string): Promise<UserSummary> {
-    this.#directory.mustServe();
-    await this.#directory.catchUp().catch(ignoreRefusal);
-    const user = this.#directory.catalog.users.find(name === 'me' ? actor.user : name);
+    this.#catalog.mustServe();
+    await this.#catalog.catchUp().catch(ignoreRefusal);
+    const user = this.#catalog.state.users.find(name === 'me' ? actor.user : name);
     mustBeAllowed(actor, user?.name === actor.user ? 'seeOwnQuotas' : 'manageUsers');
     if (user === undefined) {
       throw new BrokerError('user_not_found', { detail: `There is no user named ${name}.` });
@@ -99,7 +99,7 @@ export class UserQuotas {
 
   /** Adds the use of each quota to these users. The caller checks the rights. */
   async withUse(users: readonly UserSummary[]): Promise<UserWithUse[]> {
-    const { catalog, runtime, ports } = this.#directory;
+    const { state, runtime, ports } = this.#catalog;
     // Nodes of an older release cannot count bytes.
     const canCount = runtime.featureLevel.current >= teamsFeatureLevel;
     const [partsByUser, namesByNode] = await Promise.all([
@@ -114,7 +114,7 @@ export class UserQuotas {
         (partsByUser.get(user.username) ?? []);
       const maxBytes = parts && { maxBytes: bytesIn(parts) };
       const filledBy = parts &&
-        user.maxBytes && { filledBy: usesOf(catalog, parts).map((use) => fillerOf(use)) };
+        user.maxBytes && { filledBy: usesOf(state, parts).map((use) => fillerOf(use)) };
       const maxConnections = Math.max(
         0,
         ...byNode.map((byUser) => byUser.get(user.username)?.length ?? 0),
@@ -122,7 +122,7 @@ export class UserQuotas {
       return {
         ...user,
         ...filledBy,
-        used: { ...maxBytes, ...catalog.quotaIndex.ownedBy(user.username), maxConnections },
+        used: { ...maxBytes, ...state.quotaIndex.ownedBy(user.username), maxConnections },
       };
     });
   }
@@ -133,7 +133,7 @@ export class UserQuotas {
    */
   addConnection(user: string): void {
     const open = this.#connections.get(user) ?? 0;
-    const limit = this.#directory.catalog.user(user)?.quotas?.maxConnections;
+    const limit = this.#catalog.state.user(user)?.quotas?.maxConnections;
     if (limit && open >= limit) {
       throw new BrokerError('quota_exceeded', quotaRefusal(user, 'maxConnections', limit));
     }
@@ -145,36 +145,36 @@ export class UserQuotas {
   }
 
   async #count(): Promise<PartsByUser> {
-    const directory = this.#directory;
-    const survey = new LeaderSurvey(directory);
+    const catalog = this.#catalog;
+    const survey = new LeaderSurvey(catalog);
     const ask = async (port: PartitionPort) => {
       const sums = await survey.ask(port, { type: 'storedBytes', inParts: true });
       if (sums !== undefined) {
         this.#sums.set(port, 'get' in sums ? Array.from(sums, toPart) : sums);
       }
     };
-    await Promise.all(directory.ports.all.map(ask));
-    const { catalog } = directory;
+    await Promise.all(catalog.ports.all.map(ask));
+    const { state } = catalog;
     const partsByUser = Map.groupBy([...this.#sums.values()].flat(), ({ payer }) =>
-      userOf(catalog, payer),
+      userOf(state, payer),
     );
     await this.#moveShares(partsByUser);
     const largestUses = new Map<string, StoredBytesUse | undefined>();
-    for (const [user, limit] of catalog.quotaIndex.byteLimits) {
+    for (const [user, limit] of state.quotaIndex.byteLimits) {
       const parts = partsByUser.get(user) ?? [];
       if (bytesIn(parts) >= limit) {
-        largestUses.set(user, usesOf(catalog, parts)[0]);
+        largestUses.set(user, usesOf(state, parts)[0]);
       }
     }
-    directory.fullQuotas.update(largestUses);
+    catalog.fullQuotas.update(largestUses);
     const full = new Map<Payer, Refused>();
     for (const user of largestUses.keys()) {
-      full.set(user, directory.fullQuotas.refusal(user));
+      full.set(user, catalog.fullQuotas.refusal(user));
       for (const { payer } of partsByUser.get(user)!) {
         full.set(payer, full.get(user)!);
       }
     }
-    directory.overQuota = full;
+    catalog.overQuota = full;
     this.#informed = new WeakSet();
     this.#informLeaders();
     return partsByUser;
@@ -185,25 +185,25 @@ export class UserQuotas {
    * before any is refused.
    */
   async #moveShares(partsByUser: Map<string, StoredPart[]>): Promise<void> {
-    const { catalog, runtime } = this.#directory;
+    const { state, runtime } = this.#catalog;
     const limitOf = (user: string) =>
-      catalog.quotaIndex.byteLimits.get(user) ?? Number.POSITIVE_INFINITY;
+      state.quotaIndex.byteLimits.get(user) ?? Number.POSITIVE_INFINITY;
     const partsOf = (user: string) => partsByUser.get(user) ?? [];
     const deadline = runtime.steadyNow + membersMs;
     let inSessions: Members | undefined;
-    for (const user of catalog.quotaIndex.byteLimits.keys()) {
+    for (const user of state.quotaIndex.byteLimits.keys()) {
       if (bytesIn(partsOf(user)) < limitOf(user)) {
         continue;
       }
       for (const [id, parts] of Map.groupBy(partsOf(user), ({ payer }) => payer)) {
-        const record = typeof id === 'number' ? catalog.groupById(id) : undefined;
+        const record = typeof id === 'number' ? state.groupById(id) : undefined;
         if (!record?.maker || runtime.steadyNow >= deadline) {
           continue;
         }
         const othersOf = (member: string) => partsOf(member).filter(({ payer }) => payer !== id);
         const hasRoom = (member: string) =>
           bytesIn(othersOf(member)) + bytesIn(parts) < limitOf(member);
-        inSessions ??= membersInSessions(catalog);
+        inSessions ??= membersInSessions(state);
         const repaid = this.#shares
           .repay(record as SubscriptionRecord, inSessions, hasRoom)
           .catch(ignoreRefusal);
@@ -216,7 +216,7 @@ export class UserQuotas {
   }
 
   #informLeaders(): void {
-    const { runtime, overQuota } = this.#directory;
+    const { runtime, overQuota } = this.#catalog;
     for (const runner of runtime.queueRunners) {
       if (runner.machine === undefined || this.#informed.has(runner.machine)) {
         continue;
@@ -233,13 +233,12 @@ const bytesIn = (parts: readonly { readonly bytes: number }[]) =>
 /**
  * The user whom a partition's payer stands for. Sessions count once every node knows of that rule.
  */
-function userOf(catalog: CatalogFold, payer: Payer): string {
+function userOf(state: CatalogFold, payer: Payer): string {
   if (typeof payer === 'string') {
     return payer;
   }
-  const session =
-    catalog.featureLevel >= sharesFeatureLevel ? catalog.clientById(payer) : undefined;
-  return session?.user ?? payerOf(catalog.definitionById(payer));
+  const session = state.featureLevel >= sharesFeatureLevel ? state.clientById(payer) : undefined;
+  return session?.user ?? payerOf(state.definitionById(payer));
 }
 
 /**
@@ -251,7 +250,7 @@ function toPart([payer, bytes]: readonly [Payer, number]): StoredPart {
 }
 
 /** Sums a user's parts for each kind of bytes. The largest sum comes first. */
-function usesOf(catalog: CatalogFold, parts: readonly StoredPart[]): StoredBytesUse[] {
+function usesOf(state: CatalogFold, parts: readonly StoredPart[]): StoredBytesUse[] {
   const known = parts.filter(({ largest }) => largest.bytes > 0);
   const uses = [...Map.groupBy(known, ({ stored }) => stored)].flatMap(([stored, ofKind]) => {
     const byId = Map.groupBy(
@@ -259,7 +258,7 @@ function usesOf(catalog: CatalogFold, parts: readonly StoredPart[]): StoredBytes
       ({ id }) => id,
     );
     const [id] = [...byId].reduce((most, one) => (bytesIn(one[1]) > bytesIn(most[1]) ? one : most));
-    const largest = catalog.groupById(id) ?? catalog.topicById(id) ?? catalog.clientById(id);
+    const largest = state.groupById(id) ?? state.topicById(id) ?? state.clientById(id);
     return largest ? [{ stored, bytes: bytesIn(ofKind), largest }] : [];
   });
   return uses.sort((a, b) => b.bytes - a.bytes);

@@ -22,7 +22,7 @@ import {
 import type { LastRun } from '../../core/schedules/schedule-table.ts';
 import { ambiguityOf, threeTimes } from '../../runtime/schedules/cron-times.ts';
 import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { checkName } from '../input-checks.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { ListPage } from '../lists/list-types.ts';
@@ -41,34 +41,34 @@ const pauseBatchSize = 200;
  * partition of the queue.
  */
 export class RoutedSchedules implements api.ScheduleCalls {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
 
-  constructor(directory: Directory) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService) {
+    this.#catalog = catalog;
   }
 
   async create(actor: Actor, name: string, schedule: api.NewSchedule): Promise<api.ScheduleView> {
-    const directory = this.#directory;
+    const catalog = this.#catalog;
     const { queue } = schedule;
     checkName(name);
     await this.#catchUp();
-    const { now } = directory.runtime;
+    const { now } = catalog.runtime;
     const blank = scheduleOf({ name, queue, owner: actor.user, createdAt: now });
-    const changed = changedSchedule(blank, schedule, now, directory.catalog.schedules.get(name));
+    const changed = changedSchedule(blank, schedule, now, catalog.state.schedules.get(name));
     // A schedule stays after its token has ended, so the right to publish is not enough.
     mayCreate(actor, queue);
-    const queueId = directory.find(actor, 'send', 'queue', queue).id;
-    const scheduleDefined = { ...changed, ...ties(directory, queueId, actor.token?.id) };
-    if (directory.catalog.schedules.get(name)) {
+    const queueId = catalog.find(actor, 'send', 'queue', queue).id;
+    const scheduleDefined = { ...changed, ...ties(catalog, queueId, actor.token?.id) };
+    if (catalog.state.schedules.get(name)) {
       throw new BrokerError('schedule_exists');
     }
-    mustTakeName(directory.catalog, actor, name);
-    if (directory.catalog.schedules.size >= limits.schedulesMax) {
+    mustTakeName(catalog.state, actor, name);
+    if (catalog.state.schedules.size >= limits.schedulesMax) {
       const detail = `The cluster has ${limits.schedulesMax} schedules (schedulesMax).`;
       throw new BrokerError('limit_reached', { detail });
     }
-    const id = await directory.append({ scheduleDefined });
-    const record = directory.catalog.scheduleById(id);
+    const id = await catalog.append({ scheduleDefined });
+    const record = catalog.state.scheduleById(id);
     // Another creation of the same name came first in the log.
     if (record === undefined) {
       throw new BrokerError('schedule_exists');
@@ -83,40 +83,40 @@ export class RoutedSchedules implements api.ScheduleCalls {
     const caughtUp = this.#catchUp();
     // While the catalog is unavailable, this node's copy is good enough for a schedule that it
     // knows.
-    await (this.#directory.catalog.schedules.get(name) ? caughtUp.catch(ignoreRefusal) : caughtUp);
+    await (this.#catalog.state.schedules.get(name) ? caughtUp.catch(ignoreRefusal) : caughtUp);
     return this.#view(actor, this.#find(actor, 'browse', name));
   }
 
   async list(actor: Actor, query: api.ListSchedules): Promise<ListPage<api.ScheduleView>> {
-    const directory = this.#directory;
-    directory.mustServe();
-    const { catalog } = directory;
+    const catalog = this.#catalog;
+    catalog.mustServe();
+    const { state } = catalog;
     const matches = wordSearch(query.search);
-    const isHidden = (record: ScheduleRecord) => !mayUseSchedule(catalog, actor, 'browse', record);
+    const isHidden = (record: ScheduleRecord) => !mayUseSchedule(state, actor, 'browse', record);
     const isShown = (record: ScheduleRecord) =>
       (query.queue ?? record.queue) === record.queue &&
       matches(`${record.name} ${record.queue}`) &&
       !isHidden(record);
-    const page = pageOfNames(catalog.schedules, directory.resolveOwner(query), isShown);
-    const counted = query.part && { hidden: catalog.schedules.sorted().filter(isHidden).length };
+    const page = pageOfNames(state.schedules, catalog.resolveOwner(query), isShown);
+    const counted = query.part && { hidden: state.schedules.sorted().filter(isHidden).length };
     return { ...page, ...counted, items: await this.#views(actor, page.items) };
   }
 
   async update(actor: Actor, name: string, patch: api.SchedulePatch): Promise<api.ScheduleView> {
-    const directory = this.#directory;
+    const catalog = this.#catalog;
     const isPause = Object.keys(patch).join() === 'paused';
     for (;;) {
       await this.#catchUp();
       const before = this.#find(actor, isPause ? 'pause' : 'alter', name);
       if (actor.scope && !(isPause && patch.paused)) {
-        directory.find(actor, 'send', 'queue', before.queue);
+        catalog.find(actor, 'send', 'queue', before.queue);
       }
       const tied = this.#tiesAfter(actor, before, isPause, patch.paused === false);
-      const changed = { ...changedSchedule(before, patch, directory.runtime.now), ...tied };
-      const offset = await directory.append({
+      const changed = { ...changedSchedule(before, patch, catalog.runtime.now), ...tied };
+      const offset = await catalog.append({
         scheduleDefined: { ...changed, ifDefinedAt: before.catalogOffset },
       });
-      const record = directory.catalog.scheduleById(before.id);
+      const record = catalog.state.scheduleById(before.id);
       // Another change raced with this one. Applying the patch again keeps both.
       if (record?.catalogOffset !== offset) {
         continue;
@@ -127,14 +127,14 @@ export class RoutedSchedules implements api.ScheduleCalls {
   }
 
   firstTimes(timing: api.SchedulePatch): number[] {
-    return threeTimes(changedSchedule(scheduleOf({}), timing, this.#directory.runtime.now));
+    return threeTimes(changedSchedule(scheduleOf({}), timing, this.#catalog.runtime.now));
   }
 
   async delete(actor: Actor, name: string): Promise<void> {
     await this.#catchUp();
     const record = this.#find(actor, 'delete', name);
-    const offset = await this.#directory.append({ scheduleRemoved: { id: record.id } });
-    this.#directory.noteLoss('deleted', actor, record);
+    const offset = await this.#catalog.append({ scheduleRemoved: { id: record.id } });
+    this.#catalog.noteLoss('deleted', actor, record);
     try {
       await this.#portOf(record).applyCatalog(offset);
     } catch (error) {
@@ -147,11 +147,11 @@ export class RoutedSchedules implements api.ScheduleCalls {
   }
 
   async run(actor: Actor, name: string): Promise<Receipt> {
-    const directory = this.#directory;
+    const catalog = this.#catalog;
     await this.#catchUp();
     const record = this.#find(actor, 'pause', name);
-    const queue = directory.find(actor, 'send', 'queue', record.queue);
-    if (queueOf(directory.catalog, record) === undefined) {
+    const queue = catalog.find(actor, 'send', 'queue', record.queue);
+    if (queueOf(catalog.state, record) === undefined) {
       const detail =
         'The queue of this schedule was deleted. Resume the schedule to use the new queue of that name.';
       throw new BrokerError('queue_not_found', { detail });
@@ -159,10 +159,8 @@ export class RoutedSchedules implements api.ScheduleCalls {
     const port = this.#portOf(record);
     // A sender may read its own message, so a caller who may not read the schedule must not become
     // the sender.
-    const by = mayUseSchedule(directory.catalog, actor, 'browse', record)
-      ? actor.user
-      : record.owner;
-    const messages = [messageOfRun(record, { stream: queue.id, by }, directory.runtime.now)];
+    const by = mayUseSchedule(catalog.state, actor, 'browse', record) ? actor.user : record.owner;
+    const messages = [messageOfRun(record, { stream: queue.id, by }, catalog.runtime.now)];
     const reply = expectReply(
       'published',
       await port.request({ type: 'publish', messages, producer: undefined }),
@@ -179,36 +177,36 @@ export class RoutedSchedules implements api.ScheduleCalls {
    * the same name.
    */
   #tiesAfter(actor: Actor, before: ScheduleRecord, isPause: boolean, resumes: boolean) {
-    const directory = this.#directory;
-    const { catalog } = directory;
-    let queue = queueOf(catalog, before);
+    const catalog = this.#catalog;
+    const { state } = catalog;
+    let queue = queueOf(state, before);
     if (resumes) {
-      queue ??= directory.find(actor, 'send', 'queue', before.queue);
+      queue ??= catalog.find(actor, 'send', 'queue', before.queue);
     }
     const takesOver =
-      !isPause || (resumes && before.token && mayUseSchedule(catalog, actor, 'alter', before));
-    return ties(directory, queue?.id ?? before.queueId, takesOver ? actor.token?.id : before.token);
+      !isPause || (resumes && before.token && mayUseSchedule(state, actor, 'alter', before));
+    return ties(catalog, queue?.id ?? before.queueId, takesOver ? actor.token?.id : before.token);
   }
 
   #catchUp(): Promise<void> {
-    this.#directory.mustServe();
-    return this.#directory.catchUp();
+    this.#catalog.mustServe();
+    return this.#catalog.catchUp();
   }
 
   #find(actor: Actor, action: ScheduleAction, name: string): ScheduleRecord {
-    const { catalog } = this.#directory;
-    const record = catalog.schedules.get(name);
+    const { state } = this.#catalog;
+    const record = state.schedules.get(name);
     if (record === undefined) {
       throw new BrokerError('schedule_not_found');
     }
-    if (!mayUseSchedule(catalog, actor, action, record)) {
-      throw new BrokerError('forbidden', { detail: whyScheduleRefused(catalog, actor, record) });
+    if (!mayUseSchedule(state, actor, action, record)) {
+      throw new BrokerError('forbidden', { detail: whyScheduleRefused(state, actor, record) });
     }
     return record;
   }
 
   #portOf({ queue }: ScheduleRecord): PartitionPort {
-    return this.#directory.ports.ofName(queue);
+    return this.#catalog.ports.ofName(queue);
   }
 
   async #view(actor: Actor, record: ScheduleRecord): Promise<api.ScheduleView> {
@@ -219,24 +217,24 @@ export class RoutedSchedules implements api.ScheduleCalls {
   }
 
   async #views(actor: Actor, records: readonly ScheduleRecord[]): Promise<api.ScheduleView[]> {
-    const survey = new LeaderSurvey(this.#directory);
+    const survey = new LeaderSurvey(this.#catalog);
     const answers = [...Map.groupBy(records, (record) => this.#portOf(record))].map(([port, own]) =>
       survey.ask(port, { type: 'schedules', ids: own.map(({ id }) => id) }).catch(ignoreRefusal),
     );
     const parts = new Map(
       (await Promise.all(answers)).flatMap((answer) => answer ?? []).map((part) => [part.id, part]),
     );
-    const { catalog, runtime } = this.#directory;
+    const { state, runtime } = this.#catalog;
     return records.map((record) => {
-      const { reason: stopped } = destinationOf(catalog, record, runtime.now);
+      const { reason: stopped } = destinationOf(state, record, runtime.now);
       const paused = record.paused || stopped === 'queue_not_found';
       const view = viewOf(
         { ...record, paused },
         parts.get(record.id),
         this.#portOf(record).partition,
       );
-      const may = (action: ScheduleAction) => mayUseSchedule(catalog, actor, action, record);
-      const isReplaced = replacesToken(catalog, actor, orderOf(catalog, record, 'schedule'));
+      const may = (action: ScheduleAction) => mayUseSchedule(state, actor, action, record);
+      const isReplaced = replacesToken(state, actor, orderOf(state, record, 'schedule'));
       const outdated = isReplaced && may('alter') && { tokenOutdated: true };
       return { ...view, ...(stopped && { stopped }), ...outdated, ...(!may('browse') && hidden) };
     });
@@ -257,24 +255,24 @@ const hidden = {
 /**
  * The stored fields that tie a schedule to its queue and to a token, if the cluster can store them.
  */
-const ties = ({ catalog }: Directory, queueId = 0, token = '') =>
-  catalog.featureLevel >= teamsFeatureLevel && { queueId, token };
+const ties = ({ state }: CatalogService, queueId = 0, token = '') =>
+  state.featureLevel >= teamsFeatureLevel && { queueId, token };
 
 /**
  * Pauses the schedules of a queue that was just deleted. A schedule for which that fails skips its
  * runs instead.
  */
 export async function pauseSchedulesOf(
-  directory: Directory,
+  catalog: CatalogService,
   { id, name }: QueueRecord,
 ): Promise<void> {
-  const { catalog } = directory;
-  const own = [...catalog.schedules.values()].filter(
+  const { state } = catalog;
+  const own = [...state.schedules.values()].filter(
     ({ queue, queueId = id }) => queue === name && queueId === id,
   );
   const pause = (schedule: ScheduleRecord) => {
-    const paused = { ...schedule, ...ties(directory, id, schedule.token), paused: true, nextAt: 0 };
-    return directory.append({
+    const paused = { ...schedule, ...ties(catalog, id, schedule.token), paused: true, nextAt: 0 };
+    return catalog.append({
       scheduleDefined: { ...paused, ifDefinedAt: schedule.catalogOffset },
     });
   };

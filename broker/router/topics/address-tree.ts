@@ -9,7 +9,7 @@ import { type Actor, may } from '../../core/catalog/may.ts';
 import { mustReadPart, readableParts, toMqttFilter } from '../../core/catalog/readers.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { invalidField } from '../input-checks.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { wordSearch } from '../lists/page-of-names.ts';
@@ -43,7 +43,7 @@ interface Branch extends Readonly<Record<'from' | 'to' | 'start' | 'depth', numb
  * publishing pays nothing.
  */
 export class AddressTree {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #indexes = new Map<number, AddressIndex>();
   /** The one reader of each partition, with the topics that it has yet to read. */
   readonly #readers = new Map<
@@ -53,12 +53,12 @@ export class AddressTree {
   #askedAt = 0;
   #expiry: NodeJS.Timeout | undefined;
 
-  constructor(directory: Directory) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService) {
+    this.#catalog = catalog;
   }
 
   async list(actor: Actor, query: AddressesQuery): Promise<AddressPage> {
-    const directory = this.#directory;
+    const catalog = this.#catalog;
     const { under, part, around, cursor, limit = limits.pageLimitDefault, values = 1 } = query;
     if (limit * values > limits.pageLimitMax) {
       throw invalidField(
@@ -66,11 +66,11 @@ export class AddressTree {
         `times the limit must be at most ${limits.pageLimitMax}: lower one of them`,
       );
     }
-    directory.mustServe();
-    await directory.catchUp();
-    await directory.runtime.featureLevel.ensure(addressTreeFeatureLevel);
+    catalog.mustServe();
+    await catalog.catchUp();
+    await catalog.runtime.featureLevel.ensure(addressTreeFeatureLevel);
     const topics = this.#topicsOf(actor, under);
-    const survey = new LeaderSurvey(directory);
+    const survey = new LeaderSurvey(catalog);
     const indexes = await this.#refresh(topics, survey);
     const all = topics.map((topic, at) => select(indexes[at]!.sorted, actor, topic, query));
     const addresses = ([] as IndexedAddress[]).concat(...all.filter(({ length }) => length > 0));
@@ -100,15 +100,13 @@ export class AddressTree {
   #topicsOf(actor: Actor, under: string | undefined): TopicRecord[] {
     const whole = ({ name }: TopicRecord) => (name[0] === '@' ? '#' : toMqttFilter([name, '#']));
     if (under === undefined) {
-      const all = this.#directory.catalog.topics
-        .sorted()
-        .filter((topic) => may(actor, 'see', topic));
+      const all = this.#catalog.state.topics.sorted().filter((topic) => may(actor, 'see', topic));
       return all.filter(
         (one) =>
           may(actor, 'browse', one) || readableParts(actor, 'browse', one, whole(one)).length,
       );
     }
-    const topic = this.#directory.find(actor, 'see', 'topic', firstLevel(under));
+    const topic = this.#catalog.find(actor, 'see', 'topic', firstLevel(under));
     if (!may(actor, 'browse', topic)) {
       mustReadPart(actor, 'browse', topic, whole(topic));
     }
@@ -120,17 +118,16 @@ export class AddressTree {
    * their indexes.
    */
   async #refresh(topics: readonly TopicRecord[], survey: LeaderSurvey): Promise<AddressIndex[]> {
-    const { runtime, catalog } = this.#directory;
+    const { runtime, state } = this.#catalog;
     this.#askedAt = runtime.steadyNow;
     this.#expiry ??= setTimeout(() => this.#forget(() => true), times.keepMs).unref();
     this.#expiry.refresh();
     this.#forget(
-      (id, { parts }) =>
-        catalog.topicById(id) === undefined || parts.some((part) => part.isOutdated),
+      (id, { parts }) => state.topicById(id) === undefined || parts.some((part) => part.isOutdated),
     );
     for (const topic of topics) {
       if (!this.#indexes.has(topic.id)) {
-        this.#indexes.set(topic.id, new AddressIndex(this.#directory, topic));
+        this.#indexes.set(topic.id, new AddressIndex(this.#catalog, topic));
       }
     }
     const indexes = topics.map(({ id }) => this.#indexes.get(id)!);
@@ -170,7 +167,7 @@ export class AddressTree {
    * beside it.
    */
   async #read(port: PartitionPort, parts: Set<PartitionIndexer>): Promise<void> {
-    const { runtime } = this.#directory;
+    const { runtime } = this.#catalog;
     let restedAt = runtime.steadyNow;
     for (const part of parts) {
       parts.delete(part);
@@ -222,7 +219,7 @@ export class AddressTree {
       );
     });
     const byId = new Map((await Promise.all(asking)).flat());
-    const { now } = this.#directory.runtime;
+    const { now } = this.#catalog.runtime;
     return rows.map(({ key, from, to, start, depth, open }, at): AddressRow => {
       let inPerSecond = 0;
       let lastAt = 0;

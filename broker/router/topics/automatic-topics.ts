@@ -7,7 +7,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { topicToBe } from '../../core/catalog/creation.ts';
 import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 
 const options = withDefaults(topicOptions, {
   retentionMs: 3600_000,
@@ -22,12 +22,12 @@ export type TopicPurpose = 'send' | 'browse' | 'share';
 
 /** Creates topics at their first use, because MQTT has no way to create one. */
 export class AutomaticTopics {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #creating = new Map<string, Promise<void>>();
   isEnabled = true;
 
-  constructor(directory: Directory) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService) {
+    this.#catalog = catalog;
   }
 
   /**
@@ -35,7 +35,7 @@ export class AutomaticTopics {
    * would create it.
    */
   thingOf(name: string, publisher?: Actor): Thing {
-    return topicToBe(this.#directory.catalog, name, publisher);
+    return topicToBe(this.#catalog.state, name, publisher);
   }
 
   /**
@@ -43,7 +43,7 @@ export class AutomaticTopics {
    * caller has checked the actor's right to this use. Concurrent calls share one attempt.
    */
   async ensure(actor: Actor, name: string, use: TopicPurpose): Promise<void> {
-    if (this.#directory.catalog.topics.get(name) && !this.#isNeeded(actor, name, use)) {
+    if (this.#catalog.state.topics.get(name) && !this.#isNeeded(actor, name, use)) {
       return;
     }
     const key = `${use} ${name}`;
@@ -69,7 +69,7 @@ export class AutomaticTopics {
    * built-in topic.
    */
   awaits(actor: Actor, { name, path }: { readonly name: string; readonly path: string }): boolean {
-    const topic = this.#directory.catalog.topics.get(name);
+    const topic = this.#catalog.state.topics.get(name);
     return (
       Boolean(topic ? topic.awaitsPublisher : name === reservedTopic) &&
       may(actor, 'send', this.thingOf(name), `${name}${path && `/${path}`}`)
@@ -81,7 +81,7 @@ export class AutomaticTopics {
    * which it may publish.
    */
   #isNeeded(actor: Actor, name: string, use: TopicPurpose): boolean {
-    const topic = this.#directory.catalog.topics.get(name);
+    const topic = this.#catalog.state.topics.get(name);
     if (topic !== undefined) {
       return use === 'send' && topic.awaitsPublisher === true;
     }
@@ -94,11 +94,11 @@ export class AutomaticTopics {
   }
 
   async #create(actor: Actor, name: string, use: TopicPurpose): Promise<void> {
-    const directory = this.#directory;
-    const { topic: counts } = directory.catalog.quotaIndex.numbers;
+    const catalog = this.#catalog;
+    const { topic: counts } = catalog.state.quotaIndex.numbers;
     const isFull = !counts.hasShare(actor.user, limits.automaticTopicsMax - this.#creating.size);
     const wasPrivate = this.thingOf(name).options.private;
-    await directory.catchUp();
+    await catalog.catchUp();
     // The caller's check is outdated if the broker was closed, or a private topic deleted, through
     // another node.
     if (
@@ -109,18 +109,18 @@ export class AutomaticTopics {
       return;
     }
     const isMissing =
-      directory.catalog.topics.get(name) === undefined && this.#isNeeded(actor, name, use);
+      catalog.state.topics.get(name) === undefined && this.#isNeeded(actor, name, use);
     if (isMissing && (this.isEnabled || name === reservedTopic)) {
       if (isFull && name !== reservedTopic) {
         const detail = `The user's share of ${limits.automaticTopicsMax} topics (automaticTopicsMax) is used up. Create ${name} yourself.`;
         throw new BrokerError('limit_reached', { detail });
       }
-      const id = await directory.append({ topicDefined: this.#definition(actor, name, use) });
-      if (directory.catalog.topicById(id)) {
-        directory.runtime.events.note('topic_created', { name, user: actor.user });
+      const id = await catalog.append({ topicDefined: this.#definition(actor, name, use) });
+      if (catalog.state.topicById(id)) {
+        catalog.runtime.events.note('topic_created', { name, user: actor.user });
       }
     }
-    const topic = directory.catalog.topics.get(name);
+    const topic = catalog.state.topics.get(name);
     if (topic === undefined) {
       return;
     }
@@ -130,17 +130,17 @@ export class AutomaticTopics {
         awaitsPublisher: false,
         ifDefinedAt: topic.catalogOffset,
       };
-      await directory.append({ topicDefined: { ...topic, ...claim } });
+      await catalog.append({ topicDefined: { ...topic, ...claim } });
     }
     // If this fails, the partition gets the definition by itself.
-    await directory.propagate(topic).catch(() => undefined);
+    await catalog.propagate(topic).catch(() => undefined);
   }
 
   /** Defines a new topic. The built-in topic has no first user. */
   #definition(actor: Actor, name: string, use: TopicPurpose): ITopicDefined {
-    const { catalog, runtime } = this.#directory;
+    const { state, runtime } = this.#catalog;
     const { owner, options: privacy } = this.thingOf(name, use === 'send' ? actor : undefined);
-    const hasUser = catalog.featureLevel >= teamsFeatureLevel && name !== reservedTopic;
+    const hasUser = state.featureLevel >= teamsFeatureLevel && name !== reservedTopic;
     const user = hasUser && { firstUser: actor.user, awaitsPublisher: use !== 'send' };
     const fixed = { name, owner, createdAt: runtime.now, partitions: 1, automatic: true };
     return { ...fixed, options: { ...options, ...privacy }, ...user };

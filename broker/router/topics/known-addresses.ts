@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import { payerOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Holding } from '../../core/memory/budget.ts';
 import type { Sighting, TopicSpan } from '../../runtime/topics/address-queries.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
 /** The rate of an address is an average over about this time. */
@@ -64,7 +64,7 @@ export class AddressIndex {
   #sorted: IndexedAddress[] | undefined;
   readonly #hasSpareRoom: () => boolean;
 
-  constructor({ runtime, ports }: Directory, topic: TopicRecord) {
+  constructor({ runtime, ports }: CatalogService, topic: TopicRecord) {
     const budget = runtime.memory.addresses;
     this.memory = budget.hold(payerOf(topic), 0);
     this.#hasSpareRoom = () => this.memory.hasRoom(budget.bytesMax / 2);

@@ -14,7 +14,7 @@ import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { Answers } from '../../runtime/queries/partition-query.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { StoredMessage } from '../messages/message-types.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
@@ -94,7 +94,7 @@ const delayCheckMs = 60_000;
  * this node.
  */
 export class LiveReader {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #rights: Rights;
   readonly #listener: LiveListener;
   readonly #tails: readonly PartitionTail[];
@@ -120,14 +120,14 @@ export class LiveReader {
   #topics: ReadonlySet<string> | undefined = new Set();
   #isClosed = false;
 
-  constructor(directory: Directory, rights: Rights, listener: LiveListener) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService, rights: Rights, listener: LiveListener) {
+    this.#catalog = catalog;
     this.#rights = rights;
     this.#listener = listener;
-    this.#tails = directory.ports.all.map(
+    this.#tails = catalog.ports.all.map(
       (port) =>
         new PartitionTail(
-          directory.runtime,
+          catalog.runtime,
           port,
           () => this.#topics,
           (page) => this.#take(port.partition, page),
@@ -159,9 +159,9 @@ export class LiveReader {
    * delivered.
    */
   catchUp(filters: readonly string[]): Promise<unknown> {
-    const { catalog, ports } = this.#directory;
+    const { state, ports } = this.#catalog;
     const tails = filters.flatMap((filter) => {
-      const topic = catalog.topics.get(topicOfMqttFilter(filter) ?? '');
+      const topic = state.topics.get(topicOfMqttFilter(filter) ?? '');
       return topic
         ? ports.ofRecord(topic).map(({ partition }) => this.#tails[partition - 1]!)
         : this.#tails;
@@ -217,8 +217,8 @@ export class LiveReader {
     try {
       // Another node may have just created a topic. Without the catalog's leader, the known topics
       // must do.
-      if (!this.#directory.catalog.topics.get(topic ?? '')) {
-        await this.#directory.catchUp().catch(() => undefined);
+      if (!this.#catalog.state.topics.get(topic ?? '')) {
+        await this.#catalog.catchUp().catch(() => undefined);
       }
       const parts = this.#rights.partsOf(actor, filter);
       if (parts.length > 1) {
@@ -230,7 +230,7 @@ export class LiveReader {
           const goBack = scan.mark();
           const read = () =>
             this.#readRetained(scan, actor.user, (messages) => passOn(messages, goBack));
-          await retrying(this.#directory.runtime, () => !signal.aborted, read);
+          await retrying(this.#catalog.runtime, () => !signal.aborted, read);
           // A long scan without matches reads nothing from the store, and would not let other
           // clients in.
           if (scan.position?.partition === partition) {
@@ -261,7 +261,7 @@ export class LiveReader {
     from: number,
     user = '',
   ): Promise<{ messages: LiveMessage[]; next: number; missed: Answers['live']['missed'] }> {
-    const { runtime, ports } = this.#directory;
+    const { runtime, ports } = this.#catalog;
     const read = () =>
       ports.of(partition)!.query({ type: 'live', topics: this.#topics, from, waitMs: 0 });
     const page = await retrying(
@@ -338,7 +338,7 @@ export class LiveReader {
     if (missed !== undefined) {
       this.#listener.missed([...missed.topics], missed.atMost);
     }
-    const { earliest } = this.#directory.runtime;
+    const { earliest } = this.#catalog.runtime;
     const due = messages.filter(
       (message) => message.dueAt <= earliest && this.#hasKnownRights(message),
     );
@@ -365,8 +365,7 @@ export class LiveReader {
    */
   #hasKnownRights({ privateTopic }: LiveMessage): boolean {
     return (
-      privateTopic === 0 ||
-      this.#directory.catalog.topicById(privateTopic)?.options.private === true
+      privateTopic === 0 || this.#catalog.state.topicById(privateTopic)?.options.private === true
     );
   }
 
@@ -375,7 +374,7 @@ export class LiveReader {
       this.#listener.missed([firstLevel(read.address)], 1);
       return;
     }
-    const { runtime } = this.#directory;
+    const { runtime } = this.#catalog;
     // A view of the payload would keep its whole page in memory.
     const message = { ...read, payload: Buffer.from(new Uint8Array(read.payload).buffer) };
     const wait = () =>
@@ -396,7 +395,7 @@ export class LiveReader {
   }
 
   #scansOf(actor: Actor, { filter, isGranted }: ReadablePart): RetainedScan[] {
-    const directory = this.#directory;
+    const catalog = this.#catalog;
     const name = topicOfMqttFilter(filter);
     const filters = coreFilters(filter);
     if (filters === undefined) {
@@ -404,13 +403,13 @@ export class LiveReader {
     }
     const topics =
       name === undefined
-        ? wildcardTopics(directory, actor, isGranted)
-        : [directory.catalog.topics.get(name) ?? []].flat();
+        ? wildcardTopics(catalog, actor, isGranted)
+        : [catalog.state.topics.get(name) ?? []].flat();
     const byFilter = Map.groupBy(
       topics,
       (topic) => filters.at(topic.name === reservedTopic ? -1 : 0)!,
     );
-    return Array.from(byFilter, ([one, own]) => new RetainedScan(directory, own, one));
+    return Array.from(byFilter, ([one, own]) => new RetainedScan(catalog, own, one));
   }
 
   /**

@@ -6,7 +6,7 @@ import { messageSize } from '../../core/groups/group-fold.ts';
 import { payerKey, payingPublisher } from '../../core/partition/over-quota.ts';
 import type { Producer, PublishOutcome, Refused } from '../../core/partition/partition-input.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import type { SendResult } from '../messages/message-types.ts';
 import { refusal, resultOf } from '../messages/send-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
@@ -72,7 +72,7 @@ const newProducer = (): Producer => ({
  * client.
  */
 export class PublishQueue {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #port: PartitionPort;
   readonly #batches = new BatchedTask<QueuedMessage, never>(
     (batch) => this.#publish(batch),
@@ -89,8 +89,8 @@ export class PublishQueue {
   #producer = newProducer();
   #sequence = 0;
 
-  constructor(directory: Directory, port: PartitionPort) {
-    this.#directory = directory;
+  constructor(catalog: CatalogService, port: PartitionPort) {
+    this.#catalog = catalog;
     this.#port = port;
   }
 
@@ -125,7 +125,7 @@ export class PublishQueue {
    * same numbers.
    */
   async #attempt(batch: readonly QueuedMessage[]): Promise<boolean> {
-    if (this.#directory.runtime.notServing !== undefined) {
+    if (this.#catalog.runtime.notServing !== undefined) {
       return refuseAll(batch, { refused: 'shutting_down' });
     }
     const messages = batch.map(({ message, ttlMs, passesQuota }, index) => ({
@@ -146,7 +146,7 @@ export class PublishQueue {
     if ('sealedTopic' in reply) {
       this.#refuseSome(batch, ({ message }) => message.stream === reply.sealedTopic, reply);
     } else if (reply.refused === 'topic_not_found') {
-      await this.#directory.catchUp().catch(() => undefined);
+      await this.#catalog.catchUp().catch(() => undefined);
     } else if (!isTemporary(reply.refused)) {
       return refuseAll(batch, reply);
     }
@@ -194,13 +194,13 @@ export class PublishQueue {
     if (message.qos === storedQos0) {
       return false;
     }
-    const { catalog } = this.#directory;
+    const { state } = this.#catalog;
     if (sender !== 'mqtt5') {
       return sender === 'mqtt3';
     }
-    const topic = catalog.topicById(message.stream!);
+    const topic = state.topicById(message.stream!);
     const payer = (topic && payingPublisher(topic, message)) ?? payerOf(topic);
-    return catalog.user(payer)?.quotas?.mqtt5WhenFull !== 'refuse';
+    return state.user(payer)?.quotas?.mqtt5WhenFull !== 'refuse';
   }
 
   #isBehindWaiting(queued: QueuedMessage): boolean {
@@ -227,7 +227,7 @@ export class PublishQueue {
    * Queues waiting messages again when their wait is over. Drops them if their publisher has gone.
    */
   #resumeLater(): void {
-    const { runtime } = this.#directory;
+    const { runtime } = this.#catalog;
     runtime.after(quotaCheckMs, () => {
       const ended = [...this.#waiting].filter(
         ([, { messages }]) => !this.#stillWaits(messages[0]!),
@@ -249,8 +249,8 @@ export class PublishQueue {
   }
 
   #stillWaits(queued: QueuedMessage): boolean {
-    const { catalog, overQuota, runtime } = this.#directory;
-    const topic = catalog.topicById(queued.message.stream!);
+    const { state, overQuota, runtime } = this.#catalog;
+    const topic = state.topicById(queued.message.stream!);
     const isFull =
       topic !== undefined &&
       overQuota.has(payingPublisher(topic, queued.message) ?? payerKey(topic));
@@ -262,13 +262,13 @@ export class PublishQueue {
    * has gone.
    */
   async #recover(batch: readonly QueuedMessage[], failures: number): Promise<void> {
-    const { runtime } = this.#directory;
+    const { runtime } = this.#catalog;
     await pauseAfter(runtime, failures);
     // The partition may lack a topic that another node has just created.
     await this.#port.applyCatalog(runtime.catalog.log.highWatermark - 1).catch(() => undefined);
     for (const queued of batch) {
       // One message for a deleted topic makes the partition refuse the whole batch.
-      if (this.#directory.catalog.topicById(queued.message.stream!) === undefined) {
+      if (this.#catalog.state.topicById(queued.message.stream!) === undefined) {
         queued.message = placeholder;
       }
     }

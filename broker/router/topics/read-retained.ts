@@ -11,7 +11,7 @@ import {
   topicOfFilter,
 } from '../../core/routing/filter.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { Page } from '../lists/list-types.ts';
 import { messageOfRow } from '../messages/read-messages.ts';
@@ -35,7 +35,7 @@ export class RetainedScan {
   #start: Position;
 
   constructor(
-    { ports }: Directory,
+    { ports }: CatalogService,
     topics: readonly TopicRecord[],
     filter: string,
     start = beginning,
@@ -107,27 +107,27 @@ export class RetainedScan {
  * all topics.
  */
 export function wildcardTopics(
-  { catalog }: Directory,
+  { state }: CatalogService,
   actor: Actor,
   isGranted: boolean,
 ): TopicRecord[] {
-  return [...catalog.topics.values()].filter((topic) => isGranted || may(actor, 'browse', topic));
+  return [...state.topics.values()].filter((topic) => isGranted || may(actor, 'browse', topic));
 }
 
 /**
  * Chooses the topics and the filter to scan. `isAllowed` says whether the actor may read everything
  * that they have.
  */
-function selectionOf(directory: Directory, actor: Actor, levels: Levels) {
+function selectionOf(catalog: CatalogService, actor: Actor, levels: Levels) {
   const name = topicOfFilter(levels);
   if (name !== undefined) {
-    const topic = directory.find(actor, 'see', 'topic', name);
+    const topic = catalog.find(actor, 'see', 'topic', name);
     return { topics: new Map([[name, topic]]), ...narrowedFilter(actor, topic, levels) };
   }
   const isGranted = mustReadPart(actor, 'browse', undefined, toMqttFilter(levels)).some(
     (part) => part.isGranted,
   );
-  const topics = wildcardTopics(directory, actor, isGranted).filter((topic) =>
+  const topics = wildcardTopics(catalog, actor, isGranted).filter((topic) =>
     may(actor, 'see', topic),
   );
   return {
@@ -141,26 +141,21 @@ function selectionOf(directory: Directory, actor: Actor, levels: Levels) {
 const pageBytes = 4 * 1024 * 1024;
 
 export async function readRetained(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   query: ReadRetained,
 ): Promise<Page<TopicMessage>> {
-  directory.mustServe();
+  catalog.mustServe();
   const levels = typeof query?.filter === 'string' ? parseFilter(query.filter) : undefined;
   if (levels === undefined) {
     throw new BrokerError('invalid_filter');
   }
-  await directory.catchUp();
-  await directory.runtime.featureLevel.ensure(mqttFeatureLevel);
-  const { topics, filter, isAllowed } = selectionOf(directory, actor, levels);
+  await catalog.catchUp();
+  await catalog.runtime.featureLevel.ensure(mqttFeatureLevel);
+  const { topics, filter, isAllowed } = selectionOf(catalog, actor, levels);
   const topicOf = ({ address }: TopicMessage) => topics.get(firstLevel(address!))!;
   const isReadable = (one: TopicMessage) => may(actor, 'browse', topicOf(one), one.address!);
-  const scan = new RetainedScan(
-    directory,
-    [...topics.values()],
-    filter,
-    parsePosition(query.cursor),
-  );
+  const scan = new RetainedScan(catalog, [...topics.values()], filter, parsePosition(query.cursor));
   for (;;) {
     const items = (await readPage(scan, query.limit)).filter(
       (message) => isAllowed || isReadable(message),

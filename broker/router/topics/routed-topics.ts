@@ -14,7 +14,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { mayAdopt } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import type { Directory } from '../directory.ts';
+import type { CatalogService } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import type { ListPage, ListRequest, Page, SearchedPage } from '../lists/list-types.ts';
 import { listPage } from '../lists/listing.ts';
@@ -30,23 +30,23 @@ import { deleteTopic, previewDeletion } from './topic-deletion.ts';
 import type * as api from './topic-types.ts';
 
 export class RoutedTopics implements api.TopicCalls {
-  readonly #directory: Directory;
+  readonly #catalog: CatalogService;
   readonly #tree: AddressTree;
 
-  constructor(directory: Directory) {
-    this.#directory = directory;
-    this.#tree = new AddressTree(directory);
+  constructor(catalog: CatalogService) {
+    this.#catalog = catalog;
+    this.#tree = new AddressTree(catalog);
   }
 
   async create(actor: Actor, name: string, given: api.CreateTopic = {}): Promise<TopicView> {
-    const directory = this.#directory;
-    await directory.mustBeCreatable(actor, 'topic', name);
+    const catalog = this.#catalog;
+    await catalog.mustBeCreatable(actor, 'topic', name);
     checkFields(CreateTopic, { ...given, name });
     const { partitions, ...options } = withDefaults(
       newTopicOptions,
-      directory.withDefaultPrivacy(given),
+      catalog.withDefaultPrivacy(given),
     );
-    const { cluster } = directory.runtime;
+    const { cluster } = catalog.runtime;
     if (partitions > cluster.partitions) {
       throw new BrokerError('invalid_request', {
         detail: `The cluster has ${cluster.partitions} partitions.`,
@@ -56,19 +56,17 @@ export class RoutedTopics implements api.TopicCalls {
       throw invalidField('partitions', `must be 1 for ${name}`);
     }
     const record = await this.#createOrAdopt(actor, name, partitions, options);
-    return (
-      (await directory.viewCreated(record, topicViews)) ?? topicView(directory.ports, record, [])
-    );
+    return (await catalog.viewCreated(record, topicViews)) ?? topicView(catalog.ports, record, []);
   }
 
   get(actor: Actor, name: string): Promise<TopicView> {
-    return this.#directory.view(actor, 'topic', name, (records) =>
-      topicViews(this.#directory.ports, records),
+    return this.#catalog.view(actor, 'topic', name, (records) =>
+      topicViews(this.#catalog.ports, records),
     );
   }
 
   list(actor: Actor, query: ListRequest): Promise<ListPage<TopicView>> {
-    return listPage(this.#directory, actor, 'topic', query);
+    return listPage(this.#catalog, actor, 'topic', query);
   }
 
   async update(
@@ -77,8 +75,8 @@ export class RoutedTopics implements api.TopicCalls {
     patch: Partial<Omit<TopicOptions, 'private'>>,
   ): Promise<TopicView> {
     const change = { kind: 'topic', name, patch } as const;
-    const record = await changeOptions(this.#directory, actor, change, (before) => {
-      const adopter = mayAdopt(this.#directory.catalog, actor, before)
+    const record = await changeOptions(this.#catalog, actor, change, (before) => {
+      const adopter = mayAdopt(this.#catalog.state, actor, before)
         ? before.owner || actor.user
         : undefined;
       return topicUpdate(before, adopter, {
@@ -86,22 +84,22 @@ export class RoutedTopics implements api.TopicCalls {
         ...checkFields(TopicOptionsPatch, patch),
       });
     });
-    return (await topicViews(this.#directory.ports, [record]))[0]!;
+    return (await topicViews(this.#catalog.ports, [record]))[0]!;
   }
 
   delete(actor: Actor, name: string, options: DeleteTopicQuery = {}): Promise<void> {
-    return deleteTopic(this.#directory, actor, name, options);
+    return deleteTopic(this.#catalog, actor, name, options);
   }
 
   previewDeletion(actor: Actor, name: string): Promise<TopicDeletion> {
-    return previewDeletion(this.#directory, actor, name);
+    return previewDeletion(this.#catalog, actor, name);
   }
 
   purge(actor: Actor, name: string): Promise<{ dropped: number }> {
-    return this.#directory.use(actor, 'purge', 'topic', name, async (target) => {
+    return this.#catalog.use(actor, 'purge', 'topic', name, async (target) => {
       const request = { type: 'purgeTopic', topic: target.record.id, by: actor.user } as const;
       const dropped = await target.sumCounts((port) => port.request(request));
-      this.#directory.noteLoss('purged', actor, target.record);
+      this.#catalog.noteLoss('purged', actor, target.record);
       return { dropped };
     });
   }
@@ -112,15 +110,15 @@ export class RoutedTopics implements api.TopicCalls {
     query: api.ReadTopic,
     signal?: AbortSignal,
   ): Promise<SearchedPage<api.TopicMessage>> {
-    return this.#directory.use(actor, 'see', 'topic', name, async (target) => {
-      await checkSearch(this.#directory, query.search);
+    return this.#catalog.use(actor, 'see', 'topic', name, async (target) => {
+      await checkSearch(this.#catalog, query.search);
       const filter = query.filter && withTopicName(name, query.filter);
       return readOwnPart(actor, target, { ...query, filter }, signal);
     });
   }
 
   latest(actor: Actor, query: api.ReadRetained): Promise<Page<api.TopicMessage>> {
-    return readRetained(this.#directory, actor, query);
+    return readRetained(this.#catalog, actor, query);
   }
 
   addresses(actor: Actor, query: AddressesQuery): Promise<AddressPage> {
@@ -136,10 +134,10 @@ export class RoutedTopics implements api.TopicCalls {
     partitions: number,
     options: TopicOptions,
   ): Promise<TopicRecord> {
-    const directory = this.#directory;
+    const catalog = this.#catalog;
     const owner = actor.user;
     for (let attempt = 0; attempt < 3; attempt++) {
-      const existing = directory.catalog.topics.get(name);
+      const existing = catalog.state.topics.get(name);
       if (existing !== undefined && !existing.automatic) {
         break;
       }
@@ -149,11 +147,11 @@ export class RoutedTopics implements api.TopicCalls {
       if (existing !== undefined) {
         await this.#prepareAdoption(actor, existing, partitions);
       }
-      const topicDefined = { name, owner, createdAt: directory.runtime.now, partitions, options };
+      const topicDefined = { name, owner, createdAt: catalog.runtime.now, partitions, options };
       const entry =
         existing && partitions === 1 ? topicUpdate(existing, owner, options) : { topicDefined };
-      const offset = await directory.append(entry);
-      const record = directory.catalog.topics.get(name);
+      const offset = await catalog.append(entry);
+      const record = catalog.state.topics.get(name);
       if (record?.id === offset || record?.catalogOffset === offset) {
         return record;
       }
@@ -166,15 +164,15 @@ export class RoutedTopics implements api.TopicCalls {
    * so that it can be created again, and throws if it has messages or subscriptions.
    */
   async #prepareAdoption(actor: Actor, topic: TopicRecord, partitions: number): Promise<void> {
-    const { runtime, ports, catalog } = this.#directory;
+    const { runtime, ports, state } = this.#catalog;
     const refusal = `MQTT clients already use ${topic.name}. Only its first user or an admin may adopt it.`;
-    if (!mayAdopt(catalog, actor, topic)) {
+    if (!mayAdopt(state, actor, topic)) {
       throw new BrokerError('forbidden', { detail: refusal });
     }
     if (partitions === 1) {
       return;
     }
-    await this.#directory.propagate(topic);
+    await this.#catalog.propagate(topic);
     if (
       await runtime.unusedTopics.remove(topic, {
         request: (input) => ports.ofRecord(topic)[0]!.request(input),

@@ -9,7 +9,7 @@ import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { SubscriptionRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, isShownTo, ownerMayRead } from '../../core/catalog/resource-access.ts';
-import { type Directory, isInternalUser } from '../directory.ts';
+import { type CatalogService, isInternalUser } from '../directory.ts';
 import { groupViews } from '../lists/views.ts';
 import { ignoreRefusal } from './retry.ts';
 
@@ -22,17 +22,17 @@ const roundsMax = 3;
 
 /** Describes the subscriptions that would be deleted with a topic. Changes nothing. */
 export async function previewDeletion(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   name: string,
 ): Promise<TopicDeletion> {
-  await directory.catchUp();
-  const { catalog, ports } = directory;
-  const topic = directory.find(actor, 'delete', 'topic', name);
-  const readers = catalog.subscriptions.withKey(name);
-  const protectors = protectorsOf(catalog, topic);
-  const shown = readers.filter(isShownTo(catalog, actor));
-  const refusal = refusalOfOption(catalog, actor, topic, protectors);
+  await catalog.catchUp();
+  const { state, ports } = catalog;
+  const topic = catalog.find(actor, 'delete', 'topic', name);
+  const readers = state.subscriptions.withKey(name);
+  const protectors = protectorsOf(state, topic);
+  const shown = readers.filter(isShownTo(state, actor));
+  const refusal = refusalOfOption(state, actor, topic, protectors);
   const summary = {
     subscriptions: readers.length,
     hidden: readers.length - shown.length,
@@ -56,25 +56,25 @@ export async function previewDeletion(
 
 /** Deletes a topic with its subscriptions. Deletes nothing if one of them has to stay. */
 export function deleteTopic(
-  directory: Directory,
+  catalog: CatalogService,
   actor: Actor,
   name: string,
   { withSubscriptions = false, asOf }: DeleteTopicQuery,
 ): Promise<void> {
-  return directory.remove(actor, 'topic', name, async (topic) => {
-    const { catalog } = directory;
+  return catalog.remove(actor, 'topic', name, async (topic) => {
+    const { state } = catalog;
     if (asOf !== undefined) {
-      mustBeAsPreviewed(catalog, topic, asOf);
+      mustBeAsPreviewed(state, topic, asOf);
     }
 
-    const keepsPrivate = catalog.featureLevel >= teamsFeatureLevel;
+    const keepsPrivate = state.featureLevel >= teamsFeatureLevel;
     const topicRemoved = { id: topic.id, by: actor.user, keepsPrivate };
     for (let round = 0; round < roundsMax; round++) {
-      mustBeDeletable(catalog, actor, topic, withSubscriptions);
-      await removeReaders(directory, actor, topic);
-      const offset = await directory.append({ topicRemoved });
+      mustBeDeletable(state, actor, topic, withSubscriptions);
+      await removeReaders(catalog, actor, topic);
+      const offset = await catalog.append({ topicRemoved });
       // The catalog ignores the removal if a new subscription came first in the log.
-      if (catalog.topicById(topic.id) === undefined) {
+      if (state.topicById(topic.id) === undefined) {
         return offset;
       }
     }
@@ -86,19 +86,19 @@ export function deleteTopic(
  * The subscriptions that prevent the plain deletion of a topic. A subscription does not if it
  * serves `$share`, or if its owner has lost the right to read.
  */
-function protectorsOf(catalog: CatalogFold, topic: TopicRecord): SubscriptionRecord[] {
-  return catalog.subscriptions
+function protectorsOf(state: CatalogFold, topic: TopicRecord): SubscriptionRecord[] {
+  return state.subscriptions
     .withKey(topic.name)
-    .filter((reader) => !isInternalUser(reader.owner) && ownerMayRead(catalog, reader, topic));
+    .filter((reader) => !isInternalUser(reader.owner) && ownerMayRead(state, reader, topic));
 }
 
 /** Throws if the topic or one of its subscriptions is newer than the preview that gave `asOf`. */
-function mustBeAsPreviewed(catalog: CatalogFold, topic: TopicRecord, asOf: number): void {
+function mustBeAsPreviewed(state: CatalogFold, topic: TopicRecord, asOf: number): void {
   if (topic.id > asOf) {
     const detail = 'It was deleted meanwhile. The new topic of this name was not deleted.';
     throw new BrokerError('topic_not_found', { detail });
   }
-  if (protectorsOf(catalog, topic).some(({ id }) => id > asOf)) {
+  if (protectorsOf(state, topic).some(({ id }) => id > asOf)) {
     const detail = 'One was created after they were counted. Nothing was deleted. Try again.';
     throw new BrokerError('topic_in_use', { detail });
   }
@@ -106,7 +106,7 @@ function mustBeAsPreviewed(catalog: CatalogFold, topic: TopicRecord, asOf: numbe
 
 /** Says why the actor may not use `withSubscriptions`. Undefined if the actor may. */
 function refusalOfOption(
-  catalog: CatalogFold,
+  state: CatalogFold,
   actor: Actor,
   topic: TopicRecord,
   protectors: readonly SubscriptionRecord[],
@@ -117,7 +117,7 @@ function refusalOfOption(
   if (protectors.some(({ owner }) => owner !== actor.user)) {
     return "Only the topic's owner or an admin may delete other users' subscriptions with it, and not with a token.";
   }
-  if (protectors.some((reader) => !isAllowed(catalog, actor, 'delete', reader))) {
+  if (protectors.some((reader) => !isAllowed(state, actor, 'delete', reader))) {
     return 'This token may not delete all subscriptions of the topic. Log in as a user.';
   }
   return undefined;
@@ -125,13 +125,13 @@ function refusalOfOption(
 
 /** Throws if a subscription protects the topic, unless the actor wants to delete it and may. */
 function mustBeDeletable(
-  catalog: CatalogFold,
+  state: CatalogFold,
   actor: Actor,
   topic: TopicRecord,
   withSubscriptions: boolean,
 ): void {
-  const protectors = protectorsOf(catalog, topic);
-  const refusal = refusalOfOption(catalog, actor, topic, protectors);
+  const protectors = protectorsOf(state, topic);
+  const refusal = refusalOfOption(state, actor, topic, protectors);
   if (withSubscriptions && refusal !== undefined) {
     throw new BrokerError('forbidden', { detail: refusal });
   }
@@ -139,7 +139,7 @@ function mustBeDeletable(
     return;
   }
 
-  const shown = protectors.find(isShownTo(catalog, actor));
+  const shown = protectors.find(isShownTo(state, actor));
   const reason = shown
     ? `The subscription ${shown.name} reads it.`
     : 'A subscription that you may not see reads it.';
@@ -149,13 +149,13 @@ function mustBeDeletable(
   throw new BrokerError('topic_in_use', { detail: `${reason} ${wayOut}` });
 }
 
-async function removeReaders(directory: Directory, actor: Actor, topic: TopicRecord) {
-  const { catalog } = directory;
-  const readers = [...catalog.subscriptions.withKey(topic.name)];
-  const reason = catalog.featureLevel >= deletedWithTopicFeatureLevel && { withTopic: true };
+async function removeReaders(catalog: CatalogService, actor: Actor, topic: TopicRecord) {
+  const { state } = catalog;
+  const readers = [...state.subscriptions.withKey(topic.name)];
+  const reason = state.featureLevel >= deletedWithTopicFeatureLevel && { withTopic: true };
   const remove = async (reader: SubscriptionRecord) => {
-    await directory.append({ groupRemoved: { id: reader.id, by: actor.user, ...reason } });
-    directory.noteLoss('deleted', actor, reader);
+    await catalog.append({ groupRemoved: { id: reader.id, by: actor.user, ...reason } });
+    catalog.noteLoss('deleted', actor, reader);
   };
 
   while (readers.length > 0) {

@@ -150,9 +150,9 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'results: a right that is revoked during a wait still shows the result',
-    find: 'return shownTo(directory, actor, partition, signal.aborted ? [] : reports);',
+    find: 'return shownTo(catalog, actor, partition, signal.aborted ? [] : reports);',
     replace:
-      'return shownTo(directory, actor, partition, signal.aborted ? [] : reports.map((one) => ({ ...one, origin: undefined })));',
+      'return shownTo(catalog, actor, partition, signal.aborted ? [] : reports.map((one) => ({ ...one, origin: undefined })));',
     killer: { test: 'http/results.gate' },
   },
   {
@@ -242,7 +242,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'rights: a feed shows the messages of a deleted private topic',
-    find: 'page.entries = messages.filter(visibleTo(directory, actor, feed.subject));',
+    find: 'page.entries = messages.filter(visibleTo(catalog, actor, feed.subject));',
     replace: 'page.entries = messages;',
     killer: { test: 'address-grants.gate' },
   },

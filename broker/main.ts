@@ -26,7 +26,11 @@ import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
 import { processCpuMs } from './runtime/queries/work-meter.ts';
 import { RecordsDistrusted } from './runtime/recovery/admission.ts';
 import { awaitedMembersText } from './runtime/recovery/wait-text.ts';
-import { prepareDataFolder, removeNodeFiles, writeNodeFile } from './runtime/store/data-folder.ts';
+import {
+  prepareDataDirectory,
+  removeNodeFiles,
+  writeNodeFile,
+} from './runtime/store/data-folder.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
 import { outageText } from './runtime/store/space-watch.ts';
 import type { StoreGuard } from './runtime/store/store-guard.ts';
@@ -54,7 +58,7 @@ export interface NodeSettings
   extends Omit<SettingFields, 'logLevel'>,
     Pick<StoreSettings, 'isAttended'> {
   readonly node: string;
-  /** The folder for the node's own files. It is created if it is missing. */
+  /** The directory for the node's own files. It is created if it is missing. */
   readonly data: string;
   readonly store: string;
   readonly listen: readonly string[];
@@ -63,7 +67,7 @@ export interface NodeSettings
    * its own.
    */
   readonly partitions: number | undefined;
-  /** Writes an admin's token into the data folder, so that local commands need no password. */
+  /** Writes an admin's token into the data directory, so that local commands need no password. */
   readonly localAdmin: boolean;
   /** The first admin's password. It has no option, because all users can see arguments. */
   readonly adminPassword?: string | undefined;
@@ -181,7 +185,7 @@ async function assembleNode(
     await loadListeners();
   }
   const files = readFiles(settings);
-  await prepareDataFolder(settings.data);
+  await prepareDataDirectory(settings.data);
 
   const waitingPages = new WaitingPages({ ...settings, now: () => clock.now() }, log);
   const storeTools = { log, waitingPages, signal, replacement: storage };

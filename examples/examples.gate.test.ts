@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../broker/main.ts';
-import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../broker/test/rig/temporary-folder.ts';
 import { adminToken } from '../broker/test/rig/test-users.ts';
 import { longPatienceMs, waitUntil } from '../broker/test/rig/wait-until.ts';
 import { connect } from '../tui/client/connect.ts';
@@ -99,7 +99,7 @@ test("the examples run on the reader's own Node", () =>
   }));
 
 test('an example without its settings says in one line what to set', () =>
-  withTemporaryFolder(async (HOME) => {
+  withTemporaryDirectory(async (HOME) => {
     for (const name of [
       'producer',
       'consumer',
@@ -118,7 +118,7 @@ test('an example without its settings says in one line what to set', () =>
   }));
 
 test('the device says what is wrong with its address or its token', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const node = await startNode({
       node: 'a',
       data,

@@ -17,9 +17,13 @@ test('a page that shows a part of a file shows it as the file has it', () => {
 });
 
 test('the README of the examples lists each example', () => {
-  const folders = globSync('*/', { cwd: 'examples' }).filter((folder) => folder !== 'test');
-  const unlisted = folders.filter((folder) => !read('examples/README.md').includes(`](${folder}/`));
-  assert.ok(folders.includes('outbox'));
+  const directories = globSync('*/', { cwd: 'examples' }).filter(
+    (directory) => directory !== 'test',
+  );
+  const unlisted = directories.filter(
+    (directory) => !read('examples/README.md').includes(`](${directory}/`),
+  );
+  assert.ok(directories.includes('outbox'));
   assert.equal(unlisted, []);
 });
 

@@ -7,7 +7,7 @@ import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../broker/test/rig/temporary-folder.ts';
 import { slowly, waitUntil } from '../broker/test/rig/wait-until.ts';
 import { withNode } from '../tui/client/test/with-node.ts';
 import { withBadDay } from './test/bad-day.ts';
@@ -64,8 +64,8 @@ async function start(cwd: string, env: NodeJS.ProcessEnv) {
 }
 
 test('the NestJS application reports on its jobs, loses none in a stop during a request, and gets through a bad day', () =>
-  withTemporaryFolder(async (folder) => {
-    await build(folder);
+  withTemporaryDirectory(async (directory) => {
+    await build(directory);
     await withNode(async (node) => {
       const env = {
         ...process.env,
@@ -73,7 +73,7 @@ test('the NestJS application reports on its jobs, loses none in a stop during a 
         CHASQUI_URL: node.url,
         CHASQUI_TOKEN: await node.tokenOf('ada'),
       };
-      const refused = { cwd: folder, env: { ...env, CHASQUI_TOKEN: 'wrong' } };
+      const refused = { cwd: directory, env: { ...env, CHASQUI_TOKEN: 'wrong' } };
       const { code, stdout, stderr } = await run(process.execPath, ['dist/main.js'], refused).catch(
         (error) => error,
       );
@@ -81,7 +81,7 @@ test('the NestJS application reports on its jobs, loses none in a stop during a 
       assert.match(stderr, /^\w+: .*token.*\n$/i);
       assert.not.match(stdout, /^\s+at /m);
 
-      using old = await start(folder, env);
+      using old = await start(directory, env);
       assert.is((await old.call('GET', 'unknown')).statusCode, 404);
       assert.equal(await old.call('PUT', 'running', { pages: 30 }), { alreadyStarted: false });
       await waitUntil(
@@ -103,7 +103,7 @@ test('the NestJS application reports on its jobs, loses none in a stop during a 
       assert.equal([answer.statusCode, await json(answer)], [202, { alreadyStarted: false }]);
       await old.ended;
 
-      using next = await start(folder, env);
+      using next = await start(directory, env);
       assert.equal(await next.call('GET', 'running'), { state: 'acked', result: 'running.pdf' });
       await waitUntil(
         'the late job is done',
@@ -129,7 +129,7 @@ test('the NestJS application reports on its jobs, loses none in a stop during a 
       await day.allow('reports', 'publish', 'consume');
       await giveWorkerBadDay(day, {
         ...onQueue(day, 'reports'),
-        start: () => day.start([process.execPath, join(folder, 'dist/main.js')], { PORT: '0' }),
+        start: () => day.start([process.execPath, join(directory, 'dist/main.js')], { PORT: '0' }),
         job: (ms) => ({ pages: 1 + ms / 100 }),
         status: 'SIGTERM',
       });

@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { startNode } from '../broker/main.ts';
 import { afterReadme, runPages } from '../broker/test/readme/document-commands.ts';
 import { freePorts } from '../broker/test/rig/free-ports.ts';
-import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../broker/test/rig/temporary-folder.ts';
 import { registerUser } from '../broker/test/rig/test-users.ts';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';
 import { testNodeSettings } from '../broker/test/rig/with-node.ts';
@@ -21,14 +21,14 @@ const guide = readFileSync('docs/plugins.md', 'utf8');
 const [udpListener, storeTest] = guide.match(/(?<=```js\n).*?(?=```)/gs)!;
 
 test('the ten-line listener of the guide sends datagrams to a queue', () =>
-  withTemporaryFolder(async (folder) => {
-    const first = await startNode(testNodeSettings(folder));
+  withTemporaryDirectory(async (directory) => {
+    const first = await startNode(testNodeSettings(directory));
     const token = await registerUser(first.addresses[0]!).finally(first.close);
     process.env.UDP_TOKEN = token;
-    const plugin = join(folder, 'udp.mjs');
+    const plugin = join(directory, 'udp.mjs');
     writeFileSync(plugin, udpListener);
     const listen = ['http://127.0.0.1:0', 'udp://127.0.0.1:0'];
-    const node = await startNode(testNodeSettings(folder, { plugins: [plugin], listen }));
+    const node = await startNode(testNodeSettings(directory, { plugins: [plugin], listen }));
     try {
       await using client = await connect({ nodes: node.addresses[0]!, token });
       await client.queues.create({ name: 'logs' });
@@ -44,7 +44,7 @@ test('the ten-line listener of the guide sends datagrams to a queue', () =>
   }));
 
 test('the commands of the guide start a node with that listener, and receive a datagram', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const [port] = await freePorts(1);
     const commands = /```text\n(.*?)```/s
       .exec(guide)![1]!
@@ -52,7 +52,7 @@ test('the commands of the guide start a node with that listener, and receive a d
       .replaceAll('7480', String(port))
       // Waits for the node, as a reader does.
       .replace(' &\n', ' &\n…\n…udp://…\n…\n');
-    const page = join(folder, 'plugins.md');
+    const page = join(directory, 'plugins.md');
     writeFileSync(page, `\`\`\`sh\n$ ADDRESS=http://127.0.0.1:7470\n${commands}\`\`\``);
     const save = {
       command: `cat > udp.mjs <<'END'\n${udpListener}END`,
@@ -64,16 +64,16 @@ test('the commands of the guide start a node with that listener, and receive a d
   }));
 
 test('the store test of the guide runs with the packed package and no other dependency', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const run = (command: string, ...args: string[]) =>
-      execFileSync(command, args, { cwd: folder, encoding: 'utf8' });
+      execFileSync(command, args, { cwd: directory, encoding: 'utf8' });
     // Packs a copy without scripts, because they would rebuild dist/ while other tests use it.
     const manifest = { ...JSON.parse(readFileSync('package.json', 'utf8')), scripts: {} };
-    cpSync('dist', join(folder, 'copy/dist'), {
+    cpSync('dist', join(directory, 'copy/dist'), {
       recursive: true,
       filter: (path) => !/\.(map|ts)$/.test(path),
     });
-    writeFileSync(join(folder, 'copy/package.json'), JSON.stringify(manifest));
+    writeFileSync(join(directory, 'copy/package.json'), JSON.stringify(manifest));
     const archive = run(
       'npm',
       'pack',
@@ -83,10 +83,10 @@ test('the store test of the guide runs with the packed package and no other depe
       '--cache',
       'cache',
     ).trim();
-    mkdirSync(join(folder, 'node_modules/chasqui'), { recursive: true });
+    mkdirSync(join(directory, 'node_modules/chasqui'), { recursive: true });
     run('tar', '-xzf', archive, '-C', 'node_modules/chasqui', '--strip-components=1');
-    cpSync('examples/custom-store', folder, { recursive: true });
-    writeFileSync(join(folder, 'store.test.mjs'), storeTest!);
+    cpSync('examples/custom-store', directory, { recursive: true });
+    writeFileSync(join(directory, 'store.test.mjs'), storeTest!);
     const report = run(process.execPath, '--test', '--test-reporter=tap', 'store.test.mjs');
     assert.ok(Number(/^# pass (\d+)/m.exec(report)?.[1]) > 90, report);
   }));

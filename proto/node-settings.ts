@@ -27,7 +27,7 @@ interface SettingBase {
 
 /**
  * One setting. `placeholder` names the value in `--help`, and in a `file` a leading `~` means the
- * home folder.
+ * home directory.
  */
 export type SettingSpec = SettingBase &
   (

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../broker/test/rig/temporary-folder.ts';
 import { openStorage } from './open-storage.ts';
 import { StorageError } from './storage-adapter.ts';
 
@@ -21,8 +21,8 @@ test('the scheme picks the adapter', async () => {
   for (const scheme of ['postgres', 'postgresql', 'mysql', 'mariadb']) {
     assert.is(openStorage(`${scheme}://chasqui@localhost/store`).supports.freeBytes, false);
   }
-  await withTemporaryFolder(async (folder) => {
-    const adapter = openStorage(`sqlite:${join(folder, 'deeper', 'still', 'store.db')}`);
+  await withTemporaryDirectory(async (directory) => {
+    const adapter = openStorage(`sqlite:${join(directory, 'deeper', 'still', 'store.db')}`);
     assert.is(adapter.supports.durable, true);
     await adapter.open();
     await adapter.close();

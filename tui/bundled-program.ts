@@ -12,8 +12,8 @@ interface LineTable {
   readonly lines: readonly ([source: number, line: number] | 0)[];
 }
 
-const folder = new URL('../bundle/program/', import.meta.url);
-const entry = new URL('run-cli.js', folder);
+const directory = new URL('../bundle/program/', import.meta.url);
+const entry = new URL('run-cli.js', directory);
 const tables = new Map<string, LineTable>();
 
 /**
@@ -34,7 +34,7 @@ export async function loadBundle(): Promise<Program | undefined> {
  */
 function nameOriginsInStackTraces(): void {
   const format = Error.prepareStackTrace;
-  const places = new RegExp(`${folder.href.replace(/\W/g, '\\$&')}([\\w.-]+):(\\d+):\\d+`, 'g');
+  const places = new RegExp(`${directory.href.replace(/\W/g, '\\$&')}([\\w.-]+):(\\d+):\\d+`, 'g');
   Error.prepareStackTrace = (error, calls) =>
     String(format(error, calls)).replace(
       places,
@@ -45,12 +45,12 @@ function nameOriginsInStackTraces(): void {
 function originOf(file: string, line: number): string | undefined {
   try {
     if (!tables.has(file)) {
-      tables.set(file, JSON.parse(readFileSync(new URL(`${file}.lines`, folder), 'utf8')));
+      tables.set(file, JSON.parse(readFileSync(new URL(`${file}.lines`, directory), 'utf8')));
     }
   } catch {
     return undefined; // An upgrade has replaced the bundle under this process.
   }
   const { sources, lines } = tables.get(file)!;
   const origin = lines[line - 1];
-  return origin ? `${new URL(sources[origin[0]]!, folder)}:${origin[1]}` : undefined;
+  return origin ? `${new URL(sources[origin[0]]!, directory)}:${origin[1]}` : undefined;
 }

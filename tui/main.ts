@@ -17,7 +17,7 @@ if (isNewEnough && (isService || !lacksIcuData)) {
   }
 
   process.env.NODE_ENV ??= 'production'; // React's development build costs twice the CPU.
-  // A service may have no home folder, and it starts too rarely to gain anything.
+  // A service may have no home directory, and it starts too rarely to gain anything.
   if (!isService) {
     await import('./compile-cache.ts');
   }

@@ -95,12 +95,13 @@ function packageVersion(): string {
  * source (`tui`).
  */
 function readVersion(): string {
-  for (let folder = import.meta.dirname; ; folder = dirname(folder)) {
+  for (let directory = import.meta.dirname; ; directory = dirname(directory)) {
     try {
-      return (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { version: string })
-        .version;
+      return (
+        JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as { version: string }
+      ).version;
     } catch (error) {
-      if (folder === dirname(folder)) {
+      if (directory === dirname(directory)) {
         throw error;
       }
     }

@@ -59,22 +59,25 @@ function settingsFor(node: string): ProcessSettings {
   return mayRunNode(process.argv.slice(2)) ? withNodeSettings(own, probeEngine(node, own)) : own;
 }
 
-/** This file's folder and all folders above it. */
-function parentFolders(folder = dirname(fileURLToPath(import.meta.url))): string[] {
-  return folder === dirname(folder) ? [folder] : [folder, ...parentFolders(dirname(folder))];
+/** This file's directory and all directories above it. */
+function parentDirectories(directory = dirname(fileURLToPath(import.meta.url))): string[] {
+  return directory === dirname(directory)
+    ? [directory]
+    : [directory, ...parentDirectories(dirname(directory))];
 }
 
 /**
- * The folder of the clone or the package, then that of the project that has installed the package.
+ * The directory of the clone or the package, then that of the project that has installed the
+ * package.
  */
-function projectFolders(): [own: string, project?: string] {
-  const own = parentFolders().find((folder) => existsSync(join(folder, 'package.json')))!;
+function projectDirectories(): [own: string, project?: string] {
+  const own = parentDirectories().find((directory) => existsSync(join(directory, 'package.json')))!;
   return basename(dirname(own)) === 'node_modules' ? [own, dirname(dirname(own))] : [own];
 }
 
 function findInstalledNode(): string | undefined {
-  return projectFolders()
-    .map((folder) => join(folder!, 'node_modules', '.bin', 'node'))
+  return projectDirectories()
+    .map((directory) => join(directory!, 'node_modules', '.bin', 'node'))
     .find((node) => existsSync(node) && realpathSync(node) !== process.execPath);
 }
 
@@ -83,23 +86,27 @@ function findInstalledNode(): string | undefined {
  * the package.
  */
 function downloadNode(): string | undefined {
-  const [own, project] = projectFolders();
+  const [own, project] = projectDirectories();
   if (project === undefined) {
     return undefined;
   }
   const version = JSON.parse(readFileSync(join(own, 'package.json'), 'utf8')).devDependencies.node;
   const cache = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
-  const folder = resolve(cache, 'chasqui', `node-${version}-${process.platform}-${process.arch}`);
-  const node = join(folder, 'bin', 'node');
+  const directory = resolve(
+    cache,
+    'chasqui',
+    `node-${version}-${process.platform}-${process.arch}`,
+  );
+  const node = join(directory, 'bin', 'node');
   const script = join(own, 'deploy', 'build', 'download-node.cjs');
   if (!existsSync(node)) {
-    spawnSync(process.execPath, [script, folder], { stdio: ['ignore', 2, 2] });
+    spawnSync(process.execPath, [script, directory], { stdio: ['ignore', 2, 2] });
   }
   return existsSync(node) ? node : undefined;
 }
 
 function howToGetNode(): string {
-  const [own, project] = projectFolders();
+  const [own, project] = projectDirectories();
   return project === undefined
     ? `Run npm start in ${own}: it downloads a newer Node.`
     : 'Install a newer Node, then start again.';

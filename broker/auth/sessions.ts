@@ -382,9 +382,9 @@ function isUnknown(error: unknown): error is BrokerError {
 const machinePrefix = 'machine-';
 
 /**
- * Whether this is a passwordless session, shared by everyone who can read the node's data folder.
- * Many commands read its refresh token from a file there, so that token does not rotate: each use
- * opens a new session.
+ * Whether this is a passwordless session, shared by everyone who can read the node's data
+ * directory. Many commands read its refresh token from a file there, so that token does not rotate:
+ * each use opens a new session.
  */
 const isMachineSession = (sessionId: string): boolean => sessionId.startsWith(machinePrefix);
 

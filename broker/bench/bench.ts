@@ -117,7 +117,7 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
     const asked =
       positionals.length === 0 ? usual : known.filter(({ name }) => positionals.includes(name));
     const only = values.only === undefined ? undefined : new RegExp(values.only);
-    const unbuilt = values.against?.find((folder) => !existsSync(starterIn(folder)));
+    const unbuilt = values.against?.find((directory) => !existsSync(starterIn(directory)));
     if (unbuilt !== undefined) {
       throw new Error(`${unbuilt} is not a built checkout. Run npm run build in it.`);
     }

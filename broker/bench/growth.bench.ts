@@ -30,10 +30,10 @@ export const growth: Question = {
 async function foundAndMeasure(operator: Operator, scale: Scale): Promise<Answer> {
   using _cleanUp = atExit(() => {
     void operator.stop(operator.names, 'SIGKILL');
-    rmSync(operator.folder, { recursive: true, force: true, maxRetries: 3 });
+    rmSync(operator.directory, { recursive: true, force: true, maxRetries: 3 });
   });
   const password = randomUUID();
-  const passwordFile = join(operator.folder, 'admin.password');
+  const passwordFile = join(operator.directory, 'admin.password');
   writeFileSync(passwordFile, password);
   await operator.start(oldNodes, '--admin-password-file', passwordFile);
 

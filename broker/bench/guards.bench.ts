@@ -80,7 +80,7 @@ async function answer(scale: Scale): Promise<Answer> {
 async function startKinds(node: BenchBroker): Promise<readonly Guarded[]> {
   const { folder } = node;
   const made = makeDevCertificates({
-    folder,
+    directory: folder,
     nodes: ['bench'],
     hosts: ['127.0.0.1'],
     now: Date.now(),

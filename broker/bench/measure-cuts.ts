@@ -93,7 +93,7 @@ async function measureRow(row: CutRow, scale: Scale) {
     scale.note(cells.join('  '));
     keepsLogs = !isMet;
     if (keepsLogs) {
-      remarks.push(`${row.title}: The logs are in ${cluster.folder}.`);
+      remarks.push(`${row.title}: The logs are in ${cluster.directory}.`);
     }
     return { cells, remarks, durability: { store: storage.kind, ...storage.durability } };
   } finally {

@@ -44,15 +44,15 @@ export interface Measured {
 
 /**
  * Runs `body` and measures its speed and cost. This process counts as the client. With a profile
- * folder it also writes CPU profiles, which makes the figures worse.
+ * directory it also writes CPU profiles, which makes the results worse.
  */
 export async function measure(
   nodes: Measured,
   work: string,
   body: () => Promise<Done>,
 ): Promise<Row> {
-  const { processes, profileFolder: folder } = nodes;
-  if (folder === undefined) {
+  const { processes, profileFolder: directory } = nodes;
+  if (directory === undefined) {
     return row(nodes, work, body);
   }
   const stopProfile = await startProfile();
@@ -62,9 +62,9 @@ export async function measure(
   for (const node of processes) {
     profiles.set(node.name, await node.ask('stopProfile'));
   }
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
   for (const [side, profile] of profiles) {
-    writeFileSync(join(folder, `${work.replaceAll(/\W+/g, '-')}.${side}.cpuprofile`), profile);
+    writeFileSync(join(directory, `${work.replaceAll(/\W+/g, '-')}.${side}.cpuprofile`), profile);
   }
   return measured;
 }

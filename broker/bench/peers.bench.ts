@@ -18,7 +18,7 @@ export const peers: Question = {
   asks: 'The same work on Chasqui, BullMQ, RabbitMQ, Redis and Mosquitto, in turns',
   async answer(scale) {
     await using node = await startBroker(scale);
-    const checkouts = (scale.against ?? []).map((folder) => otherCheckout(folder, scale));
+    const checkouts = (scale.against ?? []).map((directory) => otherCheckout(directory, scale));
     return await compare(
       node,
       [...checkouts, bullMq, bullMqOnPostgres, rabbitMq(1), redis, mosquitto],
@@ -33,8 +33,8 @@ export const clusterPeers: Question = {
   answer: (scale) =>
     withBenchZooKeeper(async (ensemble) => {
       await using cluster = await startCluster(scale, ensemble, 'three');
-      const checkouts = (scale.against ?? []).map((folder, index) =>
-        otherCheckout(folder, scale, clusterSettings(ensemble, `other${index}x`)),
+      const checkouts = (scale.against ?? []).map((directory, index) =>
+        otherCheckout(directory, scale, clusterSettings(ensemble, `other${index}x`)),
       );
       const { findings, ...answer } = await compare(cluster, [...checkouts, rabbitMq(3)], scale);
       return { ...answer, findings: findings.map(({ atLeast: _, ...finding }) => finding) };

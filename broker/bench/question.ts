@@ -32,7 +32,7 @@ export interface Scale {
   readonly heapMegabytes?: number;
   /** Returns extra environment variables for a node. */
   readonly environmentOf?: (node: string) => Readonly<Record<string, string>>;
-  /** The folder for CPU profiles of nodes and client. */
+  /** The directory for CPU profiles of nodes and client. */
   readonly profileFolder?: string | undefined;
   /** Shows the result of `growth` and how to reach its cluster, which runs until this resolves. */
   readonly keepRunning?: ((answer: Answer, access: readonly string[]) => Promise<void>) | undefined;

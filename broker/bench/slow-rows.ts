@@ -1,7 +1,7 @@
 // The rows of the failover benchmark in which one node's disk becomes slow.
 import { join } from 'node:path';
 import { missingSlowDisks, SlowDisk } from '../test/rig/slow-disk.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import type { ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
 import { type BenchBroker, inSync, queue, startCluster } from './bench-broker.ts';
 import { median } from './measure.ts';
@@ -33,10 +33,10 @@ export async function measureSlowDisks(
     if (missing !== undefined) {
       continue;
     }
-    const { seconds, factor } = await withTemporaryFolder(async (folder) => {
+    const { seconds, factor } = await withTemporaryDirectory(async (directory) => {
       const disks = new Map<string, SlowDisk>();
       const environmentOf = (node: string) => {
-        disks.set(node, new SlowDisk(join(folder, node)));
+        disks.set(node, new SlowDisk(join(directory, node)));
         return disks.get(node)!.environment;
       };
       await using cluster = await startCluster(

@@ -47,9 +47,9 @@ export const smallCluster: Question = {
   asks: 'Three nodes with a tenth of a core each, at 10 messages per second (needs ZooKeeper)',
   async answer(scale) {
     const sides = [{ name: 'Chasqui', Process: BenchProcess, figures: {} as Figures }];
-    for (const folder of scale.against ?? []) {
-      const { BenchProcess: Process } = await loadStarter(folder);
-      sides.push({ name: nameOfCheckout(folder), Process, figures: {} });
+    for (const directory of scale.against ?? []) {
+      const { BenchProcess: Process } = await loadStarter(directory);
+      sides.push({ name: nameOfCheckout(directory), Process, figures: {} });
     }
 
     const remarks = [

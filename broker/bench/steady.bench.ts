@@ -24,11 +24,11 @@ export interface Entrant {
 /** One node of this checkout, one of each checkout in `--against`, and one of RabbitMQ. */
 export async function singleNodes(scale: Scale): Promise<Entrant[]> {
   const entrants: Entrant[] = [{ name: 'Chasqui', start: chasqui(scale, startBroker) }];
-  for (const folder of scale.against ?? []) {
-    const starter = await loadStarter(folder);
+  for (const directory of scale.against ?? []) {
+    const starter = await loadStarter(directory);
     entrants.push({
-      name: nameOfCheckout(folder),
-      start: chasqui(scale, starter.startBroker, folder),
+      name: nameOfCheckout(directory),
+      start: chasqui(scale, starter.startBroker, directory),
     });
   }
   entrants.push({ name: 'RabbitMQ', start: rabbitMq(1), program: 'rabbitmq-server' });

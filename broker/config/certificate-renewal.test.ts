@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { CertificateRenewal } from './certificate-renewal.ts';
 
@@ -19,10 +19,12 @@ interface Rig {
 
 /** Watches a certificate whose reload fails when its key file says "rubbish". */
 function withRenewal(lookMs: number, body: (rig: Rig) => Promise<void> | void): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
-    const { cert, key } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() }).nodes.get(
-      'n1',
-    )!;
+  return withTemporaryDirectory(async (directory) => {
+    const { cert, key } = makeDevCertificates({
+      directory,
+      nodes: ['n1'],
+      now: Date.now(),
+    }).nodes.get('n1')!;
     const logged: string[] = [];
     const log = { info: (text: string) => logged.push(text) };
     const renewal = new CertificateRenewal(log as never, (code) => logged.push(code), lookMs);
@@ -65,7 +67,12 @@ test('renewAll reloads every certificate, and reports a renewal only for one tha
     assert.match(logged.splice(0).join(), /^no certificate has changed; .*restart the node$/);
 
     renewal.add({ key, certificates: { 'peer-cert': cert }, reload: () => taken.push('peer') });
-    makeDevCertificates({ folder: dirname(cert), nodes: ['n1'], hosts: ['new'], now: Date.now() });
+    makeDevCertificates({
+      directory: dirname(cert),
+      nodes: ['n1'],
+      hosts: ['new'],
+      now: Date.now(),
+    });
     renewal.renewAll();
     assert.is(taken.length, 3);
     assert.equal(logged, ['certificate_renewed']);
@@ -77,10 +84,10 @@ test('renewAll reloads every certificate, and reports a renewal only for one tha
   }));
 
 test('a changed CA file is reported with its own name, and with the end of its new CA', () =>
-  withTemporaryFolder(async (folder) => {
-    const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
+  withTemporaryDirectory(async (directory) => {
+    const { ca, nodes } = makeDevCertificates({ directory, nodes: ['n1'], now: Date.now() });
     const { cert, key } = nodes.get('n1')!;
-    const other = makeDevCertificates({ folder: join(folder, 'other'), nodes: [], now: 0 });
+    const other = makeDevCertificates({ directory: join(directory, 'other'), nodes: [], now: 0 });
     const added = new X509Certificate(readFileSync(other.ca));
     const reported: unknown[] = [];
     const renewal = new CertificateRenewal({} as never, (...event) => reported.push(event));

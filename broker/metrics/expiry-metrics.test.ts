@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { connect } from '../../tui/client/client.ts';
 import { startNode } from '../main.ts';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { testNodeSettings, withNode } from '../test/rig/with-node.ts';
 
 const dayMs = 24 * 3_600_000;
@@ -34,11 +34,11 @@ function eventsOf(data: string, wanted: string): string[] {
 }
 
 test('each certificate file shows its earliest end, a near end is an event, and only a loaded renewal counts', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const make = (name: string, daysAgo: number) => {
-      const folder = join(data, name);
+      const directory = join(data, name);
       const made = makeDevCertificates({
-        folder,
+        directory,
         nodes: ['n1'],
         devices: ['d'],
         now: Date.now() - daysAgo * dayMs,

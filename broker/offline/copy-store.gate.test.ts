@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { contents, maintenance, makeHistory } from '../runtime/test/pruned-history.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { type CopyOptions, copyStore } from './copy-store.ts';
 import { describeStore } from './stopped-store.ts';
 import { type VerifiedPartition, verifyStore } from './verify-store.ts';
@@ -18,8 +18,8 @@ const patient: CopyOptions = { signal: new AbortController().signal, onProgress:
  * to copy it to.
  */
 function withStores(body: (from: string, to: string) => Promise<void>): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
-    const [from, to] = ['from', 'to'].map((name) => `sqlite:${join(folder, name)}`) as [
+  return withTemporaryDirectory(async (directory) => {
+    const [from, to] = ['from', 'to'].map((name) => `sqlite:${join(directory, name)}`) as [
       string,
       string,
     ];
@@ -86,9 +86,9 @@ test('no node starts on an interrupted copy, and the next attempt completes it',
   }));
 
 test('copying a missing store fails and creates nothing', () =>
-  withTemporaryFolder(async (folder) => {
-    const from = join(folder, 'from');
-    const to = join(folder, 'to');
+  withTemporaryDirectory(async (directory) => {
+    const from = join(directory, 'from');
+    const to = join(directory, 'to');
     assert.match(
       await refusal(copyStore(`sqlite:${from}`, `sqlite:${to}`, patient)),
       /There is no store at/,

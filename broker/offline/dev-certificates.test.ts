@@ -3,17 +3,17 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { BrokerError } from '../core/broker-error.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { makeDevCertificates } from './dev-certificates.ts';
 
 const now = Date.parse('2026-05-01T12:00:00Z');
 const read = (path: string) => readFileSync(path, 'utf8');
-const contents = (folder: string) =>
-  readdirSync(folder).map((name) => [name, read(`${folder}/${name}`)]);
+const contents = (directory: string) =>
+  readdirSync(directory).map((name) => [name, read(`${directory}/${name}`)]);
 
 test('a certificate names its node, is signed by the authority and good for both sides of a connection', () =>
-  withTemporaryFolder(async (folder) => {
-    const { ca, nodes } = makeDevCertificates({ folder, nodes: ['north-1'], now });
+  withTemporaryDirectory(async (directory) => {
+    const { ca, nodes } = makeDevCertificates({ directory, nodes: ['north-1'], now });
     const authority = new X509Certificate(read(ca));
     const certificate = new X509Certificate(read(nodes.get('north-1')!.cert));
     assert.ok(authority.ca);
@@ -27,20 +27,22 @@ test('a certificate names its node, is signed by the authority and good for both
   }));
 
 test('nobody but their owner can read the files', () =>
-  withTemporaryFolder(async (folder) => {
-    makeDevCertificates({ folder, nodes: ['a'], now });
-    const modes = readdirSync(folder).map((name) => statSync(`${folder}/${name}`).mode & 0o777);
+  withTemporaryDirectory(async (directory) => {
+    makeDevCertificates({ directory, nodes: ['a'], now });
+    const modes = readdirSync(directory).map(
+      (name) => statSync(`${directory}/${name}`).mode & 0o777,
+    );
     assert.equal(modes, [0o600, 0o600, 0o600, 0o600]);
   }));
 
 test("valid files are kept, and a new node's certificate has the same CA", () =>
-  withTemporaryFolder(async (folder) => {
-    const first = makeDevCertificates({ folder, nodes: ['a', 'b'], now });
+  withTemporaryDirectory(async (directory) => {
+    const first = makeDevCertificates({ directory, nodes: ['a', 'b'], now });
     assert.is(first.made.length, 6);
-    const before = contents(folder);
-    assert.equal(makeDevCertificates({ folder, nodes: ['a', 'b'], now: now + 1_000 }).made, []);
-    assert.equal(contents(folder), before);
-    const { made, nodes, ca } = makeDevCertificates({ folder, nodes: ['a', 'c'], now });
+    const before = contents(directory);
+    assert.equal(makeDevCertificates({ directory, nodes: ['a', 'b'], now: now + 1_000 }).made, []);
+    assert.equal(contents(directory), before);
+    const { made, nodes, ca } = makeDevCertificates({ directory, nodes: ['a', 'c'], now });
     assert.equal(made, [nodes.get('c')!.key, nodes.get('c')!.cert]);
     assert.ok(
       new X509Certificate(read(nodes.get('c')!.cert)).verify(
@@ -50,18 +52,18 @@ test("valid files are kept, and a new node's certificate has the same CA", () =>
   }));
 
 test('a certificate that is damaged, from another CA or about to expire is replaced', () =>
-  withTemporaryFolder(async (folder) => {
-    const { nodes, ca } = makeDevCertificates({ folder, nodes: ['a', 'b'], now });
+  withTemporaryDirectory(async (directory) => {
+    const { nodes, ca } = makeDevCertificates({ directory, nodes: ['a', 'b'], now });
     const a = nodes.get('a')!;
     const b = nodes.get('b')!;
     writeFileSync(a.cert, 'not a certificate');
     writeFileSync(b.cert, read(ca));
-    const repaired = makeDevCertificates({ folder, nodes: ['a', 'b'], now });
+    const repaired = makeDevCertificates({ directory, nodes: ['a', 'b'], now });
     assert.equal(repaired.made, [a.key, a.cert, b.key, b.cert]);
-    const later = makeDevCertificates({ folder, nodes: ['a'], now: now + 340 * 24 * 3600_000 });
+    const later = makeDevCertificates({ directory, nodes: ['a'], now: now + 340 * 24 * 3600_000 });
     assert.equal(later.made, [a.key, a.cert]);
     const muchLater = makeDevCertificates({
-      folder,
+      directory,
       nodes: ['a'],
       now: now + 3_640 * 24 * 3600_000,
     });
@@ -69,8 +71,9 @@ test('a certificate that is damaged, from another CA or about to expire is repla
   }));
 
 test('a certificate lists its hosts, and adding a host replaces it', () =>
-  withTemporaryFolder(async (folder) => {
-    const make = (...hosts: string[]) => makeDevCertificates({ folder, nodes: ['a'], hosts, now });
+  withTemporaryDirectory(async (directory) => {
+    const make = (...hosts: string[]) =>
+      makeDevCertificates({ directory, nodes: ['a'], hosts, now });
     const { nodes } = make('broker.example', '10.0.0.1', 'fd00::1');
     const certificate = new X509Certificate(read(nodes.get('a')!.cert));
     assert.match(
@@ -90,9 +93,9 @@ test('a certificate lists its hosts, and adding a host replaces it', () =>
   }));
 
 test('a certificate keeps its hosts when it gets another one, and when it is renewed', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const namesAfter = (hosts: string[], at = now) => {
-      const { nodes } = makeDevCertificates({ folder, nodes: ['a'], hosts, now: at });
+      const { nodes } = makeDevCertificates({ directory, nodes: ['a'], hosts, now: at });
       return new X509Certificate(read(nodes.get('a')!.cert)).subjectAltName;
     };
     const first = namesAfter(['10.0.0.1', 'fd00::1']);
@@ -103,14 +106,14 @@ test('a certificate keeps its hosts when it gets another one, and when it is ren
   }));
 
 test('a name that would be another file is refused', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     for (const node of ['../a', 'a/b', '', '..']) {
       assert.throws(
-        () => makeDevCertificates({ folder, nodes: [node], now }),
+        () => makeDevCertificates({ directory, nodes: [node], now }),
         (error: unknown) => error instanceof BrokerError && error.code === 'invalid_name',
       );
     }
-    assert.equal(readdirSync(folder), []);
+    assert.equal(readdirSync(directory), []);
   }));
 
 test.run();

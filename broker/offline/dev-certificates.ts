@@ -33,7 +33,7 @@ export interface DevCertificates {
 }
 
 export interface DevCertificateOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly nodes: readonly string[];
   /** The users that get a certificate with which a device logs in. */
   readonly devices?: readonly string[];
@@ -69,12 +69,12 @@ const kinds = {
 type Kind = keyof typeof kinds;
 
 /**
- * Creates a CA and one certificate per node or device in a folder, readable by the owner only.
+ * Creates a CA and one certificate per node or device in a directory, readable by the owner only.
  * Valid files are kept, so calling it again adds nodes. This is for development: the keys of a real
- * cluster should not share a folder.
+ * cluster should not share a directory.
  */
 export function makeDevCertificates(options: DevCertificateOptions): DevCertificates {
-  const { folder, nodes, devices = [], hosts = [] } = options;
+  const { directory, nodes, devices = [], hosts = [] } = options;
   for (const node of nodes) {
     checkName('node', node);
   }
@@ -84,7 +84,7 @@ export function makeDevCertificates(options: DevCertificateOptions): DevCertific
   for (const host of hosts) {
     checkHost(host);
   }
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
   const { ca, files, made } = makeKind('node', nodes, options);
   const own =
     devices.length === 0 ? undefined : makeKind('device', devices, { ...options, hosts: [] });
@@ -97,9 +97,9 @@ export function makeDevCertificates(options: DevCertificateOptions): DevCertific
   };
 }
 
-/** Whether `makeDevCertificates` would keep the nodes' CA in this folder, and sign with it. */
-export function canSignCertificates(folder: string, now: number): boolean {
-  const files = { cert: join(folder, 'ca.pem'), key: join(folder, 'ca.key.pem') };
+/** Whether `makeDevCertificates` would keep the nodes' CA in this directory, and sign with it. */
+export function canSignCertificates(directory: string, now: number): boolean {
+  const files = { cert: join(directory, 'ca.pem'), key: join(directory, 'ca.key.pem') };
   return existingKey(files, (certificate) => isGood(certificate, now)) !== undefined;
 }
 
@@ -107,13 +107,13 @@ export function canSignCertificates(folder: string, now: number): boolean {
 function makeKind(
   kind: Kind,
   subjects: readonly string[],
-  { folder, hosts = [], now }: DevCertificateOptions,
+  { directory, hosts = [], now }: DevCertificateOptions,
 ) {
   const { ca, authority, uriOf } = kinds[kind];
   const made: string[] = [];
   const filesOf = (name: string) => ({
-    cert: join(folder, `${name}.pem`),
-    key: join(folder, `${name}.key.pem`),
+    cert: join(directory, `${name}.pem`),
+    key: join(directory, `${name}.key.pem`),
   });
   const caFiles = filesOf(ca);
   /**

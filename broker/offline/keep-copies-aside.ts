@@ -1,13 +1,13 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { catalogPartition } from '../../proto/log/partition-hash.ts';
-import { syncFolder } from '../../storage-adapters/dialects/sqlite-connection.ts';
+import { syncDirectory } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { copyPartition } from './copy-store.ts';
 
 /**
- * Copies the catalog and some partitions of an open store into a new SQLite file in the folder
+ * Copies the catalog and some partitions of an open store into a new SQLite file in the directory
  * `data`, and returns its path. A single node can start on that file. It appears only when it is
  * complete and synced.
  */
@@ -35,7 +35,7 @@ export async function keepCopiesAside(
       throw new StorageError('full', `${draft} could not be completed.`);
     }
     renameSync(draft, file);
-    syncFolder(data);
+    syncDirectory(data);
   } finally {
     removeDraft();
   }

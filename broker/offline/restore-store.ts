@@ -18,14 +18,14 @@ import {
 import { savedNameIn, swapMarkOf } from '../../storage-adapters/backups/unfinished-restore.ts';
 import type { BackupOptions } from '../../storage-adapters/backups/write-backup.ts';
 import { storageError } from '../../storage-adapters/dialects/server-errors.ts';
-import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
+import { syncDirectory, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { serverOf } from '../../storage-adapters/open-storage.ts';
 import {
   type StorageAdapter,
   StorageError,
   type StorageIdentity,
 } from '../../storage-adapters/storage-adapter.ts';
-import { prepareDataFolder } from '../runtime/store/data-folder.ts';
+import { prepareDataDirectory } from '../runtime/store/data-folder.ts';
 import { forgetStore } from '../runtime/store/store-file.ts';
 import { markAsBackup, markAsGoneBack } from '../runtime/store/store-notes.ts';
 import { withExistingStore } from './stopped-store.ts';
@@ -41,7 +41,7 @@ export interface RestoredStore {
 export type RestoreStep = 'verifying' | 'saving' | 'restoring';
 
 interface RestoreOptions {
-  /** The node's data folder. */
+  /** The node's data directory. */
   readonly data: string;
   /** The current time, for the name of the file with the old contents. */
   readonly now: Date;
@@ -104,7 +104,7 @@ async function markAsRestored(storage: StorageAdapter, identity: StorageIdentity
 async function forgetOldStore(data: string): Promise<void> {
   await forgetStore(data);
   if (existsSync(data)) {
-    syncFolder(data);
+    syncDirectory(data);
   }
 }
 
@@ -113,11 +113,11 @@ async function restoreFile(
   path: string,
   options: RestoreOptions,
 ): Promise<RestoredStore> {
-  const folder = dirname(path);
-  await prepareDataFolder(folder);
+  const directory = dirname(path);
+  await prepareDataDirectory(directory);
   const lock = takeLock(path);
   try {
-    giveToOwner(folder, [`${path}.lock`]);
+    giveToOwner(directory, [`${path}.lock`]);
     await verifyBackup(backup, options);
 
     const draft = `${path}.restored`;
@@ -127,14 +127,14 @@ async function restoreFile(
       run: (file: string) => withExistingStore(`sqlite:${file}`, markAsRestored),
     };
     await copyStoppedSqlite(backup, draft, { ...inStep('restoring', options), edit });
-    giveToOwner(folder, [draft]);
+    giveToOwner(directory, [draft]);
 
     // The old write-ahead log goes with its database. SQLite would otherwise apply it to the backup.
     const before = beginSwap(path, options.now);
     const hadFiles = renameDatabase(path, before) || existsSync(before);
     await forgetOldStore(options.data);
     renameSync(draft, path);
-    syncFolder(folder);
+    syncDirectory(directory);
     rmSync(swapMarkOf(path));
 
     return { bytes: statSync(path).size, before: hadFiles ? before : undefined };
@@ -156,7 +156,7 @@ function beginSwap(path: string, now: Date): string {
 
   const before = unusedName(path, 'before', now);
   writeFileSync(mark, basename(before), { mode: 0o600, flush: true });
-  syncFolder(dirname(path));
+  syncDirectory(dirname(path));
   return before;
 }
 
@@ -211,7 +211,7 @@ async function prepareDatabase(
     return undefined;
   }
 
-  await prepareDataFolder(data);
+  await prepareDataDirectory(data);
   removeKilledDrafts(data);
   const before = unusedName(join(data, 'chasqui.db'), 'before', now);
   for (const sentence of await database.save(before, inStep('saving', options))) {

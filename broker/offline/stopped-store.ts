@@ -28,7 +28,7 @@ export async function withExistingStore<T>(
 
 /**
  * Like `withExistingStore`, but the store stays unchanged. It may be a backup in a read-only
- * folder.
+ * directory.
  */
 export function readStoppedStore<T>(url: string, body: StoreUse<T>): Promise<T> {
   return withExistingStore(url, body, { readOnly: true });
@@ -39,7 +39,7 @@ export function readStorageId(url: string): Promise<string | undefined> {
   return readStoppedStore(url, async (_, { storageId }) => storageId).catch(() => undefined);
 }
 
-/** Rejects with `invalid` if the node of a data folder has left this store for a copy. */
+/** Rejects with `invalid` if the node of a data directory has left this store for a copy. */
 export async function refuseOutdatedStore(store: string, data: string): Promise<void> {
   const moved = await findMove(store, data, readStorageId);
   if (moved === undefined) {
@@ -50,7 +50,9 @@ export async function refuseOutdatedStore(store: string, data: string): Promise<
   );
 }
 
-/** Rejects with `invalid` if the node of a data folder uses another store than the default one. */
+/**
+ * Rejects with `invalid` if the node of a data directory uses another store than the default one.
+ */
 export async function requireDefaultStore(store: string, data: string): Promise<void> {
   await refuseOutdatedStore(store, data);
   const other = await otherStoreOf(store, data);

@@ -1,12 +1,12 @@
 import { chownSync, existsSync, renameSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isDatabaseUrl } from '../../proto/text/database-url.ts';
-import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
+import { syncDirectory, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import { forgetStore } from '../runtime/store/store-file.ts';
 
 interface AsideOptions {
-  /** The node's data folder. */
+  /** The node's data directory. */
   readonly data: string;
   /** The time and the word in the new name of the store. */
   readonly now: Date;
@@ -49,7 +49,7 @@ export async function setStoreAside(
     const kept = unusedName(path, label, now);
     renameDatabase(path, kept);
     await forgetStore(data);
-    syncFolder(dirname(path));
+    syncDirectory(dirname(path));
     return kept;
   } finally {
     lock.close();
@@ -57,14 +57,14 @@ export async function setStoreAside(
 }
 
 /**
- * Gives the files to the folder's owner, because root may restore for a service that runs as
+ * Gives the files to the directory's owner, because root may restore for a service that runs as
  * another user.
  */
-export function giveToOwner(folder: string, files: readonly string[]): void {
+export function giveToOwner(directory: string, files: readonly string[]): void {
   if (process.getuid?.() !== 0) {
     return;
   }
-  const { uid, gid } = statSync(folder);
+  const { uid, gid } = statSync(directory);
   for (const file of files) {
     chownSync(file, uid, gid);
   }

@@ -46,8 +46,8 @@ export function verifyStore(
 }
 
 /**
- * The recorded failure or loss that keeps the node of this data folder from starting, with its code
- * for `--accept-storage`.
+ * The recorded failure or loss that keeps the node of this data directory from starting, with its
+ * code for `--accept-storage`.
  */
 export async function failureOf(store: string, data: string) {
   const loss = await readStoppedStore(store, async (_, { loss }) => loss);

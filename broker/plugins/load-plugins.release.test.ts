@@ -6,17 +6,17 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { spawnChasqui } from '../../tui/commands/test/spawn-chasqui.ts';
 import { startNode } from '../main.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { testNodeSettings } from '../test/rig/with-node.ts';
 import { loadPlugins } from './load-plugins.ts';
 
-/** Saves a plugin in a temporary folder outside the clone. */
-const withPlugin = (source: string, body: (file: string, folder: string) => Promise<void>) =>
-  withTemporaryFolder((folder) => {
-    const file = join(folder, 'my plugin.mjs');
+/** Saves a plugin in a temporary directory outside the clone. */
+const withPlugin = (source: string, body: (file: string, directory: string) => Promise<void>) =>
+  withTemporaryDirectory((directory) => {
+    const file = join(directory, 'my plugin.mjs');
     writeFileSync(file, source);
-    return body(file, folder);
+    return body(file, directory);
   });
 
 const never = 'new Promise(() => {})';
@@ -24,9 +24,9 @@ const listener = (body: string) =>
   `export default { socket: 'listener', scheme: 'x', create() { ${body} } };`;
 
 const assertRefused = (source: string, problem: string) =>
-  withPlugin(source, async (file, folder) => {
+  withPlugin(source, async (file, directory) => {
     const start = startNode(
-      testNodeSettings(folder, { plugins: [file], listen: ['x://here'], store: 'memory:' }),
+      testNodeSettings(directory, { plugins: [file], listen: ['x://here'], store: 'memory:' }),
     );
     assert.match(
       await start.then((node) => node.close().then(String), String),
@@ -41,11 +41,11 @@ const assertEnds = (
   exitCode: number,
   line: (file: string) => string,
 ) =>
-  withPlugin(source, async (file, folder) => {
+  withPlugin(source, async (file, directory) => {
     const node = spawnChasqui([
       'serve',
       '--data',
-      folder,
+      directory,
       '--config',
       'none',
       '--plugin',
@@ -117,8 +117,8 @@ class Store extends MemoryStorageAdapter {
 export default { socket: 'store', scheme: 'full', create: () => new Store() };`;
 
 test("a plugin gets the node's own module instead of an installed copy, and its errors keep their code", () =>
-  withPlugin(fullStore, async (file, folder) => {
-    const copy = join(folder, 'node_modules/chasqui');
+  withPlugin(fullStore, async (file, directory) => {
+    const copy = join(directory, 'node_modules/chasqui');
     mkdirSync(copy, { recursive: true });
     writeFileSync(join(copy, 'package.json'), '{ "exports": { "./plugin": "./plugin.mjs" } }');
     writeFileSync(
@@ -138,13 +138,13 @@ test("a plugin gets the node's own module instead of an installed copy, and its 
   }));
 
 test("the storage commands work on a plugin's store", () =>
-  withTemporaryFolder(async (folder) => {
-    await (await startNode(testNodeSettings(folder))).close();
-    cpSync('examples/custom-store', folder, { recursive: true });
-    const plugin = join(folder, 'custom-store.ts');
-    const store = `log:${join(folder, 'log')}`;
+  withTemporaryDirectory(async (directory) => {
+    await (await startNode(testNodeSettings(directory))).close();
+    cpSync('examples/custom-store', directory, { recursive: true });
+    const plugin = join(directory, 'custom-store.ts');
+    const store = `log:${join(directory, 'log')}`;
     const storage = async (exitCode: number, args: string[], env = {}) => {
-      const command = spawnChasqui(['storage', ...args, '--data', folder, '--config', 'none'], {
+      const command = spawnChasqui(['storage', ...args, '--data', directory, '--config', 'none'], {
         env,
       });
       assert.is(await command.ended, exitCode, command.err());

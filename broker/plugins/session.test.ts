@@ -6,7 +6,7 @@ import { connect } from '../../tui/client/client.ts';
 import { refusalOf } from '../auth/test/with-auth.ts';
 import type { PluginContext, Session } from '../plugin.ts';
 import { NodeMemory } from '../runtime/node-memory.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { type TestNode, withNode } from '../test/rig/with-node.ts';
 import { openSession } from './session.ts';
 
@@ -20,8 +20,8 @@ const withSession = (
   body: (session: Session, node: PluginContext & TestNode) => Promise<void>,
   contract = 2,
 ) =>
-  withTemporaryFolder((folder) => {
-    const file = join(folder, 'plugin.mjs');
+  withTemporaryDirectory((directory) => {
+    const file = join(directory, 'plugin.mjs');
     const create = "(_, given) => { context = given; return { address: 'x://here', close() {} }; }";
     const plugin = `{ contract: ${contract}, socket: 'listener', scheme: 'x', create: ${create} }`;
     writeFileSync(file, `export let context; export default ${plugin};`);

@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { PeerNetworkError, parsePeerAddress } from './peer-address.ts';
 import { isCertificateOf, type PeerTls } from './peer-credentials.ts';
@@ -36,8 +36,8 @@ const withCertificates = (
   nodes: readonly string[],
   body: (tlsOf: (node: string) => PeerTls) => Promise<void>,
 ) =>
-  withTemporaryFolder(async (folder) => {
-    const made = makeDevCertificates({ folder, nodes, now: Date.now() });
+  withTemporaryDirectory(async (directory) => {
+    const made = makeDevCertificates({ directory, nodes, now: Date.now() });
     await body((node) => {
       const { cert, key } = made.nodes.get(node)!;
       const [ca, certPem, keyPem] = [made.ca, cert, key].map((path) => readFileSync(path, 'utf8'));

@@ -5,7 +5,7 @@ import { type SeenLoss, StorageError } from '../../storage-adapters/storage-adap
 import { replicaSettings } from '../core/replica/replica-settings.ts';
 import { startNode } from '../main.ts';
 import type { NodeRouter } from '../router/node-router.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { testNodeSettings } from '../test/rig/with-node.ts';
 import { isLossOfStore } from './store/store-loss.ts';
@@ -111,8 +111,8 @@ class StoreWithLoss extends MemoryStorageAdapter {
   }
 }
 
-test('a single node with a new data folder refuses a store with a recorded loss, until it is accepted', () =>
-  withTemporaryFolder(async (data) => {
+test('a single node with a new data directory refuses a store with a recorded loss, until it is accepted', () =>
+  withTemporaryDirectory(async (data) => {
     const storage = new StoreWithLoss();
     const start = (acceptStorage?: string) =>
       startNode(testNodeSettings(data, { store: 'postgres://db/store', acceptStorage }), storage);

@@ -6,7 +6,7 @@ import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adap
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { withAuth } from '../auth/test/with-auth.ts';
 import { startNode } from '../main.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../test/rig/with-node.ts';
 
 /** A listener that cannot open unless `file` exists. */
@@ -16,7 +16,7 @@ const listenerThatReads = (file: string) => `
   export default { socket: 'listener', scheme: 'probe', create };`;
 
 test('a node has written admin.token before its first listener opens', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const plugin = join(data, 'probe.mjs');
     writeFileSync(plugin, listenerThatReads(join(data, 'admin.token')));
     const node = await startNode(
@@ -28,7 +28,7 @@ test('a node has written admin.token before its first listener opens', () =>
 test("a node whose store fails at any write of its start ends with the store's error", async () => {
   const broken = new StorageError('corrupt', 'the disk is broken');
   const startWith = (goodWrites: number) =>
-    withTemporaryFolder(async (data) => {
+    withTemporaryDirectory(async (data) => {
       const storage = new MemoryStorageAdapter();
       const append = storage.append.bind(storage);
       let writes = 0;

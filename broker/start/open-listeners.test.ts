@@ -3,7 +3,7 @@ import { extname } from 'node:path';
 import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 
 const main = new URL(`../main${extname(import.meta.filename)}`, import.meta.url);
 
@@ -26,8 +26,8 @@ const unused = new RegExp(
 );
 
 test('a node that serves only REST loads no code for MQTT, clusters, database servers or the API page', () =>
-  withTemporaryFolder(async (folder) => {
-    const { stdout } = await promisify(execFile)(process.execPath, ['-e', program, folder]);
+  withTemporaryDirectory(async (directory) => {
+    const { stdout } = await promisify(execFile)(process.execPath, ['-e', program, directory]);
     const loaded: string[] = JSON.parse(stdout);
     assert.ok(loaded.some((url) => url.includes('/node_modules/fastify/')));
     assert.equal(

@@ -31,13 +31,14 @@ interface StoreTools extends StartTools {
 /**
  * Creates a node's store and its guard, but does not open the store. A standby waits here. The node
  * aborts `stopping` when it stops, so that no call waits for the database any longer. Rejects with
- * `StoreRefusal` if the data folder knows of a failure.
+ * `StoreRefusal` if the data directory knows of a failure.
  */
 export async function prepareStore(settings: StoreSettings, tools: StoreTools) {
   const stopping = new AbortController();
   const storage = tools.replacement ?? createStore(settings, tools, stopping.signal);
   try {
-    // The wait comes first, because the other node may still record a failure in this data folder.
+    // The wait comes first, because the other node may still record a failure in this data
+    // directory.
     if (settings.standby) {
       await standBy(storage, tools);
     }

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { standBy } from './stand-by.ts';
 
 /** Waits for the store, and calls `free` at the first pause. Resolves with the reasons shown. */
@@ -28,8 +28,8 @@ for (const [holder, readOnly] of Object.entries({
   'a command that reads it': true,
 })) {
   test(`a standby waits for an SQLite file while ${holder} has it open`, () =>
-    withTemporaryFolder(async (folder) => {
-      const url = `sqlite:${join(folder, 'store.db')}`;
+    withTemporaryDirectory(async (directory) => {
+      const url = `sqlite:${join(directory, 'store.db')}`;
       assert.equal(await reasonsOfWait(openStorage(url), () => {}), []);
       const first = openStorage(url);
       await first.open();

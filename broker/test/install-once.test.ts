@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from './rig/process-is-alive.ts';
-import { withTemporaryFolder } from './rig/temporary-folder.ts';
+import { withTemporaryDirectory } from './rig/temporary-folder.ts';
 import { waitUntil } from './rig/wait-until.ts';
 
 /** A fake npm that ignores Ctrl-C, as the real one does during a download. */
@@ -16,14 +16,14 @@ const stubborn = `
 `;
 
 test('a Ctrl-C ends the installation at once, and does not begin it again', () =>
-  withTemporaryFolder(async (folder) => {
-    mkdirSync(join(folder, 'node_modules'));
-    copyFileSync('package-lock.json', join(folder, 'package-lock.json'));
-    const npm = join(folder, 'npm.cjs');
+  withTemporaryDirectory(async (directory) => {
+    mkdirSync(join(directory, 'node_modules'));
+    copyFileSync('package-lock.json', join(directory, 'package-lock.json'));
+    const npm = join(directory, 'npm.cjs');
     writeFileSync(npm, stubborn);
     const env = { ...process.env, npm_execpath: npm };
     const installing = spawn(process.execPath, [resolve('deploy/build/install-once.cjs')], {
-      cwd: folder,
+      cwd: directory,
       env,
       stdio: 'pipe',
     });
@@ -31,7 +31,8 @@ test('a Ctrl-C ends the installation at once, and does not begin it again', () =
     installing.stderr.setEncoding('utf8').on('data', (text: string) => {
       told += text;
     });
-    const begun = () => readFileSync(join(folder, 'begun'), 'utf8').trim().split('\n').map(Number);
+    const begun = () =>
+      readFileSync(join(directory, 'begun'), 'utf8').trim().split('\n').map(Number);
     const pid = await waitUntil('npm installs', () => begun().find((one) => one > 0));
     installing.kill('SIGINT');
     assert.equal(await once(installing, 'close'), [130, null]);
@@ -41,27 +42,27 @@ test('a Ctrl-C ends the installation at once, and does not begin it again', () =
   }));
 
 /**
- * Runs the installation in an empty folder, on a machine that claims to have these properties of
+ * Runs the installation in an empty directory, on a machine that claims to have these properties of
  * `process`.
  */
-function installOn(folder: string, machine: object, npm = 'process.exit(1)', before = '') {
-  copyFileSync('package-lock.json', join(folder, 'package-lock.json'));
-  writeFileSync(join(folder, 'npm.cjs'), npm);
+function installOn(directory: string, machine: object, npm = 'process.exit(1)', before = '') {
+  copyFileSync('package-lock.json', join(directory, 'package-lock.json'));
+  writeFileSync(join(directory, 'npm.cjs'), npm);
   const program = `${before};
     for (const [name, value] of Object.entries(${JSON.stringify(machine)})) Object.defineProperty(process, name, { value });
     require(${JSON.stringify(resolve('deploy/build/install-once.cjs'))});`;
-  const env = { ...process.env, npm_execpath: join(folder, 'npm.cjs') };
-  return spawnSync(process.execPath, ['-e', program], { cwd: folder, env, encoding: 'utf8' });
+  const env = { ...process.env, npm_execpath: join(directory, 'npm.cjs') };
+  return spawnSync(process.execPath, ['-e', program], { cwd: directory, env, encoding: 'utf8' });
 }
 
 test('Windows, and an old Node on a platform without a download, are refused first and in one sentence', () =>
-  withTemporaryFolder(async (folder) => {
-    const onWindows = installOn(folder, { platform: 'win32' });
+  withTemporaryDirectory(async (directory) => {
+    const onWindows = installOn(directory, { platform: 'win32' });
     assert.match(
       onWindows.stderr,
       /^chasqui: Chasqui does not run on Windows itself: use WSL 2 .*\n$/,
     );
-    const onOldNode = installOn(folder, { arch: 'arm', versions: { node: '20.18.1' } });
+    const onOldNode = installOn(directory, { arch: 'arm', versions: { node: '20.18.1' } });
     assert.match(
       onOldNode.stderr,
       /^chasqui: Node 20.18.1 is too old, .*-arm: install Node 24.7 or newer.\n$/,
@@ -70,9 +71,9 @@ test('Windows, and an old Node on a platform without a download, are refused fir
   }));
 
 test('a glibc that is too old for SQLite is named first', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const report = `process.report.getReport = () => ({ header: { glibcVersionRuntime: '2.4' } })`;
-    const { stderr } = installOn(folder, {}, undefined, report);
+    const { stderr } = installOn(directory, {}, undefined, report);
     assert.match(
       stderr,
       /^chasqui: SQLite needs glibc 2.34, and this system has 2.4: run the broker in the container/,
@@ -96,12 +97,12 @@ test('a command on a Node without ICU data looks for another Node, and says so i
 });
 
 test('a download of Node with a wrong checksum is not unpacked', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const npm = `
       const [verb, spec, , target] = process.argv.slice(2);
       if (verb === 'pack') require('node:fs').writeFileSync(target + '/' + spec.replace('@', '-') + '.tgz', 'other');`;
-    assert.match(installOn(folder, {}, npm).stderr, 'has a wrong checksum');
-    assert.equal(readdirSync(join(folder, 'node_modules/node')), []);
+    assert.match(installOn(directory, {}, npm).stderr, 'has a wrong checksum');
+    assert.equal(readdirSync(join(directory, 'node_modules/node')), []);
   }));
 
 test('no script of the package starts npm, whose Node an installation may delete', () => {
@@ -113,19 +114,19 @@ test('no script of the package starts npm, whose Node an installation may delete
 });
 
 test('a checkout with the settings of Git for Windows keeps the line ends of the launcher', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     // The test makes its own repository, because a download of the source has none.
     const git = (...args: string[]) =>
-      execFileSync('git', ['-c', 'core.autocrlf=true', ...args], { cwd: folder, stdio: 'pipe' });
+      execFileSync('git', ['-c', 'core.autocrlf=true', ...args], { cwd: directory, stdio: 'pipe' });
     for (const file of ['.gitattributes', 'chasqui']) {
-      copyFileSync(file, join(folder, file));
+      copyFileSync(file, join(directory, file));
     }
     git('init');
     git('add', '.');
 
     git('checkout-index', '--prefix=windows/', 'chasqui');
 
-    assert.match(readFileSync(join(folder, 'windows/chasqui'), 'utf8'), /^#!\/bin\/sh\n[^\r]+$/);
+    assert.match(readFileSync(join(directory, 'windows/chasqui'), 'utf8'), /^#!\/bin\/sh\n[^\r]+$/);
   }));
 
 test.run();

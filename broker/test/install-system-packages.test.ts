@@ -9,13 +9,13 @@ import {
   missingPackages,
   systemPackages,
 } from './install-system-packages.ts';
-import { withTemporaryFolder } from './rig/temporary-folder.ts';
+import { withTemporaryDirectory } from './rig/temporary-folder.ts';
 import type { Tier } from './runner/list-test-files.ts';
 
 /** Runs `body` with an empty PATH and an apt-get that only records its arguments. */
 async function withBareMachine(
   body: (machine: {
-    readonly folder: string;
+    readonly directory: string;
     readonly policyFile: string;
     readonly asked: string[];
     readonly said: string[];
@@ -23,9 +23,9 @@ async function withBareMachine(
   }) => void,
 ): Promise<void> {
   const before = process.env.PATH;
-  await withTemporaryFolder((folder) => {
-    process.env.PATH = folder;
-    const policyFile = join(folder, 'policy-rc.d');
+  await withTemporaryDirectory((directory) => {
+    process.env.PATH = directory;
+    const policyFile = join(directory, 'policy-rc.d');
     const asked: string[] = [];
     const said: string[] = [];
     const install = (tier: Tier, canInstall = true, works = true) =>
@@ -42,7 +42,7 @@ async function withBareMachine(
         },
         say: (line) => said.push(line),
       });
-    body({ folder, policyFile, asked, said, install });
+    body({ directory, policyFile, asked, said, install });
   }).finally(() => {
     process.env.PATH = before;
   });
@@ -68,7 +68,7 @@ test("the release tests need the gate's packages and more, and the quick tests n
     assert.ok(['tmux', 'chromium'].every((name) => namesFor('release').includes(name)));
   }));
 
-test('a package that Debian lacks is installed from conda-forge into its own folder', () => {
+test('a package that Debian lacks is installed from conda-forge into its own directory', () => {
   const commands = installCommands(
     systemPackages.filter((entry) => /mysql-server|tmux/.test(entry.package)),
   );
@@ -101,12 +101,12 @@ test('a failed update is reported in one line, and an existing service policy is
   }));
 
 test('a program on the PATH is installed; a plain file of that name is not a program', () =>
-  withBareMachine(({ folder }) => {
+  withBareMachine(({ directory }) => {
     assert.not(isOnPath('tmux'));
-    writeFileSync(join(folder, 'tmux'), '', { mode: 0o644 });
+    writeFileSync(join(directory, 'tmux'), '', { mode: 0o644 });
     assert.not(isOnPath('tmux'));
     assert.is(missingPackages('gate')[0]!.package, 'tmux');
-    writeFileSync(join(folder, 'other'), '', { mode: 0o755 });
+    writeFileSync(join(directory, 'other'), '', { mode: 0o755 });
     assert.ok(isOnPath('other'));
   }));
 

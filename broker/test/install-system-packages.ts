@@ -13,7 +13,7 @@ import { type Tier, tiers } from './runner/list-test-files.ts';
 interface SystemPackage {
   readonly package: string;
   /**
-   * The command that installs the package into a folder of its own, without the package's name.
+   * The command that installs the package into a directory of its own, without the package's name.
    * Default: apt-get.
    */
   readonly installer?: readonly string[];
@@ -24,18 +24,21 @@ interface SystemPackage {
   readonly why: string;
 }
 
-export const mysqlFolder = '/opt/chasqui-test/mysql';
-export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';
+export const mysqlDirectory = '/opt/chasqui-test/mysql';
+export const mysqlClientDirectory = '/opt/chasqui-test/mysql-client';
 export const galeraLibrary = '/usr/lib/libgalera_smm.so';
-export const prometheusFolder = '/opt/chasqui-test/prometheus';
+export const prometheusDirectory = '/opt/chasqui-test/prometheus';
 export const serverImages = '/opt/chasqui-test/server-disks';
-const celeryFolder = '/opt/chasqui-test/celery';
+const celeryDirectory = '/opt/chasqui-test/celery';
 const celeryLibraries = ['boto3', 'pycurl', 'certifi'];
-export const celeryPython = join(celeryFolder, 'bin/python');
-const generatorFolder = '/opt/chasqui-test/openapi-ts';
-export const clientGenerator = join(generatorFolder, 'node_modules/@hey-api/openapi-ts/bin/run.js');
-const nodeRedFolder = '/opt/chasqui-test/node-red';
-export const nodeRedProgram = join(nodeRedFolder, 'node_modules/node-red/red.js');
+export const celeryPython = join(celeryDirectory, 'bin/python');
+const generatorDirectory = '/opt/chasqui-test/openapi-ts';
+export const clientGenerator = join(
+  generatorDirectory,
+  'node_modules/@hey-api/openapi-ts/bin/run.js',
+);
+const nodeRedDirectory = '/opt/chasqui-test/node-red';
+export const nodeRedProgram = join(nodeRedDirectory, 'node_modules/node-red/red.js');
 
 /** Programs that some test files need, and that are not among the project's npm packages. */
 export const systemPackages: readonly SystemPackage[] = [
@@ -101,11 +104,11 @@ export const systemPackages: readonly SystemPackage[] = [
       'create',
       '--yes',
       '--prefix',
-      mysqlFolder,
+      mysqlDirectory,
       '--channel',
       'conda-forge',
     ],
-    brings: { file: join(mysqlFolder, 'bin/mysqld') },
+    brings: { file: join(mysqlDirectory, 'bin/mysqld') },
     tier: 'release',
     why: 'the tests of stores run it',
   },
@@ -122,11 +125,11 @@ export const systemPackages: readonly SystemPackage[] = [
       'create',
       '--yes',
       '--prefix',
-      mysqlClientFolder,
+      mysqlClientDirectory,
       '--channel',
       'conda-forge',
     ],
-    brings: { file: join(mysqlClientFolder, 'bin/mysqldump') },
+    brings: { file: join(mysqlClientDirectory, 'bin/mysqldump') },
     tier: 'release',
     why: 'it backs up and restores a store',
   },
@@ -137,11 +140,11 @@ export const systemPackages: readonly SystemPackage[] = [
       'create',
       '--yes',
       '--prefix',
-      prometheusFolder,
+      prometheusDirectory,
       '--channel',
       'conda-forge',
     ],
-    brings: { file: join(prometheusFolder, 'bin/prometheus') },
+    brings: { file: join(prometheusDirectory, 'bin/prometheus') },
     tier: 'release',
     why: 'it evaluates the alert rules',
   },
@@ -189,12 +192,12 @@ export const systemPackages: readonly SystemPackage[] = [
       'create',
       '--yes',
       '--prefix',
-      celeryFolder,
+      celeryDirectory,
       '--channel',
       'conda-forge',
       ...celeryLibraries,
     ],
-    brings: { file: join(celeryFolder, 'bin/celery') },
+    brings: { file: join(celeryDirectory, 'bin/celery') },
     tier: 'release',
     why: 'it uses a node through SQS over TLS',
   },
@@ -225,7 +228,7 @@ export const systemPackages: readonly SystemPackage[] = [
       'npm',
       'install',
       '--prefix',
-      generatorFolder,
+      generatorDirectory,
       '--ignore-scripts',
       '--no-audit',
       'typescript@5.9.3',
@@ -240,7 +243,7 @@ export const systemPackages: readonly SystemPackage[] = [
       'npm',
       'install',
       '--prefix',
-      nodeRedFolder,
+      nodeRedDirectory,
       '--ignore-scripts',
       '--no-audit',
       '--omit=optional',

@@ -19,7 +19,7 @@ import { processIsAlive } from './rig/process-is-alive.ts';
 import { waitUntil } from './rig/wait-until.ts';
 
 interface Repository {
-  readonly folder: string;
+  readonly directory: string;
   /** Adds `proto/NAME` and its compiled file. */
   add(name: string, program: string): void;
   addSourceOnly(name: string): void;
@@ -31,16 +31,16 @@ const runner = resolve('dist/broker/test/run-tests.js');
 async function withRepository(
   body: (repository: Repository) => void | Promise<void>,
 ): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'run-tests-'));
-  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
-  writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
+  const directory = mkdtempSync(join(tmpdir(), 'run-tests-'));
+  symlinkSync(resolve('node_modules'), join(directory, 'node_modules'));
+  writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
   const write = (file: string, text: string) => {
-    mkdirSync(dirname(join(folder, file)), { recursive: true });
-    writeFileSync(join(folder, file), text);
+    mkdirSync(dirname(join(directory, file)), { recursive: true });
+    writeFileSync(join(directory, file), text);
   };
   try {
     await body({
-      folder,
+      directory,
       add(name, program) {
         write(`proto/${name}`, '');
         write(
@@ -53,21 +53,21 @@ async function withRepository(
       },
       run(args = [], env = {}) {
         const environment = { ...process.env, CI: '', CHASQUI_INSTALL: 'no', ...env };
-        const output = openSync(join(folder, 'output'), 'w');
+        const output = openSync(join(directory, 'output'), 'w');
         const { status } = spawnSync(process.execPath, [runner, ...args], {
-          cwd: folder,
+          cwd: directory,
           env: environment,
           stdio: ['ignore', output, 'ignore'],
         });
         closeSync(output);
         return {
-          lines: readFileSync(join(folder, 'output'), 'utf8').trimEnd().split('\n'),
+          lines: readFileSync(join(directory, 'output'), 'utf8').trimEnd().split('\n'),
           status,
         };
       },
     });
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 
@@ -159,7 +159,7 @@ test('a fragment that matches nothing is an error, and so is an unknown option',
   }));
 
 test('neighbours share a process, but no settings, and those after a failure get a new one', () =>
-  withRepository(({ add, folder, run }) => {
+  withRepository(({ add, directory, run }) => {
     const noting = (rest: string) => `import fs from 'node:fs';
       test('notes', () => fs.appendFileSync('notes', JSON.stringify({ pid: process.pid, ...process.env }) + '\\n'));
       process.env.LEAK = (process.env.LEAK ?? '') + 'x'; ${rest}`;
@@ -172,7 +172,7 @@ test('neighbours share a process, but no settings, and those after a failure get
       lines.join('\n'),
       /FAIL {2}proto\/b.test.ts +1 passed, 1 failed.*\n.*from proto\/a.test.ts on\)/,
     );
-    const [a, b, c] = readFileSync(join(folder, 'notes'), 'utf8')
+    const [a, b, c] = readFileSync(join(directory, 'notes'), 'utf8')
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line));
@@ -203,7 +203,7 @@ test('a plain run says how many files of the other tiers it has left out', () =>
   }));
 
 test('the file that was slowest starts first', () =>
-  withRepository(({ add, folder, run }) => {
+  withRepository(({ add, directory, run }) => {
     // In the order of their names, the waiting files would fill the pool for ever.
     for (const name of 'abcdefgh') {
       add(`${name}.release.test.ts`, waitingFor(`fs.existsSync('started')`));
@@ -212,7 +212,7 @@ test('the file that was slowest starts first', () =>
       'z.release.test.ts',
       `import fs from 'node:fs'; test('a', () => fs.writeFileSync('started', ''));`,
     );
-    const durations = join(folder, 'broker/test/runner/durations.json');
+    const durations = join(directory, 'broker/test/runner/durations.json');
     mkdirSync(dirname(durations), { recursive: true });
     writeFileSync(
       durations,
@@ -223,12 +223,12 @@ test('the file that was slowest starts first', () =>
   }));
 
 test('with --watch a changed source is built and tested again, and a failed build runs nothing', () =>
-  withRepository(async ({ add, folder }) => {
+  withRepository(async ({ add, directory }) => {
     add('a.test.ts', failing);
-    mkdirSync(join(folder, 'deploy/build'), { recursive: true });
+    mkdirSync(join(directory, 'deploy/build'), { recursive: true });
     const setBuild = (program: string) =>
-      writeFileSync(join(folder, 'deploy/build/build.cjs'), program);
-    const run = spawn(process.execPath, [runner, '--watch'], { cwd: folder });
+      writeFileSync(join(directory, 'deploy/build/build.cjs'), program);
+    const run = spawn(process.execPath, [runner, '--watch'], { cwd: directory });
     let output = '';
     run.stdout.on('data', (text) => (output += text));
     const printed = (what: RegExp) =>
@@ -245,7 +245,7 @@ test('with --watch a changed source is built and tested again, and a failed buil
   }));
 
 test('a signal ends the run, its test files and what they started', () =>
-  withRepository(async ({ add, folder }) => {
+  withRepository(async ({ add, directory }) => {
     add(
       'a.test.ts',
       `import { spawn } from 'node:child_process';
@@ -256,11 +256,11 @@ test('a signal ends the run, its test files and what they started', () =>
         renameSync('draft', 'pid');
       }));`,
     );
-    const run = spawn(process.execPath, [runner], { cwd: folder, stdio: 'ignore' });
-    await waitUntil('the test file runs', () => existsSync(join(folder, 'pid')));
+    const run = spawn(process.execPath, [runner], { cwd: directory, stdio: 'ignore' });
+    await waitUntil('the test file runs', () => existsSync(join(directory, 'pid')));
     run.kill('SIGTERM');
     assert.equal(await once(run, 'exit'), [143, null]);
-    const pid = Number(readFileSync(join(folder, 'pid'), 'utf8'));
+    const pid = Number(readFileSync(join(directory, 'pid'), 'utf8'));
     await waitUntil('its child is gone', () => !processIsAlive(pid));
   }));
 

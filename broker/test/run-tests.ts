@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { installMissingPackages } from './install-system-packages.ts';
 import { isFullMatrix } from './rig/full-matrix.ts';
-import { withTemporaryFolder } from './rig/temporary-folder.ts';
+import { withTemporaryDirectory } from './rig/temporary-folder.ts';
 import { missingPackage } from './rig/test-unless.ts';
 import { patienceMs } from './rig/wait-until.ts';
 import { shareZooKeeper, zookeeperPackages } from './rig/with-zookeeper.ts';
@@ -138,9 +138,9 @@ async function main(): Promise<void> {
   }
   installMissingPackages(tiers.findLast((tier) => files.some((file) => file.tier === tier))!);
   const signal = abortOnSignals();
-  await withTemporaryFolder((folder) => {
+  await withTemporaryDirectory((directory) => {
     const run = (until: AbortSignal) =>
-      runAndReport(request, process.env.NODE_COMPILE_CACHE ?? folder, until);
+      runAndReport(request, process.env.NODE_COMPILE_CACHE ?? directory, until);
     return request.watch ? runOnEachChange(run, signal) : run(signal);
   });
 }

@@ -317,7 +317,7 @@ test('a swap, a conditional spread and a computed list are not packed lines', ()
   }
 });
 
-test('the repository has the agreed top-level folders and no others', () => {
+test('the repository has the agreed top-level directories and no others', () => {
   const agreed = [
     'tui',
     'broker',
@@ -331,11 +331,11 @@ test('the repository has the agreed top-level folders and no others', () => {
     '.github',
   ];
   const listed = execFileSync('git', ['ls-files', '-z'], { encoding: 'utf8' }).split('\0');
-  const folders = new Set(
+  const directories = new Set(
     listed.filter((path) => path.includes('/')).map((path) => path.split('/')[0]!),
   );
-  assert.ok(folders.has('broker'), 'git lists the files');
-  expectNone([...folders].filter((folder) => !agreed.includes(folder)));
+  assert.ok(directories.has('broker'), 'git lists the files');
+  expectNone([...directories].filter((directory) => !agreed.includes(directory)));
 });
 
 test.run();

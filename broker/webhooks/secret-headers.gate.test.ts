@@ -39,8 +39,8 @@ const withScene = (body: (scene: Scene) => Promise<void>, settings = {}) =>
   );
 
 test('headers come from options or a file, stay through other changes, and are replaced as a whole', () =>
-  withScene(async ({ run, create, pushed, folder }) => {
-    const file = join(folder, 'headers');
+  withScene(async ({ run, create, pushed, directory }) => {
+    const file = join(directory, 'headers');
     writeFileSync(file, `\ufeffAuthorization: Basic a:b==\r\n\r\nX-Shop=7\r\n`);
     await run(`${create} --webhook-header @${file} --webhook-header X-More:1`);
     await run('queue update q --lease 1m');

@@ -22,8 +22,8 @@ interface Scene {
 const withScene = (body: (scene: Scene) => Promise<void>, settings = {}) =>
   withTarget((target) =>
     withCommands(
-      async ({ run, folder }) => {
-        await run(['login', '--data', join(folder, 'data'), '--context', 'admin']);
+      async ({ run, directory }) => {
+        await run(['login', '--data', join(directory, 'data'), '--context', 'admin']);
         await run('context use ana');
         await run('queue create q --private yes --max-attempts 1');
         const admin = async (command: string, stdin = '') => {

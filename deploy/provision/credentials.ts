@@ -88,6 +88,6 @@ function signCertificates(servers: readonly Server[]): void {
   }
 
   for (const { name, address, host } of servers) {
-    makeDevCertificates({ folder: 'certs', nodes: [name], hosts: [address, host], now });
+    makeDevCertificates({ directory: 'certs', nodes: [name], hosts: [address, host], now });
   }
 }

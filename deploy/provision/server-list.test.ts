@@ -2,15 +2,15 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { readServerList } from './server-list.ts';
 
 /** Reads a list in which URL stands for a file with this URL. */
 const read = (list: string, url = 'mysql://db/one') =>
-  withTemporaryFolder((folder) => {
-    writeFileSync(join(folder, 'url'), url);
-    writeFileSync(join(folder, 'servers.txt'), list.replaceAll('URL', join(folder, 'url')));
-    return readServerList(join(folder, 'servers.txt'));
+  withTemporaryDirectory((directory) => {
+    writeFileSync(join(directory, 'url'), url);
+    writeFileSync(join(directory, 'servers.txt'), list.replaceAll('URL', join(directory, 'url')));
+    return readServerList(join(directory, 'servers.txt'));
   });
 
 const threeOn = (store: string) => `n1 a ${store}\nn2 b ${store}\nn3 c ${store}`;

@@ -12,10 +12,10 @@ const load = (file: string) => createRequire(import.meta.url)(resolve('deploy/bu
 
 /** The installer of `npm start`. A release gets the same libraries and the same Node. */
 const installer: {
-  installPackages(folder: string): Promise<void>;
-  downloadNode(folder: string, platform: Platform): Promise<void>;
-  keepOnlyPlatform(folder: string, platform: Platform): void;
-  linkNode(folder: string): void;
+  installPackages(directory: string): Promise<void>;
+  downloadNode(directory: string, platform: Platform): Promise<void>;
+  keepOnlyPlatform(directory: string, platform: Platform): void;
+  linkNode(directory: string): void;
 } = { ...load('install-runtime.cjs'), ...load('download-node.cjs') };
 
 const copiedFiles = [
@@ -38,10 +38,10 @@ const notShipped =
   /\.test\.|\.d\.ts$|\/(?:test|bench|conformance|statements)\/|^tui\/(?:pictures|reference)\//;
 
 /**
- * Builds the folder `chasqui` for each platform once. It has the layout of a clone, so the systemd
- * unit fits both.
+ * Builds the directory `chasqui` for each platform once. It has the layout of a clone, so the
+ * systemd unit fits both.
  */
-export class BrokerFolders {
+export class BrokerDirectories {
   readonly #work: string;
   readonly #built = new Map<Platform, Promise<string>>();
   #libraries: Promise<void> | undefined;
@@ -58,26 +58,26 @@ export class BrokerFolders {
   }
 
   async #build(platform: Platform): Promise<string> {
-    const folder = join(this.#work, platform, 'chasqui');
+    const directory = join(this.#work, platform, 'chasqui');
     const libraries = join(this.#work, 'libraries');
     this.#libraries ??= installer.installPackages(libraries);
     await Promise.all([
       this.#libraries,
-      installer.downloadNode(join(folder, 'node_modules/node'), platform),
+      installer.downloadNode(join(directory, 'node_modules/node'), platform),
     ]);
-    cpSync(join(libraries, 'node_modules'), join(folder, 'node_modules'), {
+    cpSync(join(libraries, 'node_modules'), join(directory, 'node_modules'), {
       recursive: true,
       verbatimSymlinks: true,
     });
-    installer.keepOnlyPlatform(folder, platform);
-    installer.linkNode(folder);
-    copyProgram(folder);
+    installer.keepOnlyPlatform(directory, platform);
+    installer.linkNode(directory);
+    copyProgram(directory);
     if (platform.startsWith('linux')) {
-      copyGccLibraries(join(folder, 'lib'), platform);
+      copyGccLibraries(join(directory, 'lib'), platform);
     }
     // The service's user must be able to read the files, whatever the umask of the build was.
-    await run('chmod', '-R', 'go+rX,go-w', folder);
-    return folder;
+    await run('chmod', '-R', 'go+rX,go-w', directory);
+    return directory;
   }
 }
 
@@ -94,7 +94,7 @@ function withLinkedFiles(paths: readonly string[]): Set<string> {
   return all;
 }
 
-function copyProgram(folder: string): void {
+function copyProgram(directory: string): void {
   // Listed by their sources, because dist/ may still contain deleted files.
   const sources = globSync(sourceFiles).filter((path) => !notShipped.test(path));
   const compiled = [
@@ -102,14 +102,14 @@ function copyProgram(folder: string): void {
     ...globSync('proto/generated/*.js'),
   ];
   for (const path of compiled) {
-    writeFile(join(folder, 'dist', path), readCompiled(join('dist', path)));
+    writeFile(join(directory, 'dist', path), readCompiled(join('dist', path)));
   }
   for (const path of withLinkedFiles(globSync(copiedFiles))) {
-    cpSync(path, join(folder, path));
+    cpSync(path, join(directory, path));
   }
   const { version, license, exports } = manifest;
   writeFile(
-    join(folder, 'package.json'),
+    join(directory, 'package.json'),
     toJson({ name: 'chasqui', version, license, type: 'module', exports }),
   );
 }

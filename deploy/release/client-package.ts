@@ -1,6 +1,6 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { manifest, packFolder, readCompiled, run, toJson, writeFile } from './files.ts';
+import { manifest, packDirectory, readCompiled, run, toJson, writeFile } from './files.ts';
 
 /** The package's entry points, each with its name in the repository's own `exports`. */
 const entryNames = { '.': './client', './browser': './browser' };
@@ -19,7 +19,7 @@ const relativeImport = /(?:\bfrom |\bimport[ (])(["'])(\.[^"']*)\.[jt]s\1/g;
  * with types.
  */
 export async function packClient(work: string, file: string): Promise<void> {
-  const folder = join(work, 'client', 'package');
+  const directory = join(work, 'client', 'package');
   const commonJs = join(work, 'commonjs');
   await run(
     process.execPath,
@@ -30,20 +30,20 @@ export async function packClient(work: string, file: string): Promise<void> {
     commonJs,
   );
   for (const module of importedModules('.js')) {
-    writeFile(join(folder, 'esm', `${module}.js`), readCompiled(`dist/${module}.js`));
-    writeFile(join(folder, 'cjs', `${module}.js`), readCompiled(join(commonJs, `${module}.js`)));
+    writeFile(join(directory, 'esm', `${module}.js`), readCompiled(`dist/${module}.js`));
+    writeFile(join(directory, 'cjs', `${module}.js`), readCompiled(join(commonJs, `${module}.js`)));
   }
   for (const format of ['esm', 'cjs']) {
     for (const module of importedModules('.d.ts')) {
-      writeFile(join(folder, format, `${module}.d.ts`), standaloneTypes(module));
+      writeFile(join(directory, format, `${module}.d.ts`), standaloneTypes(module));
     }
-    cpSync('dist/deploy/release/schema-types.d.ts', join(folder, format, 'schema-types.d.ts'));
+    cpSync('dist/deploy/release/schema-types.d.ts', join(directory, format, 'schema-types.d.ts'));
   }
-  writeFile(join(folder, 'cjs/package.json'), toJson({ type: 'commonjs' }));
-  writeFile(join(folder, 'package.json'), toJson(clientManifest()));
-  cpSync('deploy/release/client-readme.md', join(folder, 'README.md'));
-  cpSync('LICENSE', join(folder, 'LICENSE'));
-  await packFolder(folder, file);
+  writeFile(join(directory, 'cjs/package.json'), toJson({ type: 'commonjs' }));
+  writeFile(join(directory, 'package.json'), toJson(clientManifest()));
+  cpSync('deploy/release/client-readme.md', join(directory, 'README.md'));
+  cpSync('LICENSE', join(directory, 'LICENSE'));
+  await packDirectory(directory, file);
 }
 
 /**

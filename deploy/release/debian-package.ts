@@ -7,16 +7,16 @@ import { manifest, run, writeFile } from './files.ts';
 const settingsFile = '/etc/chasqui/chasqui.env';
 const readTemplate = (name: string) => readFileSync(`deploy/release/debian/${name}`, 'utf8');
 
-/** Packs the broker's folder as /opt/chasqui, with the command, the service and its settings. */
+/** Packs the broker's directory as /opt/chasqui, with the command, the service and its settings. */
 export async function packDebian(
-  folder: string,
+  directory: string,
   arch: 'x64' | 'arm64',
   file: string,
 ): Promise<void> {
-  const root = join(dirname(folder), 'debian');
+  const root = join(dirname(directory), 'debian');
   process.umask(0o022);
   mkdirSync(join(root, 'opt'), { recursive: true });
-  await run('cp', '-R', '-P', '-p', folder, join(root, 'opt'));
+  await run('cp', '-R', '-P', '-p', directory, join(root, 'opt'));
   // The package depends on the system's libraries.
   rmSync(join(root, 'opt/chasqui/lib'), { recursive: true });
   mkdirSync(join(root, 'usr/bin'), { recursive: true });

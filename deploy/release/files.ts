@@ -12,7 +12,7 @@ interface Manifest {
 }
 
 /**
- * The repository's package.json. A release runs in the repository's folder, as every npm script
+ * The repository's package.json. A release runs in the repository's directory, as every npm script
  * does.
  */
 export const manifest: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -24,7 +24,7 @@ export async function run(program: string, ...args: readonly string[]): Promise<
   });
 }
 
-/** Writes a file and creates its folders. */
+/** Writes a file and creates its directories. */
 export function writeFile(path: string, text: string, mode = 0o644): void {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text, { mode });
@@ -37,8 +37,8 @@ export function readCompiled(path: string): string {
   return readFileSync(path, 'utf8').replace(/^\/\/# sourceMappingURL=.*$/m, '');
 }
 
-/** Writes a .tar.gz that contains `folder`. */
-export function packFolder(folder: string, file: string): Promise<void> {
+/** Writes a .tar.gz that contains `directory`. */
+export function packDirectory(directory: string, file: string): Promise<void> {
   // Without the last two options, macOS adds each file's extended attributes.
   const ownedByRoot =
     process.platform === 'darwin'
@@ -51,7 +51,7 @@ export function packFolder(folder: string, file: string): Promise<void> {
     ...ownedByRoot,
     '--numeric-owner',
     '-C',
-    dirname(folder),
-    basename(folder),
+    dirname(directory),
+    basename(directory),
   );
 }

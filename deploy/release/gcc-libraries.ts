@@ -31,11 +31,12 @@ function findLibrary(name: string, arch: string): { file: string; source: string
 }
 
 /**
- * Copies GCC's runtime libraries from this machine into `folder`, with their licence. Each library
- * gets a folder of its own, so that the launcher can add only the missing ones to the search path.
+ * Copies GCC's runtime libraries from this machine into `directory`, with their licence. Each
+ * library gets a directory of its own, so that the launcher can add only the missing ones to the
+ * search path.
  */
-export function copyGccLibraries(folder: string, platform: string): void {
-  mkdirSync(folder);
+export function copyGccLibraries(directory: string, platform: string): void {
+  mkdirSync(directory);
   const arch = platform === 'linux-x64' ? 'amd64' : 'arm64';
   const libraries = packageNames.flatMap((name) => findLibrary(name, arch) ?? []);
   const licences = ['/usr/share/doc/libgcc-s1/copyright', '/usr/share/common-licenses/GPL-3'];
@@ -47,10 +48,10 @@ export function copyGccLibraries(folder: string, platform: string): void {
     return;
   }
   for (const { file } of libraries) {
-    cpSync(realpathSync(file), join(folder, basename(file).split('.')[0]!, basename(file)));
+    cpSync(realpathSync(file), join(directory, basename(file).split('.')[0]!, basename(file)));
   }
   for (const file of licences) {
-    cpSync(file, join(folder, basename(file)));
+    cpSync(file, join(directory, basename(file)));
   }
   const lines = [
     'These are unchanged runtime libraries of GCC. Chasqui uses one only if the system lacks it.',
@@ -58,5 +59,5 @@ export function copyGccLibraries(folder: string, platform: string): void {
     'They come from these packages. The sources are at https://snapshot.debian.org, or https://launchpad.net/ubuntu.',
     ...libraries.map(({ source }) => `- ${source}`),
   ];
-  writeFile(join(folder, 'README'), `${lines.join('\n')}\n`);
+  writeFile(join(directory, 'README'), `${lines.join('\n')}\n`);
 }

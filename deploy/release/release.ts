@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { isOnPath } from '../../tui/commands/up/cluster/install-debian-packages.ts';
-import { BrokerFolders, platforms } from './broker-folders.ts';
+import { BrokerDirectories, platforms } from './broker-folders.ts';
 import { packClient } from './client-package.ts';
 import { packDebian } from './debian-package.ts';
-import { packFolder, writeFile } from './files.ts';
+import { packDirectory, writeFile } from './files.ts';
 
 interface Package {
   /** The file name. It has no version, so that the commands in the manual stay true. */
@@ -18,14 +18,14 @@ interface Package {
 }
 
 function listPackages(work: string): Package[] {
-  const folders = new BrokerFolders(work);
+  const directories = new BrokerDirectories(work);
   const archives = platforms.map((platform) => ({
     name: `chasqui-${platform}.tar.gz`,
-    pack: async (file: string) => packFolder(await folders.of(platform), file),
+    pack: async (file: string) => packDirectory(await directories.of(platform), file),
   }));
   const debians = (['x64', 'arm64'] as const).map((arch) => ({
     name: `chasqui-linux-${arch}.deb`,
-    pack: async (file: string) => packDebian(await folders.of(`linux-${arch}`), arch, file),
+    pack: async (file: string) => packDebian(await directories.of(`linux-${arch}`), arch, file),
   }));
   return [
     { name: 'chasqui-client.tgz', pack: (file) => packClient(work, file) },
@@ -59,14 +59,14 @@ function selectPackages(all: readonly Package[], words: readonly string[]): Pack
   return others;
 }
 
-/** Writes the checksums of all packages in `folder`, also of those from an earlier run. */
-function writeChecksums(folder: string, all: readonly Package[]): void {
-  const built = all.filter(({ name }) => existsSync(join(folder, name)));
+/** Writes the checksums of all packages in `directory`, also of those from an earlier run. */
+function writeChecksums(directory: string, all: readonly Package[]): void {
+  const built = all.filter(({ name }) => existsSync(join(directory, name)));
   const lines = built.map(({ name }) => {
-    const bytes = readFileSync(join(folder, name));
+    const bytes = readFileSync(join(directory, name));
     return `${createHash('sha256').update(bytes).digest('hex')}  ${name}\n`;
   });
-  writeFile(join(folder, 'SHA256SUMS'), lines.join(''));
+  writeFile(join(directory, 'SHA256SUMS'), lines.join(''));
 }
 
 async function release(work: string): Promise<void> {

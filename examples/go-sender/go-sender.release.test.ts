@@ -2,23 +2,23 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
 import { withBadDay } from '../test/bad-day.ts';
 
 const test = testUnless(missingPackage('golang-go'));
 
-async function build(folder: string): Promise<string> {
-  const program = join(folder, 'send');
-  const env = { PATH: process.env.PATH, HOME: folder, CGO_ENABLED: '0' };
+async function build(directory: string): Promise<string> {
+  const program = join(directory, 'send');
+  const env = { PATH: process.env.PATH, HOME: directory, CGO_ENABLED: '0' };
   await promisify(execFile)('go', ['build', '-o', program, 'examples/go-sender/send.go'], { env });
   return program;
 }
 
 test('the Go sender stores a message once through a crash, a lost answer and a full queue', () =>
-  withTemporaryFolder(async (folder) => {
-    const program = await build(folder);
+  withTemporaryDirectory(async (directory) => {
+    const program = await build(directory);
     await withBadDay(async (day) => {
       await day.admin.queues.create({ name: 'jobs', maxLength: 3, maxBytes: 4_000 });
       await day.allow('jobs', 'publish');

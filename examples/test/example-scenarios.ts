@@ -16,7 +16,7 @@ async function withExamples(
     node: NodeUnderTest,
     token: string,
   ) => Promise<void>,
-  store?: (folder: string) => string,
+  store?: (directory: string) => string,
 ): Promise<void> {
   await withNode(async (node) => {
     const token = await node.tokenOf('ada');
@@ -91,7 +91,7 @@ const scenarios: Readonly<Record<string, (fileOf: FileOf) => Promise<void>>> = {
         events.interrupt();
         assert.is(await events.end(), 0, events.output);
       },
-      (folder) => `sqlite:${folder}/chasqui.db`,
+      (directory) => `sqlite:${directory}/chasqui.db`,
     ),
 
   'the worker pays what it can, tries again what failed, and leaves the rest as dead letters': (

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../broker/main.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings, withNode } from '../../broker/test/rig/with-node.ts';
 import { register } from '../../storage-adapters/conformance/conformance.ts';
 import type { StorageAdapter } from '../../storage-adapters/storage-adapter.ts';
@@ -16,7 +16,7 @@ import { connect } from '../../tui/client/client.ts';
 interface Plugins {
   /** Returns the path of a plugin. */
   readonly fileOf: (name: 'custom-store' | 'custom-listener') => string;
-  readonly LogStore: new (folder: string) => StorageAdapter;
+  readonly LogStore: new (directory: string) => StorageAdapter;
 }
 
 /** Registers the tests of the example plugins, including the store conformance suite. */
@@ -24,10 +24,10 @@ export function testPlugins(title: string, { fileOf, LogStore }: Plugins): void 
   testStore(title, LogStore);
 
   test(`${title}: a node with a custom store keeps its data over a restart`, () =>
-    withTemporaryFolder(async (folder) => {
-      const settings = testNodeSettings(join(folder, 'data'), {
-        plugins: [copyInto(folder, fileOf('custom-store'))],
-        store: `log:${join(folder, 'log')}`,
+    withTemporaryDirectory(async (directory) => {
+      const settings = testNodeSettings(join(directory, 'data'), {
+        plugins: [copyInto(directory, fileOf('custom-store'))],
+        store: `log:${join(directory, 'log')}`,
       });
       let token = '';
       for (const round of [1, 2]) {
@@ -53,10 +53,10 @@ export function testPlugins(title: string, { fileOf, LogStore }: Plugins): void 
     }));
 
   test(`${title}: a custom protocol shares its queues with REST`, () =>
-    withTemporaryFolder((folder) =>
+    withTemporaryDirectory((directory) =>
       withNode(
         {
-          plugins: [copyInto(folder, fileOf('custom-listener'))],
+          plugins: [copyInto(directory, fileOf('custom-listener'))],
           listen: ['http://127.0.0.1:0', 'lines://127.0.0.1:0'],
         },
         async ({ address, running, token }) => {
@@ -90,11 +90,11 @@ function testStore(title: string, LogStore: Plugins['LogStore']): void {
     name: `${title}: custom store`,
     findsDamage: 'at the start',
     open: (body) =>
-      withTemporaryFolder((folder) =>
+      withTemporaryDirectory((directory) =>
         body({
-          createAdapter: () => new LogStore(folder),
+          createAdapter: () => new LogStore(directory),
           async flipBit(bytes) {
-            const path = join(folder, 'changes.log');
+            const path = join(directory, 'changes.log');
             const log = readFileSync(path);
             const at = log.indexOf(bytes);
             log[at + (bytes.length >> 1)]! ^= 4;
@@ -106,9 +106,9 @@ function testStore(title: string, LogStore: Plugins['LogStore']): void {
   });
 }
 
-/** Copies a plugin out of the clone, to a folder where nothing is installed. */
-function copyInto(folder: string, file: string): string {
-  const copy = join(folder, basename(file));
+/** Copies a plugin out of the clone, to a directory where nothing is installed. */
+function copyInto(directory: string, file: string): string {
+  const copy = join(directory, basename(file));
   copyFileSync(file, copy);
   return copy;
 }

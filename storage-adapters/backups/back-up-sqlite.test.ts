@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import { diskFreeBytesSync } from '../dialects/disk-space.ts';
@@ -14,9 +14,9 @@ import { backUpSqlite } from './back-up-sqlite.ts';
 const quietly = { signal: new AbortController().signal, onProgress: () => {} };
 
 test('a backup has no free pages, and neither it nor a store from an earlier version keeps them later', () =>
-  withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'store.db');
-    const backup = join(folder, 'backup.db');
+  withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'store.db');
+    const backup = join(directory, 'backup.db');
     const earlier = new Database(path);
     earlier.exec(
       'pragma auto_vacuum = NONE; create table knex_migrations (id integer); drop table knex_migrations',
@@ -41,9 +41,9 @@ test('a backup has no free pages, and neither it nor a store from an earlier ver
   }));
 
 test('a node that starts after a crash tells a backup to end, and waits for that', () =>
-  withTemporaryFolder(async (folder) => {
-    const before = join(folder, 'before.db');
-    const path = join(folder, 'crashed.db');
+  withTemporaryDirectory(async (directory) => {
+    const before = join(directory, 'before.db');
+    const path = join(directory, 'crashed.db');
     const running = openStorage(`sqlite:${before}`);
     await running.open();
     await running.append([sampleBatch({ partition: 1, from: 0 })]);
@@ -66,9 +66,9 @@ test('a node that starts after a crash tells a backup to end, and waits for that
   }));
 
 test('a backup ends when the write-ahead log has grown too large for the free space, and the store goes on', () =>
-  withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'store.db');
-    const backup = join(folder, 'backup.db');
+  withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'store.db');
+    const backup = join(directory, 'backup.db');
     const adapter = openStorage(`sqlite:${path}`);
     await adapter.open();
     await adapter.append([sampleBatch({ partition: 1, from: 0 })]);
@@ -76,23 +76,23 @@ test('a backup ends when the write-ahead log has grown too large for the free sp
     // SQLite ignores the zeros, which take no space.
     truncateSync(`${path}-wal`, 2 * diskFreeBytesSync(path) + walFileBytesMax + 1);
     assert.match(await copying.then(String, String), 'would fill its disk');
-    assert.not.match(readdirSync(folder).join(), 'backup.db');
+    assert.not.match(readdirSync(directory).join(), 'backup.db');
     await backUpSqlite(path, backup, quietly); // A long log that no longer grows is no reason.
     await adapter.append([sampleBatch({ partition: 1, from: 1 })]);
     await adapter.close();
   }));
 
 test('a backup that is given up leaves nothing behind', () =>
-  withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'store.db');
-    const backup = join(folder, 'backup.db');
+  withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'store.db');
+    const backup = join(directory, 'backup.db');
     const adapter = openStorage(`sqlite:${path}`);
     await adapter.open();
     await adapter.close();
     const signal = AbortSignal.abort(new Error('enough'));
     const refused = await backUpSqlite(path, backup, { ...quietly, signal }).then(String, String);
     assert.match(refused, 'enough');
-    assert.not.match(readdirSync(folder).join(), 'backup.db');
+    assert.not.match(readdirSync(directory).join(), 'backup.db');
   }));
 
 test.run();

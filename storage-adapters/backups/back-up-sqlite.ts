@@ -53,7 +53,7 @@ export async function backUpSqlite(
 
 /**
  * Copies a backup, or the store of a stopped node, to the new file `to`. The source stays
- * unchanged, and its folder may be read-only.
+ * unchanged, and its directory may be read-only.
  */
 export async function copyStoppedSqlite(
   path: string,

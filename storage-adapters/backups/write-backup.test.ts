@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { writeBackup } from './write-backup.ts';
 
 const quietly = { signal: new AbortController().signal, onProgress: () => {} };
@@ -28,20 +28,20 @@ async function beginBackup(to: string, text: string) {
 }
 
 test('a second backup to the same name is refused, and the first publishes its own draft', () =>
-  withTemporaryFolder(async (folder) => {
-    const to = join(folder, 'new.db');
+  withTemporaryDirectory(async (directory) => {
+    const to = join(directory, 'new.db');
     const first = await beginBackup(to, 'first');
     assert.match(await beginBackup(to, 'second').then(String, String), 'Another backup is writing');
-    await (await beginBackup(join(folder, 'other.db'), 'other')).finish();
+    await (await beginBackup(join(directory, 'other.db'), 'other')).finish();
     assert.is(readFileSync(`${to}.unfinished`, 'utf8'), 'first');
 
     await first.finish();
     assert.is(readFileSync(to, 'utf8'), 'first');
-    assert.equal(readdirSync(folder).sort(), ['new.db', 'other.db']);
+    assert.equal(readdirSync(directory).sort(), ['new.db', 'other.db']);
   }));
 
 test('a backup deletes the killed drafts in its directory, whatever their names, and nothing else', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const others = ['monday.db', 'notes.20270104.unfinished', 'other.db.unfinished'];
     const killed = [
       'monday.db.unfinished',
@@ -50,11 +50,11 @@ test('a backup deletes the killed drafts in its directory, whatever their names,
       'today.db.unfinished',
     ];
     for (const name of [...others, ...killed]) {
-      writeFileSync(join(folder, name), '');
+      writeFileSync(join(directory, name), '');
     }
 
-    await (await beginBackup(join(folder, 'today.db'), 'today')).finish();
-    assert.equal(readdirSync(folder).sort(), [...others, 'today.db']);
+    await (await beginBackup(join(directory, 'today.db'), 'today')).finish();
+    assert.equal(readdirSync(directory).sort(), [...others, 'today.db']);
   }));
 
 test.run();

@@ -3,7 +3,7 @@ import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import Database from 'better-sqlite3';
-import { sqliteError, syncFolder } from '../dialects/sqlite-connection.ts';
+import { sqliteError, syncDirectory } from '../dialects/sqlite-connection.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { BackupRoom, type StoreDisk } from './backup-room.ts';
 import { createDraft, deleteKilledDrafts } from './draft.ts';
@@ -42,11 +42,11 @@ export function requireNewFile(to: string): void {
     throw new StorageError('invalid', `There is a file at ${to} already; name another one.`);
   }
 
-  const folder = dirname(to);
-  if (!existsSync(folder)) {
+  const directory = dirname(to);
+  if (!existsSync(directory)) {
     throw new StorageError(
       'invalid',
-      `There is no directory ${folder} to write to: make it first.`,
+      `There is no directory ${directory} to write to: make it first.`,
     );
   }
 }
@@ -77,7 +77,7 @@ export async function writeBackup(
   options.signal.throwIfAborted();
 
   renameSync(draft.path, to);
-  syncFolder(dirname(to));
+  syncDirectory(dirname(to));
 }
 
 /** Runs the copy, reports its progress, and ends it when a check fails. */

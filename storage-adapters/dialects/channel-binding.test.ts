@@ -5,7 +5,7 @@ import { TLSSocket } from 'node:tls';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { refusal } from '../test/with-store.ts';
 
 /** A message of PostgreSQL's protocol that asks for a kind of login. */
@@ -26,8 +26,10 @@ const unboundLogins = {
 
 /** Opens a store on a mock server that offers `login`. Returns the error and the reply. */
 function tryLogin(login: Buffer): Promise<{ message: string; reply: string }> {
-  return withTemporaryFolder(async (folder) => {
-    const files = makeDevCertificates({ folder, nodes: ['db'], now: Date.now() }).nodes.get('db')!;
+  return withTemporaryDirectory(async (directory) => {
+    const files = makeDevCertificates({ directory, nodes: ['db'], now: Date.now() }).nodes.get(
+      'db',
+    )!;
     const tls = { isServer: true, cert: readFileSync(files.cert), key: readFileSync(files.key) };
     const closed = Promise.withResolvers<void>();
     let reply = '';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch } from '../conformance/sample-rows.ts';
 import { KnexStorageAdapter } from '../knex-storage-adapter.ts';
@@ -11,8 +11,8 @@ import { SqliteDialect } from './sqlite.ts';
 
 for (const size of [100, 50_000]) {
   test(`a deleted row of ${size} bytes leaves the store's file and its write-ahead log`, () =>
-    withTemporaryFolder(async (folder) => {
-      const path = join(folder, 'store.db');
+    withTemporaryDirectory(async (directory) => {
+      const path = join(directory, 'store.db');
       const isOnDisk = () =>
         [path, `${path}-wal`].some((file) => readFileSync(file).includes('a secret'));
       const adapter = new KnexStorageAdapter(new SqliteDialect(path, 0));

@@ -34,8 +34,8 @@ import type { Database as Connection } from 'better-sqlite3';
 import type { DiskFacts } from '../storage-adapter.ts';
 
 /**
- * Blocks are counted in `frsize`, which older Nodes lack. On a shared folder of Docker, `bsize` is
- * far larger.
+ * Blocks are counted in `frsize`, which older Nodes lack. On a shared directory of Docker, `bsize`
+ * is far larger.
  */
 const blockBytesOf = ({ bsize, frsize = bsize }: StatsFs): number => frsize;
 const freeBytesOf = (stats: StatsFs): number => stats.bavail * blockBytesOf(stats);

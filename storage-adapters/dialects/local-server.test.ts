@@ -3,7 +3,7 @@ import { mkdirSync, renameSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { lacksLinux, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { type Endpoint, locateServer, type ServerFiles, unknownBecause } from './local-server.ts';
 
@@ -17,7 +17,7 @@ interface Scene {
 /** Runs `body` with a connection to a server in this process, and the truth about that server. */
 function withServer(body: (scene: Scene) => Promise<void>): Promise<void> {
   const startedAt = Date.now() - 1_000;
-  return withTemporaryFolder(async (directory) => {
+  return withTemporaryDirectory(async (directory) => {
     mkdirSync(join(directory, 'store'));
     const socket = join(directory, 'socket');
     const onSocket = await listening(createServer().listen(socket));

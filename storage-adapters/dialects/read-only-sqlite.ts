@@ -20,7 +20,7 @@ import { SqliteSession } from './sqlite-session.ts';
 const durability = { journal_mode: 'wal', synchronous: 'FULL' };
 
 /**
- * Reads a backup, or the SQLite file of a stopped node. It changes nothing, so the folder may be
+ * Reads a backup, or the SQLite file of a stopped node. It changes nothing, so the directory may be
  * read-only.
  */
 export class ReadOnlySqlite implements Dialect {

@@ -500,7 +500,7 @@ export class ServerDialect implements Dialect {
       });
       await connection.close();
     };
-    // If this fails, the node's data folder still remembers the loss.
+    // If this fails, the node's data directory still remembers the loss.
     await this.#retries.run(record, { mayPass: isOutage }).catch(() => {});
     return loss;
   }

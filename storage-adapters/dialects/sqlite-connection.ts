@@ -398,12 +398,12 @@ export function requireDatabase(path: string): void {
   }
 }
 
-/** Syncs a folder, so that the file names in it survive a power cut. */
-export function syncFolder(folder: string): void {
+/** Syncs a directory, so that the file names in it survive a power cut. */
+export function syncDirectory(directory: string): void {
   if (process.platform === 'win32') {
-    return; // Folders cannot be opened there.
+    return; // Directories cannot be opened there.
   }
-  const handle = openSync(folder, 'r');
+  const handle = openSync(directory, 'r');
   try {
     fsyncSync(handle);
   } finally {

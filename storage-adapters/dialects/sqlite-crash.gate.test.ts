@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import { ChildProgram } from '../test/child-program.ts';
 import { verifyKilledStore, withStore } from '../test/verify-killed-store.ts';
 
 const withUrl = (body: (url: string) => Promise<void>) =>
-  withTemporaryFolder((folder) => body(`sqlite:${join(folder, 'store.db')}`));
+  withTemporaryDirectory((directory) => body(`sqlite:${join(directory, 'store.db')}`));
 
 test('after SIGKILL at any instant, all confirmed writes exist and none is partial', () =>
   withUrl(async (url) => {

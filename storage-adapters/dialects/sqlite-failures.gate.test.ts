@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import { assertCode } from '../conformance/suite.ts';
 import { bootsMax } from '../known-boots.ts';
@@ -13,7 +13,7 @@ import { ChildProgram } from '../test/child-program.ts';
 import { configureWriter, readDurability } from './sqlite-connection.ts';
 
 const withPath = (body: (path: string) => Promise<void>) =>
-  withTemporaryFolder((folder) => body(join(folder, 'store.db')));
+  withTemporaryDirectory((directory) => body(join(directory, 'store.db')));
 
 /** Creates a store with some rows in partition 1, and closes it. */
 async function makeStore(path: string): Promise<void> {
@@ -260,8 +260,8 @@ test('a segment whose lengths contradict each other is `corrupt`', () =>
       "bodies = x'00'",
       'last_offset = last_offset + 1',
     ]) {
-      await withTemporaryFolder(async (folder) => {
-        const other = join(folder, 'store.db');
+      await withTemporaryDirectory(async (directory) => {
+        const other = join(directory, 'store.db');
         await makeStore(other);
         tamper(
           other,

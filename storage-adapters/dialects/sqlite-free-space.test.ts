@@ -3,12 +3,12 @@ import { syncBuiltinESMExports } from 'node:module';
 import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { openStorage } from '../open-storage.ts';
 
 test('free space is counted in fragments, or in blocks if Node reports no fragment size', () =>
-  withTemporaryFolder(async (folder) => {
-    const adapter = await openStorage(`sqlite:${folder}/store.db`);
+  withTemporaryDirectory(async (directory) => {
+    const adapter = await openStorage(`sqlite:${directory}/store.db`);
     await adapter.open();
     try {
       for (const sizes of [{ bsize: 2 ** 20, frsize: 4_096 }, { bsize: 4_096 }]) {

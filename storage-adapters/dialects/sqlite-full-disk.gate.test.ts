@@ -19,12 +19,15 @@ import { logBytesOf } from './sqlite-connection.ts';
 import { SqliteThread, type Writer } from './sqlite-thread.ts';
 
 /** An open store on a disk of a few MiB. */
-const withSmallStore = (body: (store: OpenStore, folder: string) => Promise<void>) =>
-  withSmallDisk('6m', (folder) => withStore(folder, (store) => body(store, folder)));
+const withSmallStore = (body: (store: OpenStore, directory: string) => Promise<void>) =>
+  withSmallDisk('6m', (directory) => withStore(directory, (store) => body(store, directory)));
 
-async function withStore(folder: string, body: (store: OpenStore) => Promise<void>): Promise<void> {
+async function withStore(
+  directory: string,
+  body: (store: OpenStore) => Promise<void>,
+): Promise<void> {
   const store = await OpenStore.on({
-    createAdapter: () => openStorage(`sqlite:${join(folder, 'store.db')}`),
+    createAdapter: () => openStorage(`sqlite:${join(directory, 'store.db')}`),
   });
   try {
     await body(store);
@@ -51,7 +54,7 @@ async function fillDisk(store: OpenStore): Promise<number> {
 }
 
 test('a full disk is `full`: nothing was written, reading goes on, and so does writing once there is room', () =>
-  withSmallStore(async (store, folder) => {
+  withSmallStore(async (store, directory) => {
     const end = await fillDisk(store);
     assert.ok(end > 500);
     assert.ok((await store.adapter.stats()).freeBytes! < 1024 * 1024);
@@ -59,7 +62,7 @@ test('a full disk is `full`: nothing was written, reading goes on, and so does w
     assert.equal(plainRows(await store.adapter.read(1, 0, 1e9, unlimited)), expected);
     await assertCode(store.adapter.append([batch(end)]), 'full');
     await assertCode(store.adapter.append([batch(end + 50)]), 'invalid');
-    resizeDisk(folder, '64m');
+    resizeDisk(directory, '64m');
     await store.adapter.append([batch(end)]);
     await store.reopen();
     assert.is(store.state(1).end, end + 50);
@@ -77,17 +80,17 @@ async function gainOfPruning({ adapter }: OpenStore): Promise<number> {
 }
 
 test('free pages inside the file count as free space only while the write-ahead log has room', async () => {
-  await withSmallDisk('40m', (folder) =>
-    withStore(folder, async (store) => assert.ok((await gainOfPruning(store)) > 500_000)),
+  await withSmallDisk('40m', (directory) =>
+    withStore(directory, async (store) => assert.ok((await gainOfPruning(store)) > 500_000)),
   );
   await withSmallStore(async (store) => assert.ok((await gainOfPruning(store)) <= 0));
 });
 
 test('a write-ahead log that has taken all free space is used again from its start', () =>
-  withSmallStore(async (store, folder) => {
+  withSmallStore(async (store, directory) => {
     await gainOfPruning(store);
     await store.reopen();
-    resizeDisk(folder, '1536k');
+    resizeDisk(directory, '1536k');
     for (let from = 0; from < 100; from++) {
       await store.adapter.append([sampleBatch({ partition: 2, from })]);
     }
@@ -95,10 +98,10 @@ test('a write-ahead log that has taken all free space is used again from its sta
   }));
 
 test('a store that cannot open for lack of space says that the disk is full', () =>
-  withSmallDisk('1m', async (folder) => {
-    await withStore(folder, async () => {});
-    assert.throws(() => writeFileSync(join(folder, 'other'), new Uint8Array(2 ** 20)), /ENOSPC/);
-    const opening = () => openStorage(`sqlite:${join(folder, 'store.db')}`).open();
+  withSmallDisk('1m', async (directory) => {
+    await withStore(directory, async () => {});
+    assert.throws(() => writeFileSync(join(directory, 'other'), new Uint8Array(2 ** 20)), /ENOSPC/);
+    const opening = () => openStorage(`sqlite:${join(directory, 'store.db')}`).open();
     await assertCode(opening(), 'full');
     assert.match(await opening().then(String, String), /The disk of .*store\.db is full/);
   }));

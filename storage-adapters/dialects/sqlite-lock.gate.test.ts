@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import { assertCode } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
@@ -9,7 +9,7 @@ import type { StorageAdapter, StorageIdentity } from '../storage-adapter.ts';
 import { ChildProgram } from '../test/child-program.ts';
 
 const withUrl = (body: (url: string) => Promise<void>) =>
-  withTemporaryFolder((folder) => body(`sqlite:${join(folder, 'store.db')}`));
+  withTemporaryDirectory((directory) => body(`sqlite:${join(directory, 'store.db')}`));
 
 async function withOpen(
   url: string,

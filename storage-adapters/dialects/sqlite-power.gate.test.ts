@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { missingPowerCuts, SyncedDisk, weakCommits } from '../../broker/test/power/synced-disk.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { Random } from '../../broker/test/simulation/random.ts';
@@ -13,7 +13,7 @@ const test = testUnless(missingPowerCuts());
 const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
 
 interface Powered {
-  /** Not there yet: the store makes the folders above it, too. */
+  /** Not there yet: the store makes the directories above it, too. */
   readonly file: string;
   readonly disk: SyncedDisk;
   writer(environment?: Readonly<Record<string, string>>): ChildProgram;
@@ -22,15 +22,15 @@ interface Powered {
 }
 
 function withPoweredStore<T>(body: (store: Powered) => Promise<T>): Promise<T> {
-  return withTemporaryFolder(async (root) => {
-    const folder = join(root, 'folder');
+  return withTemporaryDirectory(async (root) => {
+    const directory = join(root, 'folder');
     const copy = join(root, 'copy');
-    for (const each of [folder, join(root, 'disk')]) {
+    for (const each of [directory, join(root, 'disk')]) {
       mkdirSync(each);
     }
-    const disk = new SyncedDisk(folder, join(root, 'disk'));
+    const disk = new SyncedDisk(directory, join(root, 'disk'));
     const inside = join('new', 'deeper', 'store.db');
-    const file = join(folder, inside);
+    const file = join(directory, inside);
     const writer = (environment = {}) =>
       ChildProgram.start(
         'write-until-killed',
@@ -39,7 +39,7 @@ function withPoweredStore<T>(body: (store: Powered) => Promise<T>): Promise<T> {
       );
     const verify = (confirmed: number) => {
       rmSync(copy, { recursive: true, force: true });
-      cpSync(folder, copy, { recursive: true });
+      cpSync(directory, copy, { recursive: true });
       return withStore(`sqlite:${join(copy, inside)}`, (store) =>
         verifyKilledStore(store, confirmed),
       );

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
@@ -16,8 +16,8 @@ import { SqliteSession } from './sqlite-session.ts';
 async function withOpen(
   body: (adapter: StorageAdapter, path: string) => Promise<void>,
 ): Promise<void> {
-  await withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'store.db');
+  await withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'store.db');
     const adapter = openStorage(`sqlite:${path}`);
     await adapter.open();
     try {
@@ -135,8 +135,8 @@ test('pruning takes small steps between appends, keeps ahead of large ones, and 
 });
 
 test('free pages are given back to the disk step by step, and nothing else changes', () =>
-  withTemporaryFolder((folder) => {
-    const path = join(folder, 'store.db');
+  withTemporaryDirectory((directory) => {
+    const path = join(directory, 'store.db');
     const connection = new Database(path);
     configureWriter(connection);
     connection.exec('create table entries (id integer primary key, body blob)');

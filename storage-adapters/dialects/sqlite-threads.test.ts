@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { plainRows, sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 
 test('concurrent appends keep their bytes, and reads see them before and after the reader threads start', () =>
-  withTemporaryFolder(async (folder) => {
-    const store = openStorage(`sqlite:${folder}/store.db`);
+  withTemporaryDirectory(async (directory) => {
+    const store = openStorage(`sqlite:${directory}/store.db`);
     await store.open();
     try {
       for (let from = 0; from < 80; from++) {

@@ -18,7 +18,7 @@ import {
   openingError,
   pageSize,
   sqliteError,
-  syncFolder,
+  syncDirectory,
 } from './sqlite-connection.ts';
 import { releaseMs } from './sqlite-session.ts';
 import { type Reader, SqliteThread, type Writer } from './sqlite-thread.ts';
@@ -402,14 +402,14 @@ function createFile(path: string): void {
 }
 
 /**
- * Syncs a folder and all its parents, so that new names survive a power cut. This runs at every
+ * Syncs a directory and all its parents, so that new names survive a power cut. This runs at every
  * start, because the process that created them may have been killed before it synced them.
  */
-function syncNames(folder: string): void {
-  syncFolder(folder);
+function syncNames(directory: string): void {
+  syncDirectory(directory);
   try {
-    for (let at = folder; at !== dirname(at); at = dirname(at)) {
-      syncFolder(dirname(at));
+    for (let at = directory; at !== dirname(at); at = dirname(at)) {
+      syncDirectory(dirname(at));
     }
   } catch (error) {
     if ((error as { code?: string }).code === 'EIO') {

@@ -13,7 +13,9 @@ type TlsMode = (typeof tlsModes)[number];
 export const systemAuthorities = 'system';
 
 export interface UrlOptions {
-  /** A Unix socket to use instead of host and port. For PostgreSQL: the folder that contains it. */
+  /**
+   * A Unix socket to use instead of host and port. For PostgreSQL: the directory that contains it.
+   */
   readonly socket: string | undefined;
   readonly tls: TlsMode;
   /** The CA: a PEM file, PEM text or `system`. Undefined: the authorities that Node trusts. */

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { withStore } from '../test/with-store.ts';
 
 test('small commits do not make the write-ahead log grow, and survive a crash in its zeros', () =>
-  withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'live/store.db');
+  withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'live/store.db');
     const entry = new Uint8Array(100).fill(7);
     const batch = {
       partition: 1,
@@ -31,9 +31,9 @@ test('small commits do not make the write-ahead log grow, and survive a crash in
         sizes.push(statSync(`${path}-wal`).size);
       }
       assert.ok(new Set(sizes.slice(-70)).size <= 2, `sizes: ${sizes.slice(-70)}`);
-      cpSync(join(folder, 'live'), join(folder, 'crashed'), { recursive: true });
+      cpSync(join(directory, 'live'), join(directory, 'crashed'), { recursive: true });
     });
-    await withStore(`sqlite:${join(folder, 'crashed/store.db')}`, async (recovered) => {
+    await withStore(`sqlite:${join(directory, 'crashed/store.db')}`, async (recovered) => {
       assert.is((await recovered.readState(1))?.end, 150);
     });
   }));

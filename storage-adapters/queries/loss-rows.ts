@@ -4,11 +4,11 @@
 // standby may have taken over by then, and its writes raise the number again. So each start first
 // records at which write the previous process ended, in `ended_boots`. The previous process can
 // then still tell a takeover from a loss. It stores a loss in `seen_loss`, because the next process
-// may have another data folder.
+// may have another data directory.
 //
-// A false alarm does harm, because its advice is a restore. So both numbers must be current. A start
-// locks the row before it reads its number, and a node compares only on a new session, which waits
-// for a lagging replication group.
+// A false alarm does harm, because its advice is a restore. So both numbers must be current. A
+// start locks the row before it reads its number, and a node compares only on a new session, which
+// waits for a lagging replication group.
 import { sql } from '../generated/sql.ts';
 import { bootsMax } from '../known-boots.ts';
 import type { SeenLoss } from '../storage-adapter.ts';

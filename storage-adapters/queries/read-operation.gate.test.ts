@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import Database from 'better-sqlite3';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { emptySlice, sampleBatch, unlimited } from '../conformance/sample-rows.ts';
@@ -30,8 +30,8 @@ type Ask = <Result>(query: Query<Result>) => Asked<Result>;
 
 /** Runs `body` on a log with these batches, and a checkpoint at its end. */
 async function withLog(batches: readonly AppendBatch[], body: (ask: Ask) => void): Promise<void> {
-  await withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'store.db');
+  await withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'store.db');
     const adapter = openStorage(`sqlite:${path}`);
     await adapter.open();
     await adapter.append(batches);

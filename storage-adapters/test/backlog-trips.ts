@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
 import { startNode } from '../../broker/main.ts';
 import { withRoundTrips } from '../../broker/test/rig/round-trips.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { registerUser, userToken } from '../../broker/test/rig/test-users.ts';
 import { testNodeSettings } from '../../broker/test/rig/with-node.ts';
 import { connect } from '../../tui/client/client.ts';
@@ -41,7 +41,7 @@ function withClient<T>(
   user: (address: string) => Promise<string>,
   body: (chasqui: Awaited<ReturnType<typeof connect>>) => Promise<T>,
 ): Promise<T> {
-  return withTemporaryFolder(async (data) => {
+  return withTemporaryDirectory(async (data) => {
     const node = await startNode(testNodeSettings(data, { partitions: 1 }), storage);
     try {
       const address = node.addresses[0]!;

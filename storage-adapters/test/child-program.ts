@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
-/** Runs a program of this folder as a child process and collects its output lines. */
+/** Runs a program of this directory as a child process and collects its output lines. */
 export class ChildProgram {
   readonly lines: string[] = [];
   readonly #process: ChildProcess;

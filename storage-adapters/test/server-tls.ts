@@ -6,7 +6,7 @@ import {
   makeDevCertificates,
 } from '../../broker/offline/dev-certificates.ts';
 import { serverUser } from '../../broker/test/rig/database-process.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
 import type { TestServer } from './server-stores.ts';
@@ -45,7 +45,9 @@ export function registerTls(
     const { rig, database } = await emptyDatabase(server);
     await traits.requireTls(rig, true);
     try {
-      await withTemporaryFolder((folder) => tryCertificates(rig, database, folder, traits));
+      await withTemporaryDirectory((directory) =>
+        tryCertificates(rig, database, directory, traits),
+      );
     } finally {
       await traits.requireTls(rig, false);
       await rig.process.restart();
@@ -56,14 +58,14 @@ export function registerTls(
 async function tryCertificates(
   rig: TestServer,
   database: string,
-  folder: string,
+  directory: string,
   traits: TlsTraits,
 ): Promise<void> {
   const make = (host: string) =>
-    makeDevCertificates({ folder, nodes: [host], hosts: [host], now: Date.now() });
+    makeDevCertificates({ directory, nodes: [host], hosts: [host], now: Date.now() });
   const { ca, nodes } = make('localhost');
   const other = make('db.example');
-  giveToServer(folder);
+  giveToServer(directory);
   const url = (host: string, query: string) =>
     `${rig.url(database, `${host}:${rig.port}`)}?${query}`;
   const trusted = `sslmode=verify-full&sslrootcert=${ca}`;
@@ -97,12 +99,12 @@ async function tryCertificates(
 }
 
 /** Gives the files to the server's user. A server refuses a key that others can read. */
-export function giveToServer(folder: string): void {
+export function giveToServer(directory: string): void {
   const { uid, gid } = serverUser;
   if (uid === undefined) {
     return;
   }
-  for (const name of ['.', ...readdirSync(folder)]) {
-    chownSync(join(folder, name), uid, gid);
+  for (const name of ['.', ...readdirSync(directory)]) {
+    chownSync(join(directory, name), uid, gid);
   }
 }

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import type { StoreKind } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
 
@@ -19,8 +19,8 @@ async function flipBit(path: string, bytes: Uint8Array): Promise<number> {
 export const sqliteStore: StoreKind = {
   name: 'sqlite',
   open: (body) =>
-    withTemporaryFolder((folder) => {
-      const path = join(folder, 'store.db');
+    withTemporaryDirectory((directory) => {
+      const path = join(directory, 'store.db');
       return body({
         createAdapter: () => openStorage(`sqlite:${path}`),
         flipBit: (bytes) => flipBit(path, bytes),

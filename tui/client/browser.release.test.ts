@@ -23,7 +23,7 @@ function blocksOf(page: string, language: string): string[] {
 
 const pages = blocksOf('browser.md', 'html');
 const addressInManual = 'http://127.0.0.1:7470';
-const sdkFolder = '/node_modules/chasqui-client/esm/';
+const sdkDirectory = '/node_modules/chasqui-client/esm/';
 
 interface Site {
   readonly url: string;
@@ -71,7 +71,7 @@ async function withSite(body: (site: Site) => Promise<void>): Promise<void> {
               JSON.stringify(await watcher.feedTicket({ queue: 'orders' })),
             ];
           }
-          if (!path.startsWith(sdkFolder)) {
+          if (!path.startsWith(sdkDirectory)) {
             return [
               'text/html',
               pages[Number(path.slice(1))]?.replace(addressInManual, proxy) ?? '',
@@ -80,7 +80,7 @@ async function withSite(body: (site: Site) => Promise<void>): Promise<void> {
           return [
             'text/javascript',
             await readFile(
-              new URL(`../../${path.slice(sdkFolder.length)}`, import.meta.url),
+              new URL(`../../${path.slice(sdkDirectory.length)}`, import.meta.url),
               'utf8',
             ),
           ];
@@ -150,7 +150,7 @@ async function tryPage(tabs: readonly Tab[], { node, admin, replaceToken }: Site
 
 /** Sends and receives in a page, which has no Buffer and no setImmediate. */
 const roundTrip = (nodes: string, token: string) => `(async () => {
-  const { connect } = await import(location.origin + '${sdkFolder}tui/client/browser.js');
+  const { connect } = await import(location.origin + '${sdkDirectory}tui/client/browser.js');
   const chasqui = await connect(${JSON.stringify({ nodes, token })});
   await chasqui.queues.create({ name: 'jobs' });
   const jobs = chasqui.queue('jobs');
@@ -164,7 +164,7 @@ const roundTrip = (nodes: string, token: string) => `(async () => {
 
 /** Reads one order in a page that has no token, and whose first ticket is refused. */
 const watchWithTicket = (nodes: string, senderToken: string) => `(async () => {
-  const { connect } = await import(location.origin + '${sdkFolder}tui/client/browser.js');
+  const { connect } = await import(location.origin + '${sdkDirectory}tui/client/browser.js');
   const sender = await connect(${JSON.stringify({ nodes, token: senderToken })});
   const visitor = await connect(${JSON.stringify({ nodes })});
   const tickets = ['ended', (await (await fetch('/ticket', { method: 'POST' })).json()).ticket];

@@ -46,7 +46,7 @@ test('over fetch a producer and a worker exchange JSON and bytes, also across a 
       assert.equal(texts, ['{"ñ":1}', 'hi']);
       assert.is((await queue.info()).counts.acked, 2);
     },
-    (folder) => `sqlite:${folder}/chasqui.db`,
+    (directory) => `sqlite:${directory}/chasqui.db`,
   ));
 
 test('a token function is called once for many calls, and again when its token has ended', () =>

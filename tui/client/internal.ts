@@ -14,7 +14,7 @@ export {
   type Context,
   ContextStore,
   type Contexts,
-  configFolder,
+  configDirectory,
   joinAuthorities,
   readAuthority,
 } from './contexts/context-store.ts';

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type NodeSettings, startNode } from '../../broker/main.ts';
 import { followEvents } from '../../broker/test/rig/follow-events.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { registerUser } from '../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { testNodeSettings } from '../../broker/test/rig/with-node.ts';
@@ -19,7 +19,7 @@ function withRestarts(
   changes: Partial<NodeSettings>,
   body: (rig: Rig) => Promise<void>,
 ): Promise<void> {
-  return withTemporaryFolder(async (data) => {
+  return withTemporaryDirectory(async (data) => {
     let node = await startNode(testNodeSettings(data, changes));
     const address = node.addresses[0]!;
     const token = await registerUser(address);

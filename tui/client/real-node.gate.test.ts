@@ -375,7 +375,7 @@ test('senders and a worker go on through restarts of the node, and nothing is lo
       const { accepted, dead } = (await admin.queues.info('jobs')).counts;
       assert.equal([accepted, dead], [next, 0]);
     },
-    (folder) => `sqlite:${join(folder, 'store.db')}`,
+    (directory) => `sqlite:${join(directory, 'store.db')}`,
   ));
 
 test.run();

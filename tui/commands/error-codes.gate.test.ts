@@ -87,8 +87,8 @@ const provoked: Partial<Record<ErrorCode, Provoke>> = {
   topic_exists: withSubscription(({ run }) => run('topic create t --json')),
   subscription_exists: withSubscription(({ run }) => run('sub create s t/y --json')),
   topic_in_use: withSubscription(({ run }) => run('topic rm t --yes --json')),
-  node_alone: async ({ run, folder }) => {
-    await run(['login', '--data', join(folder, 'data')]);
+  node_alone: async ({ run, directory }) => {
+    await run(['login', '--data', join(directory, 'data')]);
     return run('cluster lead 1 n2 --json');
   },
   queue_not_empty: withQueue(({ run }) => run('queue rm q --yes --if-empty --json')),

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { clusterPaths, userPaths } from '../../proto/http/paths.ts';
 import { type Asked, problem, type Scripted } from '../client/test/scripted-node.ts';
 import { type ClusterRig, withCluster } from '../client/test/with-cluster.ts';
@@ -32,8 +32,8 @@ function serve({ path }: Asked): Scripted {
 async function withCommandsOnCluster(
   action: (rig: ClusterRig & { urls: string[] }) => Promise<void>,
 ): Promise<void> {
-  await withTemporaryFolder((folder) =>
-    withEnvironment({ CHASQUI_CONFIG_DIR: folder }, () =>
+  await withTemporaryDirectory((directory) =>
+    withEnvironment({ CHASQUI_CONFIG_DIR: directory }, () =>
       withCluster(3, serve, (rig) => action({ ...rig, urls: rig.nodes.map(({ url }) => url) })),
     ),
   );

@@ -21,9 +21,9 @@ const commands = [
 ];
 
 test('--if-not-exists and --if-exists succeed when the first answer is lost', () =>
-  withCommands(({ url, folder, run }) =>
+  withCommands(({ url, directory, run }) =>
     withLostAnswers(url, async (proxy, lost) => {
-      const token = await adminToken(url, join(folder, 'data'));
+      const token = await adminToken(url, join(directory, 'data'));
       for (const command of commands) {
         const before = lost.size;
         const { exitCode, err } = await run(`${command} --url ${proxy} --token ${token}`, {

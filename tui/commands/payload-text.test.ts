@@ -10,9 +10,9 @@ import { withCommands } from './test/with-commands.ts';
 const latin1 = (text: string) => Buffer.from(text).toString('latin1');
 
 test('typed and file payloads arrive unchanged: hashes, versions, long numbers, signed JSON', () =>
-  withCommands(async ({ run, folder }) => {
+  withCommands(async ({ run, directory }) => {
     await run('queue create q');
-    const file = join(folder, 'payload');
+    const file = join(directory, 'payload');
     const texts = [
       '6063e25',
       '12e4567',
@@ -33,9 +33,9 @@ test('typed and file payloads arrive unchanged: hashes, versions, long numbers, 
   }));
 
 test('a JSON file is read as Windows saves it; one that is broken is sent as text, with a note', () =>
-  withCommands(async ({ run, folder }) => {
+  withCommands(async ({ run, directory }) => {
     await run('queue create q');
-    const file = join(folder, 'payload');
+    const file = join(directory, 'payload');
     for (const content of [Buffer.from('\ufeff{"n":1}'), Buffer.from('\ufeff{"n":1}', 'utf16le')]) {
       await writeFile(file, content);
       for (const type of [[], ['--content-type', 'application/json']]) {
@@ -75,11 +75,11 @@ test('JSON lines have any JSON text on one line, and change nothing else in it',
   }));
 
 test('a program that works on messages gets the payload as it was sent', () =>
-  withCommands(async ({ run, folder }) => {
+  withCommands(async ({ run, directory }) => {
     await run('queue create q');
     const text = '{ "id": 1688888483063664642,\n  "price": 1.10 }\n';
     await run(['queue', 'send', 'q', '--', text]);
-    const file = join(folder, 'got');
+    const file = join(directory, 'got');
     assert.is(
       (await run(['queue', 'work', 'q', '--count', '1', '--', 'sh', '-c', `cat > '${file}'`]))
         .exitCode,

@@ -3,11 +3,11 @@ import * as assert from 'uvu/assert';
 import { withCommands } from './test/with-commands.ts';
 
 test('a repeated option warns without its values, and changes no output and no exit code', () =>
-  withCommands(async ({ run, folder }) => {
+  withCommands(async ({ run, directory }) => {
     const cases = [
       ['queue ls --json', '--prefix', 'a'],
       ['queue ls', '--token', 'wrong'],
-      [`serve --print-config --data ${folder}`, '--node', 'n1'],
+      [`serve --print-config --data ${directory}`, '--node', 'n1'],
     ];
     for (const [command, option, value] of cases) {
       const once = await run(`${command} ${option} ${value}`);

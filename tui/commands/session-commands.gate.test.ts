@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../broker/main.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../broker/test/rig/with-node.ts';
 import {
   closedUrl,
@@ -55,10 +55,10 @@ test('register --if-not-exists succeeds for an existing user, and keeps the pass
     succeeded(await run(`login eve --password-stdin --url ${url}`, { stdin: 'first secret' }));
   }));
 
-test('access to the data folder logs in as admin, who can create accounts when registration is closed', () =>
+test('access to the data directory logs in as admin, who can create accounts when registration is closed', () =>
   withCommands(
-    async ({ url, folder, run }) => {
-      const data = join(folder, 'data');
+    async ({ url, directory, run }) => {
+      const data = join(directory, 'data');
       const register = (user: string) =>
         run(`register ${user} --password-stdin --url ${url}`, { stdin: password });
       assert.is((await register('eve')).exitCode, 5);
@@ -90,13 +90,13 @@ test('access to the data folder logs in as admin, who can create accounts when r
 
 test('login --data leaves the context of another node alone, and takes a free name', () =>
   withCommands(
-    async ({ url, folder, run }) => {
+    async ({ url, directory, run }) => {
       const logIn = async (data: string) =>
         succeeded(await run(['login', '--data', data])).rows[0].context;
-      const first = join(folder, 'data');
+      const first = join(directory, 'data');
       assert.is(await logIn(first), 'local');
       const settings = { store: 'memory:', localAdmin: true };
-      const second = join(folder, 'second');
+      const second = join(directory, 'second');
       const other = await startNode(testNodeSettings(second, settings));
       try {
         assert.equal(
@@ -116,13 +116,13 @@ test('login --data leaves the context of another node alone, and takes a free na
   ));
 
 test('a node that changed its port keeps its context', () =>
-  withTemporaryFolder((folder) =>
+  withTemporaryDirectory((directory) =>
     withCommands(async ({ run }) => {
       const nodes: string[] = [];
       for (let start = 1; start <= 2; start += 1) {
-        const node = await startNode(testNodeSettings(folder, { localAdmin: true }));
+        const node = await startNode(testNodeSettings(directory, { localAdmin: true }));
         nodes.push(node.addresses[0]!);
-        const { context } = succeeded(await run(['login', '--data', folder])).rows[0];
+        const { context } = succeeded(await run(['login', '--data', directory])).rows[0];
         await node.close();
         assert.is(context, 'local');
       }
@@ -131,18 +131,18 @@ test('a node that changed its port keeps its context', () =>
   ));
 
 test('login --data waits for a node that is starting', () =>
-  withTemporaryFolder((folder) =>
+  withTemporaryDirectory((directory) =>
     withCommands(async ({ run }) => {
-      const login = run(['login', '--data', folder]);
-      const node = await startNode(testNodeSettings(folder, { localAdmin: true }));
+      const login = run(['login', '--data', directory]);
+      const node = await startNode(testNodeSettings(directory, { localAdmin: true }));
       const ran = await login.finally(() => node.close());
       assert.equal(succeeded(ran).rows[0].nodes, [node.addresses[0]]);
     }),
   ));
 
-test('login --data says so when the data folder may not be read', () =>
-  withCommands(async ({ folder, run }) => {
-    const data = join(folder, 'data');
+test('login --data says so when the data directory may not be read', () =>
+  withCommands(async ({ directory, run }) => {
+    const data = join(directory, 'data');
     const ran = await withoutRightTo(data, () => run(['login', '--data', data]));
     assert.is(ran.exitCode, 2, ran.err);
     assert.match(
@@ -152,13 +152,13 @@ test('login --data says so when the data folder may not be read', () =>
   }));
 
 /**
- * Runs `body` without read access to the folder. Root can read everything, so it switches user
+ * Runs `body` without read access to the directory. Root can read everything, so it switches user
  * meanwhile. That user may be unable to read the checkout, so `body` first runs once to load its
  * code.
  */
-async function withoutRightTo<T>(folder: string, body: () => Promise<T>): Promise<T> {
+async function withoutRightTo<T>(directory: string, body: () => Promise<T>): Promise<T> {
   const isRoot = process.getuid!() === 0;
-  await chmod(folder, 0);
+  await chmod(directory, 0);
   if (isRoot) {
     await body();
     process.seteuid!(65_534);
@@ -169,13 +169,13 @@ async function withoutRightTo<T>(folder: string, body: () => Promise<T>): Promis
     if (isRoot) {
       process.seteuid!(0);
     }
-    await chmod(folder, 0o700);
+    await chmod(directory, 0o700);
   }
 }
 
 test('where no node serves there is no session to log in with, and nothing is started', () =>
-  withCommands(async ({ folder, run }) => {
-    const ran = await run(['login', '--data', join(folder, 'elsewhere')]);
+  withCommands(async ({ directory, run }) => {
+    const ran = await run(['login', '--data', join(directory, 'elsewhere')]);
     assert.is(ran.exitCode, 7);
     assert.match(ran.err, /No node serves on the data directory .*elsewhere\. \(unreachable\)/);
   }));
@@ -234,8 +234,8 @@ test('a changed password is the one that counts', () =>
   }));
 
 test('logging out ends the session and keeps the address', () =>
-  withCommands(async ({ run, folder }) => {
-    const file = join(folder, 'config', 'contexts.json');
+  withCommands(async ({ run, directory }) => {
+    const file = join(directory, 'config', 'contexts.json');
     const token = (
       JSON.parse(await readFile(file, 'utf8')) as { contexts: { ana: { accessToken: string } } }
     ).contexts.ana.accessToken;
@@ -250,7 +250,7 @@ test('logging out ends the session and keeps the address', () =>
   }));
 
 test('contexts are added, listed, used and forgotten, and their tokens are never shown', () =>
-  withCommands(async ({ run, url, folder }) => {
+  withCommands(async ({ run, url, directory }) => {
     assert.equal(succeeded(await run(`context add test ${url} ${nowhere}`)).rows, [
       { name: 'test', nodes: [url, nowhere], added: true },
     ]);
@@ -288,7 +288,7 @@ test('contexts are added, listed, used and forgotten, and their tokens are never
     ]);
     assert.is((await run('context rm test --yes')).exitCode, 4);
     succeeded(await run('context rm test --yes --if-exists'));
-    assert.is((await stat(join(folder, 'config', 'contexts.json'))).mode & 0o777, 0o600);
+    assert.is((await stat(join(directory, 'config', 'contexts.json'))).mode & 0o777, 0o600);
   }));
 
 test('where to connect: an option before a variable before the current context', () =>
@@ -332,8 +332,8 @@ test('the screen is refused without a terminal, with a hint', () =>
 
 test('an admin disables a user, lets them in again with another password, and makes an admin of them', () =>
   withCommands(
-    async ({ url, folder, run }) => {
-      succeeded(await run(['login', '--data', join(folder, 'data')]));
+    async ({ url, directory, run }) => {
+      succeeded(await run(['login', '--data', join(directory, 'data')]));
       succeeded(await run('register eve --password-stdin', { stdin: password }));
       const logIn = (secret: string) =>
         run(`login eve --password-stdin --url ${url} --context eve`, { stdin: secret });
@@ -371,8 +371,8 @@ test('an admin disables a user, lets them in again with another password, and ma
 
 test('a user uses what is private by a grant, and a program by a token that can do no more', () =>
   withCommands(
-    async ({ url, folder, run }) => {
-      succeeded(await run(['login', '--data', join(folder, 'data')]));
+    async ({ url, directory, run }) => {
+      succeeded(await run(['login', '--data', join(directory, 'data')]));
       succeeded(await run('register eve --password-stdin', { stdin: password }));
       succeeded(
         await run(`login eve --password-stdin --url ${url} --context eve`, { stdin: password }),
@@ -413,8 +413,8 @@ test('a user uses what is private by a grant, and a program by a token that can 
   ));
 
 test('the first admin has the password of the file, also beyond the machine', () =>
-  withTemporaryFolder(async (folder) => {
-    const adminPasswordFile = join(folder, 'admin.password');
+  withTemporaryDirectory(async (directory) => {
+    const adminPasswordFile = join(directory, 'admin.password');
     await writeFile(adminPasswordFile, `${password}\n`);
     await withCommands(
       async ({ url, run }) => {
@@ -437,8 +437,8 @@ test('a password file is read in the encodings that Windows saves', () =>
   }));
 
 test('a file of contexts that an editor saved with a byte order mark is read', () =>
-  withCommands(async ({ run, folder }) => {
-    const file = join(folder, 'config', 'contexts.json');
+  withCommands(async ({ run, directory }) => {
+    const file = join(directory, 'config', 'contexts.json');
     await writeFile(file, `\ufeff${await readFile(file, 'utf8')}`);
     succeeded(await run('whoami'));
   }));

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { readServerTls } from '../../broker/listeners/server-setup.ts';
 import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
 import { readFiles, readPeerTls } from '../../broker/start/setting-files.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { groupOptions } from '../../proto/options.ts';
 import { readAuthority } from '../client/contexts/context-store.ts';
 import { readFlags } from './option-flags.ts';
@@ -25,16 +25,16 @@ function formsOf(text: string): Buffer[] {
 
 /** Saves a text in each form, and expects `read` to give the same for all. */
 const readsAs = (expected: unknown, text: string, read: (file: string) => unknown) =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     for (const [index, bytes] of formsOf(text).entries()) {
-      writeFileSync(join(folder, 'file'), bytes);
-      assert.equal(await read(join(folder, 'file')), expected, `form ${index}`);
+      writeFileSync(join(directory, 'file'), bytes);
+      assert.equal(await read(join(directory, 'file')), expected, `form ${index}`);
     }
   });
 
 test('certificates and keys are read in each encoding and with each line end', () =>
-  withTemporaryFolder(async (folder) => {
-    const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
+  withTemporaryDirectory(async (directory) => {
+    const { ca, nodes } = makeDevCertificates({ directory, nodes: ['n1'], now: Date.now() });
     const own = nodes.get('n1')!;
     const [caText, certText, keyText] = [ca, own.cert, own.key].map((file) =>
       readFileSync(file, 'utf8'),
@@ -58,8 +58,8 @@ test("a password and a webhook's headers are read in each encoding and with each
 });
 
 test('a secret keeps its inner line ends, and the secret of a cluster keeps all its bytes', () =>
-  withTemporaryFolder(async (folder) => {
-    const file = join(folder, 'secret');
+  withTemporaryDirectory(async (directory) => {
+    const file = join(directory, 'secret');
     writeFileSync(file, 'first\r\nsecond\r\n');
     assert.is(readFiles({ adminPasswordFile: file }).adminPassword, 'first\r\nsecond');
     assert.is(readSecret(file, ''), 'first\r\nsecond');

@@ -17,10 +17,10 @@ function startDocumentedTarget() {
 
 test('the example target gets an order, with the secret read from a file', () =>
   withCommands(
-    async ({ run, folder }) => {
+    async ({ run, directory }) => {
       using target = startDocumentedTarget();
       const [url] = /http:\S+/.exec(String(await once(target.stdout, 'data')))!;
-      const file = join(folder, 'secret');
+      const file = join(directory, 'secret');
       const create = `queue create q --webhook ${url} --webhook-secret @${file}`;
       assert.match((await run(create)).err, 'no such file');
       writeFileSync(file, `${secret}\n`);

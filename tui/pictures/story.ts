@@ -19,11 +19,11 @@ const patienceMs = 180_000;
  * between scenes are cut.
  */
 export async function recordStory(): Promise<string[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'chasqui-picture-'));
-  process.env.CHASQUI_CONFIG_DIR = folder;
-  const command = `"${process.execPath}" "${main}" up --nodes 3 --mqtt-port 0 --data "${folder}/data"; echo exit code $?; cat`;
+  const directory = mkdtempSync(join(tmpdir(), 'chasqui-picture-'));
+  process.env.CHASQUI_CONFIG_DIR = directory;
+  const command = `"${process.execPath}" "${main}" up --nodes 3 --mqtt-port 0 --data "${directory}/data"; echo exit code $?; cat`;
   try {
-    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+    const env = { CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8' };
     return await withTmuxTerminal({ size, command, env }, async (terminal) => {
       try {
         await terminal.until(/queues/i, patienceMs);
@@ -35,7 +35,7 @@ export async function recordStory(): Promise<string[]> {
       }
     });
   } finally {
-    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 

@@ -8,14 +8,14 @@ import { parse } from 'yaml';
 import { linksOf, withoutSamples } from '../../deploy/release/markdown-links.ts';
 import { eventHelp, eventTable } from '../../proto/event-table.ts';
 
-function filesIn(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
+function filesIn(directory: string): string[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
     return entry.isDirectory() ? (entry.name === 'node_modules' ? [] : filesIn(path)) : [path];
   });
 }
 
-const folders = [
+const directories = [
   '.github',
   'broker',
   'deploy',
@@ -28,7 +28,7 @@ const folders = [
 ];
 const files = [
   ...readdirSync('.').filter((file) => file.endsWith('.md')),
-  ...folders.filter(existsSync).flatMap(filesIn),
+  ...directories.filter(existsSync).flatMap(filesIn),
 ];
 const documents = files.filter((file) => file.endsWith('.md'));
 const sources = files.filter((file) =>
@@ -58,7 +58,7 @@ const isSection = (link: string): boolean => link.includes('#') && exists(link);
 
 /**
  * The pages and sections of the manual that a text names. A section may be named without its
- * folder.
+ * directory.
  */
 function mentionsIn(text: string): string[] {
   const mentions =

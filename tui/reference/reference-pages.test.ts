@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { referenceFolder, referencePages } from './reference-pages.ts';
+import { referenceDirectory, referencePages } from './reference-pages.ts';
 
 for (const [file, make] of Object.entries(referencePages)) {
-  const place = join(referenceFolder, file);
+  const place = join(referenceDirectory, file);
   test(`${place} is up to date (npm run reference writes it)`, async () => {
     assert.is(readFileSync(place, 'utf8'), await make());
   });

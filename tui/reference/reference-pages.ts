@@ -11,15 +11,15 @@ import { optionsSection } from './options-section.ts';
 import { sdkPage } from './sdk-page.ts';
 import { settingsSection } from './settings-section.ts';
 
-/** The folder of the pages, from the root of the repository. */
-export const referenceFolder = 'docs';
+/** The directory of the pages, from the root of the repository. */
+export const referenceDirectory = 'docs';
 
 const begin = '<!-- made by npm run reference -->';
 const end = '<!-- end of what is made -->';
 
 /** A page that is written by hand, with `section` between its two marks. */
 function withSection(file: string, section: string): string {
-  const text = readFileSync(`${referenceFolder}/${file}`, 'utf8');
+  const text = readFileSync(`${referenceDirectory}/${file}`, 'utf8');
   return `${text.slice(0, text.indexOf(begin))}${begin}\n\n${section}\n${text.slice(text.indexOf(end))}`;
 }
 

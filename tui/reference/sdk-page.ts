@@ -21,7 +21,7 @@ interface Declaration {
 type Declarations = ReadonlyMap<string, readonly Declaration[]>;
 
 /** The compiled SDK, from the root of the repository. */
-const folder = 'dist/tui/client';
+const directory = 'dist/tui/client';
 const comment = String.raw`(?:\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*)?`;
 /** A declaration ends before the next line that is not indented and closes nothing. */
 const declarationForm = new RegExp(
@@ -68,10 +68,10 @@ function proseOf(text = ''): string {
  * files declare it.
  */
 function readDeclarations(): Declarations {
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort();
   const found = new Map<string, Declaration[]>();
   for (const file of files.filter((one) => one.endsWith('.d.ts') && !/test|browser/.test(one))) {
-    for (const [, about, text, kind, name] of readFileSync(join(folder, file), 'utf8').matchAll(
+    for (const [, about, text, kind, name] of readFileSync(join(directory, file), 'utf8').matchAll(
       declarationForm,
     )) {
       const bodyStart =

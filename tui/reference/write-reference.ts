@@ -1,9 +1,9 @@
 /** `npm run reference`: writes the reference pages anew from their tables. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { referenceFolder, referencePages } from './reference-pages.ts';
+import { referenceDirectory, referencePages } from './reference-pages.ts';
 
-mkdirSync(referenceFolder, { recursive: true });
+mkdirSync(referenceDirectory, { recursive: true });
 for (const [file, make] of Object.entries(referencePages)) {
-  writeFileSync(join(referenceFolder, file), await make());
+  writeFileSync(join(referenceDirectory, file), await make());
 }

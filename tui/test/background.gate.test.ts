@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
@@ -8,11 +8,11 @@ import { main, processesOf, wide } from './with-up.ts';
 const test = testUnless(missingPackage('tmux'));
 
 test('as a background job, up runs the node without the screen; fg and Ctrl-C end it', () =>
-  withTemporaryFolder(async (folder) => {
-    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8', PS1: '> ' };
+  withTemporaryDirectory(async (directory) => {
+    const env = { CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8', PS1: '> ' };
     await withTmuxTerminal({ size: wide, command: 'bash --norc -i', env }, async (terminal) => {
       await terminal.type(
-        `"${process.execPath}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0 &\r`,
+        `"${process.execPath}" "${main}" up --data "${directory}/data" --listen http://127.0.0.1:0 &\r`,
       );
       await terminal.until(/node +http:\/\/127\.0\.0\.1:\d+$/m);
       assert.not.match(await terminal.until(/^stop /m), '"level":30');
@@ -23,7 +23,7 @@ test('as a background job, up runs the node without the screen; fg and Ctrl-C en
         (await terminal.format('#{pane_current_command}')) !== 'bash' ? true : undefined,
       );
       await terminal.press('C-c');
-      await waitUntil('the node has ended', () => processesOf(folder).length === 0);
+      await waitUntil('the node has ended', () => processesOf(directory).length === 0);
       await terminal.type('echo "exit code $?"; jobs; echo "no jobs"\r');
       await terminal.until(/^exit code 0\nno jobs$/m);
     });

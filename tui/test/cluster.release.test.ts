@@ -9,12 +9,16 @@ import { main, narrow, wide } from './with-up.ts';
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
 function withClusterScreen(
-  { address, folder, token }: TestCluster,
+  { address, directory, token }: TestCluster,
   size: typeof narrow,
   body: (terminal: TmuxTerminal) => Promise<void>,
 ): Promise<void> {
   const command = `exec "${process.execPath}" "${main}" ui --view cluster --url ${address('n1')}`;
-  const env = { CHASQUI_CONFIG_DIR: join(folder, 'config'), CHASQUI_TOKEN: token, LANG: 'C.UTF-8' };
+  const env = {
+    CHASQUI_CONFIG_DIR: join(directory, 'config'),
+    CHASQUI_TOKEN: token,
+    LANG: 'C.UTF-8',
+  };
   return withTmuxTerminal({ size, command, env }, async (terminal) => {
     await terminal.until(/✔ all have a leader and their replicas/);
     await body(terminal);

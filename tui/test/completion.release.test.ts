@@ -1,6 +1,6 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withNode } from '../../broker/test/rig/with-node.ts';
@@ -18,24 +18,24 @@ const shells = [
 for (const { shell, command, load } of shells) {
   test(`${shell} completes commands, and the name of a queue that there is`, () =>
     withNode({}, ({ address, token }) =>
-      withTemporaryFolder(async (folder) => {
+      withTemporaryDirectory(async (directory) => {
         const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
         const body = JSON.stringify({ name: 'orders-of-today' });
         await fetch(`${address}/v1/queues`, { method: 'POST', headers, body });
         writeFileSync(
-          `${folder}/chasqui`,
+          `${directory}/chasqui`,
           `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`,
         );
-        chmodSync(`${folder}/chasqui`, 0o755);
+        chmodSync(`${directory}/chasqui`, 0o755);
         const env = {
           CHASQUI_URL: address,
           CHASQUI_TOKEN: token,
           LANG: 'C.UTF-8',
           TERM: 'screen',
-          HOME: folder,
-          ZDOTDIR: folder,
+          HOME: directory,
+          ZDOTDIR: directory,
         };
-        const found = `export PATH="${folder}:$PATH"; exec ${command}`;
+        const found = `export PATH="${directory}:$PATH"; exec ${command}`;
         await withTmuxTerminal({ size: wide, command: found, env }, async (terminal) => {
           await terminal.type(`${load}; echo 'is' 'loaded'`);
           await terminal.press('Enter');

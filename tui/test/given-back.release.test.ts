@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../../broker/test/rig/process-is-alive.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { connect } from '../client/client.ts';
@@ -30,7 +30,7 @@ test('Ctrl-C and SIGTERM close the screen and restore the terminal', async () =>
     assert.match(await rig.terminal.screen(), /exit code 0/);
   });
   await withUp(narrow, async (rig) => {
-    process.kill(processOf(rig.folder, 'up'), 'SIGTERM');
+    process.kill(processOf(rig.directory, 'up'), 'SIGTERM');
     await assertGivenBack(rig);
     assert.match(
       await rig.terminal.screen(),
@@ -40,19 +40,19 @@ test('Ctrl-C and SIGTERM close the screen and restore the terminal', async () =>
 });
 
 test('after kill -9 of the screen its node ends too, and a new screen finds the data', () =>
-  withUp(narrow, async ({ terminal, folder }) => {
+  withUp(narrow, async ({ terminal, directory }) => {
     await terminal.until(/No queues yet/);
     await terminal.type('corders');
     await terminal.press('Enter');
     await terminal.until(/✔ Queue orders created/);
-    const serve = processOf(folder, 'serve');
-    process.kill(processOf(folder, 'up'), 'SIGKILL');
+    const serve = processOf(directory, 'serve');
+    process.kill(processOf(directory, 'up'), 'SIGKILL');
     await waitUntil('the node has ended', () => !processIsAlive(serve));
-    assert.not.ok(existsSync(`${folder}/data/node.json`), 'it ended cleanly');
+    assert.not.ok(existsSync(`${directory}/data/node.json`), 'it ended cleanly');
     const spawned = spawnChasqui([
       'up',
       '--data',
-      `${folder}/data`,
+      `${directory}/data`,
       '--listen',
       'http://127.0.0.1:0',
     ]);
@@ -64,8 +64,8 @@ test('after kill -9 of the screen its node ends too, and a new screen finds the 
   }));
 
 test('a node that dies is started again, and the screen reconnects', () =>
-  withUp(narrow, async ({ terminal, folder }) => {
-    const serve = processOf(folder, 'serve');
+  withUp(narrow, async ({ terminal, directory }) => {
+    const serve = processOf(directory, 'serve');
     process.kill(serve, 'SIGSTOP');
     await terminal.until(/✖ \w+, retrying.*data \d+s old/);
     process.kill(serve, 'SIGCONT');
@@ -73,7 +73,7 @@ test('a node that dies is started again, and the screen reconnects', () =>
     process.kill(serve, 'SIGKILL');
     // It may be back before the screen misses it.
     await waitUntil('another node serves', async () => {
-      const node = await readNote(`${folder}/data`);
+      const node = await readNote(`${directory}/data`);
       return node !== undefined && node.pid !== serve && (await isReady(node.address));
     });
     // The screen refuses keys while it is disconnected. A new queue shows that it has reached the
@@ -90,16 +90,16 @@ test('a node that dies is started again, and the screen reconnects', () =>
   }));
 
 test('Ctrl-Z gives the terminal to the shell, and fg brings the screen back in the size that the window has then', () =>
-  withTemporaryFolder(async (folder) => {
-    writeFileSync(`${folder}/rc`, "PS1='shell> '\n");
-    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+  withTemporaryDirectory(async (directory) => {
+    writeFileSync(`${directory}/rc`, "PS1='shell> '\n");
+    const env = { CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8' };
     await withTmuxTerminal(
-      { size: narrow, command: `exec bash --rcfile "${folder}/rc" -i`, env },
+      { size: narrow, command: `exec bash --rcfile "${directory}/rc" -i`, env },
       async (terminal) => {
         await terminal.until(/shell>/);
         // As npm does it: the program is not the leader of its group.
         await terminal.type(
-          `sh -c '"${node}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0; exit'`,
+          `sh -c '"${node}" "${main}" up --data "${directory}/data" --listen http://127.0.0.1:0; exit'`,
         );
         await terminal.press('Enter');
         await terminal.until(/● live/);
@@ -121,7 +121,7 @@ test('Ctrl-Z gives the terminal to the shell, and fg brings the screen back in t
         assert.not.match(await terminal.until(/node stopped[\s\S]*shell>/), '[0n');
       },
     );
-    await waitUntil('no process is left', () => processesOf(folder).length === 0);
+    await waitUntil('no process is left', () => processesOf(directory).length === 0);
   }));
 
 /** The kinds of failure, each with its error message. */
@@ -135,11 +135,11 @@ const failures = [
 ] as const;
 
 test('after any failure the terminal is restored before the error is printed', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const program = join(import.meta.dirname, '../screen/test/failing-screen.js');
     const names = failures.map(([what]) => what).join(' ');
-    const run = `"${node}" "${program}" http://127.0.0.1:9 $what; echo "exit code $?"; stty -a > "${folder}/$what"`;
-    const command = `stty -a > "${folder}/before"; for what in ${names}; do ${run}; done; echo all done; cat`;
+    const run = `"${node}" "${program}" http://127.0.0.1:9 $what; echo "exit code $?"; stty -a > "${directory}/$what"`;
+    const command = `stty -a > "${directory}/before"; for what in ${names}; do ${run}; done; echo all done; cat`;
     await withTmuxTerminal({ size: wide, command, env: { LANG: 'C.UTF-8' } }, async (terminal) => {
       // They start one after the other.
       const text = await terminal.until(/all done/);
@@ -150,9 +150,9 @@ test('after any failure the terminal is restored before the error is printed', (
         failures.flatMap(([, said]) => [`the program hears: ${said}`, 'exit code 1']),
       );
       assert.is(await terminal.format('#{alternate_on} #{cursor_flag} #{wrap_flag}'), '0 1 1');
-      const before = readFileSync(`${folder}/before`, 'utf8');
+      const before = readFileSync(`${directory}/before`, 'utf8');
       for (const [what] of failures) {
-        assert.is(readFileSync(`${folder}/${what}`, 'utf8'), before, what);
+        assert.is(readFileSync(`${directory}/${what}`, 'utf8'), before, what);
       }
     });
   }));

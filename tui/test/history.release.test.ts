@@ -13,8 +13,8 @@ import { main, wide } from './with-up.ts';
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 const slowly = { everyMs: 200 };
 
-const envOf = ({ folder, token }: TestCluster) => ({
-  CHASQUI_CONFIG_DIR: join(folder, 'config'),
+const envOf = ({ directory, token }: TestCluster) => ({
+  CHASQUI_CONFIG_DIR: join(directory, 'config'),
   CHASQUI_TOKEN: token,
   LANG: 'C.UTF-8',
   ...(process.env.TZ && { TZ: process.env.TZ }),

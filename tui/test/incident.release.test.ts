@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../../broker/test/rig/process-is-alive.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { longPatienceMs, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
@@ -53,11 +53,11 @@ test('the user sees that a queue fails, reads the error, and retries two message
   }));
 
 test('keys stop a node of a local cluster, start it again and kill it, and messages are still accepted', () =>
-  withTemporaryFolder(async (folder) => {
-    const command = `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 3 --data "${folder}/data"; echo "exit code $?"; cat`;
-    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+  withTemporaryDirectory(async (directory) => {
+    const command = `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 3 --data "${directory}/data"; echo "exit code $?"; cat`;
+    const env = { CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8' };
     const processOfN2 = (): number =>
-      (JSON.parse(readFileSync(`${folder}/data/cluster.json`, 'utf8')) as ClusterNote).serving!
+      (JSON.parse(readFileSync(`${directory}/data/cluster.json`, 'utf8')) as ClusterNote).serving!
         .nodes[1]!.pid;
     const isSound = /n2 +● live.*✔ all have a leader and their replicas/s;
     await withTmuxTerminal({ size: wide, command, env }, async (terminal) => {
@@ -79,7 +79,7 @@ test('keys stop a node of a local cluster, start it again and kill it, and messa
       await terminal.until(/✔ Sent \d+-\d+/, longPatienceMs);
       await quit(terminal);
       assert.not.match(await terminal.until(/exit code 0/, longPatienceMs), 'n2 is down');
-    }).finally(() => waitUntil('no process is left', () => processesOf(folder).length === 0));
+    }).finally(() => waitUntil('no process is left', () => processesOf(directory).length === 0));
   }));
 
 test.run();

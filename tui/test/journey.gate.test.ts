@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as assert from 'uvu/assert';
 import { freePorts } from '../../broker/test/rig/free-ports.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type MysqlRig, mariadbPackages, withMariadb } from '../../broker/test/rig/with-mysql.ts';
@@ -28,7 +28,7 @@ const startCommand = /chasqui up --store mysql:\S+/.exec(readme)![0];
 /** The settings of a MariaDB that has just been installed, where the rig has others. */
 const stockSettings = ['--max-allowed-packet=16M', '--skip-name-resolve=0'];
 
-/** Runs a command in the terminal of a user with a home folder of their own. */
+/** Runs a command in the terminal of a user with a home directory of their own. */
 function withTerminal(
   { home, address, command }: { home: string; address: string; command: string },
   body: (user: UserAtTerminal) => Promise<void>,
@@ -54,13 +54,13 @@ async function withTwoUsers(
   const address = `http://127.0.0.1:${(await freePorts(1))[0]}`;
   const start = startCommand.replace('@localhost/', `@localhost:${server.port}/`);
 
-  await withTemporaryFolder(async (folder) => {
-    const of = (user: string) => ({ home: join(folder, user), address, command: 'chasqui' });
-    await withTerminal({ home: folder, address, command: start }, async (admin) => {
+  await withTemporaryDirectory(async (directory) => {
+    const of = (user: string) => ({ home: join(directory, user), address, command: 'chasqui' });
+    await withTerminal({ home: directory, address, command: start }, async (admin) => {
       await admin.sees(/admin@local .*● live/);
       await withTerminal(of('ana'), (ana) => withTerminal(of('leo'), (leo) => body(ana, leo)));
     });
-    await waitUntil('the node has stopped', () => processesOf(folder).length === 0);
+    await waitUntil('the node has stopped', () => processesOf(directory).length === 0);
   });
 }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
@@ -10,11 +10,11 @@ import { main, narrow, processesOf } from './with-up.ts';
 const test = testUnless(missingPackage('tmux'));
 
 test('a terminal without Unicode gets ASCII, and one that reports a white background gets a light selection', () =>
-  withTemporaryFolder(async (folder) => {
-    const up = `"${process.execPath}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0`;
+  withTemporaryDirectory(async (directory) => {
+    const up = `"${process.execPath}" "${main}" up --data "${directory}/data" --listen http://127.0.0.1:0`;
     const command = `LC_ALL=C TERM=xterm-256color ${up}; echo "exit code $?"; cat`;
     await withTmuxTerminal(
-      { size: narrow, command, env: { CHASQUI_CONFIG_DIR: folder } },
+      { size: narrow, command, env: { CHASQUI_CONFIG_DIR: directory } },
       async (terminal) => {
         await terminal.until(/\* live/);
         await terminal.type('corders\r');
@@ -32,13 +32,13 @@ test('a terminal without Unicode gets ASCII, and one that reports a white backgr
         await terminal.until(/exit code 0/);
       },
     );
-    await waitUntil('no process is left', () => processesOf(folder).length === 0);
+    await waitUntil('no process is left', () => processesOf(directory).length === 0);
   }));
 
 test('each frame is followed by a request for its receipt, and the last one is erased before the screen closes', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const program = join(import.meta.dirname, '../screen/test/failing-screen.js');
-    const log = join(folder, 'output');
+    const log = join(directory, 'output');
     // Without `alternate-screen`, tmux behaves like GNU screen.
     const setUp = `tmux set -g alternate-screen off \\; pipe-pane "cat > '${log}'"`;
     const command = `${setUp}; "${process.execPath}" "${program}" http://127.0.0.1:9 never; echo "exit code $?"; cat`;

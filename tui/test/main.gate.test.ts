@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { program, spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 
 /**
@@ -79,8 +79,8 @@ test('in the bundle, a command asks a proxy for a tunnel', async () => {
 });
 
 test('in the bundle, a plugin shares the classes of the node, and stack traces name the original lines', () =>
-  withTemporaryFolder(async (folder) => {
-    const plugin = join(folder, 'plugin.mjs');
+  withTemporaryDirectory(async (directory) => {
+    const plugin = join(directory, 'plugin.mjs');
     writeFileSync(
       plugin,
       `import { BrokerError } from 'chasqui/plugin';
@@ -96,7 +96,7 @@ test('in the bundle, a plugin shares the classes of the node, and stack traces n
     const args = [
       'serve',
       '--data',
-      join(folder, 'data'),
+      join(directory, 'data'),
       '--plugin',
       plugin,
       '--listen',

@@ -4,14 +4,16 @@ import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../../broker/test/rig/process-is-alive.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withNode } from '../client/test/with-node.ts';
 import { program, type Spawned, spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 
 function findOldNode(): string | undefined {
-  const nodes = (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, 'node'));
+  const nodes = (process.env.PATH ?? '')
+    .split(delimiter)
+    .map((directory) => join(directory, 'node'));
   return nodes.find((node) => existsSync(node) && majorOf(node) < 24);
 }
 
@@ -28,7 +30,7 @@ const test = testUnless(oldNode === undefined ? 'no Node older than 24 is on the
 async function withServe(
   body: (serve: Spawned & { readonly nodePid: number }) => Promise<void>,
 ): Promise<void> {
-  await withTemporaryFolder(async (data) => {
+  await withTemporaryDirectory(async (data) => {
     const serve = spawnChasqui(
       ['serve', '--data', data, '--store', 'memory:', '--listen', 'http://127.0.0.1:0'],
       {

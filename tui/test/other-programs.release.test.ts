@@ -9,10 +9,10 @@ import { narrow, processOf, withUp } from './with-up.ts';
 const test = testUnless(missingPackage('tmux'));
 
 /** A pager that waits for its reader, and an editor that writes by itself. */
-function programsIn(folder: string): Record<string, string> {
+function programsIn(directory: string): Record<string, string> {
   const script = (name: string, text: string): string => {
-    writeFileSync(`${folder}/${name}`, `#!/bin/sh\n${text}\n`, { mode: 0o700 });
-    return `${folder}/${name}`;
+    writeFileSync(`${directory}/${name}`, `#!/bin/sh\n${text}\n`, { mode: 0o700 });
+    return `${directory}/${name}`;
   };
   return {
     PAGER: script('pager', 'cat; echo "Return goes on"; read _ </dev/tty'),
@@ -23,7 +23,7 @@ function programsIn(folder: string): Record<string, string> {
 test('a payload goes to a file, the pager, a command and the editor, and each time the screen comes back', () =>
   withUp(
     narrow,
-    async ({ terminal, folder }) => {
+    async ({ terminal, directory }) => {
       await using chasqui = await connect({ context: 'local' });
       await chasqui.queues.create({ name: 'orders' });
       const { id } = await chasqui.queue('orders').send({ payload: { city: 'Cusco' } });
@@ -33,7 +33,7 @@ test('a payload goes to a file, the pager, a command and the editor, and each ti
       await terminal.until(/queue orders: ready, not delivered yet/);
       await terminal.type('w');
       await terminal.until(/Saved as/);
-      assert.equal(JSON.parse(readFileSync(`${folder}/message-${id}.json`, 'utf8')), {
+      assert.equal(JSON.parse(readFileSync(`${directory}/message-${id}.json`, 'utf8')), {
         city: 'Cusco',
       });
       await terminal.type('o');
@@ -73,7 +73,7 @@ test('a payload goes to a file, the pager, a command and the editor, and each ti
 test('a Ctrl-C for the pager that arrives late does not end the screen, but SIGINT after the next key does', () =>
   withUp(
     narrow,
-    async ({ terminal, folder }) => {
+    async ({ terminal, directory }) => {
       await using chasqui = await connect({ context: 'local' });
       await chasqui.queues.create({ name: 'orders' });
       await chasqui.queue('orders').send({ payload: { city: 'Cusco' } });
@@ -85,14 +85,14 @@ test('a Ctrl-C for the pager that arrives late does not end the screen, but SIGI
       await terminal.until(/Return goes on/);
       await terminal.press('Enter');
       await terminal.until(/● live.*Message \d+-\d+/s);
-      process.kill(processOf(folder, 'up'), 'SIGINT');
+      process.kill(processOf(directory, 'up'), 'SIGINT');
       // Signals are handled in order, so the new size shows that SIGINT has arrived before the next
       // key.
       await terminal.resize({ columns: 120, rows: 40 });
       await terminal.until(/9 schedules|exit code/);
       await terminal.type('w');
       assert.match(await terminal.until(/Saved as|exit code/), 'Saved as');
-      process.kill(processOf(folder, 'up'), 'SIGINT');
+      process.kill(processOf(directory, 'up'), 'SIGINT');
       await terminal.until(/exit code 130/);
     },
     programsIn,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { registerUser } from '../../broker/test/rig/test-users.ts';
 import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
@@ -27,9 +27,9 @@ interface Service extends Spawned {
 function withService(
   body: (service: Service, other: { cert: string; key: string }) => Promise<void>,
 ): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     const made = makeDevCertificates({
-      folder,
+      directory,
       nodes: ['n1', 'n2'],
       hosts: ['127.0.0.1'],
       now: Date.now(),
@@ -38,7 +38,7 @@ function withService(
     const { cert, key } = made.nodes.get('n1')!;
     const place = [
       '--data',
-      join(folder, 'data'),
+      join(directory, 'data'),
       '--store',
       'memory:',
       '--listen',
@@ -115,21 +115,21 @@ test('a certificate that is of no use is told, and the one before stays', () =>
   }));
 
 test('a node ends cleanly with the terminal that it was started in', () =>
-  withTemporaryFolder(async (folder) => {
-    const serve = `"${process.execPath}" "${main}" serve --data "${folder}/data" --listen http://127.0.0.1:0`;
-    await withTmuxTerminal({ size: narrow, command: `${serve} > "${folder}/log" 2>&1` }, () =>
-      waitUntil('it serves', () => existsSync(`${folder}/data/node.json`)),
+  withTemporaryDirectory(async (directory) => {
+    const serve = `"${process.execPath}" "${main}" serve --data "${directory}/data" --listen http://127.0.0.1:0`;
+    await withTmuxTerminal({ size: narrow, command: `${serve} > "${directory}/log" 2>&1` }, () =>
+      waitUntil('it serves', () => existsSync(`${directory}/data/node.json`)),
     );
-    await waitUntil('it has ended', () => processesOf(folder).length === 0);
-    assert.not(existsSync(`${folder}/data/node.json`));
-    assert.match(readFileSync(`${folder}/log`, 'utf8'), /"msg":"stopped"/);
+    await waitUntil('it has ended', () => processesOf(directory).length === 0);
+    assert.not(existsSync(`${directory}/data/node.json`));
+    assert.match(readFileSync(`${directory}/log`, 'utf8'), /"msg":"stopped"/);
   }));
 
 test('a node under nohup outlives its terminal', () =>
-  withTemporaryFolder(async (folder) => {
-    const note = `${folder}/data/node.json`;
-    const up = `"${process.execPath}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0`;
-    await withTmuxTerminal({ size: narrow, command: `cd "${folder}"; nohup ${up} & wait` }, () =>
+  withTemporaryDirectory(async (directory) => {
+    const note = `${directory}/data/node.json`;
+    const up = `"${process.execPath}" "${main}" up --data "${directory}/data" --listen http://127.0.0.1:0`;
+    await withTmuxTerminal({ size: narrow, command: `cd "${directory}"; nohup ${up} & wait` }, () =>
       waitUntil('it serves', () => existsSync(note), slowly),
     );
     const { pid, address } = JSON.parse(readFileSync(note, 'utf8'));
@@ -140,7 +140,7 @@ test('a node under nohup outlives its terminal', () =>
     assert.is((await fetch(`${address}/readyz`)).status, 200);
 
     process.kill(pid, 'SIGTERM');
-    await waitUntil('it has ended', () => processesOf(folder).length === 0);
+    await waitUntil('it has ended', () => processesOf(directory).length === 0);
   }));
 
 test.run();

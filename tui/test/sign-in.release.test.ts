@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { freePorts } from '../../broker/test/rig/free-ports.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { ContextStore } from '../client/contexts/context-store.ts';
@@ -10,13 +10,14 @@ import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 import { main, narrow, quit, withUp } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
-const readContext = async (folder: string) => (await new ContextStore(folder).get('local')).context;
+const readContext = async (directory: string) =>
+  (await new ContextStore(directory).get('local')).context;
 const chasqui = `"${process.execPath}" "${main}"`;
 
 test('a new user creates an account on the screen, and tries the demo', () =>
-  withCommands(async ({ run, url, folder }) => {
+  withCommands(async ({ run, url, directory }) => {
     await run(['context', 'add', 'new', url, '--use']);
-    const env = { CHASQUI_CONFIG_DIR: `${folder}/config`, LANG: 'C.UTF-8' };
+    const env = { CHASQUI_CONFIG_DIR: `${directory}/config`, LANG: 'C.UTF-8' };
     const command = `${chasqui} ui; echo left $?; ${chasqui} whoami; cat`;
     await withTmuxTerminal({ size: narrow, command, env }, async (terminal) => {
       await terminal.until(/not logged in[\s\S]*▸ Log in[\s\S]*Register/);
@@ -33,10 +34,14 @@ test('a new user creates an account on the screen, and tries the demo', () =>
 
 test('a user whose local node is down can connect to another broker', () =>
   withCommands(({ url }) =>
-    withTemporaryFolder(async (folder) => {
+    withTemporaryDirectory(async (directory) => {
       const nodes = [`http://127.0.0.1:${(await freePorts(1))[0]}`];
-      await new ContextStore(folder).save('local', { nodes }, { makeCurrent: true });
-      const env = { CHASQUI_CONFIG_DIR: folder, CHASQUI_NODE_LISTEN: nodes[0]!, LANG: 'C.UTF-8' };
+      await new ContextStore(directory).save('local', { nodes }, { makeCurrent: true });
+      const env = {
+        CHASQUI_CONFIG_DIR: directory,
+        CHASQUI_NODE_LISTEN: nodes[0]!,
+        LANG: 'C.UTF-8',
+      };
       await withTmuxTerminal(
         { size: narrow, command: `${chasqui} ui; echo left $?; cat`, env },
         async (terminal) => {
@@ -56,8 +61,8 @@ test('a user whose local node is down can connect to another broker', () =>
   ));
 
 test('chasqui with only the options of a broker opens the welcome', () =>
-  withTlsCommands(async ({ url, folder }) => {
-    const env = { HOME: folder, CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+  withTlsCommands(async ({ url, directory }) => {
+    const env = { HOME: directory, CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8' };
     const options = `--url ${new URL(url).host} --ca=~/ca.pem --context work`;
     const command = `${chasqui} ${options}; echo left $?; cat`;
     await withTmuxTerminal({ size: narrow, command, env }, async (terminal) => {
@@ -70,11 +75,11 @@ test('chasqui with only the options of a broker opens the welcome', () =>
   }));
 
 test('the owner of a local node is logged in again without a password', () =>
-  withUp(narrow, async ({ terminal, folder }) => {
-    const before = await readContext(folder);
+  withUp(narrow, async ({ terminal, directory }) => {
+    const before = await readContext(directory);
     assert.is((await runCommandLine('logout')).exitCode, 0);
     await waitUntil('there is another session', async () => {
-      const { refreshToken } = await readContext(folder);
+      const { refreshToken } = await readContext(directory);
       return refreshToken !== undefined && refreshToken !== before.refreshToken;
     });
     await terminal.type('c');

@@ -8,7 +8,7 @@ import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { readShellBlocks, type ShellCommand } from '../../broker/test/readme/read-shell-blocks.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { longPatienceMs, slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withRepositoryCopy } from '../../broker/test/rig/with-repository-copy.ts';
@@ -242,11 +242,11 @@ function withTerminals(
   return open([]);
 }
 
-/** The processes that work in this folder. */
-function processesIn(folder: string): string[] {
+/** The processes that work in this directory. */
+function processesIn(directory: string): string[] {
   return readdirSync('/proc').filter((entry) => {
     try {
-      return readlinkSync(`/proc/${entry}/cwd`) === folder;
+      return readlinkSync(`/proc/${entry}/cwd`) === directory;
     } catch {
       return false; // It is no process, or it has just ended.
     }
@@ -255,7 +255,7 @@ function processesIn(folder: string): string[] {
 
 test('the tutorial works word for word, and shows what it says', () =>
   withRepositoryCopy((clone) =>
-    withTemporaryFolder(async (home) => {
+    withTemporaryDirectory(async (home) => {
       const page = readFileSync('docs/tutorial.md', 'utf8');
       try {
         await withTerminals(clone, home, async (terminals) => {

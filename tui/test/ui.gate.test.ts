@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { connect } from '../client/client.ts';
@@ -15,7 +15,7 @@ const node = process.execPath;
 
 test('a message is sent, received and acked from the keyboard, and the terminal is restored', () =>
   withUp(narrow, async (rig) => {
-    const { terminal, folder } = rig;
+    const { terminal, directory } = rig;
     await terminal.type('1corders\rphello\rrapbye\r');
     await terminal.until(/\[ready 1\][\s\S]*bye/);
     await terminal.type('@G');
@@ -23,17 +23,17 @@ test('a message is sent, received and acked from the keyboard, and the terminal 
       await terminal.until(/Queue orders created\..*\n.*Request /),
     )!;
     assert.match(
-      readFileSync(join(folder, 'data', 'node.log'), 'utf8'),
+      readFileSync(join(directory, 'data', 'node.log'), 'utf8'),
       new RegExp(`createQueue.*"${requestId}"`),
     );
     await terminal.type(':token create\rshop\t\ty\rw');
     await terminal.until(/Saved as/);
-    assert.is(statSync(join(folder, 'shop.token')).mode & 0o777, 0o600);
+    assert.is(statSync(join(directory, 'shop.token')).mode & 0o777, 0o600);
     await terminal.type('V');
     await terminal.until(/Enter goes back/);
     assert.is(
       (await terminal.unwrapped()).split('\n')[0],
-      readFileSync(join(folder, 'shop.token'), 'utf8'),
+      readFileSync(join(directory, 'shop.token'), 'utf8'),
     );
     assert.is(await terminal.format('#{alternate_on} #{mouse_any_flag}'), '1 0');
     await terminal.press('Enter');
@@ -72,7 +72,7 @@ test('home says why a queue is stuck, a click leads to it, and the named key hel
   }));
 
 test('a broker that a program uses can be kept running, until chasqui down stops it', () =>
-  withUp(wide, async ({ terminal, folder }) => {
+  withUp(wide, async ({ terminal, directory }) => {
     await using client = await connect({ context: 'local' });
     const program = new AbortController();
     await client.queues.create({ name: 'orders' });
@@ -91,7 +91,7 @@ test('a broker that a program uses can be kept running, until chasqui down stops
     );
     program.abort();
     await working;
-    const down = spawnChasqui(['down', '--data', join(folder, 'data')]);
+    const down = spawnChasqui(['down', '--data', join(directory, 'data')]);
     assert.is(await down.ended, 0, down.err());
   }));
 
@@ -219,9 +219,9 @@ test('control characters in a message do not reach the terminal', () =>
   }));
 
 test('keys that are typed during the start are handled, and do not shift the screen', () =>
-  withTemporaryFolder(async (folder) => {
-    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
-    const up = `"${node}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0`;
+  withTemporaryDirectory(async (directory) => {
+    const env = { CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8' };
+    const up = `"${node}" "${main}" up --data "${directory}/data" --listen http://127.0.0.1:0`;
     const command = `${up}; echo "exit code $?"; cat`;
     await withTmuxTerminal({ size: narrow, command, env }, async (terminal) => {
       await terminal.until(/starting a node/);
@@ -231,7 +231,7 @@ test('keys that are typed during the start are handled, and do not shift the scr
       await terminal.press('C-c');
       await terminal.until(/exit code 0/);
     });
-    await waitUntil('no process is left', () => processesOf(folder).length === 0);
+    await waitUntil('no process is left', () => processesOf(directory).length === 0);
   }));
 
 test.run();

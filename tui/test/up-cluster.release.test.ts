@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { processIsAlive } from '../../broker/test/rig/process-is-alive.ts';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { longPatienceMs, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
@@ -12,27 +12,27 @@ const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
 /** A terminal in which three nodes are started, with the screen on them. */
 function withScreenOnCluster(body: (rig: Rig) => Promise<void>): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     const command = [
-      `echo before the screen; stty -a > "${folder}/stty-before"`,
-      `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 3 --data "${folder}/data"; echo "exit code $?"`,
-      `stty -a > "${folder}/stty-after"; cat`,
+      `echo before the screen; stty -a > "${directory}/stty-before"`,
+      `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 3 --data "${directory}/data"; echo "exit code $?"`,
+      `stty -a > "${directory}/stty-after"; cat`,
     ].join('; ');
-    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+    const env = { CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8' };
     try {
       await withTmuxTerminal({ size: wide, command, env }, async (terminal) => {
         await terminal.until(/waiting for ZooKeeper/);
         await terminal.until(/● live/, longPatienceMs);
-        await body({ terminal, folder });
+        await body({ terminal, directory });
       });
     } finally {
-      await waitUntil('no process is left', () => processesOf(folder).length === 0);
+      await waitUntil('no process is left', () => processesOf(directory).length === 0);
     }
   });
 }
 
-const processesIn = ({ folder }: Rig): ClusterNote['processes'] =>
-  (JSON.parse(readFileSync(`${folder}/data/cluster.json`, 'utf8')) as ClusterNote).processes;
+const processesIn = ({ directory }: Rig): ClusterNote['processes'] =>
+  (JSON.parse(readFileSync(`${directory}/data/cluster.json`, 'utf8')) as ClusterNote).processes;
 
 test('the screen survives a killed node and starts it again, and quitting stops the cluster', () =>
   withScreenOnCluster(async (rig) => {
@@ -71,15 +71,15 @@ test('the screen survives a killed node and starts it again, and quitting stops 
   }));
 
 test('Ctrl-C during the start stops the processes that already run', () =>
-  withTemporaryFolder(async (folder) => {
-    const command = `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 3 --data "${folder}/data"; echo "exit code $?"; cat`;
-    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+  withTemporaryDirectory(async (directory) => {
+    const command = `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 3 --data "${directory}/data"; echo "exit code $?"; cat`;
+    const env = { CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8' };
     await withTmuxTerminal({ size: wide, command, env }, async (terminal) => {
       await terminal.until(/waiting for n1, n2, n3/);
       await terminal.press('C-c');
       await terminal.until(/Interrupted[\s\S]*exit code 130/);
     });
-    await waitUntil('no process is left', () => processesOf(folder).length === 0);
+    await waitUntil('no process is left', () => processesOf(directory).length === 0);
   }));
 
 test.run();

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { adminToken } from '../../broker/test/rig/test-users.ts';
 import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withZooKeeper } from '../../broker/test/rig/with-zookeeper.ts';
@@ -15,7 +15,7 @@ export interface TestCluster {
   readonly address: (name: Name) => string;
   /** Access token of the admin. */
   readonly token: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly client: Chasqui;
   readonly kill: (name: Name, signal?: NodeJS.Signals) => Promise<void>;
   readonly start: (name: Name) => Promise<void>;
@@ -24,24 +24,24 @@ export interface TestCluster {
 /** Runs `body` with ZooKeeper and three node processes, once all copies are in sync. */
 export async function withCluster(body: (cluster: TestCluster) => Promise<void>): Promise<void> {
   await withZooKeeper({}, (zookeeper) =>
-    withTemporaryFolder(async (folder) => {
+    withTemporaryDirectory(async (directory) => {
       const processes = new Map<Name, Spawned>();
       const start = async (name: Name): Promise<void> => {
-        processes.set(name, spawnNode(name, folder, zookeeper.url('/cluster')));
+        processes.set(name, spawnNode(name, directory, zookeeper.url('/cluster')));
       };
       const kill = async (name: Name, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> => {
         processes.get(name)?.child.kill(signal);
         await processes.get(name)?.ended;
       };
       const address = (name: Name): string =>
-        addressOf(join(folder, name), processes.get(name)!.pid);
+        addressOf(join(directory, name), processes.get(name)!.pid);
       try {
         for (const name of names) {
           await start(name);
         }
         const token = await waitUntil(
           'the cluster serves',
-          () => adminToken(address('n1'), join(folder, 'n1')),
+          () => adminToken(address('n1'), join(directory, 'n1')),
           {
             ...slowly,
             everyMs: 200,
@@ -53,7 +53,7 @@ export async function withCluster(body: (cluster: TestCluster) => Promise<void>)
         });
         await using client = await connect({ nodes, token });
         await waitUntil('all copies are in sync', () => isSound(client), { everyMs: 200 });
-        await body({ address, token, folder, client, kill, start });
+        await body({ address, token, directory, client, kill, start });
       } catch (error) {
         for (const [name, { err }] of processes) {
           console.error(`${name} said:\n${err().slice(-4_000)}`);
@@ -66,8 +66,8 @@ export async function withCluster(body: (cluster: TestCluster) => Promise<void>)
   );
 }
 
-function spawnNode(name: Name, folder: string, coordinator: string): Spawned {
-  const data = join(folder, name);
+function spawnNode(name: Name, directory: string, coordinator: string): Spawned {
+  const data = join(directory, name);
   mkdirSync(data, { recursive: true });
   const places = ['--data', data, '--listen', 'http://127.0.0.1:0', '--peer-listen', '127.0.0.1:0'];
   const options = [
@@ -80,13 +80,13 @@ function spawnNode(name: Name, folder: string, coordinator: string): Spawned {
     'warn',
   ];
   const env = {
-    CHASQUI_CONFIG_DIR: join(folder, 'config'),
+    CHASQUI_CONFIG_DIR: join(directory, 'config'),
     CHASQUI_NODE_CLUSTER_SECRET: 'of this test',
   };
   return spawnChasqui(['serve', '--node', name, ...places, ...options], { env });
 }
 
-/** Reads a node's URL from its data folder. */
+/** Reads a node's URL from its data directory. */
 function addressOf(data: string, pid: number): string {
   const note = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as {
     address: string;

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 
 import {
@@ -17,33 +17,33 @@ export const wide: TerminalSize = { columns: 120, rows: 40 };
 
 export interface Rig {
   readonly terminal: TmuxTerminal;
-  readonly folder: string;
+  readonly directory: string;
 }
 
 /**
- * Runs `chasqui up` in tmux and a temporary folder. Records the terminal's settings before and
+ * Runs `chasqui up` in tmux and a temporary directory. Records the terminal's settings before and
  * after.
  */
 export async function withUp(
   size: TerminalSize,
   body: (rig: Rig) => Promise<void>,
-  envIn: (folder: string) => Readonly<Record<string, string>> = () => ({}),
+  envIn: (directory: string) => Readonly<Record<string, string>> = () => ({}),
 ): Promise<void> {
-  await withTemporaryFolder(async (folder) => {
+  await withTemporaryDirectory(async (directory) => {
     // So that the SDK of this test finds the context that up makes.
-    process.env.CHASQUI_CONFIG_DIR = folder;
+    process.env.CHASQUI_CONFIG_DIR = directory;
     const command = [
-      `cd "${folder}"`,
-      `echo before the screen; stty -a > "${folder}/stty-before"`,
-      `"${node}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0; echo "exit code $?"`,
-      `stty -a > "${folder}/stty-after"; cat`,
+      `cd "${directory}"`,
+      `echo before the screen; stty -a > "${directory}/stty-before"`,
+      `"${node}" "${main}" up --data "${directory}/data" --listen http://127.0.0.1:0; echo "exit code $?"`,
+      `stty -a > "${directory}/stty-after"; cat`,
     ].join('; ');
-    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8', ...envIn(folder) };
+    const env = { CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8', ...envIn(directory) };
     await withTmuxTerminal({ size, command, env }, async (terminal) => {
       await terminal.until(/● live/);
-      await body({ terminal, folder });
+      await body({ terminal, directory });
     });
-    await waitUntil('no process is left', () => processesOf(folder).length === 0);
+    await waitUntil('no process is left', () => processesOf(directory).length === 0);
   });
 }
 
@@ -64,14 +64,14 @@ export async function confirmQuit(terminal: TmuxTerminal): Promise<void> {
   }
 }
 
-/** Processes that were started with this folder in their arguments. */
-export function processesOf(folder: string): string[] {
+/** Processes that were started with this directory in their arguments. */
+export function processesOf(directory: string): string[] {
   return readdirSync('/proc').filter((entry) => {
     if (!/^\d+$/.test(entry)) {
       return false;
     }
     try {
-      return readFileSync(`/proc/${entry}/cmdline`, 'utf8').includes(`${folder}/data`);
+      return readFileSync(`/proc/${entry}/cmdline`, 'utf8').includes(`${directory}/data`);
     } catch {
       return false; // It has just ended.
     }
@@ -79,22 +79,22 @@ export function processesOf(folder: string): string[] {
 }
 
 /** The id of the process that runs this command. */
-export function processOf(folder: string, command: 'up' | 'serve'): number {
+export function processOf(directory: string, command: 'up' | 'serve'): number {
   const runs = (pid: string) =>
     readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(`\0${command}\0`);
-  return Number(processesOf(folder).find(runs));
+  return Number(processesOf(directory).find(runs));
 }
 
 /** Asserts that the terminal's settings, the shell's screen and the cursor are restored. */
-export async function assertGivenBack({ terminal, folder }: Rig): Promise<void> {
+export async function assertGivenBack({ terminal, directory }: Rig): Promise<void> {
   const screen = await terminal.until(/exit code \d+/);
-  await waitUntil('the settings are written', () => existsSync(`${folder}/stty-after`));
-  await waitUntil('they are complete', () => readFileSync(`${folder}/stty-after`).length > 0);
+  await waitUntil('the settings are written', () => existsSync(`${directory}/stty-after`));
+  await waitUntil('they are complete', () => readFileSync(`${directory}/stty-after`).length > 0);
   assert.match(screen, /before the screen/);
   assert.not.match(screen, /Queues/);
   assert.is(
-    readFileSync(`${folder}/stty-after`, 'utf8'),
-    readFileSync(`${folder}/stty-before`, 'utf8'),
+    readFileSync(`${directory}/stty-after`, 'utf8'),
+    readFileSync(`${directory}/stty-before`, 'utf8'),
   );
   assert.is(
     await terminal.format('#{alternate_on} #{cursor_flag} #{mouse_any_flag} #{wrap_flag}'),

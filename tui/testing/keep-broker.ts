@@ -1,6 +1,6 @@
-// The program that owns a test broker and its folder. It outlives a killed test process, and then
-// removes both. It prints a line of JSON after each start. A line on its input restarts the broker,
-// and the input's end stops it.
+// The program that owns a test broker and its directory. It outlives a killed test process, and
+// then removes both. It prints a line of JSON after each start. A line on its input restarts the
+// broker, and the input's end stops it.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { connect } from '../client/client.ts';
 import { rejection } from '../client/test/rejection.ts';
@@ -14,7 +14,7 @@ const answers = (url: string): Promise<boolean> =>
   fetch(`${url}/healthz`).then(Boolean, () => false);
 
 test('a test broker waits until a queue is empty, keeps messages across a restart, and leaves nothing behind', () =>
-  withTemporaryFolder(async (TMPDIR) => {
+  withTemporaryDirectory(async (TMPDIR) => {
     await using broker = await withEnvironment(
       { TMPDIR, CHASQUI_NODE_LISTEN: 'wrong' },
       startTestBroker,
@@ -39,8 +39,8 @@ for (const [how, last] of [
   ['forgets to stop it', ''],
   ['is killed with its process group', `process.kill(-process.pid, 'SIGKILL')`],
 ]) {
-  test(`a test broker and its folder are removed when the test process ${how}`, () =>
-    withTemporaryFolder(async (TMPDIR) => {
+  test(`a test broker and its directory are removed when the test process ${how}`, () =>
+    withTemporaryDirectory(async (TMPDIR) => {
       const program = `const { startTestBroker } = await import('${import.meta.resolve('./testing.js')}');
         console.log((await startTestBroker()).url); ${last}`;
       const child = spawn(process.execPath, ['--eval', program], {

@@ -8,7 +8,7 @@ export interface Target {
   readonly url?: string | undefined;
   /** The file of the CA certificate, or its PEM text, which is too long to be shown. */
   readonly ca?: string | undefined;
-  /** The data folder, for the commands that work on a node's files. */
+  /** The data directory, for the commands that work on a node's files. */
   readonly data?: string | undefined;
   /** The settings file, for the same commands. */
   readonly config?: string | undefined;

@@ -1,6 +1,6 @@
 // The programs that `distance` compares, and the stores that they use.
 import { join } from 'node:path';
-import { mysqlFolder } from '../../test/install-system-packages.ts';
+import { mysqlDirectory } from '../../test/install-system-packages.ts';
 import { SharedServer } from '../../test/rig/shared-server.ts';
 import { type MysqlRig, withMariadb, withMysql } from '../../test/rig/with-mysql.ts';
 import { type PostgresRig, postgresProgram, withPostgres } from '../../test/rig/with-postgres.ts';
@@ -46,7 +46,7 @@ const mariadb: Store = {
 const mysql: Store = {
   name: 'MySQL',
   server: {
-    program: join(mysqlFolder, 'bin/mysqld'),
+    program: join(mysqlDirectory, 'bin/mysqld'),
     run: (body) => withMysql(body, mysqlDefaults),
   },
 };

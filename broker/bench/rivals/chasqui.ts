@@ -43,28 +43,29 @@ export function queueCalls(client: Chasqui, name: string): Calls {
 }
 
 /** The file that a checkout has after `npm run build`, and that starts its node. */
-export const starterIn = (folder: string): string =>
-  resolve(folder, 'dist/broker/bench/bench-broker.js');
+export const starterIn = (directory: string): string =>
+  resolve(directory, 'dist/broker/bench/bench-broker.js');
 
-export const loadStarter = (folder: string): Promise<typeof import('../bench-broker.ts')> =>
-  load(starterIn(folder));
+export const loadStarter = (directory: string): Promise<typeof import('../bench-broker.ts')> =>
+  load(starterIn(directory));
 
-export const loadSdk = (folder: string): Promise<{ connect: typeof connect }> =>
-  load(resolve(folder, 'dist/tui/client/client.js'));
+export const loadSdk = (directory: string): Promise<{ connect: typeof connect }> =>
+  load(resolve(directory, 'dist/tui/client/client.js'));
 
 const load = (path: string) => import(pathToFileURL(path).href);
 
-export const nameOfCheckout = (folder: string): string => `Chasqui in ${basename(resolve(folder))}`;
+export const nameOfCheckout = (directory: string): string =>
+  `Chasqui in ${basename(resolve(directory))}`;
 
 /** The node and the SDK of one commit. */
 export const thisCheckout = { name: 'Chasqui', startBroker, connect };
 
 export type Checkout = typeof thisCheckout;
 
-export async function loadCheckout(folder: string): Promise<Checkout> {
-  const { startBroker } = await loadStarter(folder);
-  const { connect } = await loadSdk(folder);
-  return { name: nameOfCheckout(folder), startBroker, connect };
+export async function loadCheckout(directory: string): Promise<Checkout> {
+  const { startBroker } = await loadStarter(directory);
+  const { connect } = await loadSdk(directory);
+  return { name: nameOfCheckout(directory), startBroker, connect };
 }
 
 /** The node and the SDK of a released package. */
@@ -79,19 +80,19 @@ export async function loadRelease(name: string, commit: Commit): Promise<Checkou
   };
 }
 
-/** The built checkout in `folder` as a rival: a single node, or the cluster of `nodes`. */
+/** The built checkout in `directory` as a rival: a single node, or the cluster of `nodes`. */
 export function otherCheckout(
-  folder: string,
+  directory: string,
   scale: Scale,
   nodes?: readonly Partial<NodeSettings>[],
 ): Rival {
   return {
-    name: nameOfCheckout(folder),
+    name: nameOfCheckout(directory),
     confirms: 'on disk',
     program: process.execPath,
     package: 'nodejs',
     async start(servers) {
-      const other = await loadCheckout(folder);
+      const other = await loadCheckout(directory);
       const broker = servers.use(
         await other.startBroker({ ...scale, profileFolder: undefined }, nodes),
       );

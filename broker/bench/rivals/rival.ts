@@ -55,25 +55,25 @@ export interface Rival {
 }
 
 /**
- * Debian's `rabbitmq-server` on the path only starts the system's service, so its real folder comes
- * first.
+ * Debian's `rabbitmq-server` on the path only starts the system's service, so its real directory
+ * comes first.
  */
-const folders = [
+const directories = [
   '/usr/lib/rabbitmq/bin',
   ...(process.env.PATH ?? '').split(delimiter),
   '/usr/sbin',
 ];
 
 export function findProgram(name: string): string | undefined {
-  return folders.map((folder) => resolve(folder, name)).find((path) => existsSync(path));
+  return directories.map((directory) => resolve(directory, name)).find((path) => existsSync(path));
 }
 
 /**
- * The server processes of one rival and their temporary folder. Disposing of it kills them and
- * removes the folder.
+ * The server processes of one rival and their temporary directory. Disposing of it kills them and
+ * removes the directory.
  */
 export class RivalServers extends AsyncDisposableStack implements Measured {
-  readonly folder = mkdtempSync(join(tmpdir(), 'chasqui-rival-'));
+  readonly directory = mkdtempSync(join(tmpdir(), 'chasqui-rival-'));
   readonly processes: Measured['processes'][number][] = [];
   readonly profileFolder = undefined;
   readonly #environment: NodeJS.ProcessEnv;
@@ -83,7 +83,9 @@ export class RivalServers extends AsyncDisposableStack implements Measured {
   constructor(environment: NodeJS.ProcessEnv = {}) {
     super();
     this.#environment = { ...process.env, ...environment };
-    this.#cleanUpWith(() => rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 }));
+    this.#cleanUpWith(() =>
+      rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 }),
+    );
   }
 
   /** Starts a server, and resolves when its output contains `readyText`. */
@@ -95,7 +97,7 @@ export class RivalServers extends AsyncDisposableStack implements Measured {
   ): Promise<void> {
     const child = spawn(findProgram(name)!, args, {
       env: { ...this.#environment, ...env },
-      cwd: this.folder,
+      cwd: this.directory,
     });
     this.#last = { child, runAgain: () => this.run(name, args, readyText, env) };
     this.#cleanUpWith(() => child.kill('SIGKILL'));

@@ -164,20 +164,24 @@ export async function startRabbitMq(
   mqttPorts?: readonly number[],
 ): Promise<number> {
   const [namePort, ...ports] = await freePorts(1 + count * 2);
-  const erlang = { HOME: servers.folder, ERL_EPMD_ADDRESS: host, ERL_EPMD_PORT: String(namePort) };
+  const erlang = {
+    HOME: servers.directory,
+    ERL_EPMD_ADDRESS: host,
+    ERL_EPMD_PORT: String(namePort),
+  };
   // Nodes that start together would each create a cookie of their own.
-  writeFileSync(join(servers.folder, '.erlang.cookie'), randomUUID(), { mode: 0o400 });
+  writeFileSync(join(servers.directory, '.erlang.cookie'), randomUUID(), { mode: 0o400 });
   await servers.run('epmd', ['-d'], 'epmd running', erlang);
   const names = Array.from({ length: count }, (_, index) => `rabbit${index}@localhost`);
   const members = names.map(
     (name, index) => `cluster_formation.classic_config.nodes.${index} = ${name}`,
   );
   const plugins = mqttPorts === undefined ? [] : ['rabbitmq_mqtt'];
-  const pluginsFile = join(servers.folder, 'enabled-plugins');
+  const pluginsFile = join(servers.directory, 'enabled-plugins');
   writeFileSync(pluginsFile, `[${plugins.join()}].\n`);
   // The nodes start together, because a node of RabbitMQ 4 waits for its peers.
   const starts = names.map(async (name, index) => {
-    const file = join(servers.folder, `${name}.conf`);
+    const file = join(servers.directory, `${name}.conf`);
     const settings = [
       `listeners.tcp.1 = ${host}:${ports[index]}`,
       `distribution.listener.interface = ${host}`,
@@ -194,8 +198,8 @@ export async function startRabbitMq(
       RABBITMQ_DIST_PORT: String(ports[count + index]),
       RABBITMQ_CONFIG_FILE: file,
       RABBITMQ_ENABLED_PLUGINS_FILE: pluginsFile,
-      RABBITMQ_MNESIA_BASE: servers.folder,
-      RABBITMQ_LOG_BASE: servers.folder,
+      RABBITMQ_MNESIA_BASE: servers.directory,
+      RABBITMQ_LOG_BASE: servers.directory,
     });
   });
   await Promise.all(starts);
@@ -213,7 +217,7 @@ export async function startMosquitto(servers: RivalServers): Promise<number> {
     `max_inflight_messages ${prefetch}`,
   ];
   const text = [`listener ${port} ${host}`, ...settings, 'set_tcp_nodelay true'].join('\n');
-  writeFileSync(join(servers.folder, 'mosquitto.conf'), `${text}\n`);
+  writeFileSync(join(servers.directory, 'mosquitto.conf'), `${text}\n`);
   await servers.run('mosquitto', ['-c', 'mosquitto.conf'], ' running');
   return port;
 }

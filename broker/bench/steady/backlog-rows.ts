@@ -43,16 +43,16 @@ export class BacklogRows {
   }
 
   async measure(): Promise<void> {
-    const { address, folder } = this.#broker;
+    const { address, directory } = this.#broker;
     const { seconds, backlog } = this.#scale;
     if (!this.#figures.wants('backlog', this.#broker)) {
       return;
     }
     await this.#beside('at rest', () => pause(3_000 * seconds));
-    const emptyBytes = bytesIn(folder);
+    const emptyBytes = bytesIn(directory);
     await this.#besideOther('while it is sent', 'sending it', { kind: 'fill', messages: backlog });
     this.#set('memory, MB', whole(megabytesOf(this.#broker)));
-    this.#set('disk space, MB', whole((bytesIn(folder) - emptyBytes) / 1e6));
+    this.#set('disk space, MB', whole((bytesIn(directory) - emptyBytes) / 1e6));
     if (address.client === 'chasqui') {
       await this.#besideBackup();
       await pause(1_000 * seconds); // The file system is busy with deleting the backup.
@@ -125,7 +125,7 @@ export class BacklogRows {
 
   async #besideBackup(): Promise<void> {
     using target = mkdtempDisposableSync(join(tmpdir(), 'chasqui-backup-'));
-    const { address, folder } = this.#broker;
+    const { address, directory } = this.#broker;
     const main = 'checkout' in address ? join(address.checkout!, 'dist/tui/main.js') : program;
     await this.#beside('during a backup', async () => {
       const since = performance.now();
@@ -134,7 +134,7 @@ export class BacklogRows {
         'storage',
         'backup',
         '--data',
-        folder,
+        directory,
         `${target.path}/copy.db`,
       ]);
       this.#set('the backup, s', short(secondsSince(since)));
@@ -145,7 +145,7 @@ export class BacklogRows {
 
   #besideScreen(url: string, token: string): Promise<void> {
     return this.#beside('while the screen opens', async () => {
-      using screen = await openScreen({ url, token, folder: this.#broker.folder }, 'home');
+      using screen = await openScreen({ url, token, folder: this.#broker.directory }, 'home');
       await screen.press('', homeText);
       await pause(500 * this.#scale.seconds);
     });
@@ -168,10 +168,10 @@ export class BacklogRows {
 
   /** Purges the backlog, and waits until nine tenths of its disk space are back. */
   async #purge(emptyBytes: number): Promise<void> {
-    const { address, folder } = this.#broker;
-    const fullBytes = bytesIn(folder);
+    const { address, directory } = this.#broker;
+    const fullBytes = bytesIn(directory);
     const percentBack = () =>
-      (100 * (fullBytes - bytesIn(folder))) / Math.max(1, fullBytes - emptyBytes);
+      (100 * (fullBytes - bytesIn(directory))) / Math.max(1, fullBytes - emptyBytes);
     await using calls = await connectTo(address, backlogQueue);
     const since = performance.now();
     await calls.purge!();

@@ -30,8 +30,8 @@ export interface Contender extends Measured {
   readonly disk: SlowDisk;
   /** Only Chasqui has one. */
   readonly garbage?: GarbageCounter;
-  /** The folder with all its data. */
-  readonly folder: string;
+  /** The directory with all its data. */
+  readonly directory: string;
   /** The durability settings that a node of Chasqui reports. */
   readonly durability?: BenchBroker['durability'];
   /** Ends the broker with `kill -9`, and resolves when it serves again. */
@@ -55,19 +55,19 @@ export async function connectTo(address: Address, queue: string): Promise<Calls 
   return Object.assign(stack, queueCalls(client, queue));
 }
 
-function createFolder(stack: AsyncDisposableStack): string {
+function createDirectory(stack: AsyncDisposableStack): string {
   return stack.use(mkdtempDisposableSync(join(tmpdir(), 'chasqui-rig-'))).path;
 }
 
-/** Chasqui as `start` runs it. With `checkout`, the clients use the SDK in that folder. */
+/** Chasqui as `start` runs it. With `checkout`, the clients use the SDK in that directory. */
 export function chasqui(
   scale: Scale,
   start: (scale: Scale) => Promise<BenchBroker>,
   checkout?: string,
 ): StartContender {
   return async (stack) => {
-    const disk = new SlowDisk(createFolder(stack));
-    const garbage = new GarbageCounter(createFolder(stack));
+    const disk = new SlowDisk(createDirectory(stack));
+    const garbage = new GarbageCounter(createDirectory(stack));
     const environmentOf = () => ({ ...disk.environment, ...garbage.environment });
     const broker = stack.use(await start({ ...scale, environmentOf }));
     const { client, processes, profileFolder, folder, durability } = broker;
@@ -91,7 +91,7 @@ export function chasqui(
       address,
       disk,
       garbage,
-      folder,
+      directory: folder,
       processes,
       profileFolder,
       durability,
@@ -105,14 +105,14 @@ function rival(
   start: (servers: RivalServers) => Promise<number>,
 ): StartContender {
   return async (stack) => {
-    const disk = new SlowDisk(createFolder(stack));
+    const disk = new SlowDisk(createDirectory(stack));
     const servers = stack.use(new RivalServers(disk.environment));
     const address = { client, port: await start(servers) };
-    const { folder, processes, profileFolder } = servers;
+    const { directory, processes, profileFolder } = servers;
     return {
       address,
       disk,
-      folder,
+      directory,
       processes,
       profileFolder,
       crashAndRestart: () => servers.crashAndRestart(),

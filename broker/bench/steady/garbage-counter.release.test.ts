@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
 import { testUnless } from '../../test/rig/test-unless.ts';
 import { queue, startBroker } from '../bench-broker.ts';
 import { queueCalls } from '../rivals/chasqui.ts';
@@ -10,8 +10,8 @@ import { payload, withWorker } from './load.ts';
 const test = testUnless(process.versions.v8.startsWith('14.') ? undefined : 'the flags need V8 14');
 
 test('a job that is sent, received and acked leaves few bytes in the old generation', () =>
-  withTemporaryFolder(async (folder) => {
-    const counter = new GarbageCounter(folder);
+  withTemporaryDirectory(async (directory) => {
+    const counter = new GarbageCounter(directory);
     await using broker = await startBroker({ environmentOf: () => counter.environment });
     const work = (messages: number) =>
       withWorker(queueCalls(broker.client, queue), (send) =>

@@ -10,8 +10,8 @@ export class GarbageCounter {
   readonly environment: Readonly<Record<string, string>>;
   readonly #file: string;
 
-  constructor(folder: string) {
-    this.#file = join(folder, 'garbage.json');
+  constructor(directory: string) {
+    this.#file = join(directory, 'garbage.json');
     this.environment = {
       NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${preload}`,
       GARBAGE_FILE: this.#file,

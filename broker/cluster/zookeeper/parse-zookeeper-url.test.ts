@@ -57,7 +57,7 @@ test('an invalid URL is refused with the reason', () => {
 
 test('a name that would escape its parent znode is refused', () => {
   const paths = znodePaths('/a/b');
-  assert.equal(paths.folders, [
+  assert.equal(paths.directories, [
     '/a',
     '/a/b',
     '/a/b/nodes',

@@ -60,7 +60,7 @@ export function znodePaths(base: string) {
     partitions,
     ...ofRecovery,
     /** Znodes that only hold children, parents first. */
-    folders: [...parents, nodes, partitions, ...Object.values(ofRecovery)],
+    directories: [...parents, nodes, partitions, ...Object.values(ofRecovery)],
     cluster: `${base}/cluster`,
     /** Absent in a cluster that was founded from empty stores and never recovered. */
     history: `${base}/history`,

@@ -587,10 +587,10 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   /** Creates the znodes that every cluster needs. Other nodes may do so at the same time. */
   async #prepare(session: ZooKeeperSession): Promise<void> {
-    const { folders, controllerEpoch, placement } = this.#paths;
+    const { directories, controllerEpoch, placement } = this.#paths;
     // Later reads must be at least as new as this connection.
     await session.catchUp();
-    for (const path of [...folders, controllerEpoch, placement]) {
+    for (const path of [...directories, controllerEpoch, placement]) {
       if (await session.exists(path)) {
         continue;
       }

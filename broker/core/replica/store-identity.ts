@@ -27,7 +27,7 @@ export interface RegisteredStore {
 }
 
 /**
- * Detects a data folder that was given to the wrong node, and returns the node that owns it.
+ * Detects a data directory that was given to the wrong node, and returns the node that owns it.
  * `stores` has the last registered store of each node.
  */
 export function ownerOfForeignStore(

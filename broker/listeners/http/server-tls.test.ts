@@ -6,7 +6,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
 import { unheardMetrics } from '../../test/rig/unheard-metrics.ts';
 import { alice, scriptedRouter } from '../../test/rig/with-http-edge.ts';
 import { ListenError, type ListenerContext, type TlsFiles } from '../listener.ts';
@@ -31,9 +31,9 @@ interface Certified {
 
 /** Two certificates of one authority, for this machine. */
 function withCertificates(body: (certified: Certified) => Promise<void>): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     const made = makeDevCertificates({
-      folder,
+      directory,
       nodes: ['n1', 'n2'],
       hosts: ['127.0.0.1'],
       now: Date.now(),

@@ -189,7 +189,7 @@ test('sends and a worker on the socket go on across a restart, with each message
       assert.equal(seen, Array(3).fill([...Array(60).keys()]));
       assert.is((await client.queue('q').info()).counts.acked, 180);
     },
-    (folder) => `sqlite:${folder}/chasqui.db`,
+    (directory) => `sqlite:${directory}/chasqui.db`,
   ));
 
 test.run();

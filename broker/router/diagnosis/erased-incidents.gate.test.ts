@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { backUpStore } from '../../offline/backups.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
-import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { ann, buildsOf, drain, flood } from '../test/troubled-queue.ts';
 
@@ -25,8 +25,8 @@ interface Scene extends RuntimeRig {
  * `erase`, a backup must have neither.
  */
 const withOldIncidents = (erase: (scene: Scene) => Promise<void>) =>
-  withTemporaryFolder((folder) => {
-    const store = `sqlite:${join(folder, 'chasqui.db')}`;
+  withTemporaryDirectory((directory) => {
+    const store = `sqlite:${join(directory, 'chasqui.db')}`;
     let backups = 0;
 
     const stage = async (rig: RuntimeRig) => {
@@ -40,7 +40,7 @@ const withOldIncidents = (erase: (scene: Scene) => Promise<void>) =>
         });
       };
       const secretsInBackup = async () => {
-        const file = join(folder, `backup-${backups++}.db`);
+        const file = join(directory, `backup-${backups++}.db`);
         await backUpStore(store, file, copying);
         return secrets.filter((secret) => readFileSync(file).includes(secret));
       };

@@ -7,7 +7,7 @@ import { copyStore } from '../../offline/copy-store.ts';
 import { maintenance } from '../../runtime/test/pruned-history.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
-import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import type { MessageToSend } from '../messages/message-types.ts';
 import {
@@ -193,8 +193,8 @@ test('a retained message needs a topic, and has neither a key nor a delay', () =
   }));
 
 test('retained messages survive the retention, pruning, a restart and a copy of the store, and replaced ones are deleted', () =>
-  withTemporaryFolder(async (folder) => {
-    const [from, to] = ['from', 'to'].map((name) => `sqlite:${join(folder, name)}`) as [
+  withTemporaryDirectory(async (directory) => {
+    const [from, to] = ['from', 'to'].map((name) => `sqlite:${join(directory, name)}`) as [
       string,
       string,
     ];

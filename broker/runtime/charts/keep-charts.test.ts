@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
-import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
 import { TestClock, withRuntime } from '../test/with-runtime.ts';
 import { chartsFetcher, keepCharts } from './keep-charts.ts';
 
@@ -21,7 +21,7 @@ const blank = {
  * `seconds`.
  */
 async function run(
-  folder: string,
+  directory: string,
   node: { storage: MemoryStorageAdapter; clock: TestClock },
   seconds: number,
 ) {
@@ -38,7 +38,7 @@ async function run(
     {
       ...node,
       beforeStart: async (runtime) => {
-        keeper = await keepCharts(runtime, node.clock, folder);
+        keeper = await keepCharts(runtime, node.clock, directory);
       },
     },
   );
@@ -49,26 +49,26 @@ async function run(
 const newNode = () => ({ storage: new MemoryStorageAdapter(), clock: new TestClock() });
 
 test('the history outlives restarts, and the time without a broker is a gap', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const node = newNode();
     node.clock.tick(500);
-    await run(folder, node, 1);
+    await run(directory, node, 1);
     node.clock.tick(3_000);
-    await run(folder, node, 1);
-    assert.equal(await run(folder, node, 10), [null, 1, 1, 1, null, null, 2, 2, 3, 3]);
+    await run(directory, node, 1);
+    assert.equal(await run(directory, node, 10), [null, 1, 1, 1, null, null, 2, 2, 3, 3]);
   }));
 
 test('a node starts with a damaged file, or with the file of another store', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const node = newNode();
-    const file = join(folder, 'history.bin');
-    await run(folder, node, 1);
+    const file = join(directory, 'history.bin');
+    await run(directory, node, 1);
     const bytes = readFileSync(file);
     for (const damaged of [bytes.subarray(0, 40), 'text', '']) {
       writeFileSync(file, damaged);
-      assert.is((await run(folder, node, 3))[0], null);
+      assert.is((await run(directory, node, 3))[0], null);
     }
-    assert.equal(await run(folder, { ...newNode(), clock: node.clock }, 3), [null, 1, 1]);
+    assert.equal(await run(directory, { ...newNode(), clock: node.clock }, 3), [null, 1, 1]);
   }));
 
 test('the replicas of a lane ask their leaders for the history one at a time, once a leader is known', async () => {

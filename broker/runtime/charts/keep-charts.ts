@@ -23,9 +23,9 @@ const bytesMax = 48_000_000;
 const asking = { times: 120, pauseMs: 250, timeoutMs: 5_000 };
 
 /**
- * Keeps the chart data of a node's replicas across restarts. `close` saves it in the data folder.
- * After a crash or a snapshot, a replica in a cluster fetches its leader's. The node works without
- * either, and shows a gap.
+ * Keeps the chart data of a node's replicas across restarts. `close` saves it in the data
+ * directory. After a crash or a snapshot, a replica in a cluster fetches its leader's. The node
+ * works without either, and shows a gap.
  */
 export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: string) {
   const file = join(data, 'history.bin');

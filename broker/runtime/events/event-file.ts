@@ -7,7 +7,7 @@ import { EventLog, type NodeEvent } from './event-log.ts';
 const dayMs = 24 * 3_600_000;
 
 /**
- * Opens an event log that keeps the last day across restarts, in a file of the data folder. The
+ * Opens an event log that keeps the last day across restarts, in a file of the data directory. The
  * file is a convenience: the node also works if it is damaged or cannot be written. `eventsSaved`
  * waits for the last write.
  */

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventHelp, eventTable } from '../../../proto/event-table.ts';
-import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
 import { openEventLog } from './event-file.ts';
 import { EventLog, type NodeEvent } from './event-log.ts';
 
@@ -60,7 +60,7 @@ test('every event has a section in the troubleshooting page', () => {
 });
 
 test('the events of the last day survive a restart and a flood of dead letters, and a damaged file is ignored', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const openAt = (hour: number) =>
       openEventLog({ node: 'n1', data }, { now: () => hour * 3_600_000 }, () => {});
     const { events, eventsSaved } = await openAt(1);

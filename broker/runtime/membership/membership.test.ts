@@ -19,7 +19,7 @@ import {
   reasonForNewStorageId,
   type StoreIdentity,
 } from '../../core/replica/store-identity.ts';
-import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
 import { settled } from '../test/runner-rig.ts';
 import { TestClock, withRuntime } from '../test/with-runtime.ts';
 import { Membership, type MembershipOptions } from './membership.ts';
@@ -91,9 +91,9 @@ async function openOnly(storage: StorageAdapter): Promise<StorageIdentity> {
 }
 
 test('an older copy of a store gets a new id, however often it was opened', () =>
-  withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'store.db');
-    const backup = join(folder, 'backup.db');
+  withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'store.db');
+    const backup = join(directory, 'backup.db');
     const storage = openStorage(`sqlite:${path}`);
     const registry = new Registry();
     await register(storage, registry);

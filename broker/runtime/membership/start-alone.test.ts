@@ -7,7 +7,7 @@ import { backUpStore } from '../../offline/backups.ts';
 import { restoreStore } from '../../offline/restore-store.ts';
 import { renewStore } from '../../offline/stopped-store.ts';
 import type { Router } from '../../router/router.ts';
-import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../test/rig/with-node.ts';
 
 const ann = { user: 'ann', admin: false };
@@ -52,7 +52,7 @@ const waysBack: Record<string, (settings: NodeSettings) => Promise<Partial<NodeS
 
 for (const [name, goBack] of Object.entries(waysBack)) {
   test(`after ${name} a single node refuses the leases from before, and keeps later ones across a restart`, () =>
-    withTemporaryFolder(async (data) => {
+    withTemporaryDirectory(async (data) => {
       const settings = testNodeSettings(data, { partitions: 1 });
       const before = await withRouter(settings, async (router) => {
         await router.createQueue(ann, 'jobs', {});

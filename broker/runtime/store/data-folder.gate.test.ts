@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { missingSmallDisk, protectDisk, withSmallDisk } from '../../test/rig/small-disk.ts';
 import { testUnless } from '../../test/rig/test-unless.ts';
-import { prepareDataFolder } from './data-folder.ts';
+import { prepareDataDirectory } from './data-folder.ts';
 
 const test = testUnless(await missingSmallDisk());
 
-const refusal = (folder: string) =>
-  prepareDataFolder(folder).then(
+const refusal = (directory: string) =>
+  prepareDataDirectory(directory).then(
     () => '',
     (error: Error) => error.message,
   );
 
-test('a disk that can only be read is named, whether the folder is there or not, and so is a file in the way', () =>
+test('a disk that can only be read is named, whether the directory is there or not, and so is a file in the way', () =>
   withSmallDisk('1m', async (disk) => {
     writeFileSync(join(disk, 'file'), '');
     assert.match(await refusal(join(disk, 'file', 'n1')), /a file is in its place$/);

@@ -10,39 +10,42 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Creates the data folder if needed. Rejects with advice for the operator if it cannot be written.
+ * Creates the data directory if needed. Rejects with advice for the operator if it cannot be
+ * written.
  */
-export async function prepareDataFolder(folder: string): Promise<void> {
+export async function prepareDataDirectory(directory: string): Promise<void> {
   try {
-    // Check first: on a read-only disk, `mkdir` misleadingly reports a missing folder.
-    await access(await nearest(folder), constants.W_OK);
-    await mkdir(folder, { recursive: true, mode: 0o700 });
+    // Check first: on a read-only disk, `mkdir` misleadingly reports a missing directory.
+    await access(await nearest(directory), constants.W_OK);
+    await mkdir(directory, { recursive: true, mode: 0o700 });
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
     throw new StorageError(
       'failed',
-      `The data directory ${folder} cannot be used: ${reasons[code] ?? message}`,
+      `The data directory ${directory} cannot be used: ${reasons[code] ?? message}`,
       error,
     );
   }
 }
 
-/** The folder if it exists, or else its nearest existing parent. */
-async function nearest(folder: string): Promise<string> {
-  const isThere = await access(folder).then(
+/** The directory if it exists, or else its nearest existing parent. */
+async function nearest(directory: string): Promise<string> {
+  const isThere = await access(directory).then(
     () => true,
     (error: NodeJS.ErrnoException) => error.code !== 'ENOENT',
   );
-  return isThere || dirname(folder) === folder ? folder : nearest(dirname(folder));
+  return isThere || dirname(directory) === directory ? directory : nearest(dirname(directory));
 }
 
 /**
- * The files in the data folder that tell local commands the running node's address and an admin
+ * The files in the data directory that tell local commands the running node's address and an admin
  * session.
  */
 const nodeFiles = ['node.json', 'admin.token'] as const;
 
-/** Writes `line` to a file in the data folder `data`, atomically and readable by its owner only. */
+/**
+ * Writes `line` to a file in the data directory `data`, atomically and readable by its owner only.
+ */
 export async function writeNodeFile(
   data: string,
   name: (typeof nodeFiles)[number],

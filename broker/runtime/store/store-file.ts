@@ -41,7 +41,7 @@ export interface StoreFileRecord {
    */
   readonly storageId?: string | undefined;
   /**
-   * The stores that this folder served before it moved to a copy of them. They lack everything
+   * The stores that this directory served before it moved to a copy of them. They lack everything
    * since.
    */
   readonly outdated?: readonly OutdatedStore[] | undefined;
@@ -112,7 +112,7 @@ export async function writeStoreNote(
     await sync(file);
   });
   await rename(draft, pathOf(data));
-  // Folders cannot be opened there.
+  // Directories cannot be opened there.
   if (process.platform !== 'win32') {
     await withFile(data, 'r', sync);
   }

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { type NodeSettings, startNode } from '../../main.ts';
-import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../test/rig/with-node.ts';
 import { StoreGuard, StoreRefusal } from './store-guard.ts';
 
@@ -55,7 +55,7 @@ const emptied = /chasqui\.db is empty or gone, and this node had data in it: res
 const broken = new StorageError('doubtful', 'the disk is broken');
 
 test('a single node refuses an empty or missing store, and keeps the leftover files', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const file = join(data, 'chasqui.db');
     const log = join(data, 'chasqui.db-wal');
     writeFileSync(file, ''); // As a power cut at the very first start leaves it.
@@ -78,7 +78,7 @@ test('a single node refuses an empty or missing store, and keeps the leftover fi
   }));
 
 test('a single node refuses foreign data in its store, but accepts a new store URL', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const first = 'postgres://ann:secret@db/first';
     const second = 'postgres://ann:secret@db/second';
     await start(data, { store: first });
@@ -92,7 +92,7 @@ test('a single node refuses foreign data in its store, but accepts a new store U
   }));
 
 test('a single node reports a disk failure at each start until it is accepted, and the next failure has a new code', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     // Later calls to a failed store carry the first failure as their cause.
     await (await start(data)).failed(new StorageError('failed', broken.message, broken));
     const accepted = await refusal(
@@ -116,7 +116,7 @@ test('a disk that fails while the node begins to serve is remembered, whichever 
     ['served', 'failed'],
     ['failed', 'served'],
   ]) {
-    await withTemporaryFolder(async (data) => {
+    await withTemporaryDirectory(async (data) => {
       const guard = new StoreGuard({
         data,
         store: 'postgres://db/x',
@@ -137,7 +137,7 @@ test('a disk that fails while the node begins to serve is remembered, whichever 
 });
 
 test('a database outage, or a failure in a cluster, needs no acceptance', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     await (await start(data)).failed(new StorageError('failed', 'it did not come back'));
     rmSync(join(data, 'chasqui.db'));
     const among = { isAlone: false, cluster: 'theirs' };
@@ -146,7 +146,7 @@ test('a database outage, or a failure in a cluster, needs no acceptance', () =>
   }));
 
 test('a node finds its store emptied, damaged or failed, and says so before it touches what is there', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const settings = testNodeSettings(data, { partitions: 1, localAdmin: false });
     const run = async (changes: Partial<NodeSettings> = {}) =>
       (await startNode({ ...settings, ...changes })).close();
@@ -166,7 +166,7 @@ test('a node finds its store emptied, damaged or failed, and says so before it t
   }));
 
 test('a store that got a new address, and then its old one again, is no copy', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     for (const host of ['db1', 'db2', 'db1']) {
       assert.not((await start(data, { store: `postgres://${host}/x` })).isAccepted);
     }

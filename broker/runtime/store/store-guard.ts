@@ -19,7 +19,7 @@ import {
 export type ReadStorageId = (store: string) => Promise<string | undefined>;
 
 export interface StoreGuardOptions {
-  /** The node's data folder. */
+  /** The node's data directory. */
   readonly data: string;
   /** URL of the store. */
   readonly store: string;
@@ -34,7 +34,7 @@ export interface StoreGuardOptions {
   readonly log: Pick<Logger, 'warn' | 'info'>;
 }
 
-/** The number of outdated stores that a data folder remembers. */
+/** The number of outdated stores that a data directory remembers. */
 const outdatedMax = 16;
 const restoreAdvice = 'restore a backup with chasqui storage restore';
 
@@ -51,7 +51,7 @@ export class StoreRefusal extends Error {
  * another node. It recognises the data by the cluster id, which backups, copies and renewed stores
  * share. A node of a cluster is not refused for that, because other nodes have the data. Its
  * failure is only recorded, in case the coordinator forgets it. Every node refuses a store that its
- * folder has left for a copy.
+ * directory has left for a copy.
  */
 export class StoreGuard {
   readonly #options: StoreGuardOptions;
@@ -203,8 +203,8 @@ export class StoreGuard {
   }
 
   /**
-   * Counts this store as current, and the folder's last store as outdated if this one is a copy of
-   * the same data.
+   * Counts this store as current, and the directory's last store as outdated if this one is a copy
+   * of the same data.
    */
   #updateOutdated(): void {
     const { place, cluster, storageId } = this.#found ?? {};
@@ -240,7 +240,7 @@ export async function noteOf(store: string, data: string): Promise<FoundNote | u
 }
 
 /**
- * The location, without user and password, of the store that the node of a data folder last used
+ * The location, without user and password, of the store that the node of a data directory last used
  * instead of `store`. An SQLite file counts only if `store` is empty, because a node may have been
  * tried on a backup.
  */
@@ -250,7 +250,7 @@ export async function otherStoreOf(store: string, data: string): Promise<string 
 }
 
 /**
- * The URL, without user and password, of the store that the node of a data folder uses or last
+ * The URL, without user and password, of the store that the node of a data directory uses or last
  * used. Undefined if that is `store`.
  */
 export async function lastStoreUnless(store: string, data: string): Promise<string | undefined> {
@@ -259,7 +259,7 @@ export async function lastStoreUnless(store: string, data: string): Promise<stri
 }
 
 /**
- * Finds out whether the node of a data folder has left `store` for a copy. If so, returns a
+ * Finds out whether the node of a data directory has left `store` for a copy. If so, returns a
  * sentence about that, and the code that accepts the old store.
  */
 export async function findMove(store: string, data: string, readStorageId: ReadStorageId) {
@@ -301,8 +301,8 @@ function sqliteFile(store: string): string | undefined {
 }
 
 /**
- * Identifies a store's location, without password. It stays the same when the whole data folder is
- * moved.
+ * Identifies a store's location, without password. It stays the same when the whole data directory
+ * is moved.
  */
 function placeOf(store: string, data: string): string {
   const file = sqliteFile(store);

@@ -59,7 +59,7 @@ export class AgingNode {
     }
   }
 
-  /** The data folder without the database, such as the events and the chart data. */
+  /** The data directory without the database, such as the events and the chart data. */
   #otherFilesBytes(): number {
     const { data } = this.process;
     return readdirSync(data, { recursive: true, encoding: 'utf8' })

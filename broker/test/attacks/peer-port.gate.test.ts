@@ -9,7 +9,7 @@ import type { PeerTls } from '../../replication/peer-credentials.ts';
 import { peerSettings } from '../../replication/peer-settings.ts';
 import { type RawPeer, withRawPeer } from '../../replication/test/raw-peer.ts';
 import { introduceAll, startPeer, stopPeer, withPeers } from '../../replication/test/with-peers.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { noneAccepted } from './none-accepted.ts';
 import { rawExchange } from './raw-exchange.ts';
@@ -26,8 +26,8 @@ const patient = {
 const newestEpoch = encodeMessage(1, { type: 'fenced', leaderEpoch: Number.MAX_SAFE_INTEGER });
 const claimed = { node: 'a', address: '127.0.0.1:9' };
 
-function certificates(folder: string, nodes: readonly string[]): (node: string) => PeerTls {
-  const made = makeDevCertificates({ folder, nodes, now: Date.now() });
+function certificates(directory: string, nodes: readonly string[]): (node: string) => PeerTls {
+  const made = makeDevCertificates({ directory, nodes, now: Date.now() });
   return (node) => {
     const { cert, key } = made.nodes.get(node)!;
     const [ca, certPem, keyPem] = [made.ca, cert, key].map((path) => readFileSync(path, 'utf8'));
@@ -36,8 +36,8 @@ function certificates(folder: string, nodes: readonly string[]): (node: string) 
 }
 
 test('a peer outside the cluster can neither depose a leader nor get an answer', () =>
-  withTemporaryFolder((ours) =>
-    withTemporaryFolder(async (theirs) => {
+  withTemporaryDirectory((ours) =>
+    withTemporaryDirectory(async (theirs) => {
       const tlsOf = certificates(ours, ['a', 'b', 'c']);
       const foreign = certificates(theirs, ['a'])('a');
       const b = await startPeer('b', { tls: tlsOf('b') });
@@ -97,8 +97,8 @@ test('a peer outside the cluster can neither depose a leader nor get an answer',
   ));
 
 test('strangers who only connect are cut off, and disturb neither the nodes that talk nor one that comes', () =>
-  withTemporaryFolder(async (folder) => {
-    const tlsOf = certificates(folder, ['a', 'b', 'c']);
+  withTemporaryDirectory(async (directory) => {
+    const tlsOf = certificates(directory, ['a', 'b', 'c']);
     const b = await startPeer('b', {
       tls: tlsOf('b'),
       settings: { ...patient, connectionsMax: 100, introductionMs: 1_000 },

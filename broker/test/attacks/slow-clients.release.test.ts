@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
 import { withNode } from '../rig/with-node.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
@@ -135,8 +135,8 @@ test('an endless or oversized request is cut off while other clients are served'
   }));
 
 test('a client that never starts or never finishes the TLS handshake is cut off', () =>
-  withTemporaryFolder((folder) => {
-    const made = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
+  withTemporaryDirectory((directory) => {
+    const made = makeDevCertificates({ directory, nodes: ['n1'], now: Date.now() });
     const tls = { ca: made.ca, ...made.nodes.get('n1')! };
     return withNode(
       { listen: ['http://127.0.0.1:0', 'https://127.0.0.1:0'], tls },

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import * as today from '../../../tui/client/client.ts';
 import { startTestBroker } from '../../../tui/testing/testing.ts';
 import type { PluginContext } from '../../plugin.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { withNode } from '../rig/with-node.ts';
 import { releases, unpackRelease } from './releases.ts';
@@ -149,8 +149,8 @@ test('every member of a test broker and of the objects that a plugin gets may be
   await using broker = await startTestBroker();
   visit('test broker', broker);
 
-  await withTemporaryFolder(async (folder) => {
-    const file = join(folder, 'plugin.mjs');
+  await withTemporaryDirectory(async (directory) => {
+    const file = join(directory, 'plugin.mjs');
     const create = "(_, given) => { context = given; return { address: 'x://here', close() {} }; }";
     const plugin = `{ contract: 2, socket: 'listener', scheme: 'x', create: ${create} }`;
     writeFileSync(file, `export let context; export default ${plugin};`);

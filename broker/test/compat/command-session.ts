@@ -145,9 +145,9 @@ export interface CommandAnswer {
 }
 
 /** Runs the script and describes what each command answers. */
-export async function runSession({ run, url, folder }: CommandRig): Promise<CommandAnswer[]> {
+export async function runSession({ run, url, directory }: CommandRig): Promise<CommandAnswer[]> {
   const answers: CommandAnswer[] = [];
-  const known: Row = { url, folder };
+  const known: Row = { url, folder: directory };
   for (const command of script.trim().split('\n')) {
     const [typed = '', stdin = ''] = command.split(' << ');
     const words = typed

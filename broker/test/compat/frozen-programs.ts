@@ -43,7 +43,7 @@ export const frozenProgram = (name: string): string =>
   join(import.meta.dirname, 'programs', `${name}.js`);
 
 interface Sdk {
-  /** The folder `dist` of a package. */
+  /** The directory `dist` of a package. */
   readonly dist: string;
   readonly entry: 'client' | 'browser';
   /** The newest release whose features the SDK has. */

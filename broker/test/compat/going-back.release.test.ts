@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import { type NodeSettings, startNode } from '../../main.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
@@ -14,9 +14,9 @@ import { type Release, releases, unpackRelease } from './releases.ts';
 
 const firstRelease = unpackRelease('1e71801');
 
-/** Runs `body` with a data folder that an older release wrote. */
+/** Runs `body` with a data directory that an older release wrote. */
 function withOldData(store: string, body: (data: string) => Promise<void>): Promise<void> {
-  return withTemporaryFolder((data) => {
+  return withTemporaryDirectory((data) => {
     execFileSync('tar', ['-xzf', `broker/test/compat/${store}.tgz`, '-C', data]);
     return body(data);
   });
@@ -76,7 +76,7 @@ test('a single node that holds its feature level refuses newer features, and can
 
 test('after the level has risen the first release stops, at the log and at a checkpoint, and harms nothing', () =>
   withOldData('store-format-1', (data) =>
-    withTemporaryFolder(async (crashed) => {
+    withTemporaryDirectory(async (crashed) => {
       await runThisRelease(data, {}, async (admin) => {
         await admin.queue('orders').update({ description: 'text' });
         assert.ok(
@@ -86,9 +86,9 @@ test('after the level has risen the first release stops, at the log and at a che
       });
       assert.match(await tryRelease(firstRelease, data), /checkpoint holds no definition/);
       assert.match(await tryRelease(firstRelease, crashed), /has no place in the catalog/);
-      for (const folder of [data, crashed]) {
+      for (const directory of [data, crashed]) {
         // The setting only keeps the level from rising.
-        await runThisRelease(folder, { maxFeatureLevel: 1 }, async (admin) => {
+        await runThisRelease(directory, { maxFeatureLevel: 1 }, async (admin) => {
           assert.is((await admin.cluster()).featureLevel, supportedFeatureLevel);
           const { options, counts } = await admin.queue('orders').info();
           // One message of the stored fixture is delayed until December 2027.
@@ -102,7 +102,7 @@ for (const commit of releases.slice(1)) {
   const release = unpackRelease(commit);
   test(`${commit} serves a store whose level was held, and refuses it unharmed if the level has risen`, () =>
     withOldData(`store-${commit}`, (data) =>
-      withTemporaryFolder(async (crashed) => {
+      withTemporaryDirectory(async (crashed) => {
         await runThisRelease(data, { maxFeatureLevel: release.featureLevel }, async (admin) => {
           await admin.queues.create({ name: 'new' });
           await admin.queue('new').send({ payload: 1 });
@@ -119,9 +119,9 @@ for (const commit of releases.slice(1)) {
         });
         const hasRisen = release.featureLevel < supportedFeatureLevel;
         const refusal = `The data is at feature level ${supportedFeatureLevel}`;
-        for (const folder of [data, crashed]) {
-          assert.match(await tryRelease(release, folder), hasRisen ? refusal : /^served$/);
-          await runThisRelease(folder, {}, async (admin) => {
+        for (const directory of [data, crashed]) {
+          assert.match(await tryRelease(release, directory), hasRisen ? refusal : /^served$/);
+          await runThisRelease(directory, {}, async (admin) => {
             assert.is((await admin.queue('new').info()).counts.ready, 2);
           });
         }

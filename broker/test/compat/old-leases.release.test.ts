@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../tui/client/client.ts';
 import { miscountsIn } from '../faults/cluster/check-counts.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { NodeProcess } from '../rig/with-node-process.ts';
@@ -42,7 +42,7 @@ const ack = (admin: Chasqui, held: readonly { lease: string }[], signal?: AbortS
   admin.queues.messages.settle('jobs', { ack: held.map(({ lease }) => lease) }, { signal });
 
 test('a lease of release 0.2.0 is acked after a crash and the upgrade', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const held = await withOldNode(program, data, async (admin) => {
       await admin.queues.create({ name: 'jobs' });
       await send(admin, ['a', 'b']);
@@ -55,7 +55,7 @@ test('a lease of release 0.2.0 is acked after a crash and the upgrade', () =>
   }));
 
 test('a store at which release 0.2.0 stops after an old ack opens, and the new messages are delivered', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const backup = join(data, 'backup.db');
     const texts = ['new 1', 'new 2', 'new 3', 'new 4', 'new 5', 'new 6'];
     const held = await withOldNode(program, data, async (admin) => {

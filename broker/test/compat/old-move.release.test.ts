@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { unpackRelease } from './releases.ts';
 import { addressOf, withOldNode } from './with-old-node.ts';
 
 for (const commit of ['e2a567f4', '3654ef45'] as const) {
   test(`queue move works with a node of ${commit}, which refuses readyOnly`, () =>
-    withTemporaryFolder((data) =>
+    withTemporaryDirectory((data) =>
       withOldNode(unpackRelease(commit).program, data, async (admin) => {
         await admin.queues.create({ name: 'from' });
         await admin.queues.create({ name: 'to' });

@@ -119,7 +119,7 @@ export class Operator {
    * returns to the new one.
    */
   async tryTooOld(node: ServedNode, release: Release, refusal: string): Promise<void> {
-    const log = () => readFileSync(join(this.#cluster.folder, `${node.name}.log`), 'utf8');
+    const log = () => readFileSync(join(this.#cluster.directory, `${node.name}.log`), 'utf8');
     await node.stop();
     node.release = release;
     node.start();

@@ -25,7 +25,7 @@ export const releases = Object.keys(featureLevels) as Commit[];
 export const newestRelease = releases.at(-1)!;
 
 export interface Release {
-  /** The package's folder `dist`: commands, SDK, node and examples. */
+  /** The package's directory `dist`: commands, SDK, node and examples. */
   readonly dist: string;
   /** The path of its command `chasqui`. */
   readonly program: string;
@@ -38,13 +38,13 @@ export function unpackRelease(commit: Commit): Release {
   // devDependency only for them.
   const unpacked = `node_modules/.release-${commit}`;
   if (!existsSync(unpacked)) {
-    const folder = mkdtempSync(`${unpacked}-`);
-    execFileSync('tar', ['-xzf', `broker/test/compat/release-${commit}.tgz`, '-C', folder]);
+    const directory = mkdtempSync(`${unpacked}-`);
+    execFileSync('tar', ['-xzf', `broker/test/compat/release-${commit}.tgz`, '-C', directory]);
     try {
-      renameSync(folder, unpacked);
+      renameSync(directory, unpacked);
     } catch (error) {
       // Another test was faster.
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
       if (!existsSync(unpacked)) {
         throw error;
       }

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { importedFiles } from '../runner/list-imports.ts';
 import { listTestFiles, type TestFile } from '../runner/list-test-files.ts';
 import { runTestFile } from '../runner/run-test-file.ts';
@@ -71,7 +71,7 @@ for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   process.once(name, () => stop.abort());
 }
 
-const differences = await withTemporaryFolder((root) => {
+const differences = await withTemporaryDirectory((root) => {
   buildWithTodaysNode(commit, root);
   return findDifferences(root, stop.signal);
 });

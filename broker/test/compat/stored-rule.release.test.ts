@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../tui/client/client.ts';
 import { startNode } from '../../main.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { unpackRelease } from './releases.ts';
 import { asAdmin, withOldNode } from './with-old-node.ts';
@@ -44,7 +44,7 @@ for (const [release, commit] of [
   ['0.7.0', '87ad01de'],
 ] as const) {
   test(`a rule that ${release} has stored gives one job at a time after the upgrade and a restart`, () =>
-    withTemporaryFolder(async (data) => {
+    withTemporaryDirectory(async (data) => {
       await withOldNode(unpackRelease(commit).program, data, postponeFlood);
 
       const upgradedAt = Date.now();
@@ -56,7 +56,7 @@ for (const [release, commit] of [
 }
 
 test('a new rule starts with its whole rate, and gets no more from a restart', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const first = await withNewNode(data, (admin) =>
       postponeFlood(admin).then(() => takeAll(admin)),
     );

@@ -18,7 +18,7 @@ import { startNode } from '../../main.ts';
 import { maintenanceDefaults } from '../../runtime/store/maintenance.ts';
 import { ana as mqttLogin } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { adminToken, userToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
@@ -45,20 +45,20 @@ async function take(
 }
 
 /**
- * Runs `body` with a temporary folder, while the clock runs from `date`. A stored delay would
+ * Runs `body` with a temporary directory, while the clock runs from `date`. A stored delay would
  * otherwise end one day.
  */
-function withFolderOn(date: string, body: (folder: string) => Promise<void>): Promise<void> {
+function withDirectoryOn(date: string, body: (directory: string) => Promise<void>): Promise<void> {
   const { now } = Date;
   const shiftMs = Date.parse(date) - now();
   Date.now = () => now() + shiftMs;
-  return withTemporaryFolder(body).finally(() => {
+  return withTemporaryDirectory(body).finally(() => {
     Date.now = now;
   });
 }
 
-test('a data folder of format 1 (commit 1e71801) opens with everything that was in it', () =>
-  withFolderOn('2027-01-01', async (data) => {
+test('a data directory of format 1 (commit 1e71801) opens with everything that was in it', () =>
+  withDirectoryOn('2027-01-01', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-1.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data));
     try {
@@ -107,8 +107,8 @@ test('a data folder of format 1 (commit 1e71801) opens with everything that was 
     }
   }));
 
-test('a data folder of format 2 opens with its descriptions and changed owners, from a checkpoint and from the log', () =>
-  withTemporaryFolder(async (data) => {
+test('a data directory of format 2 opens with its descriptions and changed owners, from a checkpoint and from the log', () =>
+  withTemporaryDirectory(async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data, { maxFeatureLevel: 1 }));
     try {
@@ -129,8 +129,8 @@ test('a data folder of format 2 opens with its descriptions and changed owners, 
     }
   }));
 
-test('a data folder of feature level 3 opens with its key order, priorities, retained messages and MQTT sessions', () =>
-  withTemporaryFolder(async (data) => {
+test('a data directory of feature level 3 opens with its key order, priorities, retained messages and MQTT sessions', () =>
+  withTemporaryDirectory(async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-3.tgz', '-C', data]);
     const node = await startNode(
       testNodeSettings(data, { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] }),
@@ -183,8 +183,8 @@ async function firstPush(queue: QueueClient): Promise<{ id: string; payload: unk
   };
 }
 
-test('a data folder of feature level 4 opens with its results, schedules, webhooks and watch grants', () =>
-  withTemporaryFolder(async (data) => {
+test('a data directory of feature level 4 opens with its results, schedules, webhooks and watch grants', () =>
+  withTemporaryDirectory(async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-4.tgz', '-C', data]);
     const node = await startNode(
       testNodeSettings(data, { maintenance: endlessHistory, webhookAllow: ['127.0.0.1'] }),
@@ -225,8 +225,8 @@ test('a data folder of feature level 4 opens with its results, schedules, webhoo
     }
   }));
 
-test('a data folder of commit c4bb6b09 opens after kill -9 with its messages, results, schedules and MQTT sessions', () =>
-  withTemporaryFolder(async (data) => {
+test('a data directory of commit c4bb6b09 opens after kill -9 with its messages, results, schedules and MQTT sessions', () =>
+  withTemporaryDirectory(async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-c4bb6b09.tgz', '-C', data]);
     const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
     const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory, listen }));
@@ -266,8 +266,8 @@ test('a data folder of commit c4bb6b09 opens after kill -9 with its messages, re
     }
   }));
 
-test('a data folder of feature level 5 opens after kill -9 with its grants, quotas, labels and moved dead letters', () =>
-  withTemporaryFolder(async (data) => {
+test('a data directory of feature level 5 opens after kill -9 with its grants, quotas, labels and moved dead letters', () =>
+  withTemporaryDirectory(async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-5.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data));
     try {
@@ -307,8 +307,8 @@ const rememberedByOthers = {
   logged: { lease: '4.27.16.0.8.1.2.3.3d0da4fad0636f26', webhookId: 'msg_ebfbee73_30_1-5' },
 };
 
-test('a data folder of commit e2a567f4 opens after kill -9, and its leases, dedup ids and webhook ids still count', () =>
-  withFolderOn('2026-12-27', async (data) => {
+test('a data directory of commit e2a567f4 opens after kill -9, and its leases, dedup ids and webhook ids still count', () =>
+  withDirectoryOn('2026-12-27', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-e2a567f4.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data, { webhookAllow: ['127.0.0.1'] }));
     try {
@@ -368,8 +368,8 @@ const toldByLevel6 = {
   },
 };
 
-test('a data folder of commit 8cfcedac opens after kill -9 with its unique jobs, $share groups and deleted users', () =>
-  withFolderOn('2026-12-28T09:45Z', async (data) => {
+test('a data directory of commit 8cfcedac opens after kill -9 with its unique jobs, $share groups and deleted users', () =>
+  withDirectoryOn('2026-12-28T09:45Z', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-8cfcedac.tgz', '-C', data]);
     const node = await startNode(
       testNodeSettings(data, { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] }),
@@ -421,8 +421,8 @@ test('a data folder of commit 8cfcedac opens after kill -9 with its unique jobs,
     }
   }));
 
-test('a data folder of feature level 7 opens after kill -9 with its limits, taken-back jobs, blocks and packed keys', () =>
-  withFolderOn('2026-12-29T06:00Z', async (data) => {
+test('a data directory of feature level 7 opens after kill -9 with its limits, taken-back jobs, blocks and packed keys', () =>
+  withDirectoryOn('2026-12-29T06:00Z', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-7.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data, { partitions: 256 }));
     try {
@@ -455,8 +455,8 @@ test('a data folder of feature level 7 opens after kill -9 with its limits, take
     }
   }));
 
-test('a data folder of commit 53d98636 opens after kill -9 with its jobs by id, limits by key and times to live', () =>
-  withFolderOn('2026-12-29T13:50Z', async (data) => {
+test('a data directory of commit 53d98636 opens after kill -9 with its jobs by id, limits by key and times to live', () =>
+  withDirectoryOn('2026-12-29T13:50Z', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-53d98636.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data));
     try {
@@ -483,8 +483,8 @@ test('a data folder of commit 53d98636 opens after kill -9 with its jobs by id, 
     }
   }));
 
-test('a data folder of commit dbfc4a4f opens after kill -9 with its rule of postponement, repaired jobs and lifetimes', () =>
-  withFolderOn('2026-12-30T13:00Z', async (data) => {
+test('a data directory of commit dbfc4a4f opens after kill -9 with its rule of postponement, repaired jobs and lifetimes', () =>
+  withDirectoryOn('2026-12-30T13:00Z', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-dbfc4a4f.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data));
     try {
@@ -520,8 +520,8 @@ test('a data folder of commit dbfc4a4f opens after kill -9 with its rule of post
     }
   }));
 
-test('a data folder of commit 3654ef45 opens after kill -9 with its rules with conditions, holds and incidents', () =>
-  withFolderOn('2026-12-31T16:00Z', async (data) => {
+test('a data directory of commit 3654ef45 opens after kill -9 with its rules with conditions, holds and incidents', () =>
+  withDirectoryOn('2026-12-31T16:00Z', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-3654ef45.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data));
     try {
@@ -569,8 +569,8 @@ test('a data folder of commit 3654ef45 opens after kill -9 with its rules with c
     }
   }));
 
-test('a data folder of commit 87ad01de opens after kill -9 with its kept ids, earlier rules and options', () =>
-  withFolderOn('2027-01-02T20:30Z', async (data) => {
+test('a data directory of commit 87ad01de opens after kill -9 with its kept ids, earlier rules and options', () =>
+  withDirectoryOn('2027-01-02T20:30Z', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-87ad01de.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory }));
     try {
@@ -629,8 +629,8 @@ test('a data folder of commit 87ad01de opens after kill -9 with its kept ids, ea
     }
   }));
 
-test('a data folder of commit 2de6c24a opens after kill -9 with the owners of its ids, its moved jobs and its rates', () =>
-  withFolderOn('2027-01-04T15:10Z', async (data) => {
+test('a data directory of commit 2de6c24a opens after kill -9 with the owners of its ids, its moved jobs and its rates', () =>
+  withDirectoryOn('2027-01-04T15:10Z', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-2de6c24a.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory }));
     try {

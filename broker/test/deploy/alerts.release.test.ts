@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { commandsOf } from '../readme/document-commands.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import {
@@ -36,37 +36,37 @@ const incidents = [
 ];
 
 interface Scene {
-  readonly folder: string;
+  readonly directory: string;
   readonly port: number;
   readonly node: Pod;
 }
 
-/** Runs `body` with a node that uses TLS. Commands in the folder run as its admin. */
+/** Runs `body` with a node that uses TLS. Commands in the directory run as its admin. */
 const withScene = (body: (scene: Scene) => Promise<void>) =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const [port] = (await freePorts(1)) as [number];
     const { install, logIn } = readmeCommands(port);
-    await runInShell(folder, install);
+    await runInShell(directory, install);
     await using node = new Pod(readManifest('single.yaml'), 0, {
-      folder,
+      directory,
       ip: '127.0.0.1',
       ports: [port],
     });
     await node.ready();
-    await runInShell(folder, logIn);
+    await runInShell(directory, logIn);
 
-    mkdirSync(join(folder, 'deploy'));
-    writeFileSync(join(folder, 'deploy/alerts.yaml'), hurriedRules());
-    await body({ folder, port, node });
+    mkdirSync(join(directory, 'deploy'));
+    writeFileSync(join(directory, 'deploy/alerts.yaml'), hurriedRules());
+    await body({ directory, port, node });
   });
 
 const readSettings = (text: string): Loose => parse(text.replaceAll('15s', `${scrapeMs}ms`));
 const shippedSettings = () => readSettings(readFileSync('deploy/prometheus.yaml', 'utf8'));
 
-/** Writes the shipped settings into the folder, with these changes to the scrape job. */
-function writeSettings(folder: string, job: object, settings = shippedSettings()): void {
+/** Writes the shipped settings into the directory, with these changes to the scrape job. */
+function writeSettings(directory: string, job: object, settings = shippedSettings()): void {
   Object.assign(settings.scrape_configs[0], job);
-  writeFileSync(join(folder, 'deploy/prometheus.yaml'), JSON.stringify(settings));
+  writeFileSync(join(directory, 'deploy/prometheus.yaml'), JSON.stringify(settings));
 }
 
 const targetsAt = (...ports: number[]) => ({
@@ -96,41 +96,41 @@ const queueAlerts = [
 ];
 
 test('after the checklist, alerts fire for a late queue, a failing one and a node that is gone', () =>
-  withScene(async ({ folder, port, node }) => {
-    await runInShell(folder, [...checklist, ...incidents]);
+  withScene(async ({ directory, port, node }) => {
+    await runInShell(directory, [...checklist, ...incidents]);
     for (const verb of ['send late 1', 'receive late', 'browse late']) {
       const command = `chasqui queue ${verb} --token $(cat prometheus.token) 2>&1 || true`;
-      assert.match(await runInShell(folder, [command]), '(forbidden)');
+      assert.match(await runInShell(directory, [command]), '(forbidden)');
     }
 
-    writeSettings(folder, targetsAt(port));
-    await withPrometheusIn(folder, options, async (ask, reload) => {
+    writeSettings(directory, targetsAt(port));
+    await withPrometheusIn(directory, options, async (ask, reload) => {
       await untilFiring(ask, queueAlerts);
 
       await node.terminate();
       await untilFiring(ask, ['ChasquiNodeDoesNotServe']);
 
-      writeSettings(folder, targetsAt());
+      writeSettings(directory, targetsAt());
       reload();
       await untilFiring(ask, ['ChasquiIsNotWatched', 'ChasquiNodeHasVanished']);
     });
   }));
 
 test('an alert fires if the token is missing, empty, too narrow or revoked, or expires soon', () =>
-  withScene(async ({ folder, port }) => {
-    await runInShell(folder, [...checklist, ...incidents]);
+  withScene(async ({ directory, port }) => {
+    await runInShell(directory, [...checklist, ...incidents]);
     const create = (words: string) =>
-      runInShell(folder, [`chasqui token create ${words} --see --raw > prometheus.token`]);
+      runInShell(directory, [`chasqui token create ${words} --see --raw > prometheus.token`]);
 
-    writeSettings(folder, targetsAt(port));
-    await withPrometheusIn(folder, options, async (ask) => {
-      await runInShell(folder, ['chasqui token rm prometheus']);
+    writeSettings(directory, targetsAt(port));
+    await withPrometheusIn(directory, options, async (ask) => {
+      await runInShell(directory, ['chasqui token rm prometheus']);
       await untilFiring(ask, ['ChasquiNodeDoesNotServe']);
 
-      writeFileSync(join(folder, 'prometheus.token'), '');
+      writeFileSync(join(directory, 'prometheus.token'), '');
       await untilFiring(ask, ['ChasquiQueueFailing private', ...hiddenAlerts]);
 
-      rmSync(join(folder, 'prometheus.token'));
+      rmSync(join(directory, 'prometheus.token'));
       await untilFiring(ask, ['ChasquiNodeDoesNotServe']);
 
       await create('narrow --for failing');
@@ -142,8 +142,8 @@ test('an alert fires if the token is missing, empty, too narrow or revoked, or e
   }));
 
 test("the scrape job for Kubernetes reads each node's pod once, under the pod's name", () =>
-  withScene(async ({ folder, port }) => {
-    await runInShell(folder, [checklist[0]!, ...readmeCommands(port).alerts, ...incidents]);
+  withScene(async ({ directory, port }) => {
+    await runInShell(directory, [checklist[0]!, ...readmeCommands(port).alerts, ...incidents]);
     const { metadata, spec } = readManifest('cluster.yaml')[1].spec.template;
     // Service discovery reports each port of a pod with these labels.
     const discovered = spec.containers[0].ports.map(({ name }: Loose) => ({
@@ -156,11 +156,11 @@ test("the scrape job for Kubernetes reads each node's pod once, under the pod's 
       },
     }));
     const text = readFileSync('deploy/kubernetes/prometheus.yaml', 'utf8');
-    const own = readSettings(text.replaceAll('/etc/', `${folder}/secret-`));
+    const own = readSettings(text.replaceAll('/etc/', `${directory}/secret-`));
     const job = { kubernetes_sd_configs: undefined, static_configs: discovered };
-    writeSettings(folder, job, { ...shippedSettings(), ...own });
+    writeSettings(directory, job, { ...shippedSettings(), ...own });
 
-    await withPrometheusIn(folder, options, async (ask) => {
+    await withPrometheusIn(directory, options, async (ask) => {
       await untilFiring(ask, queueAlerts);
       const targets = await ask('up');
       assert.equal(

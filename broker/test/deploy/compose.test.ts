@@ -7,7 +7,7 @@ import { stopMs } from '../../../tui/commands/up/start-child.ts';
 import { parseZooKeeperUrl } from '../../cluster/zookeeper/parse-zookeeper-url.ts';
 import type { NodeSettings } from '../../main.ts';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { environmentOf, execForm, readDockerfile } from './read-dockerfile.ts';
 import { serveSettings } from './serve-settings.ts';
 
@@ -53,29 +53,32 @@ const secretFiles = ({ secrets: given = [] }: Service): Map<string, string> =>
     }),
   );
 
-/** The settings that a service starts its node with. Its secrets are read from `folder`. */
-async function settingsOf(service: Service, folder: string): Promise<NodeSettings> {
+/** The settings that a service starts its node with. Its secrets are read from `directory`. */
+async function settingsOf(service: Service, directory: string): Promise<NodeSettings> {
   const env = environment(service);
   const secret = secretFiles(service).get(env.CHASQUI_NODE_CLUSTER_SECRET_FILE!);
   assert.ok(secret, 'the secret is given to the service');
   const words = execForm(image.find(({ name }) => name === 'CMD')!);
-  return serveSettings(words, { ...env, CHASQUI_NODE_CLUSTER_SECRET_FILE: join(folder, secret!) });
+  return serveSettings(words, {
+    ...env,
+    CHASQUI_NODE_CLUSTER_SECRET_FILE: join(directory, secret!),
+  });
 }
 
 test('the nodes are three of one cluster, each with a name, a certificate and a volume of its own', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const made = makeDevCertificates({
-      folder: join(folder, 'certs'),
+      directory: join(directory, 'certs'),
       nodes: ['n1', 'n2', 'n3'],
       now: Date.now(),
     });
-    writeFileSync(join(folder, 'cluster.secret'), 'hush\n');
+    writeFileSync(join(directory, 'cluster.secret'), 'hush\n');
     assert.equal(
       nodes.map(([name]) => name),
       [...made.nodes.keys()],
     );
     for (const [name, service] of nodes) {
-      const { cluster, ...settings } = await settingsOf(service, folder);
+      const { cluster, ...settings } = await settingsOf(service, directory);
       assert.equal(settings, {
         node: name,
         data: '/var/lib/chasqui',
@@ -99,11 +102,11 @@ test('the nodes are three of one cluster, each with a name, a certificate and a 
       const files = secretFiles(service);
       const { cert, key } = made.nodes.get(name)!;
       assert.equal(
-        [tls!.ca, tls!.cert, tls!.key].map((path) => join(folder, files.get(path)!)),
+        [tls!.ca, tls!.cert, tls!.key].map((path) => join(directory, files.get(path)!)),
         [made.ca, cert, key],
       );
       for (const file of files.values()) {
-        assert.ok(existsSync(join(folder, file)), file);
+        assert.ok(existsSync(join(directory, file)), file);
       }
       assert.is(files.size, 4, 'a node is given no other secrets');
       assert.equal(service.volumes, [`${name}:${settings.data}`]);

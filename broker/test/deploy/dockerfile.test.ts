@@ -7,7 +7,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../main.ts';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { environmentOf, execForm, type Instruction, readDockerfile } from './read-dockerfile.ts';
 import { serveSettings } from './serve-settings.ts';
@@ -115,8 +115,8 @@ test('it runs a node as a user of its own, in exec form, and every variable it s
 });
 
 test('the health check asks the node at its real address, with any certificate', () =>
-  withTemporaryFolder(async (folder) => {
-    const made = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
+  withTemporaryDirectory(async (directory) => {
+    const made = makeDevCertificates({ directory, nodes: ['n1'], now: Date.now() });
     const tls = { ca: made.ca, ...made.nodes.get('n1')! };
     const [program, ...args] = execForm(only(final, 'HEALTHCHECK'));
     assert.is(program, 'node');
@@ -131,15 +131,15 @@ test('the health check asks the node at its real address, with any certificate',
     };
     for (const listen of ['http://0.0.0.0:0', 'https://127.0.0.1:0']) {
       const node = await startNode(
-        testNodeSettings(folder, { listen: [listen], insecure: true, tls }),
+        testNodeSettings(directory, { listen: [listen], insecure: true, tls }),
       );
-      const healthBefore = await health(folder);
-      const note = await readFile(join(folder, 'node.json'));
+      const healthBefore = await health(directory);
+      const note = await readFile(join(directory, 'node.json'));
       await node.close();
       assert.is(healthBefore, 0, listen);
-      assert.is(await health(folder), 1, listen);
-      await writeFile(join(folder, 'node.json'), note); // As a crash leaves it.
-      assert.is(await health(folder), 1, listen);
+      assert.is(await health(directory), 1, listen);
+      await writeFile(join(directory, 'node.json'), note); // As a crash leaves it.
+      assert.is(await health(directory), 1, listen);
     }
   }));
 

@@ -6,7 +6,7 @@ import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { withNodeProcess } from '../rig/with-node-process.ts';
 import { withCoordinator, zookeeperPackages } from '../rig/with-zookeeper.ts';
@@ -30,19 +30,19 @@ const steps = (program: string) =>
 
 test('one start with --local-admin replaces a forgotten password, and a changed password file names that way', () =>
   withNodeProcess({}, (node) =>
-    withTemporaryFolder(async (folder) => {
-      const adminPasswordFile = join(folder, 'admin.password');
+    withTemporaryDirectory(async (directory) => {
+      const adminPasswordFile = join(directory, 'admin.password');
       writeFileSync(adminPasswordFile, 'correct horse');
       const restart = (localAdmin: boolean) =>
         node.kill('SIGTERM').then(() => node.restart({ localAdmin, adminPasswordFile }));
       await restart(true);
-      installProgram(join(folder, 'bin'), process.cwd());
-      const env = { PATH: `${folder}/bin:${process.env.PATH}`, HOME: folder };
-      await withShell({ folder, env, terminal: true }, (shell) =>
+      installProgram(join(directory, 'bin'), process.cwd());
+      const env = { PATH: `${directory}/bin:${process.env.PATH}`, HOME: directory };
+      await withShell({ directory, env, terminal: true }, (shell) =>
         runCommands(shell, steps('chasqui'), (text) => text.replace('/var/lib/chasqui', node.data)),
       );
       await restart(false);
-      await runInShell(folder, [
+      await runInShell(directory, [
         `chasqui login admin --password-stdin --url ${node.address} < admin.password`,
       ]);
       assert.is(node.output.match(/--admin-password-file is ignored/g)?.length, 1);
@@ -64,15 +64,20 @@ function patched(command: string): Loose[] {
 
 test('the steps for Kubernetes set the password to that of the secret', () =>
   withCoordinator((coordinator) =>
-    withTemporaryFolder(async (folder) => {
+    withTemporaryDirectory(async (directory) => {
       await using stack = new AsyncDisposableStack();
       const ports = await freePorts(9);
       const start = (manifest: Loose[], n: number) =>
         stack.use(
-          new Pod(manifest, n, { folder, ip: '127.0.0.1', ports: ports.slice(n * 3), coordinator }),
+          new Pod(manifest, n, {
+            directory,
+            ip: '127.0.0.1',
+            ports: ports.slice(n * 3),
+            coordinator,
+          }),
         );
       const { install, logIn } = readmeCommands(ports[0]!);
-      await runInShell(folder, install);
+      await runInShell(directory, install);
       const pods = [0, 1, 2].map((n) => start(readManifest('cluster.yaml'), n));
       await Promise.all(pods.map((pod) => pod.ready()));
       /** Restarts the one pod that the steps use. */
@@ -81,23 +86,26 @@ test('the steps for Kubernetes set the password to that of the secret', () =>
         pods[0] = start(manifest, 0);
         await pods[0].ready();
       };
-      await runInShell(folder, [
+      await runInShell(directory, [
         'echo not-the-first | tee {secrets,secret-chasqui}/admin.password',
       ]);
-      installProgram(join(folder, 'bin'), process.cwd());
+      installProgram(join(directory, 'bin'), process.cwd());
       for (const { command } of steps('kubectl')) {
         const inPod = /^kubectl exec chasqui-0 -- (.*)/
           .exec(command)?.[1]
           ?.replace(/\/[\w/.]+/g, pods[0]!.local);
         if (inPod) {
-          await runInShell(folder, ['export PATH=$PWD/bin:$PATH HOME=$PWD/data-chasqui-0', inPod]);
+          await runInShell(directory, [
+            'export PATH=$PWD/bin:$PATH HOME=$PWD/data-chasqui-0',
+            inPod,
+          ]);
         } else if (command === 'kubectl rollout undo statefulset/chasqui') {
           await rollOut(readManifest('cluster.yaml'));
         } else if (command !== 'kubectl rollout status statefulset/chasqui') {
           await rollOut(patched(command));
         }
       }
-      assert.match(await runInShell(folder, logIn), '"username":"admin"');
+      assert.match(await runInShell(directory, logIn), '"username":"admin"');
     }),
   ));
 

@@ -8,7 +8,7 @@ import { commandsOf } from '../readme/document-commands.ts';
 import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { type Shell, withShell } from '../readme/with-shell.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type PostgresRig, postgresPackages, withPostgres } from '../rig/with-postgres.ts';
@@ -22,15 +22,15 @@ const startCommand = start!.command.replace('0.0.0.0', '127.0.0.1');
 const password = 'correct horse';
 
 /** Turns TLS on in the database server, and returns the variables that a platform would set. */
-async function provision(server: PostgresRig, folder: string) {
+async function provision(server: PostgresRig, directory: string) {
   const { ca, nodes } = makeDevCertificates({
-    folder,
+    directory,
     nodes: ['platform'],
     hosts: ['localhost'],
     now: Date.now(),
   });
   const files = nodes.get('platform')!;
-  giveToServer(folder);
+  giveToServer(directory);
   const tls = ['ssl=on', `ssl_cert_file=${files.cert}`, `ssl_key_file=${files.key}`];
   await server.process.restart(...tls.flatMap((setting) => ['-c', setting]));
 
@@ -45,17 +45,17 @@ async function provision(server: PostgresRig, folder: string) {
 
 /** Runs `body` in the terminal of a user who has the command and the SDK, and trusts `ca`. */
 function withUser(ca: string, body: (shell: Shell) => Promise<void>): Promise<void> {
-  return withTemporaryFolder((home) => {
+  return withTemporaryDirectory((home) => {
     installProgram(join(home, 'bin'), process.cwd());
     symlinkSync(join(process.cwd(), 'node_modules'), join(home, 'node_modules'));
     const PATH = [join(home, 'bin'), dirname(process.execPath), process.env.PATH].join(':');
     const env = { PATH, HOME: home, LANG: 'C.UTF-8', CHASQUI_CA: ca };
-    return withShell({ folder: home, env, terminal: true }, body);
+    return withShell({ directory: home, env, terminal: true }, body);
   });
 }
 
-async function followPage(server: PostgresRig, folder: string): Promise<void> {
-  const { files, variables } = await provision(server, folder);
+async function followPage(server: PostgresRig, directory: string): Promise<void> {
+  const { files, variables } = await provision(server, directory);
   const ca = variables.CHASQUI_NODE_STORE_CA;
   using proxy = await startProxy(files);
   await using first = await startInstance(startCommand, variables);
@@ -92,7 +92,7 @@ async function followPage(server: PostgresRig, folder: string): Promise<void> {
 }
 
 test('the page for hosting platforms leads to a worker that goes on through a second deploy', () =>
-  withPostgres((server) => withTemporaryFolder((folder) => followPage(server, folder))));
+  withPostgres((server) => withTemporaryDirectory((directory) => followPage(server, directory))));
 
 test('the start command refuses an empty DATABASE_URL', async () => {
   const refusal = await startInstance(startCommand, { DATABASE_URL: '' }).then(

@@ -66,16 +66,16 @@ const kubectl = `kubectl() {
   esac
 }`;
 
-/** Runs shell commands in `folder`, with a stand-in for kubectl. */
-export async function runInShell(folder: string, commands: readonly string[]): Promise<string> {
+/** Runs shell commands in `directory`, with a stand-in for kubectl. */
+export async function runInShell(directory: string, commands: readonly string[]): Promise<string> {
   const script = [
     'set -e',
     `chasqui() { '${process.execPath}' '${program}' "$@"; }`,
     kubectl,
     ...commands,
   ];
-  const env = { ...runnerVariables, PATH: process.env.PATH, HOME: folder };
-  return (await promisify(execFile)('bash', ['-c', script.join('\n')], { cwd: folder, env }))
+  const env = { ...runnerVariables, PATH: process.env.PATH, HOME: directory };
+  return (await promisify(execFile)('bash', ['-c', script.join('\n')], { cwd: directory, env }))
     .stdout;
 }
 
@@ -97,8 +97,8 @@ function splitAt(commands: readonly string[], start: string): [string[], string[
 }
 
 export interface Place {
-  /** The folder for the secret and the volumes. */
-  readonly folder: string;
+  /** The directory for the secret and the volumes. */
+  readonly directory: string;
   /** A loopback address. */
   readonly ip: string;
   /** The ports that replace 7470, 7471 and 7472. */
@@ -120,7 +120,7 @@ export class Pod implements AsyncDisposable {
   constructor(manifest: Loose[], ordinal: number, place: Place) {
     const { containers, volumes } = objectIn(manifest, 'StatefulSet', 'chasqui').spec.template.spec;
     const [container] = containers;
-    const { folder, ip, ports, coordinator, zone = '' } = place;
+    const { directory, ip, ports, coordinator, zone = '' } = place;
     const name = `chasqui-${ordinal}`;
     const local = (value: string): string => {
       if (value.startsWith('zookeeper://')) {
@@ -138,7 +138,7 @@ export class Pod implements AsyncDisposable {
       const secret = volumes.find((volume: Loose) => volume.name === mount.name)?.secret
         ?.secretName;
       return join(
-        folder,
+        directory,
         secret ? `secret-${secret}` : `${mount.name}-${name}`,
         value.slice(mount.mountPath.length),
       );

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { stopMs } from '../../../tui/commands/up/start-child.ts';
 import { parseZooKeeperUrl } from '../../cluster/zookeeper/parse-zookeeper-url.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import {
   type Loose,
   objectIn,
@@ -22,36 +22,36 @@ const podOf = (manifest: Loose[], name: string) =>
   objectIn(manifest, 'StatefulSet', name).spec.template.spec;
 
 test('the single node starts with the secret from the README, passes its probes, and keeps messages over a restart', () =>
-  withTemporaryFolder(async (folder) => {
-    const place = { folder, ip: '127.0.0.1', ports: await freePorts(1) };
+  withTemporaryDirectory(async (directory) => {
+    const place = { directory, ip: '127.0.0.1', ports: await freePorts(1) };
     const { install, logIn } = readmeCommands(place.ports[0]!);
-    await runInShell(folder, install);
-    assert.not(readdirSync(join(folder, 'secret-chasqui')).includes('ca.key.pem'));
+    await runInShell(directory, install);
+    assert.not(readdirSync(join(directory, 'secret-chasqui')).includes('ca.key.pem'));
     await using first = new Pod(single, 0, place);
     await first.ready();
-    await runInShell(folder, [...logIn, 'chasqui queue create q', 'chasqui queue send q 42']);
+    await runInShell(directory, [...logIn, 'chasqui queue create q', 'chasqui queue send q 42']);
     assert.is(await first.terminate(), 0);
     await using second = new Pod(single, 0, place);
     await second.ready();
-    assert.match(await runInShell(folder, ['chasqui queue receive q']), '"payload":42');
+    assert.match(await runInShell(directory, ['chasqui queue receive q']), '"payload":42');
   }));
 
 test("the README's backup of a running pod brings a purged message back", () =>
-  withTemporaryFolder(async (folder) => {
-    const place = { folder, ip: '127.0.0.1', ports: await freePorts(1) };
+  withTemporaryDirectory(async (directory) => {
+    const place = { directory, ip: '127.0.0.1', ports: await freePorts(1) };
     const { install, logIn, backUp, restore } = readmeCommands(place.ports[0]!);
-    await runInShell(folder, install);
+    await runInShell(directory, install);
     await using first = new Pod(single, 0, place);
     await first.ready();
-    await runInShell(folder, [...logIn, 'chasqui queue create q', 'chasqui queue send q 42']);
+    await runInShell(directory, [...logIn, 'chasqui queue create q', 'chasqui queue send q 42']);
 
-    await runInShell(folder, [...backUp, ...backUp, 'chasqui queue purge q --yes']);
+    await runInShell(directory, [...backUp, ...backUp, 'chasqui queue purge q --yes']);
     await first.terminate();
-    await runInShell(folder, [backUp[0]!, ...restore]);
+    await runInShell(directory, [backUp[0]!, ...restore]);
 
     await using second = new Pod(single, 0, place);
     await second.ready();
-    assert.match(await runInShell(folder, ['chasqui queue receive q']), '"payload":42');
+    assert.match(await runInShell(directory, ['chasqui queue receive q']), '"payload":42');
   }));
 
 test("the pod for a restore mounts a node's volume as the node does", () => {

@@ -9,7 +9,7 @@ const findMachine = `machine=$MACHINES/\${1#root@}
 const skipOptions = 'while [ "$1" = -o ]; do shift 2; done\n';
 
 /**
- * A fake ssh. It runs the command locally, with paths and home inside the machine's folder. Only
+ * A fake ssh. It runs the command locally, with paths and home inside the machine's directory. Only
  * `-qt` gives it the terminal.
  */
 const ssh = `#!/bin/bash
@@ -33,7 +33,7 @@ while [ $# -gt 1 ]; do cp -r "$1" "$machine\${target#*:}" || exit 1; shift; done
 /** Shell code that kills the services of all machines. Their data is not needed afterwards. */
 export const endMachines = 'kill -9 $(cat "$MACHINES"/*/run/*.pid)';
 
-/** Writes the fake ssh, scp and machine commands into the folder `bin`. */
+/** Writes the fake ssh, scp and machine commands into the directory `bin`. */
 export function installStandIns(bin: string): void {
   const systemctl = join(import.meta.dirname, 'systemctl.js');
   installScript(bin, 'ssh', ssh);

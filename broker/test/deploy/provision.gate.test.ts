@@ -5,7 +5,7 @@ import { cpSync, existsSync, readFileSync, statSync, symlinkSync, writeFileSync 
 import { dirname, join, resolve } from 'node:path';
 import * as assert from 'uvu/assert';
 import { installScript } from '../readme/install-program.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { lacksLinux, testUnless } from '../rig/test-unless.ts';
 import { readEnvironmentFile } from './read-unit.ts';
 
@@ -55,17 +55,17 @@ function provision(
   args: readonly string[] = ['--servers', 'servers.txt'],
   tools?: readonly string[],
 ) {
-  return withTemporaryFolder((folder) => {
-    const path = (name: string) => join(folder, name);
+  return withTemporaryDirectory((directory) => {
+    const path = (name: string) => join(directory, name);
     const read = (name: string) => (existsSync(path(name)) ? readFileSync(path(name), 'utf8') : '');
     for (const name of ['chasqui', 'package.json', 'deploy']) {
       cpSync(name, path(name), { recursive: true });
     }
     cpSync('dist/tui/main.js', path('dist/tui/main.js'));
     symlinkSync(resolve('dist/deploy'), path('dist/deploy'));
-    installScript(folder, 'ssh', ssh);
-    installScript(folder, 'scp', '#!/bin/sh\n');
-    installScript(folder, 'curl', curl);
+    installScript(directory, 'ssh', ssh);
+    installScript(directory, 'scp', '#!/bin/sh\n');
+    installScript(directory, 'curl', curl);
     for (const [name, text] of Object.entries({ ...usualFiles, ...files })) {
       writeFileSync(path(name), text);
     }
@@ -76,8 +76,8 @@ function provision(
     }
 
     const { status, stderr } = spawnSync('sh', ['deploy/provision.sh', ...args], {
-      cwd: folder,
-      env: { PATH: tools === undefined ? `${folder}:${process.env.PATH}` : folder },
+      cwd: directory,
+      env: { PATH: tools === undefined ? `${directory}:${process.env.PATH}` : directory },
       encoding: 'utf8',
     });
 

@@ -10,7 +10,7 @@ import { ana } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { installProgram } from '../readme/install-program.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
@@ -29,7 +29,7 @@ interface Scene {
 
 /** Runs `body` with a closed broker, whose private queue `orders` has no consumers. */
 const withScene = (body: (scene: Scene) => Promise<void>) =>
-  withTemporaryFolder((home) =>
+  withTemporaryDirectory((home) =>
     withNodeProcess({}, async (node) => {
       await using admin = await connect({ nodes: node.address, token: node.adminToken });
       installProgram(join(home, 'bin'), resolve('.'));

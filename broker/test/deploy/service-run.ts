@@ -4,16 +4,16 @@ import { readEnvironmentFile, type Unit, valuesOf } from './read-unit.ts';
 export interface ServiceRun {
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** The folders that systemd creates before the start. */
+  /** The directories that systemd creates before the start. */
   readonly state: readonly string[];
-  /** The files that systemd copies into the credentials folder. */
+  /** The files that systemd copies into the credentials directory. */
   readonly credentials: readonly { readonly name: string; readonly source: string }[];
   /** The time between SIGTERM and SIGKILL. */
   readonly stopMs: number;
 }
 
-/** The folders that systemd's specifiers expand to. */
-export interface SystemFolders {
+/** The directories that systemd's specifiers expand to. */
+export interface SystemDirectories {
   /** The value of `%S`. */
   readonly state: string;
   /** The value of `%t/credentials/%n`. */
@@ -22,11 +22,11 @@ export interface SystemFolders {
 
 export function runOfService(
   unit: Unit,
-  folders: SystemFolders,
+  directories: SystemDirectories,
   readFile: (path: string) => string,
 ): ServiceRun {
   const values = (key: string) =>
-    valuesOf(unit, 'Service', key).map((value) => expanded(value, folders));
+    valuesOf(unit, 'Service', key).map((value) => expanded(value, directories));
   const one = (key: string) => {
     const [value, ...more] = values(key);
     if (value === undefined || more.length > 0) {
@@ -38,7 +38,7 @@ export function runOfService(
   return {
     command: one('ExecStart').split(' '),
     env: Object.assign({}, ...values('Environment').flatMap(assignments), ...files),
-    state: values('StateDirectory').map((name) => `${folders.state}/${name}`),
+    state: values('StateDirectory').map((name) => `${directories.state}/${name}`),
     credentials: values('LoadCredential').map((value) => {
       const [name, source] = value.split(':') as [string, string];
       return { name, source };
@@ -48,7 +48,7 @@ export function runOfService(
 }
 
 /** Expands the known specifiers. Refuses any other syntax that systemd would interpret. */
-function expanded(value: string, { state, credentials }: SystemFolders): string {
+function expanded(value: string, { state, credentials }: SystemDirectories): string {
   const known = value.replaceAll('%S', state).replaceAll('%t/credentials/%n', credentials);
   if (/[%$'"\\]| {2}/.test(known)) {
     throw new Error(`not understood in a unit: ${value}`);

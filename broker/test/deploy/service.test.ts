@@ -7,7 +7,7 @@ import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { variableName } from '../../../tui/commands/serve/node-variables.ts';
 import { stopMs } from '../../../tui/commands/up/start-child.ts';
 import type { NodeSettings } from '../../main.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { readEnvironmentFile, readUnit, valuesOf } from './read-unit.ts';
 import { serveSettings } from './serve-settings.ts';
 import { runOfService, type ServiceRun } from './service-run.ts';
@@ -20,7 +20,7 @@ function withService(
   env: string,
   body: (run: ServiceRun, settings: NodeSettings) => unknown,
 ): Promise<void> {
-  return withTemporaryFolder(async (credentials) => {
+  return withTemporaryDirectory(async (credentials) => {
     const run = runOfService(readUnit(unitText), { state: '/var/lib', credentials }, (path) => {
       assert.is(path, '/etc/chasqui/chasqui.env');
       return env;

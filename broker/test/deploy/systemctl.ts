@@ -1,6 +1,6 @@
 /**
- * A fake systemctl for the machine in the folder `MACHINE`. It runs one service from its unit file,
- * as the current user and without sandboxing. `PROGRAM` replaces /opt/chasqui.
+ * A fake systemctl for the machine in the directory `MACHINE`. It runs one service from its unit
+ * file, as the current user and without sandboxing. `PROGRAM` replaces /opt/chasqui.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -25,8 +25,8 @@ function service(unitFile: string): ServiceRun {
 }
 
 async function start(run: ServiceRun): Promise<void> {
-  for (const folder of [credentials, ...run.state]) {
-    mkdirSync(folder, { recursive: true });
+  for (const directory of [credentials, ...run.state]) {
+    mkdirSync(directory, { recursive: true });
   }
   for (const { name, source } of run.credentials) {
     copyFileSync(source, join(credentials, name));

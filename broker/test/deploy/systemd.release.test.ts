@@ -2,15 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 
 const test = testUnless(missingPackage('systemd'));
 const unitText = readFileSync('deploy/chasqui.service', 'utf8');
 
 test('systemd understands all of the unit', () =>
-  withTemporaryFolder((folder) => {
-    const file = join(folder, 'chasqui.service');
+  withTemporaryDirectory((directory) => {
+    const file = join(directory, 'chasqui.service');
     const said = (text: string) => {
       writeFileSync(file, text.replaceAll('/opt/chasqui', process.cwd()));
       return spawnSync('systemd-analyze', ['verify', '--man=no', file], {

@@ -10,7 +10,7 @@ import {
 import { dirname, join } from 'node:path';
 import { installProgram } from '../readme/install-program.ts';
 import { type Shell, withShell } from '../readme/with-shell.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { guideSettings } from '../rig/zoo-cfg.ts';
 import { ZooKeeperServer } from '../rig/zookeeper-server.ts';
 import { endMachines, installStandIns } from './machine-stand-ins.ts';
@@ -22,7 +22,7 @@ const machineCount = 3;
 const parts = ['root', 'etc', 'run', 'var/lib'] as const;
 
 /**
- * Simulated machines, as an operator's workstation sees them. Each is a folder with a loopback
+ * Simulated machines, as an operator's workstation sees them. Each is a directory with a loopback
  * address.
  */
 export interface Machines {
@@ -38,16 +38,16 @@ export interface Machines {
  */
 export function withMachines<T>(body: (machines: Machines) => Promise<T>): Promise<T> {
   return withSubnet((subnet) =>
-    withTemporaryFolder((folder) => {
+    withTemporaryDirectory((directory) => {
       const here = (text: string) =>
         text.replaceAll(shownSubnet, subnet).replaceAll(escaped(shownSubnet), escaped(subnet));
-      const program = makeProgram(join(realpathSync(folder), 'chasqui'), here);
-      const places = makeMachines(folder, subnet);
-      return withShell(desk(folder, program), (shell) => {
+      const program = makeProgram(join(realpathSync(directory), 'chasqui'), here);
+      const places = makeMachines(directory, subnet);
+      return withShell(desk(directory, program), (shell) => {
         // There is no need to wait for ZooKeeper here: the nodes do.
         const servers = startServers(places, subnet);
         return body({ shell, here }).catch((error: unknown) => {
-          showLogs(folder, servers);
+          showLogs(directory, servers);
           throw error;
         });
       });
@@ -56,7 +56,7 @@ export function withMachines<T>(body: (machines: Machines) => Promise<T>): Promi
 }
 
 /**
- * Creates the program's folder, with the machines' addresses in `deploy/`. The compiled code is
+ * Creates the program's directory, with the machines' addresses in `deploy/`. The compiled code is
  * only linked.
  */
 function makeProgram(program: string, here: Machines['here']): string {
@@ -74,10 +74,10 @@ function makeProgram(program: string, here: Machines['here']): string {
 
 const escaped = (text: string) => text.replaceAll('.', '\\.');
 
-/** Creates the machines and returns their folders. */
-function makeMachines(folder: string, subnet: string): string[] {
+/** Creates the machines and returns their directories. */
+function makeMachines(directory: string, subnet: string): string[] {
   const places = Array.from({ length: machineCount }, (_, index) =>
-    join(folder, `${subnet}${index + 1}`),
+    join(directory, `${subnet}${index + 1}`),
   );
   for (const place of places) {
     for (const part of parts) {
@@ -87,24 +87,24 @@ function makeMachines(folder: string, subnet: string): string[] {
   return places;
 }
 
-function showLogs(folder: string, servers: readonly ZooKeeperServer[]): void {
+function showLogs(directory: string, servers: readonly ZooKeeperServer[]): void {
   for (const { id, output } of servers) {
     console.error(`ZooKeeper ${id}:\n${output}`);
   }
-  for (const log of globSync(join(folder, '*/run/chasqui.log'))) {
+  for (const log of globSync(join(directory, '*/run/chasqui.log'))) {
     console.error(`${log}:\n${readFileSync(log, 'utf8')}`);
   }
 }
 
-function desk(folder: string, program: string): Parameters<typeof withShell>[0] {
-  const bin = join(folder, 'bin');
-  const home = join(folder, 'home');
+function desk(directory: string, program: string): Parameters<typeof withShell>[0] {
+  const bin = join(directory, 'bin');
+  const home = join(directory, 'home');
   mkdirSync(home);
   installProgram(bin, program);
   installStandIns(bin);
   const path = [bin, dirname(process.execPath), process.env.PATH].join(':');
-  const env = { PATH: path, HOME: home, LANG: 'C.UTF-8', MACHINES: folder, PROGRAM: program };
-  return { folder: program, env, atEnd: endMachines, terminal: true };
+  const env = { PATH: path, HOME: home, LANG: 'C.UTF-8', MACHINES: directory, PROGRAM: program };
+  return { directory: program, env, atEnd: endMachines, terminal: true };
 }
 
 function startServers(places: readonly string[], subnet: string): ZooKeeperServer[] {
@@ -113,7 +113,7 @@ function startServers(places: readonly string[], subnet: string): ZooKeeperServe
   return places.map((place, index) => {
     const host = hosts[index]!;
     const server = new ZooKeeperServer({
-      folder: join(place, 'run'),
+      directory: join(place, 'run'),
       id: index + 1,
       clientPort,
       settings,

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { serverImages } from '../install-system-packages.ts';
 import { type Shell, withShell } from '../readme/with-shell.ts';
 import { missingNetworkNamespaces } from '../rig/network-namespaces.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
@@ -48,15 +48,15 @@ export function withServers(
   body: (laptop: Laptop) => Promise<void>,
   { freeSpace = '50%', archive = 'complete' }: ServerOptions = {},
 ): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
-    const files = createLaptopFiles(join(folder, 'home'), archive);
+  return withTemporaryDirectory(async (directory) => {
+    const files = createLaptopFiles(join(directory, 'home'), archive);
     using network = new CloudNetwork();
     network.open();
 
     const powerSwitches = new Map<number, () => Promise<void>>();
     const powerOn = (number: number, disk: Disk) => {
       const place = `server${number}`;
-      const home = join(folder, place);
+      const home = join(directory, place);
       powerSwitches.set(
         number,
         boot(disk, home, network.fileOf(place), files.publicKey, freeSpace),
@@ -68,7 +68,7 @@ export function withServers(
     };
 
     const prefix = network.commandIn('laptop');
-    const options = { folder: files.clone, env: files.env, prefix, terminal: true };
+    const options = { directory: files.clone, env: files.env, prefix, terminal: true };
     try {
       await withShell(options, async (shell) => {
         const addServers = async (added: readonly Disk[]) => {
@@ -94,7 +94,7 @@ export function withServers(
 /** Boots a server, and returns the function that cuts its power. */
 function boot(
   disk: Disk,
-  folder: string,
+  directory: string,
   network: string,
   publicKey: string,
   freeSpace: string,
@@ -103,7 +103,7 @@ function boot(
   const script = [
     'broker/test/deploy/boot-server.sh',
     image,
-    folder,
+    directory,
     network,
     publicKey,
     freeSpace,

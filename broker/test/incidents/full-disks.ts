@@ -80,7 +80,7 @@ const fullAfterRestart: DiskIncident = {
 
 export const fullDisks: readonly DiskIncident[] = [fullDisk, fullAfterRestart];
 
-/** Runs `body` with a node whose data folder is a small disk. */
+/** Runs `body` with a node whose data directory is a small disk. */
 export function onSmallDisk(
   body: (scene: Scene, node: NodeProcess) => Promise<void>,
 ): Promise<void> {

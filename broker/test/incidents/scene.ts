@@ -6,7 +6,7 @@ import {
   type WorkerHandle,
   type WorkOptions,
 } from '../../../tui/client/client.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { longPatienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 
 /**
@@ -82,9 +82,9 @@ export function askAt(url: string): void {
 }
 
 export function withScene(place: Place, body: (scene: Scene) => Promise<void>): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     const { CHASQUI_CONFIG_DIR, CHASQUI_TOKEN, CHASQUI_URL } = process.env;
-    Object.assign(process.env, { CHASQUI_CONFIG_DIR: folder, CHASQUI_TOKEN: place.onCallToken });
+    Object.assign(process.env, { CHASQUI_CONFIG_DIR: directory, CHASQUI_TOKEN: place.onCallToken });
     askAt(place.nodes[0]!);
     await using client = await connect({
       nodes: [...place.nodes],

@@ -49,8 +49,8 @@ let shared: (Machines & { readonly token: string }) | undefined;
 
 async function startCluster(): Promise<Machines & { readonly token: string }> {
   const cluster = new FaultCluster({ ...shape, servers: 1 }, console.log);
-  const disk = new SlowDisk(join(cluster.folder, 'disk'));
-  const clock = new FakeClock(join(cluster.folder, 'clock'));
+  const disk = new SlowDisk(join(cluster.directory, 'disk'));
+  const clock = new FakeClock(join(cluster.directory, 'clock'));
   cluster.environments.set('n3', disk.environment).set('n2', clock.environment);
   await cluster.start().catch(async (error: unknown) => {
     await cluster.close(false);

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
@@ -32,10 +32,10 @@ async function certificates(
 }
 
 test('nodes with certificates of one authority are a cluster; one of another is refused, and the log says why', () =>
-  withTemporaryFolder((folder) =>
+  withTemporaryDirectory((directory) =>
     withEmptyCluster(async (rig) => {
-      const ours = await certificates(join(folder, 'ours'), 'n1', 'n2');
-      const theirs = await certificates(join(folder, 'theirs'), 'n3');
+      const ours = await certificates(join(directory, 'ours'), 'n1', 'n2');
+      const theirs = await certificates(join(directory, 'theirs'), 'n3');
       const settings = { expectNodes: 2, copies: 2, minInSync: 2 };
       const start = (name: string, tls: ClusterSettings['tls']) =>
         rig.start(name, { ...settings, tls });

@@ -49,7 +49,7 @@ export async function chooseTarget() {
 export function expectStatus({ url }: ServedNode, text: string): Promise<unknown> {
   const env = {
     ...process.env,
-    HOME: cluster.folder,
+    HOME: cluster.directory,
     CHASQUI_URL: url,
     CHASQUI_TOKEN: resources.token,
   };

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { spawnChasqui } from '../../../tui/commands/test/spawn-chasqui.ts';
 import { serveAt } from '../rig/serve-at.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { hastyMysql, mariadbPackages, withMariadb } from '../rig/with-mysql.ts';
@@ -38,7 +38,7 @@ const weakServers = {
 for (const [name, withServer] of Object.entries(weakServers)) {
   test(`${name}: a node that cannot use its database ends with one sentence and makes nothing; what it accepts shows`, () =>
     withServer((server) =>
-      withTemporaryFolder(async (data) => {
+      withTemporaryDirectory(async (data) => {
         const database = await server.createDatabase();
         const url = server.url(database);
         const wrong = url.replace('of%20a%20test', 'wrong');

@@ -12,7 +12,7 @@ import {
   type ServeProcess,
   withServe,
 } from '../rig/database-nodes.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
@@ -275,8 +275,8 @@ for (const [name, withServer] of Object.entries(databases)) {
     ));
 }
 
-test('a standby takes over an SQLite file in the same data folder', () =>
-  withTemporaryFolder((data) =>
+test('a standby takes over an SQLite file in the same data directory', () =>
+  withTemporaryDirectory((data) =>
     withServe(async (serve) => {
       const store = `sqlite:${join(data, 'chasqui.db')}`;
       const holder = await (await serve(store, [], { data })).ready();

@@ -4,7 +4,7 @@ import { connect } from '../../../tui/client/client.ts';
 import { startNode } from '../../main.ts';
 import { databasePackages, databases } from '../rig/database-nodes.ts';
 import { withRoundTrips } from '../rig/round-trips.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { testNodeSettings, withNode } from '../rig/with-node.ts';
 
@@ -30,7 +30,7 @@ for (const [name, withServer] of Object.entries(databases)) {
       await fillStore(server.url(database));
 
       await withRoundTrips(server.port, (host, count) =>
-        withTemporaryFolder(async (data) => {
+        withTemporaryDirectory(async (data) => {
           const store = server.url(database, host);
           const node = await startNode(testNodeSettings(data, { store, partitions }));
           const roundTrips = count();

@@ -5,12 +5,12 @@ import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
 import { startNode } from '../../main.ts';
-import { mysqlClientFolder } from '../install-system-packages.ts';
+import { mysqlClientDirectory } from '../install-system-packages.ts';
 import { installProgram } from '../readme/install-program.ts';
 import { readShellBlocks } from '../readme/read-shell-blocks.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import {
@@ -47,7 +47,7 @@ function withSteps(
   const path = [
     join(home, 'bin'),
     dirname(process.execPath),
-    join(mysqlClientFolder, 'bin'),
+    join(mysqlClientDirectory, 'bin'),
     process.env.PATH,
   ];
   const env = {
@@ -66,7 +66,7 @@ function withSteps(
       .replace('password=secret', `password=${password}`)
       .replace('@localhost/', `@${hostname}:${port}/`)
       .replace('@localhost', `@'${hostname}'`);
-  return withShell({ folder: home, env }, (shell) =>
+  return withShell({ directory: home, env }, (shell) =>
     body({
       dump: () => runCommands(shell, commands.slice(0, 2), here),
       convert: () => runCommands(shell, commands.slice(2), here),
@@ -80,7 +80,9 @@ interface Steps {
   convert(): Promise<void>;
 }
 
-/** The `storage` commands that name only the data folder must not claim to have done anything. */
+/**
+ * The `storage` commands that name only the data directory must not claim to have done anything.
+ */
 async function assertAdvice(data: string, store: string): Promise<void> {
   for (const verb of ['renew', 'set-aside', 'verify']) {
     const { exitCode, err } = await runCommandLine(['storage', verb, '--data', data]);
@@ -109,7 +111,7 @@ async function assertAdvice(data: string, store: string): Promise<void> {
 }
 
 function followPage(section: string, server: string): Promise<void> {
-  return withTemporaryFolder((home) =>
+  return withTemporaryDirectory((home) =>
     withSteps(section, server, home, async ({ dump, convert }) => {
       const data = join(home, 'data');
       const large = randomBytes(900_000);

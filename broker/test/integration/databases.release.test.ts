@@ -7,7 +7,7 @@ import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
 import { type Serving, serveAt } from '../rig/serve-at.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { mysqlPackages, withMysql } from '../rig/with-mysql.ts';
@@ -59,7 +59,7 @@ async function drain(address: string, token: string): Promise<Set<string>> {
 for (const [name, withServer] of Object.entries(servers)) {
   test(`${name}: a node that is killed in a storm of messages has all that it confirmed when it is back`, () =>
     withServer((server) =>
-      withTemporaryFolder(async (data) => {
+      withTemporaryDirectory(async (data) => {
         const store = server.url(await server.createDatabase());
         const first = await serveAt(data, store);
         const token = await registerUser(first.address);
@@ -90,7 +90,7 @@ test('a node starts on either database as its page says', async () => {
       const url = server.url(await server.createDatabase());
       const here = (text: string) =>
         text.replace(`${name}://chasqui:secret@localhost/chasqui`, url);
-      await withTemporaryFolder(async (home) => {
+      await withTemporaryDirectory(async (home) => {
         installProgram(join(home, 'bin'), process.cwd());
         const path = [join(home, 'bin'), dirname(process.execPath), process.env.PATH].join(':');
         const env = {
@@ -99,7 +99,7 @@ test('a node starts on either database as its page says', async () => {
           LANG: 'C.UTF-8',
           CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0',
         };
-        await withShell({ folder: home, env }, (shell) => runCommands(shell, ofServer, here));
+        await withShell({ directory: home, env }, (shell) => runCommands(shell, ofServer, here));
       });
     });
   }

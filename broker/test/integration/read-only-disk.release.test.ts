@@ -21,11 +21,11 @@ const advice =
   /chasqui\.db cannot be written: its disk can only be read; mount it for writing, then start the node again/;
 
 test('a node whose disk turns read-only confirms nothing, logs why and stops without losing data', () =>
-  withGuardedDisk(({ folder, meetError, repair }) =>
+  withGuardedDisk(({ directory, meetError, repair }) =>
     withNodeProcess(
       {
-        data: folder,
-        store: `sqlite:${join(folder, 'chasqui.db')}`,
+        data: directory,
+        store: `sqlite:${join(directory, 'chasqui.db')}`,
         logLevel: 'info',
         maintenance,
       },

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { sumOf } from '../../../proto/sum.ts';
 import { connect } from '../../../tui/client/client.ts';
 import { compileLibrary, missingPreload } from '../rig/preloaded-library.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { type ClusterRig, withEmptyCluster } from '../rig/with-cluster.ts';
@@ -18,24 +18,25 @@ const payload = randomBytes(1_000_000);
 const messageCount = 40;
 
 /** Starts three nodes. Returns a function that reads how many bytes they have copied in all. */
-async function startCountingNodes(rig: ClusterRig, folder: string): Promise<() => number> {
-  const library = compileLibrary('rig/copied-bytes.c', folder);
+async function startCountingNodes(rig: ClusterRig, directory: string): Promise<() => number> {
+  const library = compileLibrary('rig/copied-bytes.c', directory);
   for (const node of nodes) {
-    writeFileSync(join(folder, node), Buffer.alloc(8));
-    rig.environments.set(node, { LD_PRELOAD: library, COPIED_BYTES: join(folder, node) });
+    writeFileSync(join(directory, node), Buffer.alloc(8));
+    rig.environments.set(node, { LD_PRELOAD: library, COPIED_BYTES: join(directory, node) });
   }
 
   await Promise.all(nodes.map((node) => rig.start(node)));
   rig.token = await registerUser(rig.nodes.get('n1')!.address);
   await rig.settled('n1');
 
-  return () => sumOf(nodes, (node) => Number(readFileSync(join(folder, node)).readBigUInt64LE()));
+  return () =>
+    sumOf(nodes, (node) => Number(readFileSync(join(directory, node)).readBigUInt64LE()));
 }
 
 test('three nodes copy a megabyte at most 28 times between its send and its ack', () =>
-  withTemporaryFolder((folder) =>
+  withTemporaryDirectory((directory) =>
     withEmptyCluster(async (rig) => {
-      const copiedBytes = await startCountingNodes(rig, folder);
+      const copiedBytes = await startCountingNodes(rig, directory);
       const { body } = await rig.call('n1', 'POST', '/v1/queues', { name: 'films' });
       const { leader } = (await rig.map('n1')).partitions[body.partition]!;
 

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../rig/process-is-alive.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
@@ -19,7 +19,7 @@ interface Started {
 }
 
 /** `npm start` without a terminal, in a process group of its own, as a shell would start it. */
-async function start(folder: string, home: string): Promise<Started> {
+async function start(directory: string, home: string): Promise<Started> {
   const path = `${dirname(process.execPath)}:${process.env.PATH}`;
   const env = {
     ...runnerVariables,
@@ -30,7 +30,7 @@ async function start(folder: string, home: string): Promise<Started> {
     npm_config_registry: 'http://127.0.0.1:9', // Whoever installs something here fails.
   };
   const npm = spawn('npm', ['start'], {
-    cwd: folder,
+    cwd: directory,
     env,
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -57,11 +57,11 @@ async function start(folder: string, home: string): Promise<Started> {
 }
 
 async function withStarted(
-  folder: string,
+  directory: string,
   home: string,
   use: (started: Started) => Promise<void>,
 ): Promise<void> {
-  const started = await start(folder, home);
+  const started = await start(directory, home);
   try {
     await use(started);
   } finally {
@@ -84,9 +84,9 @@ async function endedBy(started: Started, kill: () => void): Promise<void> {
 }
 
 test('npm start without a terminal is the node, says where it listens, ends at one Ctrl-C or at SIGTERM to npm, and starts again', () =>
-  withRepositoryCopy((folder) =>
-    withTemporaryFolder(async (home) => {
-      await withStarted(folder, home, async (started) => {
+  withRepositoryCopy((directory) =>
+    withTemporaryDirectory(async (home) => {
+      await withStarted(directory, home, async (started) => {
         assert.match(started.output(), `node     ${started.address}`);
         assert.match(started.output(), 'data     ');
         assert.match(started.output(), 'context  chasqui context use local');
@@ -94,7 +94,7 @@ test('npm start without a terminal is the node, says where it listens, ends at o
         // Ctrl-C reaches the whole group.
         await endedBy(started, () => process.kill(-started.npm.pid!, 'SIGINT'));
       });
-      await withStarted(folder, home, async (again) => {
+      await withStarted(directory, home, async (again) => {
         assert.is(
           (await fetch(`${again.address}/v1/cluster`)).status,
           401,

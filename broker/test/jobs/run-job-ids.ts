@@ -34,7 +34,7 @@ export const runJobIds = (seed: number): Promise<void> =>
         await Promise.all(rig.callers.map(({ client }) => client.close()));
       }
     },
-    (folder) => `sqlite:${folder}/chasqui.db`,
+    (directory) => `sqlite:${directory}/chasqui.db`,
   );
 
 async function rigOf(seed: number, admin: Chasqui, node: NodeUnderTest): Promise<IdRig> {

@@ -10,7 +10,7 @@ import type { NodeSettings } from '../../main.ts';
 import { type CertificateFiles, makeDevCertificates } from '../../offline/dev-certificates.ts';
 import { signCertificate } from '../../offline/sign-certificate.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { patienceMs } from '../rig/wait-until.ts';
 import { ana, type MqttNode, withMqttNode } from './mqtt-node.ts';
 
@@ -18,10 +18,10 @@ const schemes = ['mqtts', 'wss'];
 const yearMs = 365 * 86_400_000;
 
 /** Makes the certificates of a node that is called like the user `ana`, and of devices. */
-function makeCertificates(folder: string) {
+function makeCertificates(directory: string) {
   const make = (place: string, devices: string[], now = Date.now()) =>
     makeDevCertificates({
-      folder: join(folder, place),
+      directory: join(directory, place),
       nodes: ['ana'],
       devices,
       hosts: ['127.0.0.1'],
@@ -46,10 +46,10 @@ function withCertificates(
   changes: Partial<NodeSettings>,
   body: (rig: Rig) => Promise<void>,
 ): Promise<void> {
-  return withTemporaryFolder((folder) => {
-    const made = makeCertificates(folder);
+  return withTemporaryDirectory((directory) => {
+    const made = makeCertificates(directory);
     const { ca, nodes, deviceCa } = made.own;
-    const caFile = join(folder, 'trusted.pem');
+    const caFile = join(directory, 'trusted.pem');
     copyFileSync(deviceCa!, caFile);
     const listen = ['http', ...schemes].map((scheme) => `${scheme}://127.0.0.1:0`);
     return withMqttNode(
@@ -194,7 +194,7 @@ test('a node does not start with a CA file that holds no certificate', async () 
 });
 
 test('an intermediate CA alone admits its own devices, and none of a sibling CA', () =>
-  withTemporaryFolder((folder) => {
+  withTemporaryDirectory((directory) => {
     const period = {
       notBefore: new Date(Date.now() - yearMs),
       notAfter: new Date(Date.now() + yearMs),
@@ -216,9 +216,9 @@ test('an intermediate CA alone admits its own devices, and none of a sibling CA'
       const authority = issue(name, root);
       const device = issue('ana', authority, 'chasqui://user/ana');
       const files = {
-        ca: join(folder, name),
-        cert: join(folder, `${name}.pem`),
-        key: join(folder, `${name}.key`),
+        ca: join(directory, name),
+        cert: join(directory, `${name}.pem`),
+        key: join(directory, `${name}.key`),
       };
       writeFileSync(files.ca, authority.pem);
       writeFileSync(files.cert, device.pem + authority.pem);

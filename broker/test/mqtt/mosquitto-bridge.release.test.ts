@@ -5,7 +5,7 @@ import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { ana, type MqttNode, numbers, withMqttNode } from './mqtt-node.ts';
@@ -14,20 +14,20 @@ import { PacketClient } from './packet-client.ts';
 const test = testUnless(missingPackage('mosquitto'));
 
 /**
- * Runs Mosquitto with its files in `folder` and with further lines of configuration. `body` gets a
- * client of it.
+ * Runs Mosquitto with its files in `directory` and with further lines of configuration. `body` gets
+ * a client of it.
  */
 async function withMosquitto(
-  folder: string,
+  directory: string,
   lines: string,
   body: (client: PacketClient) => Promise<void>,
 ) {
   const [port] = await freePorts(1);
-  const file = join(folder, 'mosquitto.conf');
+  const file = join(directory, 'mosquitto.conf');
   const common = [
     `user ${userInfo().username}`,
     'persistence true',
-    `persistence_location ${folder}/`,
+    `persistence_location ${directory}/`,
   ];
   writeFileSync(
     file,
@@ -67,11 +67,11 @@ async function distinctPayloads(client: PacketClient, count: number): Promise<st
   return [...payloads];
 }
 
-const withNodeAndFolder = (body: (node: MqttNode, folder: string) => Promise<void>) =>
-  withTemporaryFolder((folder) => withMqttNode({}, (node) => body(node, folder)));
+const withNodeAndDirectory = (body: (node: MqttNode, directory: string) => Promise<void>) =>
+  withTemporaryDirectory((directory) => withMqttNode({}, (node) => body(node, directory)));
 
 test('a default bridge with a narrow token carries messages both ways and reports its state, in each version', () =>
-  withNodeAndFolder(async (node, folder) => {
+  withNodeAndDirectory(async (node, directory) => {
     const { token } = await node.call('POST', '/tokens', {
       name: 'pi',
       pattern: 'home',
@@ -84,7 +84,7 @@ test('a default bridge with a narrow token carries messages both ways and report
       await remote.subscribe(`home/${version}/up`);
       await remote.publish(`home/${version}/down`, 'to Mosquitto', { retain: true });
       const lines = `${bridgeTo(node, version, token, `home/${version}/# both 1`)}bridge_protocol_version ${version}`;
-      await withMosquitto(folder, lines, async (local) => {
+      await withMosquitto(directory, lines, async (local) => {
         assert.equal(await states.payloads(1), ['1']);
         await local.subscribe(`home/${version}/down`);
         assert.equal(await local.payloads(1), ['to Mosquitto']);
@@ -96,13 +96,13 @@ test('a default bridge with a narrow token carries messages both ways and report
   }));
 
 test('a bridge for # copies all retained messages', () =>
-  withNodeAndFolder(async (node, folder) => {
+  withNodeAndDirectory(async (node, directory) => {
     const names = [
       '/devices/1',
       'Küche/Licht',
       ...numbers(3_000).map((n) => `site${Number(n) % 3}/${n}`),
     ];
-    await withMosquitto(folder, '', async (local) => {
+    await withMosquitto(directory, '', async (local) => {
       local.send(
         ...names.map((name, index) =>
           local.message(name, name, { retain: true, qos: index % 4 ? 1 : 0 }),
@@ -113,7 +113,7 @@ test('a bridge for # copies all retained messages', () =>
     const watcher = await node.connect();
     await watcher.subscribe('#', { qos: 0 });
     await withMosquitto(
-      folder,
+      directory,
       bridgeTo(node, 'all', ana.password.toString(), '# out 1'),
       async () => {
         await distinctPayloads(watcher, names.length);

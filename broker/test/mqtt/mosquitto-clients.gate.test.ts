@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { patienceMs } from '../rig/wait-until.ts';
 import { ana, withMqttNode } from './mqtt-node.ts';
@@ -43,9 +43,9 @@ test('mosquitto_sub gets the retained and the missed messages of mosquitto_pub, 
   }));
 
 test('mosquitto_pub logs in by certificate, or by password if it has none', () =>
-  withTemporaryFolder((folder) => {
+  withTemporaryDirectory((directory) => {
     const made = makeDevCertificates({
-      folder,
+      directory,
       nodes: ['n1'],
       devices: ['ana'],
       hosts: ['127.0.0.1'],

@@ -4,7 +4,7 @@ import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.t
 import { type NodeSettings, type RunningNode, startNode } from '../../main.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { SharedServer } from '../rig/shared-server.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { adminToken, registerUser } from '../rig/test-users.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { PacketClient } from './packet-client.ts';
@@ -93,7 +93,7 @@ export function withMqttNode(
   body: (node: MqttNode) => Promise<void>,
   storage?: StorageAdapter,
 ): Promise<void> {
-  return withTemporaryFolder(async (data) => {
+  return withTemporaryDirectory(async (data) => {
     const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
     const running = await startNode(
       testNodeSettings(data, { listen, logLevel: 'error', ...changes }),

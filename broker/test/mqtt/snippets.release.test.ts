@@ -10,7 +10,7 @@ import * as assert from 'uvu/assert';
 import { startNode } from '../../main.ts';
 import { nodeRedProgram } from '../install-system-packages.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { pageShowing } from '../rig/with-browser.ts';
@@ -24,7 +24,7 @@ const username = 'ana';
 const password = 'correct-horse';
 
 interface SnippetRig {
-  readonly folder: string;
+  readonly directory: string;
   /** The page's code block in this language, with the ports of this node. */
   snippet(language: string): string;
   retain(topic: string, payload: string): Promise<void>;
@@ -32,10 +32,10 @@ interface SnippetRig {
 }
 
 function withSnippets(body: (rig: SnippetRig) => Promise<void>): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     const [mqtt, ws] = await freePorts(2);
     const listen = ['http://127.0.0.1:0', `mqtt://127.0.0.1:${mqtt}`, `ws://127.0.0.1:${ws}`];
-    const start = () => startNode(testNodeSettings(join(folder, 'data'), { listen }));
+    const start = () => startNode(testNodeSettings(join(directory, 'data'), { listen }));
     const page = readFileSync('docs/mqtt.md', 'utf8').replace(
       /1883|8083/g,
       (port) => `${port === '1883' ? mqtt : ws}`,
@@ -48,7 +48,7 @@ function withSnippets(body: (rig: SnippetRig) => Promise<void>): Promise<void> {
         body: JSON.stringify({ username, password }),
       });
       await body({
-        folder,
+        directory,
         snippet: (language) =>
           page
             .split('```')
@@ -102,7 +102,7 @@ test('the web page shows a message in a browser', () =>
   }));
 
 test('the flow for Node-RED gets messages, and reconnects by itself after a restart of the node', () =>
-  withSnippets(async ({ folder, snippet, retain, restart }) => {
+  withSnippets(async ({ directory, snippet, retain, restart }) => {
     // Without its two HTTP roots, Node-RED opens no port.
     const settings = {
       httpAdminRoot: false,
@@ -111,16 +111,20 @@ test('the flow for Node-RED gets messages, and reconnects by itself after a rest
       mqttReconnectTime: 200,
       telemetry: { enabled: false },
     };
-    writeFileSync(join(folder, 'settings.js'), `module.exports = ${JSON.stringify(settings)};`);
-    writeFileSync(join(folder, 'flows.json'), snippet('json'));
+    writeFileSync(join(directory, 'settings.js'), `module.exports = ${JSON.stringify(settings)};`);
+    writeFileSync(join(directory, 'flows.json'), snippet('json'));
     writeFileSync(
-      join(folder, 'flows_cred.json'),
+      join(directory, 'flows_cred.json'),
       JSON.stringify({ chasqui: { user: username, password } }),
     );
-    const nodeRed = spawn(process.execPath, [nodeRedProgram, '--userDir', folder, 'flows.json'], {
-      cwd: folder,
-      env: { HOME: folder },
-    });
+    const nodeRed = spawn(
+      process.execPath,
+      [nodeRedProgram, '--userDir', directory, 'flows.json'],
+      {
+        cwd: directory,
+        env: { HOME: directory },
+      },
+    );
     const ended = once(nodeRed, 'exit');
     const output: string[] = [];
     for (const stream of [nodeRed.stdout, nodeRed.stderr]) {

@@ -7,16 +7,16 @@ import * as assert from 'uvu/assert';
 import { WebSocket } from 'ws';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
 import { SharedServer } from '../rig/shared-server.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { ana, type MqttNode, numbers, withMqttNode } from './mqtt-node.ts';
 
 const schemes = ['mqtt', 'mqtts', 'ws', 'wss'];
 
 const server = new SharedServer<{ node: MqttNode; ca: Buffer }>((body) =>
-  withTemporaryFolder((folder) => {
+  withTemporaryDirectory((directory) => {
     const { ca, nodes } = makeDevCertificates({
-      folder,
+      directory,
       nodes: ['n1'],
       hosts: ['127.0.0.1'],
       now: Date.now(),

@@ -31,17 +31,17 @@ const simulators = {
 
 /** Applies mutants to a built copy of the repository and runs their killers there. */
 export class Laboratory {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #compileCache: string;
   readonly #sources: Sources;
 
-  constructor(folder: string) {
-    this.#folder = folder;
+  constructor(directory: string) {
+    this.#directory = directory;
     // A mutant changes one compiled file, and the bundle would hide that from the processes that
     // tests start.
-    rmSync(join(folder, 'dist/bundle'), { recursive: true, force: true });
-    this.#compileCache = join(folder, 'dist/.compile-cache');
-    this.#sources = readMutableSources(folder);
+    rmSync(join(directory, 'dist/bundle'), { recursive: true, force: true });
+    this.#compileCache = join(directory, 'dist/.compile-cache');
+    this.#sources = readMutableSources(directory);
   }
 
   /**
@@ -60,7 +60,7 @@ export class Laboratory {
       }
     }
     for (const [path, text] of mutated) {
-      writeFileSync(join(this.#folder, path), text);
+      writeFileSync(join(this.#directory, path), text);
     }
     const options = ['--noEmit', '--noUnusedLocals', 'false', '--noUnusedParameters', 'false'];
     const { status, output } = await this.#node(['node_modules/typescript/bin/tsc', ...options]);
@@ -76,7 +76,7 @@ export class Laboratory {
    */
   async kill(mutant: Mutant, lastSeed?: number): Promise<Kill | undefined> {
     const { path, text } = applyMutant(mutant, this.#sources);
-    const compiled = join(this.#folder, 'dist', path.replace(/\.ts$/, '.js'));
+    const compiled = join(this.#directory, 'dist', path.replace(/\.ts$/, '.js'));
     const original = readFileSync(compiled);
     writeFileSync(compiled, stripTypeScriptTypes(text).replace(/('\.\.?\/[^']+)\.ts'/g, "$1.js'"));
     try {
@@ -123,15 +123,15 @@ export class Laboratory {
 
   async #test(killer: Killer): Promise<Kill | undefined> {
     const variables = 'seams' in killer ? { SEAMS: killer.seams } : {};
-    const files = filesOf(killer, listTestFiles(this.#folder));
+    const files = filesOf(killer, listTestFiles(this.#directory));
     if (files.length === 0) {
       throw new Error('No test file matches. Update `killer` in the table.');
     }
 
     for (const { source, program } of files) {
-      const { failure, output } = await runTestFile(join(this.#folder, program), {
+      const { failure, output } = await runTestFile(join(this.#directory, program), {
         limitMs,
-        root: this.#folder,
+        root: this.#directory,
         variables,
         compileCache: this.#compileCache,
       });
@@ -152,7 +152,7 @@ export class Laboratory {
     args: readonly string[],
   ): Promise<{ readonly status: number | null; readonly output: string }> {
     const env = { ...process.env, NODE_COMPILE_CACHE: this.#compileCache };
-    const options = { cwd: this.#folder, env, timeout: limitMs, killSignal: 'SIGKILL' } as const;
+    const options = { cwd: this.#directory, env, timeout: limitMs, killSignal: 'SIGKILL' } as const;
     return new Promise((resolve) => {
       const child = execFile(process.execPath, args, options, (_error, stdout, stderr) =>
         resolve({ status: child.exitCode, output: stdout + stderr }),

@@ -114,7 +114,9 @@ function runInCopies(laboratories: readonly Laboratory[]): Promise<void> {
   if (laboratories.length >= Math.min(availableParallelism(), chosen.length, copiesMax)) {
     return runMutants(laboratories);
   }
-  return withRepositoryCopy((folder) => runInCopies([...laboratories, new Laboratory(folder)]));
+  return withRepositoryCopy((directory) =>
+    runInCopies([...laboratories, new Laboratory(directory)]),
+  );
 }
 
 if (chosen.length === 0) {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { spawnChasqui } from '../../../tui/commands/test/spawn-chasqui.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
@@ -34,9 +34,9 @@ async function codeOfRefusal(node: NodeProcess): Promise<string> {
 }
 
 test('a node whose disk fails a sync stops, begins again when that is accepted, and loses nothing in a power cut', () =>
-  withTemporaryFolder((folder) =>
+  withTemporaryDirectory((directory) =>
     withNodeProcess({}, async (node) => {
-      const fails = join(folder, 'fails');
+      const fails = join(directory, 'fails');
       await withPower([node], { POWER_FAILS: fails }, async (powered) => {
         const client = () => connect({ nodes: node.address, token: node.token });
         const send = async (from: number) => {

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import type { NodeProcess } from '../rig/with-node-process.ts';
 import type { Random } from '../simulation/random.ts';
 import { SyncedDisk } from './synced-disk.ts';
@@ -38,10 +38,10 @@ export function withPower<T>(
   environment: Readonly<Record<string, string>>,
   body: (powered: PoweredNodes) => Promise<T>,
 ): Promise<T> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     await Promise.all(nodes.map((node) => node.kill('SIGTERM')));
     const disks = nodes.map((node, index) => {
-      const disk = join(folder, `${index}`);
+      const disk = join(directory, `${index}`);
       mkdirSync(disk);
       return new SyncedDisk(node.data, disk);
     });

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { testUnless } from '../rig/test-unless.ts';
 import { Random } from '../simulation/random.ts';
 import { missingPowerCuts, SyncedDisk } from './synced-disk.ts';
@@ -12,8 +12,8 @@ const test = testUnless(missingPowerCuts());
 interface Bench {
   readonly disk: SyncedDisk;
   /**
-   * Runs JavaScript in the folder, with `fs` and `sync(path)`. The program ends by SIGKILL, as in a
-   * power cut.
+   * Runs JavaScript in the directory, with `fs` and `sync(path)`. The program ends by SIGKILL, as
+   * in a power cut.
    */
   run(program: string): void;
   /** The content of each file that is left. */
@@ -32,19 +32,19 @@ function withBench(
   files: Readonly<Record<string, string>>,
   body: (bench: Bench) => void,
 ): Promise<void> {
-  return withTemporaryFolder((root) => {
-    const folder = join(root, 'folder');
-    mkdirSync(folder);
+  return withTemporaryDirectory((root) => {
+    const directory = join(root, 'folder');
+    mkdirSync(directory);
     mkdirSync(join(root, 'disk'));
     for (const [name, content] of Object.entries(files)) {
-      writeFileSync(join(folder, name), content);
+      writeFileSync(join(directory, name), content);
     }
-    const disk = new SyncedDisk(folder, join(root, 'disk'));
+    const disk = new SyncedDisk(directory, join(root, 'disk'));
     const run = (program: string) => {
       const script = `${before}\n${program}\nprocess.kill(process.pid, 'SIGKILL');`;
       const env = { ...process.env, ...disk.environment };
       const { signal, stderr } = spawnSync(process.execPath, ['-e', script], {
-        cwd: folder,
+        cwd: directory,
         env,
         encoding: 'utf8',
       });
@@ -52,13 +52,13 @@ function withBench(
     };
     const left = () =>
       Object.fromEntries(
-        readdirSync(folder, { recursive: true, withFileTypes: true })
+        readdirSync(directory, { recursive: true, withFileTypes: true })
           .filter((entry) => entry.isFile())
           .map(({ parentPath, name }) => [
             join(parentPath, name),
             readFileSync(join(parentPath, name), 'utf8'),
           ])
-          .map(([path, content]) => [path!.slice(folder.length + 1), content!]),
+          .map(([path, content]) => [path!.slice(directory.length + 1), content!]),
       );
     body({ disk, run, left });
   });
@@ -99,7 +99,7 @@ test('a file that was cut short and grew again has nothing of before, once it is
     assert.equal(left(), { a: 'ab\0\0', b: 'abcdefgh' });
   }));
 
-test('a new file is there when its folder was synced, with what was synced of itself', () =>
+test('a new file is there when its directory was synced, with what was synced of itself', () =>
   withBench({}, ({ disk, run, left }) => {
     run(`
       fs.writeFileSync('whole', 'whole');
@@ -112,7 +112,7 @@ test('a new file is there when its folder was synced, with what was synced of it
     assert.equal(left(), { whole: 'whole', empty: '' });
   }));
 
-test('a name that was removed or changed is back until its folder is synced', () =>
+test('a name that was removed or changed is back until its directory is synced', () =>
   withBench({ a: 'a', b: 'b', c: 'c' }, ({ disk, run, left }) => {
     run(`fs.rmSync('a'); fs.renameSync('b', 'c');`);
     disk.cut();
@@ -122,7 +122,7 @@ test('a name that was removed or changed is back until its folder is synced', ()
     assert.equal(left(), { c: 'b' });
   }));
 
-test('a folder is there when the one above it was synced', () =>
+test('a directory is there when the one above it was synced', () =>
   withBench({}, ({ disk, run, left }) => {
     run(`
       for (const name of ['kept', 'lost']) {

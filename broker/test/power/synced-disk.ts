@@ -23,8 +23,8 @@ export const weakCommits = {
 /** The unit that a disk writes atomically. */
 const sectorBytes = 512;
 
-/** A folder tree in memory: file contents and subfolders by name. */
-interface Folder extends Map<string, Buffer | Folder> {}
+/** A directory tree in memory: file contents and subfolders by name. */
+interface Directory extends Map<string, Buffer | Directory> {}
 
 /** The paths of a file's synced copy and of the file that the program sees, where they exist. */
 interface Place {
@@ -33,50 +33,54 @@ interface Place {
 }
 
 /**
- * A folder that simulates power cuts. Programs that run with `environment` lose their unsynced
+ * A directory that simulates power cuts. Programs that run with `environment` lose their unsynced
  * writes in it.
  */
 export class SyncedDisk {
   readonly environment: Readonly<Record<string, string>>;
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #disk: string;
 
   /**
-   * The current contents of `folder` count as synced. `disk` must be an empty folder for the synced
-   * copies.
+   * The current contents of `directory` count as synced. `disk` must be an empty directory for the
+   * synced copies.
    */
-  constructor(folder: string, disk: string) {
-    this.#folder = realpathSync(folder);
+  constructor(directory: string, disk: string) {
+    this.#directory = realpathSync(directory);
     this.#disk = join(realpathSync(disk), 'synced');
     const library = compileLibrary('power/unsynced-writes.c', realpathSync(disk));
-    this.environment = { LD_PRELOAD: library, POWER_FOLDER: this.#folder, POWER_DISK: this.#disk };
+    this.environment = {
+      LD_PRELOAD: library,
+      POWER_FOLDER: this.#directory,
+      POWER_DISK: this.#disk,
+    };
     mkdirSync(this.#disk);
-    this.#keepAll(this.#folder);
+    this.#keepAll(this.#directory);
   }
 
   /**
    * Cuts the power. Kill all writers first. Without `random` all unsynced data is lost. With it a
-   * part survives, as on a real disk: each folder has its old or new names, each file its old or
+   * part survives, as on a real disk: each directory has its old or new names, each file its old or
    * new length and any mix of sectors.
    */
   cut(random?: Random): void {
-    const synced = join(this.#disk, keyOf(this.#folder));
+    const synced = join(this.#disk, keyOf(this.#directory));
     const left = this.#whatIsLeft(
-      { synced: existsSync(synced) ? synced : undefined, live: this.#folder },
+      { synced: existsSync(synced) ? synced : undefined, live: this.#directory },
       random,
     );
-    for (const name of readdirSync(this.#folder)) {
-      rmSync(join(this.#folder, name), { recursive: true });
+    for (const name of readdirSync(this.#directory)) {
+      rmSync(join(this.#directory, name), { recursive: true });
     }
     rmSync(this.#disk, { recursive: true });
     mkdirSync(this.#disk);
     if (left instanceof Map) {
-      writeFolder(left, this.#folder);
+      writeDirectory(left, this.#directory);
     }
-    this.#keepAll(this.#folder);
+    this.#keepAll(this.#directory);
   }
 
-  #whatIsLeft(place: Place, random: Random | undefined): Buffer | Folder {
+  #whatIsLeft(place: Place, random: Random | undefined): Buffer | Directory {
     const path = (place.live ?? place.synced)!;
     if (!statSync(path).isDirectory()) {
       return sectorsLeft(place, random);
@@ -109,12 +113,12 @@ export class SyncedDisk {
     return { synced: existsSync(synced) ? synced : undefined, live };
   }
 
-  /** Records everything in the folder as synced. `unsynced-writes.c` describes the layout. */
-  #keepAll(folder: string): void {
-    const shadow = join(this.#disk, keyOf(folder));
+  /** Records everything in the directory as synced. `unsynced-writes.c` describes the layout. */
+  #keepAll(directory: string): void {
+    const shadow = join(this.#disk, keyOf(directory));
     mkdirSync(shadow, { recursive: true });
-    for (const name of readdirSync(folder)) {
-      const live = join(folder, name);
+    for (const name of readdirSync(directory)) {
+      const live = join(directory, name);
       const key = keyOf(live);
       if (lstatSync(live).isDirectory()) {
         this.#keepAll(live);
@@ -162,12 +166,12 @@ function sectorsLeft({ synced, live }: Place, random: Random | undefined): Buffe
   return left;
 }
 
-function writeFolder(folder: Folder, path: string): void {
-  for (const [name, content] of folder) {
+function writeDirectory(directory: Directory, path: string): void {
+  for (const [name, content] of directory) {
     const inside = join(path, name);
     if (content instanceof Map) {
       mkdirSync(inside, { mode: 0o700 });
-      writeFolder(content, inside);
+      writeDirectory(content, inside);
     } else {
       writeFileSync(inside, content, { mode: 0o600 });
     }

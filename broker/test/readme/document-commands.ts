@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
@@ -36,9 +36,9 @@ export function runPages(
   pages: readonly string[],
   before: readonly ShellCommand[] = [],
 ): Promise<void> {
-  return withRepositoryCopy(async (folder) => {
-    const tools = dirname(folder);
-    installProgram(join(tools, 'bin'), folder);
+  return withRepositoryCopy(async (directory) => {
+    const tools = dirname(directory);
+    installProgram(join(tools, 'bin'), directory);
     const shared = {
       // The same Node for everything, ahead of the system's, as npm's scripts have it.
       PATH: [join(tools, 'bin'), dirname(process.execPath), process.env.PATH].join(':'),
@@ -56,8 +56,8 @@ export function runPages(
       if (page === 'docs/schedules.md') {
         await waitUntil('no sample schedule is due soon', isFarFromSchedules, slowly);
       }
-      await withTemporaryFolder((HOME) =>
-        withShell({ folder, env: { ...shared, HOME }, terminal }, (shell) =>
+      await withTemporaryDirectory((HOME) =>
+        withShell({ directory, env: { ...shared, HOME }, terminal }, (shell) =>
           runCommands(shell, [...before, ...commandsOf(page).map(here)], undefined, {
             deadlineMs: patienceMs,
           }),

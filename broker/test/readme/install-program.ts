@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Writes an executable script into the folder `bin`. */
+/** Writes an executable script into the directory `bin`. */
 export function installScript(bin: string, name: string, text: string): void {
   mkdirSync(bin, { recursive: true });
   const program = join(bin, name);

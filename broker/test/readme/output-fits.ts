@@ -32,9 +32,9 @@ const anyVarying = new RegExp(varying.map(([shown]) => `(${shown})`).join('|'), 
 const reusable = /^\d+-\d+$|^(?:\d+\.){8}|^[\da-f]{8}$/;
 
 /**
- * Whether a command's output matches the documented output. Ids, times, ages, sizes, ports, folders
- * and the width of columns may differ. `…` matches any text within a line, or any number of lines
- * if it stands alone.
+ * Whether a command's output matches the documented output. Ids, times, ages, sizes, ports,
+ * directories and the width of columns may differ. `…` matches any text within a line, or any
+ * number of lines if it stands alone.
  * @param learned gets the message ids, leases and codes that the page shows, each with the one that
  * was printed
  */

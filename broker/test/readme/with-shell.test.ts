@@ -6,12 +6,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withClock } from '../../../tui/client/test/with-clock.ts';
 import { processIsAlive } from '../rig/process-is-alive.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type Shell, withShell } from './with-shell.ts';
 
 const inShell = (body: (shell: Shell) => Promise<void>) =>
-  withTemporaryFolder((folder) => withShell({ folder, env: { ...process.env } }, body));
+  withTemporaryDirectory((directory) => withShell({ directory, env: { ...process.env } }, body));
 
 test('it gives output, errors among it, and exit code of each command', () =>
   inShell(async ({ run }) => {
@@ -19,7 +19,7 @@ test('it gives output, errors among it, and exit code of each command', () =>
     assert.equal(await run('printf no-newline; (exit 6)'), { output: 'no-newline\n', exitCode: 6 });
   }));
 
-test('variables and the folder stay, and a command that reads the keyboard finds it closed', () =>
+test('variables and the directory stay, and a command that reads the keyboard finds it closed', () =>
   inShell(async ({ run }) => {
     await run('export NAME=orders; mkdir deep; cd deep');
     assert.is((await run('cat; echo "$NAME $(basename "$PWD")"')).output.trim(), 'orders deep');
@@ -37,8 +37,8 @@ test('a command in the background is waited for until it printed what is expecte
 });
 
 test('a command in the background that never prints it does not fit', async () => {
-  await withTemporaryFolder((folder) =>
-    withShell({ folder, env: { ...process.env } }, async ({ start }) => {
+  await withTemporaryDirectory((directory) =>
+    withShell({ directory, env: { ...process.env } }, async ({ start }) => {
       assert.equal(await start('echo down; true &', ['up'], { deadlineMs: 100 }), {
         output: 'down\n',
         fits: false,
@@ -49,14 +49,14 @@ test('a command in the background that never prints it does not fit', async () =
 
 test('a command that does not end fails with what it printed, and takes what runs in the background with it', async () => {
   let pid = 0;
-  const reason = await withTemporaryFolder((folder) =>
-    withShell({ folder, env: { ...process.env } }, async ({ run }) => {
+  const reason = await withTemporaryDirectory((directory) =>
+    withShell({ directory, env: { ...process.env } }, async ({ run }) => {
       pid = Number((await run('tail -f /dev/null & echo $!')).output);
       await withClock(async (pass) => {
         const endless = run('echo begun; touch begun; while :; do sleep 0.01; done', {
           deadlineMs: 3_000,
         });
-        const hasBegun = waitUntil('it has begun', () => existsSync(join(folder, 'begun')));
+        const hasBegun = waitUntil('it has begun', () => existsSync(join(directory, 'begun')));
         await Promise.all([endless, hasBegun.then(() => pass(3_000))]);
       });
     }),

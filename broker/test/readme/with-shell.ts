@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
 import { openTerminal, type Terminal, visibleText } from './open-terminal.ts';
@@ -28,7 +28,7 @@ export interface Shell {
 export type Limit = { readonly deadlineMs: number };
 
 interface ShellOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly env: NodeJS.ProcessEnv;
   /** A cleanup command that runs when the shell exits, even after a failure. */
   readonly atEnd?: string;
@@ -53,11 +53,11 @@ export function withShell<T>(
   options: ShellOptions,
   body: (shell: Shell) => Promise<T>,
 ): Promise<T> {
-  const { folder, atEnd = ':', prefix = [] } = options;
-  return withTemporaryFolder(async (logs) => {
+  const { directory, atEnd = ':', prefix = [] } = options;
+  return withTemporaryDirectory(async (logs) => {
     const env = { ...runnerVariables, ...options.env };
     const [program, ...args] = [...prefix, 'bash', '--noprofile', '--norc'];
-    const bash = spawn(program, args, { cwd: folder, env, stdio: 'pipe' });
+    const bash = spawn(program, args, { cwd: directory, env, stdio: 'pipe' });
     const exit = once(bash, 'exit');
     bash.stdin.write(
       `exec 2>&1\ntrap '{ ${atEnd}; kill $(jobs -p); wait; } >/dev/null 2>&1' EXIT\n`,

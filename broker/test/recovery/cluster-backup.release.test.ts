@@ -34,7 +34,7 @@ test('four nodes that were backed up under load are restored elsewhere with ever
       await operator.stop(operator.names, 'SIGKILL');
       await operator.ensemble.kill();
       operator.setZooKeeper(ensemble);
-      operator.machines = join(operator.folder, 'elsewhere');
+      operator.machines = join(operator.directory, 'elsewhere');
       for (const node of operator.names) {
         await operator.follow('cluster', heading, node, steps(node, true));
       }
@@ -131,7 +131,7 @@ test('backups are tried beside their running cluster, and then restored twice wi
         .replace(/zookeeper:\S+/, operator.ensemble.url('/chasqui-trial'))
         .replace('browse orders', 'browse q0'),
     );
-    const lines = readFileSync(join(operator.folder, 'orders.jsonl'), 'utf8').trim().split('\n');
+    const lines = readFileSync(join(operator.directory, 'orders.jsonl'), 'utf8').trim().split('\n');
     assert.equal(
       lines.map((line) => JSON.parse(line).payload).sort(),
       backedUp.get('q0')!.toSorted(),

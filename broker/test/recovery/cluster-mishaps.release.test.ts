@@ -186,7 +186,7 @@ async function readOldCopy(operator: Operator, node: string, queue: string): Pro
   await operator.follow('troubleshooting', 'A node returns after a revival', node, (step) =>
     step.replace(/old-copies-\w+\.db/, basename(file!)).replace('browse orders', `browse ${queue}`),
   );
-  const lines = readFileSync(join(operator.folder, 'orders.jsonl'), 'utf8').trim().split('\n');
+  const lines = readFileSync(join(operator.directory, 'orders.jsonl'), 'utf8').trim().split('\n');
   return lines.map((line) => JSON.parse(line).payload).sort();
 }
 
@@ -238,11 +238,11 @@ async function replaceSecret(operator: Operator): Promise<void> {
     /^ {4}chasqui cluster replace-secret .*$/m,
   )![0];
   const args = steps
-    .replaceAll('/etc/chasqui', join(operator.folder, 'etc'))
+    .replaceAll('/etc/chasqui', join(operator.directory, 'etc'))
     .trim()
     .split(' ')
     .slice(1);
-  writeFileSync(join(operator.folder, 'new.secret'), 'a new secret\n');
+  writeFileSync(join(operator.directory, 'new.secret'), 'a new secret\n');
   assert.match((await operator.chasqui(...args)).errors, 'these nodes still run: n');
   await operator.stop(operator.names);
   for (const time of ['first', 'second']) {
@@ -251,13 +251,13 @@ async function replaceSecret(operator: Operator): Promise<void> {
   const withOldSecret = await operator.launch('n1');
   await withOldSecret.ended();
   assert.match(withOldSecret.output, 'the secret is not that of the cluster');
-  cpSync(join(operator.folder, 'new.secret'), join(operator.folder, 'etc/cluster.secret'));
+  cpSync(join(operator.directory, 'new.secret'), join(operator.directory, 'etc/cluster.secret'));
   await operator.start(operator.names);
   await operator.inSync();
 }
 
 async function runAlone(operator: Operator): Promise<void> {
-  const backup = join(operator.folder, 'backup.db');
+  const backup = join(operator.directory, 'backup.db');
   await operator.chasqui('storage', 'backup', '--data', operator.data('n3'), backup);
   await operator.stop(['n3']);
   const refused = await operator.launch('n3', '--coordinator', 'standalone:');
@@ -268,7 +268,7 @@ async function runAlone(operator: Operator): Promise<void> {
   const onBackup = new Served(
     ['--data', operator.data('alone'), '--store', `sqlite:${backup}`],
     address,
-    operator.folder,
+    operator.directory,
   );
   await onBackup.ready().finally(() => onBackup.ended('SIGTERM'));
   await (await operator.launch('n3', '--store', `sqlite:${backup}`)).waits(

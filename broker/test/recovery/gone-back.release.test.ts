@@ -75,24 +75,24 @@ async function untilFailures(operator: Operator, name: string, titles: readonly 
 
 /** Gives up a diverged node's replicas as the manual says, and returns the file that keeps them. */
 async function saveAndRenew(operator: Operator, name: string, ...more: string[]): Promise<string> {
-  const folder = join(operator.folder, 'saved');
+  const directory = join(operator.directory, 'saved');
   const data = ['--data', operator.data(name)];
-  mkdirSync(folder);
+  mkdirSync(directory);
   await operator.stop([name]);
 
-  const saved = await operator.chasqui('storage', 'backup', ...data, join(folder, 'chasqui.db'));
+  const saved = await operator.chasqui('storage', 'backup', ...data, join(directory, 'chasqui.db'));
   assert.is(saved.exitCode, 0, saved.errors);
   const renewed = await operator.chasqui('storage', 'renew', ...data);
   assert.is(renewed.exitCode, 0, renewed.errors);
 
   await operator.start([name], ...more);
-  return folder;
+  return directory;
 }
 
 /** Starts a single node on a saved store, and returns the payloads of a queue. */
-async function savedPayloads(operator: Operator, folder: string, queue: string) {
+async function savedPayloads(operator: Operator, directory: string, queue: string) {
   const address = `http://127.0.0.1:${(await freePorts(1))[0]}`;
-  const node = new Served(['--data', folder], address, operator.folder);
+  const node = new Served(['--data', directory], address, operator.directory);
   try {
     await node.ready();
     await using client = await connect({ nodes: address, token: operator.token });

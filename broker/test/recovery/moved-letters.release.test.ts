@@ -57,7 +57,7 @@ test('letters that move between the backups of their target and their source are
 
     await operator.stop(operator.names, 'SIGKILL');
     await operator.replaceZooKeeperData();
-    operator.machines = `${operator.folder}/elsewhere`;
+    operator.machines = `${operator.directory}/elsewhere`;
     for (const node of operator.names) {
       await storage(operator, 'restore', node);
     }

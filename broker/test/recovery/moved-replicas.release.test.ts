@@ -55,7 +55,7 @@ test('an upgrade moves nothing, and deletes the replicas that a growth of 0.6.0 
 
     let backups = 0;
     const partitionsInBackup = async (name: string) => {
-      const file = join(operator.folder, `backup-${backups++}.db`);
+      const file = join(operator.directory, `backup-${backups++}.db`);
       await operator.chasqui('storage', 'backup', '--data', operator.data(name), file);
       const bytes = readFileSync(file);
       return [1, 2, 3, 4].filter((one) => bytes.includes(`secret of partition ${one}`));

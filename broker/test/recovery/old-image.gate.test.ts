@@ -7,7 +7,7 @@ import { startNode } from '../../main.ts';
 import { ana, numbers } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
@@ -24,11 +24,11 @@ interface Machine {
   goBack(meanwhile?: (other: Chasqui) => Promise<unknown>): Promise<void>;
 }
 
-/** A node with the queue `jobs`, whose data folder can be copied and put back. */
+/** A node with the queue `jobs`, whose data directory can be copied and put back. */
 function withMachine(body: (machine: Machine) => Promise<void>): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
-    const data = join(folder, 'data');
-    const image = join(folder, 'image');
+  return withTemporaryDirectory(async (directory) => {
+    const data = join(directory, 'data');
+    const image = join(directory, 'image');
     const [httpPort, mqttPort] = await freePorts(2);
     const url = `http://127.0.0.1:${httpPort}`;
     const mqttUrl = `mqtt://127.0.0.1:${mqttPort}`;

@@ -10,7 +10,7 @@ import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../rig/with-zookeeper.ts';
@@ -94,25 +94,25 @@ export class Served {
 
 /** A cluster of real nodes that is run by its commands, with a ledger of the confirmed messages. */
 export class Operator {
-  readonly folder: string;
+  readonly directory: string;
   readonly nodes = new Map<string, Served>();
   /** Queue → the payloads that were confirmed. */
   readonly confirmed = new Map<string, string[]>(queues.map((queue) => [queue, []]));
   ensemble: ZooKeeperEnsemble;
-  /** The parent of the nodes' data folders. */
+  /** The parent of the nodes' data directories. */
   machines: string;
   token = '';
   /** The program that the nodes run from their next start on. Undefined for this release. */
   program: string | undefined;
   #sent = 0;
 
-  constructor(folder: string, ensemble: ZooKeeperEnsemble) {
-    this.folder = folder;
-    this.machines = folder;
+  constructor(directory: string, ensemble: ZooKeeperEnsemble) {
+    this.directory = directory;
+    this.machines = directory;
     this.ensemble = ensemble;
-    mkdirSync(join(folder, 'etc'));
-    writeFileSync(join(folder, 'etc/cluster.secret'), 'a secret of tests\n');
-    installProgram(join(folder, 'bin'), process.cwd());
+    mkdirSync(join(directory, 'etc'));
+    writeFileSync(join(directory, 'etc/cluster.secret'), 'a secret of tests\n');
+    installProgram(join(directory, 'bin'), process.cwd());
     this.setZooKeeper(ensemble);
   }
 
@@ -122,7 +122,7 @@ export class Operator {
 
   /** The options that name the cluster, as the manual gives them. */
   get access(): string[] {
-    const etc = join(this.folder, 'etc');
+    const etc = join(this.directory, 'etc');
     return [
       '--config',
       join(etc, 'chasqui.env'),
@@ -134,7 +134,7 @@ export class Operator {
   setZooKeeper(ensemble: ZooKeeperEnsemble, path = '/chasqui'): void {
     this.ensemble = ensemble;
     writeFileSync(
-      join(this.folder, 'etc/chasqui.env'),
+      join(this.directory, 'etc/chasqui.env'),
       `CHASQUI_NODE_COORDINATOR=${ensemble.url(path)}\n`,
     );
   }
@@ -152,7 +152,7 @@ export class Operator {
     const address = this.nodes.get(name)?.address ?? `http://127.0.0.1:${(await freePorts(1))[0]}`;
     const own = ['--node', name, '--data', this.data(name), '--peer-listen', '127.0.0.1:0'];
     const args = [...this.access, ...own, ...more];
-    this.nodes.set(name, new Served(args, address, this.folder, this.program));
+    this.nodes.set(name, new Served(args, address, this.directory, this.program));
     return this.node(name);
   }
 
@@ -263,17 +263,17 @@ export class Operator {
     await server!.restart();
   }
 
-  /** Copies ZooKeeper's data, and returns the folder of the copy. */
+  /** Copies ZooKeeper's data, and returns the directory of the copy. */
   copyZooKeeperData(name: string): string {
-    cpSync(this.ensemble.servers[0]!.data, join(this.folder, name), { recursive: true });
-    return join(this.folder, name);
+    cpSync(this.ensemble.servers[0]!.data, join(this.directory, name), { recursive: true });
+    return join(this.directory, name);
   }
 
   /** Runs a command, and returns its exit code, its JSON lines and its errors. */
   // biome-ignore lint/suspicious/noExplicitAny: tests look into answers of every shape
   chasqui(...args: string[]): Promise<{ exitCode: number; rows: any[]; errors: string }> {
     return new Promise((done) => {
-      const options = { cwd: this.folder, env: { ...process.env, HOME: this.folder } };
+      const options = { cwd: this.directory, env: { ...process.env, HOME: this.directory } };
       execFile(process.execPath, [program, ...args], options, (error, out, errors) => {
         const rows = out.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
         done({ exitCode: Number(error?.code ?? 0), rows, errors });
@@ -299,12 +299,12 @@ export class Operator {
       const command = one.section.endsWith(`: ${heading}`) ? choose(one.command) : undefined;
       return command === undefined ? [] : [{ ...one, command }];
     });
-    const env = { PATH: `${this.folder}/bin:${process.env.PATH}`, HOME: this.folder };
+    const env = { PATH: `${this.directory}/bin:${process.env.PATH}`, HOME: this.directory };
     const here = (text: string) =>
       text
-        .replaceAll('/etc/chasqui', join(this.folder, 'etc'))
+        .replaceAll('/etc/chasqui', join(this.directory, 'etc'))
         .replace('/var/lib/chasqui', this.data(node));
-    await withShell({ folder: this.folder, env, terminal: true }, (shell) =>
+    await withShell({ directory: this.directory, env, terminal: true }, (shell) =>
       runCommands(shell, commands, here),
     );
   }
@@ -317,8 +317,8 @@ export function withOperator<T>(
     withZooKeeper({ tickMs: 500 }, use),
 ): Promise<T> {
   return withEnsemble((ensemble) =>
-    withTemporaryFolder(async (folder) => {
-      const operator = new Operator(folder, ensemble);
+    withTemporaryDirectory(async (directory) => {
+      const operator = new Operator(directory, ensemble);
       try {
         return await body(operator);
       } catch (error) {

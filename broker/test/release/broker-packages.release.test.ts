@@ -25,7 +25,7 @@ import { createEmptyRoot, declaredLibraries, missingEmptyRoot } from './empty-ro
 import {
   assertMessageArrives,
   type Command,
-  newFolder,
+  newDirectory,
   release,
   run,
   stopwatch,
@@ -54,7 +54,7 @@ const LD_LIBRARY_PATH =
 
 let unpacked: Promise<string> | undefined;
 /**
- * A root folder with only the C library and /bin/sh, in which the archive is unpacked as
+ * A root directory with only the C library and /bin/sh, in which the archive is unpacked as
  * /opt/chasqui.
  */
 function rootWithArchive(): Promise<string> {
@@ -75,7 +75,7 @@ function rootWithArchive(): Promise<string> {
   return unpacked;
 }
 
-test('in an empty root folder the archive delivers a message, and chasqui up shows its queue on the screen', async () => {
+test('in an empty root directory the archive delivers a message, and chasqui up shows its queue on the screen', async () => {
   const variables = Object.entries({ ...env, ...anyPort, TERM: 'xterm-256color' }).map((pair) =>
     pair.join('='),
   );
@@ -104,11 +104,11 @@ test('the archive can load each of its modules, and the libraries that load on d
 });
 
 test("every file that the archive's manual links to is in the archive", async () => {
-  const folder = join(await rootWithArchive(), 'opt/chasqui');
-  const pages = globSync('**/*.md', { cwd: folder, exclude: ['node_modules'] });
+  const directory = join(await rootWithArchive(), 'opt/chasqui');
+  const pages = globSync('**/*.md', { cwd: directory, exclude: ['node_modules'] });
   assert.ok(pages.includes('deploy/kubernetes/README.md'));
 
-  const links = pages.flatMap((page) => linksOf(join(folder, page)));
+  const links = pages.flatMap((page) => linksOf(join(directory, page)));
   assert.equal(
     links.filter((link) => !existsSync(link.split('#')[0]!)),
     [],
@@ -116,15 +116,17 @@ test("every file that the archive's manual links to is in the archive", async ()
 });
 
 test('each library in the archive keeps every file that has the text of a licence', async () => {
-  const folder = join(await rootWithArchive(), 'opt/chasqui');
-  const libraries = globSync('**/node_modules/{*,@*/*}/package.json', { cwd: folder }).map(dirname);
+  const directory = join(await rootWithArchive(), 'opt/chasqui');
+  const libraries = globSync('**/node_modules/{*,@*/*}/package.json', { cwd: directory }).map(
+    dirname,
+  );
   assert.ok(libraries.includes('node_modules/pgpass'));
 
   const texts = globSync(libraries.map((library) => `${library}/*`))
     .filter((file) => /licen[cs]e|readme|notice|copying/i.test(file) && statSync(file).isFile())
     .filter((file) => /warrant(?:y|ies)/i.test(readFileSync(file, 'utf8')));
   assert.equal(
-    texts.filter((file) => !existsSync(join(folder, file))),
+    texts.filter((file) => !existsSync(join(directory, file))),
     [],
   );
 });
@@ -182,14 +184,14 @@ test("the container's command serves from the archive as its own user, and passe
 });
 
 /**
- * Creates an empty root folder for dpkg. Its systemctl and deb-systemd-invoke only write to
+ * Creates an empty root directory for dpkg. Its systemctl and deb-systemd-invoke only write to
  * /systemctl.log.
  */
 function createDebianRoot(): string {
   const programs = ['/usr/bin/readlink', '/usr/bin/id', '/usr/bin/rm', '/usr/sbin/useradd'];
   const root = createEmptyRoot('debian', declaredLibraries, ...programs);
-  for (const folder of ['run/systemd/system', 'var/lib/dpkg']) {
-    mkdirSync(join(root, folder), { recursive: true });
+  for (const directory of ['run/systemd/system', 'var/lib/dpkg']) {
+    mkdirSync(join(root, directory), { recursive: true });
   }
   installScript(join(root, 'usr/bin'), 'systemctl', '#!/bin/sh\necho "$*" >> /systemctl.log\n');
   installScript(
@@ -221,7 +223,7 @@ async function withService(root: string, body: () => Promise<void>): Promise<voi
 test('the .deb starts a service that delivers a message; removing it keeps the settings and the data', async () => {
   const root = createDebianRoot();
   const deb = await releasedFile(`${ownPackage}.deb`);
-  // The libraries are in the root folder, but not in its package database.
+  // The libraries are in the root directory, but not in its package database.
   const options = [
     `--root=${root}`,
     `--log=${root}/dpkg.log`,
@@ -279,12 +281,12 @@ for (const platform of isFullMatrix
   ? ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64']
   : []) {
   test(`the archive for ${platform} contains Node and SQLite for that platform`, async () => {
-    const folder = newFolder(platform);
-    await run(['tar', '-xzf', await releasedFile(`chasqui-${platform}.tar.gz`), '-C', folder]);
-    const sqlite = join(folder, 'chasqui/node_modules/better-sqlite3/prebuilds');
+    const directory = newDirectory(platform);
+    await run(['tar', '-xzf', await releasedFile(`chasqui-${platform}.tar.gz`), '-C', directory]);
+    const sqlite = join(directory, 'chasqui/node_modules/better-sqlite3/prebuilds');
     assert.equal(readdirSync(sqlite), [`${platform}.node`]);
     assert.is(platformOf(join(sqlite, `${platform}.node`)), platform);
-    assert.is(platformOf(join(folder, 'chasqui/node_modules/.bin/node')), platform);
+    assert.is(platformOf(join(directory, 'chasqui/node_modules/.bin/node')), platform);
   });
 }
 

@@ -9,7 +9,7 @@ import {
   ownTsc,
   tarball,
 } from './client-project.ts';
-import { newFolder, run, stopwatch } from './release-rig.ts';
+import { newDirectory, run, stopwatch } from './release-rig.ts';
 
 const printTime = stopwatch('chasqui-client');
 const project = await newProject('project', tarball);
@@ -25,7 +25,7 @@ test('the tarball brings undici and nothing else, and runs a producer and a work
 });
 
 test('the browser entry runs a producer and a worker without undici', async () => {
-  const cwd = newFolder('browser');
+  const cwd = newDirectory('browser');
   cpSync(join(project, 'node_modules/chasqui-client'), join(cwd, 'node_modules/chasqui-client'), {
     recursive: true,
   });
@@ -42,7 +42,7 @@ test('import and require share their classes, and a Node that cannot require ES 
 });
 
 test('the package works when it is installed from a git repository', async () => {
-  const cwd = newFolder('repository');
+  const cwd = newDirectory('repository');
   await run(['tar', '-xzf', tarball, '--strip-components=1'], { cwd });
   await run(
     [
@@ -93,7 +93,7 @@ test('each type of the REST API is the same as the one that TypeBox derives', as
     const names =
       readFileSync(join(packed, file), 'utf8').match(/(?<=^export type )\w+(?= = )/gm) ?? [];
     const types = (name: string) =>
-      [packed, resolve('dist')].map((folder) => `import('${folder}/${module}').${name}`);
+      [packed, resolve('dist')].map((directory) => `import('${directory}/${module}').${name}`);
     return names.map(
       (name) => `'same' satisfies Compare<${types(name).join(', ')}, '${name} differs'>;`,
     );

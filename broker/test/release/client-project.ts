@@ -3,16 +3,16 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as assert from 'uvu/assert';
 import { withNode } from '../../../tui/client/test/with-node.ts';
-import { newFolder, npmInstall, release, run, userEnv } from './release-rig.ts';
+import { newDirectory, npmInstall, release, run, userEnv } from './release-rig.ts';
 
 export const tarball = join(await release('client'), 'chasqui-client.tgz');
 
 /** Creates a project outside the checkout, and installs packages into it. */
 export async function newProject(name: string, ...packages: readonly string[]): Promise<string> {
-  const folder = newFolder(name);
-  writeFileSync(join(folder, 'package.json'), '{}');
-  await npmInstall(folder, ...packages);
-  return folder;
+  const directory = newDirectory(name);
+  writeFileSync(join(directory, 'package.json'), '{}');
+  await npmInstall(directory, ...packages);
+  return directory;
 }
 
 const producerAndWorker = `

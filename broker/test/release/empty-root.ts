@@ -9,9 +9,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { newFolder } from './release-rig.ts';
+import { newDirectory } from './release-rig.ts';
 
-/** The reason why this machine cannot build and enter an empty root folder, if there is one. */
+/** The reason why this machine cannot build and enter an empty root directory, if there is one. */
 export const missingEmptyRoot =
   existsSync('/etc/debian_version') && process.getuid?.() === 0
     ? undefined
@@ -31,21 +31,21 @@ function copyInto(root: string, file: string): void {
 }
 
 /**
- * Creates a root folder with the libraries of `packages`, /bin/sh, `programs` and /dev/null. It has
- * no /proc.
+ * Creates a root directory with the libraries of `packages`, /bin/sh, `programs` and /dev/null. It
+ * has no /proc.
  */
 export function createEmptyRoot(
   name: string,
   packages: readonly string[],
   ...programs: readonly string[]
 ): string {
-  const root = newFolder(name);
-  for (const folder of ['bin', 'sbin', 'lib', 'lib64']) {
-    mkdirSync(join(root, 'usr', folder), { recursive: true });
-    symlinkSync(`usr/${folder}`, join(root, folder));
+  const root = newDirectory(name);
+  for (const directory of ['bin', 'sbin', 'lib', 'lib64']) {
+    mkdirSync(join(root, 'usr', directory), { recursive: true });
+    symlinkSync(`usr/${directory}`, join(root, directory));
   }
-  for (const folder of ['dev', 'etc', 'opt', 'root', 'tmp']) {
-    mkdirSync(join(root, folder));
+  for (const directory of ['dev', 'etc', 'opt', 'root', 'tmp']) {
+    mkdirSync(join(root, directory));
   }
   chmodSync(join(root, 'tmp'), 0o1777);
   outputOf('mknod', '-m', '666', join(root, 'dev/null'), 'c', '1', '3');

@@ -9,7 +9,7 @@ import {
   assertServesDocs,
   installNode,
   newClone,
-  newFolder,
+  newDirectory,
   run,
   stopwatch,
   userEnv,
@@ -20,8 +20,8 @@ import {
 const mebibytesMax = 235;
 
 /** When each compiled file was written. The generated ones are copied, not made. */
-function compiledFiles(folder: string): Map<string, number> {
-  const files = readdirSync(join(folder, 'dist'), { recursive: true, withFileTypes: true });
+function compiledFiles(directory: string): Map<string, number> {
+  const files = readdirSync(join(directory, 'dist'), { recursive: true, withFileTypes: true });
   const made = files.filter(
     (file) => file.isFile() && !file.parentPath.endsWith(join('proto', 'generated')),
   );
@@ -32,13 +32,13 @@ function compiledFiles(folder: string): Map<string, number> {
 /** Runs `npm start` in a fresh clone and sends a message. Returns the clone. */
 async function startClone(name: string, PATH: string): Promise<string> {
   const cwd = await newClone(name);
-  const home = newFolder(`${name}-home`);
-  const folders = {
+  const home = newDirectory(`${name}-home`);
+  const directories = {
     XDG_DATA_HOME: home,
     XDG_CONFIG_HOME: join(home, 'config'),
     XDG_CACHE_HOME: join(home, 'cache'),
   };
-  const env = { ...userEnv, ...folders, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' };
+  const env = { ...userEnv, ...directories, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' };
   assert.match(await run(['./chasqui', '--version'], { cwd }).catch(String), 'Run npm start in');
   const printTime = stopwatch(name);
   await whileServing(

@@ -9,7 +9,7 @@ import {
   assertServesDocs,
   installNode,
   newClone,
-  newFolder,
+  newDirectory,
   npmInstall,
   type Place,
   run,
@@ -51,21 +51,23 @@ const repository = once(async () => {
 const sources = {
   'a git URL': async () => `git+file://${await repository()}`,
   'npm pack': once(async () => {
-    const folder = newFolder('packed');
-    await run(['npm', 'pack', '--silent', '--pack-destination', folder], {
+    const directory = newDirectory('packed');
+    await run(['npm', 'pack', '--silent', '--pack-destination', directory], {
       cwd: await repository(),
     });
-    return join(folder, readdirSync(folder)[0]!);
+    return join(directory, readdirSync(directory)[0]!);
   }),
 };
 
 /** Installs a Node and its npm, and returns a PATH that starts with them. */
 async function installSystem({ node, npm }: System): Promise<string> {
-  const folder = newFolder(`npm-${npm}`);
-  await npmInstall(folder, '--prefix', folder, `npm@${npm}`);
-  return [dirname(await installNode(node)), join(folder, 'node_modules/.bin'), userEnv.PATH].join(
-    delimiter,
-  );
+  const directory = newDirectory(`npm-${npm}`);
+  await npmInstall(directory, '--prefix', directory, `npm@${npm}`);
+  return [
+    dirname(await installNode(node)),
+    join(directory, 'node_modules/.bin'),
+    userEnv.PATH,
+  ].join(delimiter);
 }
 
 /**
@@ -130,15 +132,15 @@ async function assertInstallRuns(
   PATH: string,
   isTooOld: boolean,
 ): Promise<void> {
-  const cwd = newFolder('user');
-  const folders = {
+  const cwd = newDirectory('user');
+  const directories = {
     XDG_DATA_HOME: cwd,
     XDG_CONFIG_HOME: join(cwd, 'config'),
     XDG_CACHE_HOME: join(cwd, 'cache'),
   };
   const place = {
     cwd,
-    env: { ...userEnv, ...folders, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' },
+    env: { ...userEnv, ...directories, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' },
   };
   const chasqui = join(cwd, isGlobal ? 'bin/chasqui' : 'node_modules/.bin/chasqui');
   try {

@@ -25,7 +25,7 @@ export const userEnv: NodeJS.ProcessEnv = {
   ),
   PATH: process.env
     .PATH!.split(delimiter)
-    .filter((folder) => !folder.includes('node_modules'))
+    .filter((directory) => !directory.includes('node_modules'))
     .join(delimiter),
 };
 
@@ -51,38 +51,38 @@ export async function run([program, ...args]: Command, place: Place = {}): Promi
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'chasqui-')));
 process.once('exit', () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
 
-/** Creates a folder outside the checkout. It lasts until the test file ends. */
-export function newFolder(name: string): string {
+/** Creates a directory outside the checkout. It lasts until the test file ends. */
+export function newDirectory(name: string): string {
   mkdirSync(join(scratch, name));
   return join(scratch, name);
 }
 
 /** Copies the sources as a fresh clone has them, but with uncommitted changes. */
 export async function newClone(name: string): Promise<string> {
-  const folder = newFolder(name);
+  const directory = newDirectory(name);
   const files = (
     await run(['git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'])
   ).split('\0');
   for (const file of files) {
     if (existsSync(file)) {
-      cpSync(file, join(folder, file));
+      cpSync(file, join(directory, file));
     }
   }
-  return folder;
+  return directory;
 }
 
 /**
- * Runs `npm run release` for these packages, and returns their folder. The tests have built the
+ * Runs `npm run release` for these packages, and returns their directory. The tests have built the
  * program already.
  */
 export async function release(...names: readonly string[]): Promise<string> {
-  const folder = newFolder('release');
+  const directory = newDirectory('release');
   // The usual levels take three times as long.
   const env = { ...userEnv, GZIP: '-1', DPKG_DEB_COMPRESSOR_LEVEL: '1' };
-  await run(['npm', 'run', '--ignore-scripts', 'release', '--', '--out', folder, ...names], {
+  await run(['npm', 'run', '--ignore-scripts', 'release', '--', '--out', directory, ...names], {
     env,
   });
-  return folder;
+  return directory;
 }
 
 export const npmInstall = (cwd: string, ...packages: readonly string[]): Promise<string> =>
@@ -90,16 +90,16 @@ export const npmInstall = (cwd: string, ...packages: readonly string[]): Promise
 
 /** Installs a version of Node from the npm registry, and returns the program. */
 export async function installNode(version: string): Promise<string> {
-  const folder = newFolder(`node-${version}`);
+  const directory = newDirectory(`node-${version}`);
   const isAppleSilicon = process.platform === 'darwin' && process.arch === 'arm64';
   const name = `${isAppleSilicon ? 'node-bin' : 'node'}-${process.platform}-${process.arch}`;
-  await npmInstall(folder, '--prefix', folder, `${name}@${version}`);
-  return join(folder, 'node_modules', name, 'bin/node');
+  await npmInstall(directory, '--prefix', directory, `${name}@${version}`);
+  return join(directory, 'node_modules', name, 'bin/node');
 }
 
 /**
- * Runs `body` while a command serves from the folder `data`. The command must then end cleanly on
- * SIGTERM.
+ * Runs `body` while a command serves from the directory `data`. The command must then end cleanly
+ * on SIGTERM.
  */
 export async function whileServing(
   [program, ...args]: Command,

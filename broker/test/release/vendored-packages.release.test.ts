@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isFullMatrix } from '../rig/full-matrix.ts';
-import { newClone, newFolder, run, userEnv } from './release-rig.ts';
+import { newClone, newDirectory, run, userEnv } from './release-rig.ts';
 
 const env = { ...userEnv, npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
 
-/** The first block of commands below a heading, for the clone in this folder. */
+/** The first block of commands below a heading, for the clone in this directory. */
 function commandsBelow(page: string, heading: string, clone: string): string {
   const [, block] = new RegExp(`# ${heading}\n.*?\n((?: {4}[^\n]+\n)+)`, 's').exec(
     readFileSync(page, 'utf8'),
@@ -18,18 +18,18 @@ function commandsBelow(page: string, heading: string, clone: string): string {
 
 /**
  * Lets `install` work in a new project, with a new clone. Then removes both, and runs `npm ci` on a
- * copy of the files that a user commits. Returns the folder of that copy.
+ * copy of the files that a user commits. Returns the directory of that copy.
  */
 async function installElsewhere(
   name: string,
   install: (clone: string, cwd: string) => Promise<unknown>,
 ): Promise<string> {
   const clone = await newClone(`${name}-clone`);
-  const cwd = newFolder(name);
+  const cwd = newDirectory(name);
   writeFileSync(join(cwd, 'package.json'), '{}');
   await install(clone, cwd);
 
-  const moved = newFolder(`${name}-moved`);
+  const moved = newDirectory(`${name}-moved`);
   for (const file of ['package.json', 'package-lock.json', 'vendor']) {
     cpSync(join(cwd, file), join(moved, file), { recursive: true });
   }
@@ -37,7 +37,7 @@ async function installElsewhere(
   rmSync(cwd, { recursive: true });
 
   // npm's cache has the package, and would hide a wrong path.
-  await run(['npm', 'ci', '--cache', newFolder(`${name}-cache`)], { cwd: moved, env });
+  await run(['npm', 'ci', '--cache', newDirectory(`${name}-cache`)], { cwd: moved, env });
   return moved;
 }
 

@@ -6,13 +6,13 @@ import { ReplicaScenario } from './replica-scenario.ts';
 import { parseScenario, runScenario, ScenarioFault } from './scenario.ts';
 
 /** The scenarios are read from the source tree, because the build does not copy them. */
-const folder = pathToFileURL('broker/test/replication/scenarios/');
-const files = readdirSync(folder).filter((name) => name.endsWith('.scenario'));
+const directory = pathToFileURL('broker/test/replication/scenarios/');
+const files = readdirSync(directory).filter((name) => name.endsWith('.scenario'));
 
 for (const file of files.sort()) {
   test(`scenario: ${file.replace('.scenario', '').replaceAll('-', ' ')}`, async () => {
     await runScenario(
-      parseScenario(readFileSync(new URL(file, folder), 'utf8')),
+      parseScenario(readFileSync(new URL(file, directory), 'utf8')),
       new ReplicaScenario(),
     );
   });

@@ -7,7 +7,7 @@ import {
   spawnProgram,
 } from '../../../tui/commands/test/spawn-chasqui.ts';
 import { freePorts } from './free-ports.ts';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import { patienceMs, waitUntil } from './wait-until.ts';
 import { type MysqlRig, mariadbPackages, withMariadb } from './with-mysql.ts';
 import { type PostgresRig, postgresPackages, withPostgres } from './with-postgres.ts';
@@ -70,7 +70,7 @@ export class ServeProcess {
 }
 
 interface ServeChanges {
-  /** The data folder. By default each process gets a new one, as on a hosting platform. */
+  /** The data directory. By default each process gets a new one, as on a hosting platform. */
   readonly data?: string;
   /** The main file of another release. */
   readonly program?: string;
@@ -84,12 +84,12 @@ export type Serve = (
 
 /** Runs `body` with a function that starts nodes. Kills those that are left at the end. */
 export function withServe<T>(body: (serve: Serve) => Promise<T>): Promise<T> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     const started: Spawned[] = [];
     const serve: Serve = async (store, options = [], changes = {}) => {
       const [port] = await freePorts(1);
       const address = `http://127.0.0.1:${port}`;
-      const { data = join(folder, `node-${port}`), program } = changes;
+      const { data = join(directory, `node-${port}`), program } = changes;
       const args = [
         'serve',
         `--data=${data}`,

@@ -9,12 +9,12 @@ export class FakeClock {
   readonly environment: Readonly<Record<string, string>>;
   readonly #file: string;
 
-  constructor(folder: string) {
-    mkdirSync(folder, { recursive: true });
-    this.#file = join(folder, 'clock');
+  constructor(directory: string) {
+    mkdirSync(directory, { recursive: true });
+    this.#file = join(directory, 'clock');
     this.set(0);
     this.environment = {
-      // The loader puts the folder of this machine in place of $LIB.
+      // The loader puts the directory of this machine in place of $LIB.
       LD_PRELOAD: '/usr/$LIB/faketime/libfaketimeMT.so.1',
       FAKETIME_TIMESTAMP_FILE: this.#file,
       FAKETIME_CACHE_DURATION: '1',

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import { missingPackage } from './test-unless.ts';
 
 /**
@@ -9,7 +9,7 @@ import { missingPackage } from './test-unless.ts';
  * that while files are open.
  */
 export interface GuardedDisk {
-  readonly folder: string;
+  readonly directory: string;
   /** Triggers a file system error, which makes the disk read-only. */
   meetError(): void;
   /** Runs fsck and mounts the disk for writing. The disk must not be in use. */
@@ -20,25 +20,25 @@ const run = (program: string, ...args: string[]): string =>
   execFileSync(program, args, { encoding: 'utf8' }).trim();
 
 export function withGuardedDisk(body: (disk: GuardedDisk) => Promise<void>): Promise<void> {
-  return withTemporaryFolder(async (parent) => {
+  return withTemporaryDirectory(async (parent) => {
     const image = join(parent, 'image');
-    const folder = join(parent, 'disk');
-    mkdirSync(folder);
+    const directory = join(parent, 'disk');
+    mkdirSync(directory);
     makeFileSystem(image, 512);
-    mountImage(image, folder);
+    mountImage(image, directory);
     const meetError = () => {
-      const device = basename(run('findmnt', '--noheadings', '--output', 'SOURCE', folder));
+      const device = basename(run('findmnt', '--noheadings', '--output', 'SOURCE', directory));
       writeFileSync(`/sys/fs/ext4/${device}/trigger_fs_error`, 'a test');
     };
     const repair = () => {
-      run('umount', folder);
+      run('umount', directory);
       spawnSync('e2fsck', ['-fy', image]); // The exit code is ignored: it only reports the repairs.
-      mountImage(image, folder);
+      mountImage(image, directory);
     };
     try {
-      await body({ folder, meetError, repair });
+      await body({ directory, meetError, repair });
     } finally {
-      spawnSync('umount', ['--lazy', folder]);
+      spawnSync('umount', ['--lazy', directory]);
     }
   });
 }
@@ -49,8 +49,8 @@ function makeFileSystem(image: string, mebibytes: number): void {
   run('mkfs.ext4', '-q', image);
 }
 
-function mountImage(image: string, folder: string): void {
-  run('mount', '-o', 'loop,errors=remount-ro', image, folder);
+function mountImage(image: string, directory: string): void {
+  run('mount', '-o', 'loop,errors=remount-ro', image, directory);
 }
 
 /** Returns the reason why this machine cannot create such a disk, or undefined if it can. */
@@ -62,12 +62,12 @@ export async function missingGuardedDisk(): Promise<string | undefined> {
   if (missing !== undefined) {
     return missing;
   }
-  return withTemporaryFolder((folder) => {
-    const image = join(folder, 'image');
+  return withTemporaryDirectory((directory) => {
+    const image = join(directory, 'image');
     try {
       makeFileSystem(image, 16);
-      mountImage(image, folder);
-      run('umount', folder);
+      mountImage(image, directory);
+      run('umount', directory);
       return undefined;
     } catch (error) {
       return `needs a disk in a file (ext4, loop): ${(error as Error).message.trim()}`;

@@ -12,11 +12,13 @@ export class SlowDisk {
   readonly environment: Readonly<Record<string, string>>;
   readonly #delayFile: string;
 
-  /** `folder` is created for the rig's own files. It must be outside the node's data folder. */
-  constructor(folder: string) {
-    mkdirSync(folder, { recursive: true });
-    const library = compileLibrary('rig/slow-syncs.c', folder);
-    this.#delayFile = join(folder, 'delay');
+  /**
+   * `directory` is created for the rig's own files. It must be outside the node's data directory.
+   */
+  constructor(directory: string) {
+    mkdirSync(directory, { recursive: true });
+    const library = compileLibrary('rig/slow-syncs.c', directory);
+    this.#delayFile = join(directory, 'delay');
     this.environment = { LD_PRELOAD: library, SLOW_SYNCS: this.#delayFile };
   }
 

@@ -1,50 +1,50 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, rmSync } from 'node:fs';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 
 const mount = (...args: string[]) => spawnSync('mount', args).status === 0;
 
-/** Runs `body` with a folder on its own disk. `size` is written as for mount(8): `6m`. */
+/** Runs `body` with a directory on its own disk. `size` is written as for mount(8): `6m`. */
 export async function withSmallDisk(
   size: string,
-  body: (folder: string) => Promise<void>,
+  body: (directory: string) => Promise<void>,
 ): Promise<void> {
-  await withTemporaryFolder(async (folder) => {
-    mountDisk(folder, size);
+  await withTemporaryDirectory(async (directory) => {
+    mountDisk(directory, size);
     try {
-      await body(folder);
+      await body(directory);
     } finally {
-      spawnSync('umount', ['--lazy', folder]);
+      spawnSync('umount', ['--lazy', directory]);
     }
   });
 }
 
-/** Makes `folder` a disk of its own until it is unmounted. */
-export function mountDisk(folder: string, size: string): void {
-  assert.ok(mount('-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', folder));
+/** Makes `directory` a disk of its own until it is unmounted. */
+export function mountDisk(directory: string, size: string): void {
+  assert.ok(mount('-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', directory));
 }
 
-/** With `keeps`, the disk's files are copied into the folder. */
-export function unmountDisk(folder: string, keeps: boolean): void {
-  const copy = `${folder}.kept`;
+/** With `keeps`, the disk's files are copied into the directory. */
+export function unmountDisk(directory: string, keeps: boolean): void {
+  const copy = `${directory}.kept`;
   if (keeps) {
-    cpSync(folder, copy, { recursive: true });
+    cpSync(directory, copy, { recursive: true });
   }
-  spawnSync('umount', ['--lazy', folder]);
+  spawnSync('umount', ['--lazy', directory]);
   if (keeps) {
-    cpSync(copy, folder, { recursive: true });
+    cpSync(copy, directory, { recursive: true });
     rmSync(copy, { recursive: true });
   }
 }
 
-export function resizeDisk(folder: string, size: string): void {
-  assert.ok(mount('-o', `remount,size=${size}`, folder));
+export function resizeDisk(directory: string, size: string): void {
+  assert.ok(mount('-o', `remount,size=${size}`, directory));
 }
 
 /** Makes the disk read-only. */
-export function protectDisk(folder: string): void {
-  assert.ok(mount('-o', 'remount,ro', folder));
+export function protectDisk(directory: string): void {
+  assert.ok(mount('-o', 'remount,ro', directory));
 }
 
 /** Returns the reason why this machine cannot mount a small disk, or undefined if it can. */
@@ -53,11 +53,11 @@ export async function missingSmallDisk(): Promise<string | undefined> {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) {
     return reason;
   }
-  return withTemporaryFolder((folder) => {
-    if (!mount('-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', folder)) {
+  return withTemporaryDirectory((directory) => {
+    if (!mount('-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', directory)) {
       return reason;
     }
-    spawnSync('umount', [folder]);
+    spawnSync('umount', [directory]);
     return undefined;
   });
 }

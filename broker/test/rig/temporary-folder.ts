@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Runs `body` with an empty folder and always removes it afterwards. */
-export async function withTemporaryFolder<T>(
-  body: (folder: string) => T | Promise<T>,
+/** Runs `body` with an empty directory and always removes it afterwards. */
+export async function withTemporaryDirectory<T>(
+  body: (directory: string) => T | Promise<T>,
   parent = tmpdir(),
 ): Promise<T> {
-  const folder = mkdtempSync(join(parent, 'chasqui-'));
+  const directory = mkdtempSync(join(parent, 'chasqui-'));
   try {
-    return await body(folder);
+    return await body(directory);
   } finally {
-    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   }
 }

@@ -21,7 +21,7 @@ export async function userToken(address: string, username = credentials.username
 
 /**
  * Returns an admin's access token. Uses the refresh token that a node with `localAdmin` writes to
- * its data folder.
+ * its data directory.
  */
 export async function adminToken(address: string, data: string): Promise<string> {
   const refreshToken = readFileSync(join(data, 'admin.token'), 'utf8').trim();

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import { waitUntil } from './wait-until.ts';
 
 const quiet = [
@@ -15,17 +15,17 @@ const quiet = [
 ].map((feature) => `--disable-${feature}`);
 
 /**
- * The options of a headless browser that keeps its profile in `folder` and can reach only this
+ * The options of a headless browser that keeps its profile in `directory` and can reach only this
  * machine.
  */
-const chromiumOptions = (folder: string): string[] => [
+const chromiumOptions = (directory: string): string[] => [
   '--headless',
   '--no-first-run',
   // The API reference draws only the parts near the window.
   '--window-size=1280,1200',
   ...quiet,
   ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
-  `--user-data-dir=${join(folder, 'profile')}`,
+  `--user-data-dir=${join(directory, 'profile')}`,
   '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
 ];
 
@@ -93,9 +93,13 @@ async function openTab(ask: Ask, url: string): Promise<Tab> {
 export function withBrowser<T>(
   body: (open: (url: string) => Promise<Tab>) => Promise<T>,
 ): Promise<T> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     // The tabs share one process, which saves seconds.
-    const options = [...chromiumOptions(folder), '--remote-debugging-pipe', '--process-per-site'];
+    const options = [
+      ...chromiumOptions(directory),
+      '--remote-debugging-pipe',
+      '--process-per-site',
+    ];
     const browser = spawn('chromium', options, {
       stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'],
     });

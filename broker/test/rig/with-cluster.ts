@@ -4,7 +4,7 @@ import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import type { NodeSettings } from '../../main.ts';
 import { type Answer, askPatiently } from './ask-patiently.ts';
 import { SlowDisk } from './slow-disk.ts';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import { registerUser } from './test-users.ts';
 import { waitUntil } from './wait-until.ts';
 import { testNodeSettings } from './with-node.ts';
@@ -21,11 +21,11 @@ export class ClusterRig {
   /** Extra environment variables, by node. Set them before the node's `start`. */
   readonly environments = new Map<string, Readonly<Record<string, string>>>();
   readonly #slowDisks = new Map<string, SlowDisk>();
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #coordinator: string;
 
-  constructor(folder: string, coordinator: string) {
-    this.#folder = folder;
+  constructor(directory: string, coordinator: string) {
+    this.#directory = directory;
     this.#coordinator = coordinator;
   }
 
@@ -35,7 +35,7 @@ export class ClusterRig {
     cluster: Partial<ClusterSettings> | 'alone' = {},
     moreUrls: string[] = [],
   ): Promise<NodeProcess> {
-    const data = join(this.#folder, name);
+    const data = join(this.#directory, name);
     const known = this.nodes.get(name);
     const listen = [known?.address ?? 'http://127.0.0.1:0', ...moreUrls];
     const settings = testNodeSettings(data, {
@@ -56,7 +56,7 @@ export class ClusterRig {
 
   /** Gives a node a disk that can be slowed. Call it before the node's `start`. */
   slowDiskOf(name: string): SlowDisk {
-    const disk = this.#slowDisks.get(name) ?? new SlowDisk(join(this.#folder, `${name}.disk`));
+    const disk = this.#slowDisks.get(name) ?? new SlowDisk(join(this.#directory, `${name}.disk`));
     this.#slowDisks.set(name, disk);
     this.environments.set(name, disk.environment);
     return disk;
@@ -110,8 +110,8 @@ export function withEmptyCluster<T>(
   if (coordinator === undefined) {
     return withCoordinator((url) => withEmptyCluster(body, url));
   }
-  return withTemporaryFolder(async (folder) => {
-    const rig = new ClusterRig(folder, coordinator);
+  return withTemporaryDirectory(async (directory) => {
+    const rig = new ClusterRig(directory, coordinator);
     try {
       return await body(rig);
     } catch (error) {

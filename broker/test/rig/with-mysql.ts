@@ -2,24 +2,24 @@ import { spawnSync } from 'node:child_process';
 import { chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import mysql from 'mysql2/promise';
-import { mysqlFolder } from '../install-system-packages.ts';
+import { mysqlDirectory } from '../install-system-packages.ts';
 import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
 import { startAnywhere } from './start-anywhere.ts';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 
 export const mariadbPackages = ['mariadb-server-core'] as const;
 export const mysqlPackages = ['mysql-server=8.4'] as const;
 
 interface Program {
   readonly path: string;
-  /** Creates the system tables in an empty folder. */
-  readonly initialize: (folder: string) => void;
+  /** Creates the system tables in an empty directory. */
+  readonly initialize: (directory: string) => void;
   readonly args: readonly string[];
 }
 
 const mariadb: Program = { path: '/usr/sbin/mariadbd', initialize: initializeMariadb, args: [] };
 const mysqld: Program = {
-  path: join(mysqlFolder, 'bin/mysqld'),
+  path: join(mysqlDirectory, 'bin/mysqld'),
   initialize: initializeMysql,
   args: ['--mysqlx=OFF', '--performance-schema=OFF', '--auto-generate-certs=OFF'],
 };
@@ -31,20 +31,20 @@ const password = 'of a test';
 export class MysqlRig {
   readonly port: number;
   readonly process: DatabaseProcess;
-  /** The folder with the server's files. */
+  /** The directory with the server's files. */
   readonly data: string;
   readonly #socket: string;
   #databases = 0;
 
-  constructor(program: Program, folder: string, port: number, more: readonly string[]) {
+  constructor(program: Program, directory: string, port: number, more: readonly string[]) {
     this.port = port;
-    this.data = join(folder, 'data');
-    this.#socket = join(folder, 'socket');
+    this.data = join(directory, 'data');
+    this.#socket = join(directory, 'socket');
     const place = [`--datadir=${this.data}`, `--port=${port}`, '--bind-address=127.0.0.1'];
     const files = [
       `--socket=${this.#socket}`,
-      `--pid-file=${join(folder, 'pid')}`,
-      `--tmpdir=${folder}`,
+      `--pid-file=${join(directory, 'pid')}`,
+      `--tmpdir=${directory}`,
     ];
     const sizes = [
       '--max-allowed-packet=64M',
@@ -206,12 +206,12 @@ export function withMysql<T>(body: Body<T>, args: Args = [], disk?: string): Pro
  * Prints the server's log if `body` fails.
  */
 function withServer<T>(program: Program, body: Body<T>, args: Args, disk?: string): Promise<T> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     if (serverUser.uid !== undefined) {
-      chownSync(folder, serverUser.uid, serverUser.gid);
+      chownSync(directory, serverUser.uid, serverUser.gid);
     }
-    program.initialize(folder);
-    const server = await startAnywhere((port) => new MysqlRig(program, folder, port, args));
+    program.initialize(directory);
+    const server = await startAnywhere((port) => new MysqlRig(program, directory, port, args));
     try {
       await server.createUser();
       return await body(server);
@@ -227,8 +227,8 @@ function withServer<T>(program: Program, body: Body<T>, args: Args, disk?: strin
 /**
  * Does the work of `mariadb-install-db`, which would need another package. Omits the help tables.
  */
-function initializeMariadb(folder: string): void {
-  const data = join(folder, 'data');
+function initializeMariadb(directory: string): void {
+  const data = join(directory, 'data');
   const files = ['mysql_system_tables', 'mysql_performance_tables', 'mysql_system_tables_data'];
   const tables = files.map((name) => readFileSync(`/usr/share/mysql/${name}.sql`, 'utf8'));
   mkdirSync(data);
@@ -241,17 +241,17 @@ function initializeMariadb(folder: string): void {
     'set @auth_root_socket = null;',
     ...tables,
   ].join('\n');
-  runOnce(mariadb, ['--bootstrap', `--datadir=${data}`, `--tmpdir=${folder}`], input);
+  runOnce(mariadb, ['--bootstrap', `--datadir=${data}`, `--tmpdir=${directory}`], input);
 }
 
-function initializeMysql(folder: string): void {
-  const file = join(folder, 'first.sql');
+function initializeMysql(directory: string): void {
+  const file = join(directory, 'first.sql');
   writeFileSync(
     file,
     "create user root@'127.0.0.1';\ngrant all on *.* to root@'127.0.0.1' with grant option;\n",
   );
   const args = ['--initialize-insecure', '--auto-generate-certs=OFF', `--init-file=${file}`];
-  runOnce(mysqld, [...args, `--datadir=${join(folder, 'data')}`, `--tmpdir=${folder}`]);
+  runOnce(mysqld, [...args, `--datadir=${join(directory, 'data')}`, `--tmpdir=${directory}`]);
 }
 
 function runOnce({ path }: Program, args: readonly string[], input = ''): void {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { withNodeSettings } from '../../../tui/commands/serve/process-settings.ts';
 import type { NodeSettings } from '../../main.ts';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import { adminToken, registerUser } from './test-users.ts';
 import { patienceMs, slowly, waitUntil } from './wait-until.ts';
 import { testNodeSettings } from './with-node.ts';
@@ -144,7 +144,7 @@ export async function withNodeProcess<T>(
   changes: ProcessChanges,
   body: (node: NodeProcess) => Promise<T>,
 ): Promise<T> {
-  return withTemporaryFolder(async (data) => {
+  return withTemporaryDirectory(async (data) => {
     const { commitDelayMs = 0, ...settings } = changes;
     const node = new NodeProcess(
       testNodeSettings(data, { logLevel: 'warn', ...settings }),

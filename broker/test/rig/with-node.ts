@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeSettings, RunningNode } from '../../main.ts';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import { adminToken, registerUser } from './test-users.ts';
 
 export interface TestNode {
@@ -44,7 +44,7 @@ export async function withNode<T>(
 ): Promise<T> {
   // Loaded late: many tests need only the settings.
   const { startNode } = await import('../../main.ts');
-  return withTemporaryFolder(async (data) => {
+  return withTemporaryDirectory(async (data) => {
     const running = await startNode(testNodeSettings(data, changes));
     const address = running.addresses[0]!;
     let result: T;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import pg from 'pg';
 import { DatabaseProcess, serverUser } from './database-process.ts';
 import { startAnywhere } from './start-anywhere.ts';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import type { PostgresRig } from './with-postgres.ts';
 
 export const pgbouncerPackages = ['pgbouncer'] as const;
@@ -20,14 +20,14 @@ export function withPgbouncer(
   mode: 'session' | 'transaction',
   body: (host: string) => Promise<void>,
 ): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     if (serverUser.uid !== undefined) {
-      chownSync(folder, serverUser.uid, serverUser.gid);
+      chownSync(directory, serverUser.uid, serverUser.gid);
     }
     const { username, password } = new URL(server.url('postgres'));
-    writeFileSync(join(folder, 'users'), `"${username}" "${decodeURIComponent(password)}"\n`);
+    writeFileSync(join(directory, 'users'), `"${username}" "${decodeURIComponent(password)}"\n`);
     const start = (port: number): Pooler => {
-      const settings = join(folder, `${port}.ini`);
+      const settings = join(directory, `${port}.ini`);
       const lines = [
         '[databases]',
         `* = host=127.0.0.1 port=${server.port}`,
@@ -37,7 +37,7 @@ export function withPgbouncer(
         'unix_socket_dir =',
         `pool_mode = ${mode}`,
         'auth_type = plain',
-        `auth_file = ${join(folder, 'users')}`,
+        `auth_file = ${join(directory, 'users')}`,
       ];
       writeFileSync(settings, `${lines.join('\n')}\n`);
       const host = `127.0.0.1:${port}`;

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import pg from 'pg';
 import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
 import { startAnywhere } from './start-anywhere.ts';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import { waitUntil } from './wait-until.ts';
 
 export const postgresPackages = ['postgresql'] as const;
@@ -16,16 +16,16 @@ const password = 'of a test';
 export class PostgresRig {
   readonly port: number;
   readonly process: DatabaseProcess;
-  /** The folder with the server's files. */
+  /** The directory with the server's files. */
   readonly data: string;
-  readonly #folder: string;
+  readonly #directory: string;
   #databases = 0;
 
-  constructor(folder: string, port: number, more: readonly string[] = []) {
+  constructor(directory: string, port: number, more: readonly string[] = []) {
     this.port = port;
-    this.data = folder;
-    this.#folder = dirname(folder);
-    const place = ['-D', folder, '-p', `${port}`, '-h', '127.0.0.1', '-k', this.#folder];
+    this.data = directory;
+    this.#directory = dirname(directory);
+    const place = ['-D', directory, '-p', `${port}`, '-h', '127.0.0.1', '-k', this.#directory];
     const settings = ['-c', 'shared_buffers=64MB', '-c', 'max_connections=30'];
     // SIGINT ends sessions instead of waiting for them.
     this.process = new DatabaseProcess(
@@ -42,7 +42,7 @@ export class PostgresRig {
 
   /** Returns a URL over the Unix socket, for nodes in another network namespace. */
   socketUrl(database: string): string {
-    return `${this.url(database)}?socket=${this.#folder}`;
+    return `${this.url(database)}?socket=${this.#directory}`;
   }
 
   /** Creates an empty database and returns its name. */
@@ -152,13 +152,13 @@ export async function withPostgres<T>(
   args: readonly string[] = [],
   disk?: string,
 ): Promise<T> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     if (serverUser.uid !== undefined) {
-      chownSync(folder, serverUser.uid, serverUser.gid);
+      chownSync(directory, serverUser.uid, serverUser.gid);
     }
-    const data = join(folder, 'data');
-    writeFileSync(join(folder, 'password'), password);
-    initialize(data, join(folder, 'password'));
+    const data = join(directory, 'data');
+    writeFileSync(join(directory, 'password'), password);
+    initialize(data, join(directory, 'password'));
     const server = await startAnywhere((port) => new PostgresRig(data, port, args));
     try {
       return await body(server);
@@ -198,7 +198,7 @@ function initialize(data: string, passwordFile: string): void {
 }
 
 /**
- * Returns the path of one of PostgreSQL's programs. Debian keeps each version in a folder of its
+ * Returns the path of one of PostgreSQL's programs. Debian keeps each version in a directory of its
  * own, and none on the PATH.
  */
 export function postgresProgram(name: string): string {

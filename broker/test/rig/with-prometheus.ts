@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { prometheusFolder } from '../install-system-packages.ts';
+import { prometheusDirectory } from '../install-system-packages.ts';
 import { freePorts } from './free-ports.ts';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import { slowly, waitUntil } from './wait-until.ts';
 
 export const prometheusPackages = ['prometheus=2.34'] as const;
@@ -43,13 +43,13 @@ export function withPrometheus(
   body: (ask: AskPrometheus, dropTargets: () => void) => Promise<void>,
   rules = hurriedRules(),
 ): Promise<void> {
-  return withTemporaryFolder((folder) => {
-    writeFileSync(join(folder, 'alerts.yaml'), rules);
+  return withTemporaryDirectory((directory) => {
+    writeFileSync(join(directory, 'alerts.yaml'), rules);
     const writeTargets = (targets: readonly string[]) =>
-      writeFileSync(join(folder, 'prometheus.yml'), JSON.stringify(configFor(targets)));
+      writeFileSync(join(directory, 'prometheus.yml'), JSON.stringify(configFor(targets)));
     writeTargets(nodes);
 
-    return withPrometheusIn(folder, [], (ask, reload) =>
+    return withPrometheusIn(directory, [], (ask, reload) =>
       body(ask, () => {
         writeTargets([]);
         reload();
@@ -59,18 +59,18 @@ export function withPrometheus(
 }
 
 /**
- * Runs `body` with a Prometheus that is started in `folder`. `reload` makes it read its settings
+ * Runs `body` with a Prometheus that is started in `directory`. `reload` makes it read its settings
  * again.
  */
 export async function withPrometheusIn(
-  folder: string,
+  directory: string,
   options: readonly string[],
   body: (ask: AskPrometheus, reload: () => void) => Promise<void>,
 ): Promise<void> {
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   const args = [...options, `--web.listen-address=${address}`, '--log.level=error'];
-  const child = spawn(join(prometheusFolder, 'bin/prometheus'), args, {
-    cwd: folder,
+  const child = spawn(join(prometheusDirectory, 'bin/prometheus'), args, {
+    cwd: directory,
     stdio: 'inherit',
   });
   const ended = once(child, 'exit');

@@ -1,15 +1,15 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, realpathSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 
 /**
  * Runs `body` with a built copy of this repository, including uncommitted files. The copy shares
  * node_modules, so nothing may be installed into it.
  */
-export function withRepositoryCopy<T>(body: (folder: string) => Promise<T>): Promise<T> {
-  return withTemporaryFolder(async (temporary) => {
-    const folder = join(realpathSync(temporary), 'chasqui');
+export function withRepositoryCopy<T>(body: (directory: string) => Promise<T>): Promise<T> {
+  return withTemporaryDirectory(async (temporary) => {
+    const directory = join(realpathSync(temporary), 'chasqui');
     const listed = execFileSync(
       'git',
       ['ls-files', '-z', '--cached', '--others', '--exclude-standard'],
@@ -19,15 +19,15 @@ export function withRepositoryCopy<T>(body: (folder: string) => Promise<T>): Pro
     );
     for (const path of listed.split('\0')) {
       if (path !== '' && existsSync(path)) {
-        cpSync(path, join(folder, path), { preserveTimestamps: true });
+        cpSync(path, join(directory, path), { preserveTimestamps: true });
       }
     }
     for (const built of ['dist', 'proto/generated', 'storage-adapters/generated']) {
-      cpSync(built, join(folder, built), { recursive: true, preserveTimestamps: true });
+      cpSync(built, join(directory, built), { recursive: true, preserveTimestamps: true });
     }
-    symlinkSync(realpathSync('node_modules'), join(folder, 'node_modules'));
-    requireInstalled(folder);
-    return await body(folder);
+    symlinkSync(realpathSync('node_modules'), join(directory, 'node_modules'));
+    requireInstalled(directory);
+    return await body(directory);
   });
 }
 
@@ -35,11 +35,11 @@ export function withRepositoryCopy<T>(body: (folder: string) => Promise<T>): Pro
  * Fails if the copy would install dependencies, which would replace the repository's own. Without
  * npm the script only checks.
  */
-function requireInstalled(folder: string): void {
+function requireInstalled(directory: string): void {
   const env = { ...process.env };
   delete env.npm_execpath;
   execFileSync(process.execPath, ['deploy/build/install-once.cjs'], {
-    cwd: folder,
+    cwd: directory,
     env,
     stdio: 'pipe',
   });

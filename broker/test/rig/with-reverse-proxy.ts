@@ -4,13 +4,13 @@ import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { freePorts } from './free-ports.ts';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import { waitUntil } from './wait-until.ts';
 
 interface ProxyProgram {
   readonly command: string;
-  /** Returns the configuration file. The proxy listens on `port` and may write to `folder`. */
-  readonly settings: (port: number, folder: string) => string;
+  /** Returns the configuration file. The proxy listens on `port` and may write to `directory`. */
+  readonly settings: (port: number, directory: string) => string;
   readonly args: (file: string) => readonly string[];
 }
 
@@ -19,12 +19,12 @@ const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
 /** nginx with these lines in its `server` block. */
 export const nginx = (server: string): ProxyProgram => ({
   command: '/usr/sbin/nginx',
-  settings: (port, folder) => `
-    daemon off; master_process off; pid ${folder}/nginx.pid; error_log stderr;
+  settings: (port, directory) => `
+    daemon off; master_process off; pid ${directory}/nginx.pid; error_log stderr;
     events {}
     http {
       access_log off;
-      ${temporaryPaths.map((name) => `${name}_temp_path ${folder}/${name};`).join(' ')}
+      ${temporaryPaths.map((name) => `${name}_temp_path ${directory}/${name};`).join(' ')}
       server { listen 127.0.0.1:${port}; ${server} }
     }`,
   args: (file) => ['-e', 'stderr', '-c', file],
@@ -42,10 +42,10 @@ export function withReverseProxy<T>(
   program: ProxyProgram,
   body: (url: string) => Promise<T>,
 ): Promise<T> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     const [port] = (await freePorts(1)) as [number];
-    const file = join(folder, 'proxy.conf');
-    writeFileSync(file, program.settings(port, folder));
+    const file = join(directory, 'proxy.conf');
+    writeFileSync(file, program.settings(port, directory));
     const proxy = spawn(program.command, program.args(file), {
       stdio: ['ignore', 'ignore', 'pipe'],
     });

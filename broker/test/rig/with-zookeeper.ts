@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { freePorts } from './free-ports.ts';
 import type { NetworkNamespaces } from './network-namespaces.ts';
-import { withTemporaryFolder } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-folder.ts';
 import { waitUntil } from './wait-until.ts';
 import { guideSettings } from './zoo-cfg.ts';
 import { ZooKeeperServer } from './zookeeper-server.ts';
@@ -61,8 +61,8 @@ export async function withZooKeeper<T>(
   { servers = 1, tickMs = 100 }: EnsembleOptions,
   body: (ensemble: ZooKeeperEnsemble) => Promise<T>,
 ): Promise<T> {
-  return withTemporaryFolder(async (folder) => {
-    const ensemble = await startEnsemble(folder, servers, tickMs);
+  return withTemporaryDirectory(async (directory) => {
+    const ensemble = await startEnsemble(directory, servers, tickMs);
     try {
       return await body(ensemble);
     } catch (error) {
@@ -132,12 +132,12 @@ export function sharedZooKeeper(options: EnsembleOptions, bodies: number): WithS
 
 /** Starts an ensemble on loopback. The caller must kill it. */
 export async function startEnsemble(
-  folder: string,
+  directory: string,
   count: number,
   tickMs: number,
 ): Promise<ZooKeeperEnsemble> {
   for (let attempt = 1; ; attempt++) {
-    const ensemble = await placeEnsemble(join(folder, `${attempt}`), count, tickMs);
+    const ensemble = await placeEnsemble(join(directory, `${attempt}`), count, tickMs);
     for (const server of ensemble.servers) {
       server.start();
     }
@@ -154,7 +154,7 @@ export async function startEnsemble(
 }
 
 async function placeEnsemble(
-  folder: string,
+  directory: string,
   count: number,
   tickMs: number,
 ): Promise<ZooKeeperEnsemble> {
@@ -168,7 +168,7 @@ async function placeEnsemble(
     ids.map(
       (id) =>
         new ZooKeeperServer({
-          folder: join(folder, `${id}`),
+          directory: join(directory, `${id}`),
           id,
           clientPort: ports[3 * id - 3]!,
           settings,
@@ -179,7 +179,7 @@ async function placeEnsemble(
 
 /** Places one server with the settings of `deploy/zoo.cfg` in each of three network namespaces. */
 export function ensembleInNamespaces(
-  folder: string,
+  directory: string,
   network: NetworkNamespaces,
   names: readonly string[],
 ): ZooKeeperEnsemble {
@@ -188,7 +188,7 @@ export function ensembleInNamespaces(
     names.map((name, index) => {
       const place = { host: network.addressOf(name), command: network.commandIn(name) };
       return new ZooKeeperServer({
-        folder: join(folder, name),
+        directory: join(directory, name),
         id: index + 1,
         ...shared,
         ...place,

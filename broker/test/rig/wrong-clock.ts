@@ -13,7 +13,7 @@ export class WrongClock {
     this.#file = file;
     this.set(aheadSeconds);
     this.environment = {
-      // The loader puts the folder of this machine in place of $LIB.
+      // The loader puts the directory of this machine in place of $LIB.
       LD_PRELOAD: '/usr/$LIB/faketime/libfaketimeMT.so.1',
       FAKETIME_TIMESTAMP_FILE: file,
       FAKETIME_NO_CACHE: '1',

@@ -8,7 +8,7 @@ export function readZooCfg(): Record<string, string> {
 
 /**
  * The settings of `deploy/zoo.cfg` for servers on up to three other hosts. Each test server has its
- * own data folder.
+ * own data directory.
  */
 export function guideSettings(hosts: readonly string[]): {
   clientPort: number;

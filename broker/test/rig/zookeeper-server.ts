@@ -8,17 +8,17 @@ import { waitUntil } from './wait-until.ts';
 /** Debian's jars. The manifest of zookeeper.jar names all other dependencies. */
 const debianJars = ['/usr/share/java/zookeeper.jar', '/usr/share/java/slf4j-simple.jar'];
 
-/** A folder with the jars of another version, such as `lib` of a release from Apache. */
-const jarFolder = process.env.CHASQUI_TEST_ZOOKEEPER_JARS;
+/** A directory with the jars of another version, such as `lib` of a release from Apache. */
+const jarDirectory = process.env.CHASQUI_TEST_ZOOKEEPER_JARS;
 
-const classPath = jarFolder === undefined ? debianJars.join(':') : join(jarFolder, '*');
+const classPath = jarDirectory === undefined ? debianJars.join(':') : join(jarDirectory, '*');
 
 /** The jars that a server needs on a machine without Debian's package. */
 export function zookeeperJars(): string[] {
   const libraries = '{commons-io,metrics-core,slf4j-api,snappy-java,zookeeper-jute,netty-*[a-z]}';
-  return jarFolder === undefined
+  return jarDirectory === undefined
     ? [...debianJars, ...globSync(`/usr/share/java/${libraries}.jar`)]
-    : globSync(join(jarFolder, '*.jar'));
+    : globSync(join(jarDirectory, '*.jar'));
 }
 
 const javaOptions = [
@@ -30,8 +30,8 @@ const javaOptions = [
 ];
 
 export interface ServerPlace {
-  /** The server's folder. It may contain data of an earlier run. */
-  readonly folder: string;
+  /** The server's directory. It may contain data of an earlier run. */
+  readonly directory: string;
   readonly id: number;
   readonly clientPort: number;
   /** Lines of zoo.cfg that all servers share. */
@@ -52,7 +52,7 @@ export class ZooKeeperServer {
   readonly id: number;
   readonly clientPort: number;
   /**
-   * The folder with the server's snapshots and transaction logs. It may be replaced while the
+   * The directory with the server's snapshots and transaction logs. It may be replaced while the
    * server is down.
    */
   readonly data: string;
@@ -62,16 +62,23 @@ export class ZooKeeperServer {
   #child: ChildProcess | undefined;
   #output = '';
 
-  constructor({ folder, id, clientPort, settings, host = '127.0.0.1', command = [] }: ServerPlace) {
+  constructor({
+    directory,
+    id,
+    clientPort,
+    settings,
+    host = '127.0.0.1',
+    command = [],
+  }: ServerPlace) {
     this.id = id;
     this.#host = host;
     this.#command = command;
     this.clientPort = clientPort;
-    const data = join(folder, 'data');
+    const data = join(directory, 'data');
     this.data = join(data, 'version-2');
     mkdirSync(data, { recursive: true });
     writeFileSync(join(data, 'myid'), `${id}\n`);
-    this.#config = join(folder, 'zoo.cfg');
+    this.#config = join(directory, 'zoo.cfg');
     const own = [`dataDir=${data}`, `clientPort=${clientPort}`, `clientPortAddress=${host}`];
     writeFileSync(this.#config, `${[...own, ...settings].join('\n')}\n`);
   }

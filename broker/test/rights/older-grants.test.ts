@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type NodeSettings, startNode } from '../../main.ts';
 import { MqttNode } from '../mqtt/mqtt-node.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
@@ -22,7 +22,7 @@ async function withNodeOn(
 }
 
 test("at feature level 5 an older grant keeps what it was given for, and loses another owner's namesake", () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const rights = { rights: ['admin'] };
     await withNodeOn(data, { maxFeatureLevel: 4 }, async (node) => {
       const ana = await signUp(node, 'ana');

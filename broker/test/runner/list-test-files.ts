@@ -20,7 +20,7 @@ export interface TestFile {
   readonly tier: Tier;
 }
 
-export const sourceFolders = [
+export const sourceDirectories = [
   'tui',
   'broker',
   'storage-adapters',
@@ -39,7 +39,7 @@ export const programOf = (source: string): string =>
 
 /** Lists test files by their sources, because `dist/` may still contain deleted tests. */
 export function listTestFiles(root: string): TestFile[] {
-  const patterns = sourceFolders.map((folder) => `${folder}/**/*.test.{ts,tsx}`);
+  const patterns = sourceDirectories.map((directory) => `${directory}/**/*.test.{ts,tsx}`);
   return globSync(patterns, { cwd: root, exclude: ['**/node_modules'] })
     .map((path) => path.replaceAll('\\', '/'))
     .sort((a, b) => (a < b ? -1 : 1))

@@ -9,19 +9,19 @@ import { patienceMs } from '../rig/wait-until.ts';
 import { type FileResult, type RunOptions, runTestFile, runTestFiles } from './run-test-file.ts';
 
 interface Fixture {
-  readonly folder: string;
+  readonly directory: string;
   run(source: string, limits?: Partial<RunOptions>): Promise<FileResult>;
 }
 
 async function withFixtures(body: (fixture: Fixture) => Promise<void>): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'runner-'));
-  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
-  writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
+  const directory = mkdtempSync(join(tmpdir(), 'runner-'));
+  symlinkSync(resolve('node_modules'), join(directory, 'node_modules'));
+  writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
   try {
     await body({
-      folder,
+      directory,
       run(source, limits) {
-        const program = join(folder, 'fixture.test.js');
+        const program = join(directory, 'fixture.test.js');
         writeFileSync(
           program,
           `import { test } from 'uvu';\nimport fs from 'node:fs';\n${source}\n`,
@@ -30,7 +30,7 @@ async function withFixtures(body: (fixture: Fixture) => Promise<void>): Promise<
       },
     });
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 
@@ -52,12 +52,12 @@ test('the stack of a failure names the line in the TypeScript source', () =>
   }));
 
 test('property tests are seeded, also when only a helper imports fast-check', () =>
-  withFixtures(async ({ folder, run }) => {
+  withFixtures(async ({ directory, run }) => {
     writeFileSync(
-      join(folder, 'inner.js'),
+      join(directory, 'inner.js'),
       `export { default as fc } from 'fast-check'; import './outer.js';`,
     );
-    writeFileSync(join(folder, 'outer.js'), `export * from './inner.js';`);
+    writeFileSync(join(directory, 'outer.js'), `export * from './inner.js';`);
     const { output } = await run(`import { fc } from './outer.js';
       test('a', () => console.log('seed', fc.readConfigureGlobal().seed + '.')); test.run();`);
     assert.match(output, `seed ${process.env.SEED ?? 1}.`);
@@ -153,8 +153,8 @@ test('a file that ends itself with exit code 0 before its tests ran fails', () =
   }));
 
 test('a hanging child process is killed with its group at the limit', () =>
-  withFixtures(async ({ folder, run }) => {
-    const pidFile = join(folder, 'pid');
+  withFixtures(async ({ directory, run }) => {
+    const pidFile = join(directory, 'pid');
     const source = `import { spawn } from 'node:child_process';
        const child = spawn('sleep', ['600'], { stdio: 'inherit' });
        fs.writeFileSync(${JSON.stringify(pidFile)}, String(child.pid));
@@ -170,8 +170,8 @@ test('a hanging child process is killed with its group at the limit', () =>
   }));
 
 test('a process left behind fails the file and is killed, also when it hides in a session of its own', () =>
-  withFixtures(async ({ folder, run }) => {
-    const pidFile = join(folder, 'pid');
+  withFixtures(async ({ directory, run }) => {
+    const pidFile = join(directory, 'pid');
     const result = await run(
       `import { spawn } from 'node:child_process';
        const child = spawn('sleep', ['600'], { stdio: 'inherit', detached: true });
@@ -200,10 +200,10 @@ test('test.only counts what it leaves out as skipped', () =>
 testUnless(lacksLinux('/proc'))(
   'in a shared process, a leftover process is blamed on the file that started it',
   () =>
-    withFixtures(async ({ folder }) => {
+    withFixtures(async ({ directory }) => {
       const leak = `import { spawn } from 'node:child_process'; spawn('sleep', ['600'], { stdio: 'ignore' }).unref();`;
       const programs = ['', leak, ''].map((source, index) => {
-        const program = join(folder, `${index}.test.js`);
+        const program = join(directory, `${index}.test.js`);
         writeFileSync(
           program,
           `import { test } from 'uvu'; ${source} test('a', () => {}); test.run();`,
@@ -219,13 +219,13 @@ testUnless(lacksLinux('/proc'))(
 );
 
 test('a file that was not built fails', () =>
-  withFixtures(async ({ folder }) => {
-    const result = await runTestFile(join(folder, 'absent.test.js'), { limitMs: 1_000 });
+  withFixtures(async ({ directory }) => {
+    const result = await runTestFile(join(directory, 'absent.test.js'), { limitMs: 1_000 });
     assert.match(result.failure!, /is missing/);
     assert.is(result.failed, 1);
   }));
 
-test('a server that a test starts as another user gets through to a folder of its own', () =>
+test('a server that a test starts as another user gets through to a directory of its own', () =>
   withFixtures(async ({ run }) => {
     const mode = "fs.statSync(process.env.TMPDIR + '/..').mode & 0o777";
     const result = await run(
@@ -234,11 +234,11 @@ test('a server that a test starts as another user gets through to a folder of it
     assert.is(result.failure, undefined);
   }));
 
-test('a test file has a home and a temporary folder of its own and none of the settings of the user', async () => {
+test('a test file has a home and a temporary directory of its own and none of the settings of the user', async () => {
   process.env.CHASQUI_URL = 'http://127.0.0.1:1';
   try {
-    await withFixtures(async ({ folder, run }) => {
-      const file = join(folder, 'environment');
+    await withFixtures(async ({ directory, run }) => {
+      const file = join(directory, 'environment');
       const result = await run(
         `fs.writeFileSync(${JSON.stringify(file)}, JSON.stringify(process.env)); test('a', () => {}); test.run();`,
       );

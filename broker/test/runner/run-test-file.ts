@@ -31,10 +31,10 @@ export interface RunOptions {
   readonly exitMs?: number;
   /** How long the processes that the file started may take to exit after it. */
   readonly leftoversMs?: number;
-  /** Folder in which all Node processes of a run share their compiled code. */
+  /** Directory in which all Node processes of a run share their compiled code. */
   readonly compileCache?: string;
   readonly signal?: AbortSignal;
-  /** The repository in which the file runs. Default: the current folder. */
+  /** The repository in which the file runs. Default: the current directory. */
   readonly root?: string;
   /** Further environment variables. */
   readonly variables?: Readonly<Record<string, string>>;
@@ -79,7 +79,7 @@ const runInTurn = fileURLToPath(import.meta.resolve(`./run-in-turn${extension}`)
 const turnLine = /\u001d(\d+)\n/;
 
 /**
- * Runs one test file in a process group, home and temporary folder of its own, and judges how it
+ * Runs one test file in a process group, home and temporary directory of its own, and judges how it
  * ended.
  */
 export async function runTestFile(program: string, options: RunOptions): Promise<FileResult> {
@@ -101,8 +101,8 @@ export async function runTestFiles(
     options.onResult?.(result, 0);
     return [result];
   }
-  const folder = mkdtempSync(join(tmpdir(), 'chasqui-test-'));
-  chmodSync(folder, 0o711); // Database servers run as another user, who must reach a folder inside.
+  const directory = mkdtempSync(join(tmpdir(), 'chasqui-test-'));
+  chmodSync(directory, 0o711); // Database servers run as another user, who must reach a directory inside.
   try {
     const results: FileResult[] = [];
     const add = (ended: Ended, ms: number) => {
@@ -118,13 +118,13 @@ export async function runTestFiles(
       }
       return turns.at(-1)!;
     };
-    const ended = await runToItsEnd(programs, folder, options, addEndedTurns);
+    const ended = await runToItsEnd(programs, directory, options, addEndedTurns);
     // How the process ended concerns the last file.
     const { fromMs, output } = addEndedTurns(ended.output);
     add({ ...ended, output }, performance.now() - startedAt - fromMs);
     return results;
   } finally {
-    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
@@ -155,7 +155,7 @@ function preloadsFor(programs: readonly string[]): string[] {
 
 async function runToItsEnd(
   programs: readonly string[],
-  folder: string,
+  directory: string,
   options: RunOptions,
   onTurn: (output: string) => void,
 ): Promise<Ended> {
@@ -173,7 +173,7 @@ async function runToItsEnd(
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
-        ...testEnvironment(folder, mark),
+        ...testEnvironment(directory, mark),
         ...options.variables,
         NODE_COMPILE_CACHE: options.compileCache,
       },
@@ -252,12 +252,12 @@ async function waitForLeftovers(group: number, mark: string, graceMs: number): P
  * Hides the user's contexts, tokens, settings and terminal from tests. Also hides `CI`, because Ink
  * draws nothing when it is set.
  */
-function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
+function testEnvironment(directory: string, mark: string): NodeJS.ProcessEnv {
   const withheld =
     /^(CHASQUI_(?!TEST_)|XDG_|FORCE_COLOR$|NO_COLOR$|NODE_OPTIONS$|NODE_ENV$|TMUX|(WAYLAND_)?DISPLAY$|CI$|CI_|CONTINUOUS_INTEGRATION$)/;
   const inherited = Object.entries(process.env).filter(([name]) => !withheld.test(name));
-  const home = join(folder, 'home');
-  const temporary = join(folder, 'tmp');
+  const home = join(directory, 'home');
+  const temporary = join(directory, 'tmp');
   mkdirSync(home);
   mkdirSync(temporary);
   return {

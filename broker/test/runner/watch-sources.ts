@@ -1,6 +1,6 @@
 import { existsSync, watch } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { isFromSource, sourceFolders } from './list-test-files.ts';
+import { isFromSource, sourceDirectories } from './list-test-files.ts';
 import { build } from './source-or-build.ts';
 
 /** An editor saves a file in several steps, and a formatter may follow. */
@@ -15,8 +15,8 @@ export async function runOnEachChange(
   signal: AbortSignal,
 ): Promise<void> {
   let changed = new AbortController();
-  for (const folder of sourceFolders.filter((folder) => existsSync(folder))) {
-    watch(folder, { recursive: true, signal }, (_event, name) => {
+  for (const directory of sourceDirectories.filter((directory) => existsSync(directory))) {
+    watch(directory, { recursive: true, signal }, (_event, name) => {
       if (/^(?!generated\/).*\.(?:tsx?|proto|scenario)$/.test(name ?? '')) {
         changed.abort();
       }

@@ -1,7 +1,7 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { onOneNode, onTwoNodes, partitionsLedBy } from './brokers.ts';
@@ -67,11 +67,11 @@ function restore(rows: RunningRows): Promise<void> {
 }
 
 /**
- * Puts an old copy of the data folder back, which the node cannot notice. `epoch` compares its next
- * epoch with the old leases'.
+ * Puts an old copy of the data directory back, which the node cannot notice. `epoch` compares its
+ * next epoch with the old leases'.
  */
 function putBackImage(rows: RunningRows, epoch: 'same' | 'later'): Promise<void> {
-  return withTemporaryFolder((image) =>
+  return withTemporaryDirectory((image) =>
     onOneNode(rows, async ({ node, start }) => {
       // A frozen node gives the image of one moment. A killed one begins the next epoch twice: now,
       // and on the image.

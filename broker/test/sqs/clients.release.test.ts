@@ -14,7 +14,7 @@ import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
@@ -130,7 +130,7 @@ test('the commands of the page work, with the AWS CLI', () =>
     const { address, token, data } = node.node;
     installProgram(join(data, 'bin'), process.cwd());
     const env = { ...environmentOf(node), CHASQUI_URL: address, CHASQUI_TOKEN: token };
-    return withShell({ folder: data, env, terminal: true }, (shell) =>
+    return withShell({ directory: data, env, terminal: true }, (shell) =>
       runCommands(shell, commandsOf(page), (text) => here(node, text), slowly),
     );
   }));
@@ -213,7 +213,7 @@ test('Symfony Messenger creates its queue, and its worker handles and deletes me
     await runUntil(environmentOf(node), php, ['order 1', 'order 2'], acked(node, 'messages', 2));
   }));
 
-/** Starts `chasqui serve` on a data folder, as a process of its own. */
+/** Starts `chasqui serve` on a data directory, as a process of its own. */
 async function serve(data: string, args: readonly string[]) {
   const process = spawnChasqui([
     'serve',
@@ -239,7 +239,7 @@ async function serve(data: string, args: readonly string[]) {
 }
 
 test("over TLS by the page's commands, queue URLs begin with https, and a Celery worker gets its task", () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const [certArgs, serveArgs] = textAfter('TLS with your own CA')
       .match(/(?<=^ {4}chasqui ).*/gm)!
       .map((line) =>
@@ -248,12 +248,14 @@ test("over TLS by the page's commands, queue URLs begin with https, and a Celery
           (host) => `127.0.0.1${host.includes(':') ? ':0' : ''}`,
         ),
       )
-      .map((line) => line.split(' ').map((word) => word.replace(/^certs/, join(folder, 'certs'))));
+      .map((line) =>
+        line.split(' ').map((word) => word.replace(/^certs/, join(directory, 'certs'))),
+      );
     assert.is(await spawnChasqui(certArgs!).ended, 0);
-    await using node = await serve(join(folder, 'data'), serveArgs!.slice(1));
+    await using node = await serve(join(directory, 'data'), serveArgs!.slice(1));
     const key = await createKey(node.addresses[0]!, await registerUser(node.addresses[0]!));
     const endpoint = endpointOf(node.addresses);
-    const ca = join(folder, 'certs/ca.pem');
+    const ca = join(directory, 'certs/ca.pem');
     const { QueueUrl } = await sqsClient(endpoint, key, trusting(ca)).createQueue({
       QueueName: 'jobs',
     });
@@ -262,10 +264,10 @@ test("over TLS by the page's commands, queue URLs begin with https, and a Celery
     const sample = blockAfter('Celery over TLS');
     assert.match(sample, '@broker.example:9324', 'a sample without an endpoint would call AWS');
     writeFileSync(
-      join(folder, 'tasks.py'),
+      join(directory, 'tasks.py'),
       sample.replace('broker.example:9324', new URL(endpoint).host),
     );
-    const env = { ...environmentOf({ key, node: { data: folder } }), AWS_CA_BUNDLE: ca };
+    const env = { ...environmentOf({ key, node: { data: directory } }), AWS_CA_BUNDLE: ca };
     await promisify(execFile)(celeryPython, ['-c', 'from tasks import add\nadd.delay(2, 40)'], {
       env,
     });
@@ -274,16 +276,16 @@ test("over TLS by the page's commands, queue URLs begin with https, and a Celery
 
 test('behind nginx with TLS, the samples of both pages keep the signature, the scheme and the largest message', () =>
   withSqsNode({ trustedProxies: ['127.0.0.1'] }, async (node) => {
-    const folder = join(node.node.data, 'certs');
+    const directory = join(node.node.data, 'certs');
     const { ca } = makeDevCertificates({
-      folder,
+      directory,
       nodes: ['n1'],
       hosts: ['127.0.0.1'],
       now: Date.now(),
     });
     const own = sampleOf(node, 'Behind a proxy')
       .replace(/^server \{|\}\n$/g, '')
-      .replaceAll('/etc/chasqui/certs', folder);
+      .replaceAll('/etc/chasqui/certs', directory);
     const general = /```nginx\n(.*?)```/s.exec(readFileSync('docs/production.md', 'utf8'))![1]!;
     const mixed =
       own.split('location')[0] + general.replace('127.0.0.1:7470', new URL(node.endpoint).host);
@@ -301,7 +303,7 @@ test('behind nginx with TLS, the samples of both pages keep the signature, the s
   }));
 
 test('a key and a hidden message outlast a restart, and the log has the changes and the warning', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const listen = ['--listen=sqs://127.0.0.1:0', '--listen=http://127.0.0.1:0'];
     const at = { QueueUrl: 'jobs' };
     await using first = await serve(data, listen);

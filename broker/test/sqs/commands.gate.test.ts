@@ -109,8 +109,8 @@ test('labels change name by name, are shown escaped, and have limits', () =>
   }));
 
 test('definitions carry labels: a file replaces them all, and a file without any keeps them', () =>
-  withCommands(async ({ run, folder }) => {
-    const file = join(folder, 'definitions.yaml');
+  withCommands(async ({ run, directory }) => {
+    const file = join(directory, 'definitions.yaml');
     const apply = async (text: string) => {
       writeFileSync(file, text);
       const { exitCode, err, rows } = await run(`defs apply ${file}`);

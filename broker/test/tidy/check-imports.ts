@@ -9,7 +9,7 @@ export interface Source {
   readonly text: string;
 }
 
-/** Lists a file's imports that break the import rules of its folder, as `file: problem`. */
+/** Lists a file's imports that break the import rules of its directory, as `file: problem`. */
 export function findForbiddenImports({ path, text }: Source): string[] {
   if (/\.test\.tsx?$|\/test\//.test(path)) {
     return [];

@@ -1,7 +1,7 @@
 /**
- * The import rules for the folders (ending in `/`) and files in `at`. The first matching rule set
- * applies. Its files may import each other and the listed modules only. Tests and `test/` folders
- * may import anything.
+ * The import rules for the directories (ending in `/`) and files in `at`. The first matching rule
+ * set applies. Its files may import each other and the listed modules only. Tests and `test/`
+ * directories may import anything.
  */
 export interface Room {
   readonly at: readonly string[];

@@ -1,11 +1,11 @@
 import { globSync, readFileSync } from 'node:fs';
-import { sourceFolders } from '../runner/list-test-files.ts';
+import { sourceDirectories } from '../runner/list-test-files.ts';
 import type { Source } from './check-imports.ts';
 
 /** Reads the repository's TypeScript files, except generated code. */
 export function readSources(root: string): Source[] {
   return globSync(
-    sourceFolders.map((folder) => `${folder}/**/*.{ts,tsx}`),
+    sourceDirectories.map((directory) => `${directory}/**/*.{ts,tsx}`),
     { cwd: root, exclude: ['**/node_modules'] },
   )
     .map((path) => path.replaceAll('\\', '/'))

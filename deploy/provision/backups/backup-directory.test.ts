@@ -13,7 +13,7 @@ import {
 import { basename, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { findSet, listSets } from './backup-directory.ts';
 import { fileIn } from './backup-set.ts';
 import { printedBy, publish } from './test/published-sets.ts';
@@ -30,7 +30,7 @@ const publishOn = (directory: string, days: readonly number[], facts = {}) =>
 const nextWeek = [11, 12, 13, 14, 15, 16, 17];
 
 test('a restore takes the newest set, or the named one', () =>
-  withTemporaryFolder((directory) => {
+  withTemporaryDirectory((directory) => {
     assert.throws(() => findSet(directory), /has no backup/);
     const sets = [1, 2, 3].map((day) => publish(directory, day).path);
 
@@ -43,7 +43,7 @@ test('a restore takes the newest set, or the named one', () =>
   }));
 
 test('all sets of the last 24 hours are kept, and of older days only the newest', () =>
-  withTemporaryFolder((directory) => {
+  withTemporaryDirectory((directory) => {
     const sets = [1, 2, 3, 4].map((hour) => publish(directory, 1, { hour }).path);
     assert.is(listSets(directory).length, 4);
 
@@ -57,14 +57,14 @@ test('all sets of the last 24 hours are kept, and of older days only the newest'
   }));
 
 test('a set is kept for each of the last seven days that have one, however old they are', () =>
-  withTemporaryFolder((directory) => {
+  withTemporaryDirectory((directory) => {
     publishOn(directory, [1, 2, 3, 4, 10, 15, 20, 30]);
 
     assert.equal(daysIn(directory), [30, 20, 15, 10, 4, 3, 2]);
   }));
 
 test('partial sets displace no complete one, and expire after 24 hours', () =>
-  withTemporaryFolder((directory) => {
+  withTemporaryDirectory((directory) => {
     publishOn(directory, [1], { hour: 1 });
     publishOn(directory, [1], { hour: 2 });
 
@@ -76,7 +76,7 @@ test('partial sets displace no complete one, and expire after 24 hours', () =>
   }));
 
 test('a set that has lost a file does not count as the complete set of its day', () =>
-  withTemporaryFolder((directory) => {
+  withTemporaryDirectory((directory) => {
     const good = publish(directory, 1, { hour: 1 });
     rmSync(fileIn(publish(directory, 1, { hour: 2 }).path, 'n1'));
 
@@ -86,14 +86,14 @@ test('a set that has lost a file does not count as the complete set of its day',
   }));
 
 test('the last set is the newest, also after the clock was set back', () =>
-  withTemporaryFolder((directory) => {
+  withTemporaryDirectory((directory) => {
     publishOn(directory, [9, 1, 1]);
 
     assert.equal(daysIn(directory), [1, 1, 9]);
   }));
 
 test('a set is never deleted if it was renamed, added to or write-protected', () =>
-  withTemporaryFolder((directory) => {
+  withTemporaryDirectory((directory) => {
     const paths = [1, 2, 3, 4, 5].map((day) => publish(directory, day).path);
     writeFileSync(join(paths[0]!, 'notes.txt'), 'mine');
     chmodSync(paths[1]!, 0o500);
@@ -110,7 +110,7 @@ test('a set is never deleted if it was renamed, added to or write-protected', ()
   }));
 
 test('a backup of another cluster is refused without the advice to restore, and its sets stay', () =>
-  withTemporaryFolder((home) => {
+  withTemporaryDirectory((home) => {
     const directory = join(home, 'backups');
     publish(directory, 2);
     assert.throws(
@@ -126,7 +126,7 @@ test('a backup of another cluster is refused without the advice to restore, and 
   }));
 
 test('a second run is refused, and a killed run neither blocks nor leaves files', () =>
-  withTemporaryFolder(async (directory) => {
+  withTemporaryDirectory(async (directory) => {
     publish(directory, 1);
     const program = `
       import { writeFileSync } from 'node:fs';
@@ -149,7 +149,7 @@ test('a second run is refused, and a killed run neither blocks nor leaves files'
   }));
 
 test('only the owner can read a new directory, and one with other files keeps its mode', () =>
-  withTemporaryFolder((home) => {
+  withTemporaryDirectory((home) => {
     chmodSync(home, 0o755);
     const set = publish(join(home, 'backups'), 1);
     assert.equal([join(home, 'backups'), set.path].map(modeOf), [0o700, 0o700]);
@@ -159,7 +159,7 @@ test('only the owner can read a new directory, and one with other files keeps it
   }));
 
 test('git ignores the sets in any directory of a repository, and nothing else', () =>
-  withTemporaryFolder((clone) => {
+  withTemporaryDirectory((clone) => {
     const git = (...args: string[]) => execFileSync('git', args, { cwd: clone, encoding: 'utf8' });
     git('init', '--quiet');
     writeFileSync(join(clone, 'mine'), '');

@@ -7,7 +7,7 @@
 // directory with such a name is never half written or half deleted.
 import { chmodSync, mkdirSync, opendirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { syncFolder, takeLock } from '../../../storage-adapters/dialects/sqlite-connection.ts';
+import { syncDirectory, takeLock } from '../../../storage-adapters/dialects/sqlite-connection.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { safeLines } from '../../../tui/text/safe-text.ts';
 import { Failure, Refusal } from '../errors.ts';
@@ -160,9 +160,9 @@ export class DraftSet implements Disposable {
 
     hideFromGit(this.path);
     writeManifest(this.path, manifest);
-    syncFolder(this.path);
+    syncDirectory(this.path);
     renameSync(this.path, path);
-    syncFolder(directory);
+    syncDirectory(directory);
 
     for (const set of expiredSets(listSets(directory), manifest.cluster, now)) {
       this.#delete(set, 'because it has expired');

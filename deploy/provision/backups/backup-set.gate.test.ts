@@ -11,7 +11,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { backUpStore } from '../../../broker/offline/backups.ts';
 import type { SimulatedCluster } from '../../../broker/test/recovery/simulated-cluster.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { connect } from '../../../tui/client/client.ts';
@@ -28,7 +28,7 @@ const reasonAgainst = (set: string, nodes: readonly string[]) =>
 
 /** Provides a directory with the backup of a single node n1 that has one message. */
 function withSingleBackup(maxFeatureLevel: number, body: (set: string) => Promise<void>) {
-  return withTemporaryFolder(async (set) => {
+  return withTemporaryDirectory(async (set) => {
     await withNode({ maxFeatureLevel }, async ({ address, token, data }) => {
       await using client = await connect({ nodes: address, token });
       await client.queues.create({ name: 'orders' });
@@ -65,7 +65,7 @@ test('a file is refused if one byte has changed, or if it is cut short or missin
   }));
 
 test('the files of a cluster are complete, also if a stopped node lags', () =>
-  withTemporaryFolder(async (set) => {
+  withTemporaryDirectory(async (set) => {
     const cluster = await foundCluster();
     await cluster.kill('n3');
     await cluster.send(1, 3);
@@ -81,7 +81,7 @@ test('the files of a cluster are complete, also if a stopped node lags', () =>
 
 /** Provides a set of three nodes with a manifest. Each confirmed message is on two of them. */
 function withClusterSet(body: (path: string, cluster: SimulatedCluster) => Promise<void>) {
-  return withTemporaryFolder(async (path) => {
+  return withTemporaryDirectory(async (path) => {
     const cluster = await foundCluster(2);
     await writeFiles(cluster, path, threeNodes);
 
@@ -96,7 +96,7 @@ const leftOutOf = async (set: string, listed = threeNodes) =>
 
 test('one file may lack a server, or come from a later backup, but not two', () =>
   withClusterSet((path, cluster) =>
-    withTemporaryFolder(async (later) => {
+    withTemporaryDirectory(async (later) => {
       assert.is(await leftOutOf(path, [...threeNodes, 'n4']), '');
       assert.match(await leftOutOf(path, ['n1', 'n2', 'n4']), 'n3.db needs a server');
 
@@ -123,7 +123,7 @@ test('a damaged manifest blocks nothing, if the files are of one time', () =>
   }));
 
 test('the file of a node that has missed a recovery is left out', () =>
-  withTemporaryFolder(async (set) => {
+  withTemporaryDirectory(async (set) => {
     const cluster = await foundCluster(2);
     await cluster.kill('n3');
     cluster.emptyCoordinator();

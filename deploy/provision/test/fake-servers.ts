@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Server, UnreachableServer } from '../inspect.ts';
 import { sha256 } from '../laptop-files.ts';
@@ -186,27 +186,27 @@ class FakeRemote extends Remote {
   }
 }
 
-/** Signs the servers' certificates in `folder`, as the script would have done at that time. */
-export function signAt(now: number, folder = 'certs'): void {
+/** Signs the servers' certificates in `directory`, as the script would have done at that time. */
+export function signAt(now: number, directory = 'certs'): void {
   for (const name of names) {
     const number = name.slice(1);
     const hosts = [`203.0.113.${number}`, `10.0.0.${number}`];
-    makeDevCertificates({ folder, nodes: [name], hosts, now });
+    makeDevCertificates({ directory, nodes: [name], hosts, now });
   }
 }
 
 /** Runs `body` in a directory like the operator's clone, with certificates that are `ageDays` old. */
 export function withLaptop(body: (laptop: Laptop) => Promise<void>, ageDays = 0): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     const repository = resolve('.');
     const { log, error } = console;
     const laptop = new Laptop();
 
-    mkdirSync(join(folder, 'deploy/provision'), { recursive: true });
+    mkdirSync(join(directory, 'deploy/provision'), { recursive: true });
     for (const path of ['chasqui.env', 'zoo.cfg', 'provision/server']) {
-      cpSync(join('deploy', path), join(folder, 'deploy', path), { recursive: true });
+      cpSync(join('deploy', path), join(directory, 'deploy', path), { recursive: true });
     }
-    process.chdir(folder);
+    process.chdir(directory);
     console.log = (line) => laptop.printed.push(line);
     console.error = console.log;
 

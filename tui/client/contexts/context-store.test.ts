@@ -2,22 +2,22 @@ import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { connect } from '../connect.ts';
 import { rejection } from '../test/rejection.ts';
 import { problem, withScriptedNode } from '../test/scripted-node.ts';
 import { withEnvironment } from '../test/with-environment.ts';
-import { type Context, ContextStore, configFolder } from './context-store.ts';
+import { type Context, ContextStore, configDirectory } from './context-store.ts';
 
 const local: Context = { nodes: ['http://127.0.0.1:7470'], username: 'admin', refreshToken: 'r1' };
 
 const withStore = (action: (store: ContextStore) => Promise<void>) =>
-  withTemporaryFolder((folder) => action(new ContextStore(join(folder, 'chasqui'))));
+  withTemporaryDirectory((directory) => action(new ContextStore(join(directory, 'chasqui'))));
 
-test('the folder of the settings follows the environment', () => {
-  assert.is(configFolder({ CHASQUI_CONFIG_DIR: '/a', XDG_CONFIG_HOME: '/b' }), '/a');
-  assert.is(configFolder({ XDG_CONFIG_HOME: '/b' }), '/b/chasqui');
-  assert.match(configFolder({}), /\/\.config\/chasqui$/);
+test('the directory of the settings follows the environment', () => {
+  assert.is(configDirectory({ CHASQUI_CONFIG_DIR: '/a', XDG_CONFIG_HOME: '/b' }), '/a');
+  assert.is(configDirectory({ XDG_CONFIG_HOME: '/b' }), '/b/chasqui');
+  assert.match(configDirectory({}), /\/\.config\/chasqui$/);
 });
 
 test('contexts are kept for their owner only, and the first becomes the current one', () =>
@@ -30,8 +30,8 @@ test('contexts are kept for their owner only, and the first becomes the current 
     assert.is((await store.get()).name, 'prod');
     assert.is((await store.get('local')).context.username, 'admin');
     assert.is((await stat(store.file)).mode & 0o777, 0o600);
-    assert.is((await stat(store.folder)).mode & 0o777, 0o700);
-    assert.equal(await readdir(store.folder), ['contexts.json']);
+    assert.is((await stat(store.directory)).mode & 0o777, 0o700);
+    assert.equal(await readdir(store.directory), ['contexts.json']);
   }));
 
 test('a context can be forgotten; without the current one there is none', () =>
@@ -60,7 +60,7 @@ test('unusual context names have no special meaning', () =>
 
 test('a damaged file is named, and left as it is', () =>
   withStore(async (store) => {
-    await mkdir(store.folder);
+    await mkdir(store.directory);
     for (const text of [
       '{',
       '[]',
@@ -81,7 +81,7 @@ test('a damaged file is named, and left as it is', () =>
 test('concurrent changes are applied one after the other', () =>
   withStore(async (store) => {
     const names = Array.from({ length: 20 }, (_, n) => `c${n}`);
-    await Promise.all(names.map((name) => new ContextStore(store.folder).save(name, local)));
+    await Promise.all(names.map((name) => new ContextStore(store.directory).save(name, local)));
     assert.equal(Object.keys((await store.read()).contexts).sort(), names.sort());
   }));
 
@@ -96,7 +96,7 @@ test('a lock whose holder is gone is taken over', () =>
     for (const content of abandoned) {
       await writeFile(`${store.file}.lock`, content);
       await store.save('b', local);
-      assert.equal(await readdir(store.folder), ['contexts.json']);
+      assert.equal(await readdir(store.directory), ['contexts.json']);
     }
   }));
 
@@ -120,7 +120,7 @@ test('a client of a context saves what it renews, and the next client uses it', 
     },
     (node) =>
       withStore((store) =>
-        withEnvironment({ CHASQUI_CONFIG_DIR: store.folder }, async () => {
+        withEnvironment({ CHASQUI_CONFIG_DIR: store.directory }, async () => {
           await store.save('local', { ...local, nodes: [node.url] });
           // Several clients refresh at once, as separate processes would.
           const clients = await Promise.all(Array.from({ length: 5 }, () => connect()));
@@ -142,7 +142,7 @@ test('a client of a context saves what it renews, and the next client uses it', 
 
 test('the environment is used in its order: address, then context, then the current one', () =>
   withStore((store) =>
-    withEnvironment({ CHASQUI_CONFIG_DIR: store.folder }, async () => {
+    withEnvironment({ CHASQUI_CONFIG_DIR: store.directory }, async () => {
       assert.match((await rejection(connect())).message, 'chasqui login');
       await store.save('a', { nodes: ['http://a:1'] });
       await store.save('b', { nodes: ['http://b:1'] });

@@ -46,10 +46,10 @@ export interface Contexts {
 const staleLockMs = 30_000;
 
 /**
- * Returns the user's config folder: `$CHASQUI_CONFIG_DIR`, else `chasqui` in `$XDG_CONFIG_HOME`,
+ * Returns the user's config directory: `$CHASQUI_CONFIG_DIR`, else `chasqui` in `$XDG_CONFIG_HOME`,
  * else `~/.config/chasqui`.
  */
-export function configFolder(
+export function configDirectory(
   env: Readonly<Record<string, string | undefined>> = process.env,
 ): string {
   if (env.CHASQUI_CONFIG_DIR) {
@@ -63,14 +63,14 @@ export function configFolder(
  * file is replaced atomically, so readers need no lock.
  */
 export class ContextStore {
-  readonly folder: string;
+  readonly directory: string;
 
-  constructor(folder: string = configFolder()) {
-    this.folder = folder;
+  constructor(directory: string = configDirectory()) {
+    this.directory = directory;
   }
 
   get file(): string {
-    return join(this.folder, 'contexts.json');
+    return join(this.directory, 'contexts.json');
   }
 
   /**
@@ -149,7 +149,7 @@ export class ContextStore {
    * `change` returns its argument.
    */
   async change(change: (all: Contexts) => Contexts | Promise<Contexts>): Promise<Contexts> {
-    await mkdir(this.folder, { recursive: true, mode: 0o700 });
+    await mkdir(this.directory, { recursive: true, mode: 0o700 });
     return withFileLock(`${this.file}.lock`, staleLockMs, async () => {
       const before = await this.read();
       const after = await change(before);

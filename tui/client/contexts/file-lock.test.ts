@@ -2,12 +2,12 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { withFileLock } from './file-lock.ts';
 
 test('the time spent waiting for a lock does not count towards its age', () =>
-  withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'lock');
+  withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'lock');
     const heldSince = Date.now();
     await writeFile(path, `${process.pid} ${heldSince} other`);
     const content = await withFileLock(path, 200, () => readFile(path, 'utf8'));

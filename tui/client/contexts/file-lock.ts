@@ -6,8 +6,9 @@ import { textOf } from '../../../proto/text/text-file.ts';
 const pollMs = 25;
 
 /**
- * Runs `action` while holding the lock file `path`, whose folder must exist. A lock is taken over
- * if its process is gone or it is older than `staleMs`. So `action` must take less than `staleMs`.
+ * Runs `action` while holding the lock file `path`, whose directory must exist. A lock is taken
+ * over if its process is gone or it is older than `staleMs`. So `action` must take less than
+ * `staleMs`.
  */
 export async function withFileLock<T>(
   path: string,

@@ -203,7 +203,7 @@ test('a feed on a real node continues after a restart and reports the gap', () =
       }
       assert.equal(heard, [1, 'dropped undefined', 2]);
     },
-    (folder) => `sqlite:${folder}/chasqui.db`,
+    (directory) => `sqlite:${directory}/chasqui.db`,
   ));
 
 test.run();

@@ -25,7 +25,7 @@ test('a parent that runs again gets the stored results, also after a restart of 
       assert.is(await jobs.request(children[2]!), 2);
       assert.is((await jobs.find('parent/1'))?.result, 1);
     },
-    (folder) => `sqlite:${folder}/chasqui.db`,
+    (directory) => `sqlite:${directory}/chasqui.db`,
   ));
 
 test('the result of a kept id goes to its own token, and to a new token only with consume', () =>

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startNode } from '../../../broker/main.ts';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';
@@ -11,7 +11,7 @@ export interface NodeUnderTest {
   readonly url: string;
   /** Refresh token of the local admin. */
   readonly adminToken: string;
-  /** Closes the node in order and starts it again, on the same folder and address. */
+  /** Closes the node in order and starts it again, on the same directory and address. */
   restart(whileDown?: () => Promise<void>): Promise<void>;
   /** Registers a user and returns an access token. */
   tokenOf(username: string): Promise<string>;
@@ -20,19 +20,19 @@ export interface NodeUnderTest {
 const password = 'correct horse';
 
 /**
- * A real node in this process, in an empty folder; in memory unless `store` names a place in the
- * folder.
+ * A real node in this process, in an empty directory; in memory unless `store` names a file in the
+ * directory.
  */
 export async function withNode(
   action: (node: NodeUnderTest) => Promise<void>,
-  store: (folder: string) => string = () => 'memory:',
+  store: (directory: string) => string = () => 'memory:',
 ): Promise<void> {
-  await withTemporaryFolder(async (folder) => {
+  await withTemporaryDirectory(async (directory) => {
     const start = (listen: string) =>
       startNode(
-        testNodeSettings(folder, {
+        testNodeSettings(directory, {
           node: 'a',
-          store: store(folder),
+          store: store(directory),
           listen: [listen],
           partitions: 8,
         }),
@@ -45,7 +45,7 @@ export async function withNode(
       node = await start(url);
     };
     try {
-      const adminToken = (await readFile(join(folder, 'admin.token'), 'utf8')).trim();
+      const adminToken = (await readFile(join(directory, 'admin.token'), 'utf8')).trim();
       await action({ url, adminToken, restart, tokenOf: (username) => tokenOf(url, username) });
     } finally {
       await node.close();
@@ -62,7 +62,7 @@ async function tokenOf(url: string, username: string): Promise<string> {
 /** A node, and a client of its admin. */
 export async function withNodeAndClient(
   action: (client: Chasqui, node: NodeUnderTest) => Promise<void>,
-  store?: (folder: string) => string,
+  store?: (directory: string) => string,
 ): Promise<void> {
   await withNode(async (node) => {
     await using client = await connect({ nodes: node.url, refreshToken: node.adminToken });

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Chasqui } from '../chasqui.ts';
@@ -192,8 +192,8 @@ test('however many nodes it is told of, a client uses a bounded number', async (
 });
 
 test('a context keeps what was learned of it: the next client lives without the node it was given', () =>
-  withTemporaryFolder((folder) =>
-    withEnvironment({ CHASQUI_CONFIG_DIR: folder }, () =>
+  withTemporaryDirectory((directory) =>
+    withEnvironment({ CHASQUI_CONFIG_DIR: directory }, () =>
       withCluster(3, serve, async (rig) => {
         const [first, ...others] = rig.nodes;
         const store = new ContextStore();

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../chasqui.ts';
 import type { ConnectOptions } from '../connect.ts';
@@ -41,8 +41,8 @@ const untilUsed = (client: Chasqui, node: ScriptedNode) => {
 };
 
 const withContexts = (body: (rig: ClusterRig, store: ContextStore) => Promise<void>) =>
-  withTemporaryFolder((folder) =>
-    withEnvironment({ CHASQUI_CONFIG_DIR: folder }, () =>
+  withTemporaryDirectory((directory) =>
+    withEnvironment({ CHASQUI_CONFIG_DIR: directory }, () =>
       withCluster(2, serve, (rig) => body(rig, new ContextStore())),
     ),
   );

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
@@ -48,8 +48,8 @@ async function connectAndCut(rig: ClusterRig): Promise<Chasqui> {
 }
 
 test('a client and its context keep the nodes that a cut-off node cannot reach', () =>
-  withTemporaryFolder((folder) =>
-    withEnvironment({ CHASQUI_CONFIG_DIR: folder }, () =>
+  withTemporaryDirectory((directory) =>
+    withEnvironment({ CHASQUI_CONFIG_DIR: directory }, () =>
       withCluster(3, serve, async (rig) => {
         const [first, ...others] = urlsOf(rig);
         const store = new ContextStore();

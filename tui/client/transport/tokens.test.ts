@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { loginDetails } from '../../../proto/error-catalogue.ts';
 import { userPaths } from '../../../proto/http/paths.ts';
 import type { Tokens } from '../../../proto/http/users.ts';
@@ -76,8 +76,8 @@ test('after a log-out and a new log-in elsewhere a client of the context goes on
     return 'body' in answer || one.path === userPaths.refresh ? answer : problem('invalid_token');
   };
   await withScriptedNode(script, (node) =>
-    withTemporaryFolder((folder) =>
-      withEnvironment({ CHASQUI_CONFIG_DIR: folder }, async () => {
+    withTemporaryDirectory((directory) =>
+      withEnvironment({ CHASQUI_CONFIG_DIR: directory }, async () => {
         const store = new ContextStore();
         const expiresAt = new Date(Date.now() + 900_000).toISOString();
         const saved = { nodes: [node.url], refreshToken: 'spent', expiresAt };

@@ -9,7 +9,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { withGateway } from '../test/with-gateway.ts';
 import { withNode } from '../test/with-node.ts';
 import { proxyFor } from './env-proxy.ts';
@@ -48,10 +48,10 @@ test('a client sends, acks and closes while timers are faked as Jest does it', (
   }));
 
 test('a client with its own CA also trusts NODE_EXTRA_CA_CERTS, even if its Node cannot list them', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const make = (name: string) =>
       makeDevCertificates({
-        folder: join(folder, name),
+        directory: join(directory, name),
         nodes: ['n'],
         hosts: ['127.0.0.1'],
         now: Date.now(),

@@ -6,7 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { ScriptedSockets } from '../test/scripted-sockets.ts';
@@ -59,9 +59,9 @@ test('an upgrade counts only if its answer is what RFC 6455 demands', async () =
 });
 
 test('a socket over TLS needs a known CA and the right host name', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const made = makeDevCertificates({
-      folder,
+      directory,
       nodes: ['n'],
       hosts: ['127.0.0.1'],
       now: Date.now(),

@@ -3,12 +3,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
 test('cert dev makes what is missing, says what is where, and changes nothing the second time', () =>
-  withTemporaryFolder(async (folder) => {
-    const out = join(folder, 'certs');
+  withTemporaryDirectory(async (directory) => {
+    const out = join(directory, 'certs');
     const command = [
       'cert',
       'dev',
@@ -43,8 +43,8 @@ test('cert dev makes what is missing, says what is where, and changes nothing th
   }));
 
 test('devices get certificates from a CA of their own, with the user as the common name', () =>
-  withTemporaryFolder(async (folder) => {
-    const command = ['cert', 'dev', '--devices', 'lamp1,ca', '--out', folder];
+  withTemporaryDirectory(async (directory) => {
+    const command = ['cert', 'dev', '--devices', 'lamp1,ca', '--out', directory];
     const [{ ca, deviceCa, devices }] = (await runCommandLine(command)).rows;
     const read = (file: string) => new X509Certificate(readFileSync(file));
     const lamp = read(devices[0].cert);
@@ -56,11 +56,11 @@ test('devices get certificates from a CA of their own, with the user as the comm
   }));
 
 test('for a person it is one line a file and a node', () =>
-  withTemporaryFolder(async (folder) => {
-    const { out } = await runCommandLine(['cert', 'dev', '--nodes', 'n1', '--out', folder], {
+  withTemporaryDirectory(async (directory) => {
+    const { out } = await runCommandLine(['cert', 'dev', '--nodes', 'n1', '--out', directory], {
       terminal: { stdout: true },
     });
-    assert.equal(out.replaceAll(folder, '.').trimEnd().split('\n'), [
+    assert.equal(out.replaceAll(directory, '.').trimEnd().split('\n'), [
       'authority   ./ca.pem',
       'node n1     ./node-n1.pem, ./node-n1.key.pem',
       'new         4 files',
@@ -70,15 +70,15 @@ test('for a person it is one line a file and a node', () =>
   }));
 
 test('the command that adds a host leads to a command that admits the devices', () =>
-  withTemporaryFolder(async (folder) => {
-    const first = await runCommandLine(['cert', 'dev', '--devices', 'lamp', '--out', folder]);
+  withTemporaryDirectory(async (directory) => {
+    const first = await runCommandLine(['cert', 'dev', '--devices', 'lamp', '--out', directory]);
     const second = await runCommandLine(first.rows[0].commands.addHost.split(' ').slice(1));
     assert.match(second.rows[0].commands.start, 'mqtts://127.0.0.1:8883 --mqtt-client-ca');
   }));
 
 test('--host takes the URL of --advertise, and the printed command advertises that host', () =>
-  withTemporaryFolder(async (folder) => {
-    const options = ['--nodes', 'n1', '--host', 'https://[fd00::1]:7470', '--out', folder];
+  withTemporaryDirectory(async (directory) => {
+    const options = ['--nodes', 'n1', '--host', 'https://[fd00::1]:7470', '--out', directory];
     const [{ nodes, commands }] = (await runCommandLine(['cert', 'dev', ...options])).rows;
     assert.ok(new X509Certificate(readFileSync(nodes[0].cert)).checkIP('fd00::1'));
     assert.match(commands.start, "--advertise 'https://[fd00::1]:7443'");
@@ -86,7 +86,7 @@ test('--host takes the URL of --advertise, and the printed command advertises th
   }));
 
 test('without names, or with one that no node or host can have, it says so and makes nothing', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     for (const [wrong, sentence] of [
       [[], /Name the nodes: --nodes n1,n2,n3/],
       [['--nodes', 'n1,'], /A node cannot be called ""/],
@@ -101,12 +101,12 @@ test('without names, or with one that no node or host can have, it says so and m
         'cert',
         'dev',
         '--out',
-        join(folder, 'certs'),
+        join(directory, 'certs'),
         ...wrong,
       ]);
       assert.is(exitCode, 2, err);
       assert.match(err, sentence);
-      assert.equal(readdirSync(folder), []);
+      assert.equal(readdirSync(directory), []);
     }
   }));
 

@@ -28,7 +28,7 @@ interface Made {
   readonly commands: NextCommands;
 }
 
-const defaultFolder = 'certs';
+const defaultDirectory = 'certs';
 const split = (names: string) => (names === '' ? [] : names.split(',').map((name) => name.trim()));
 const parseHost = (text: string) =>
   /^https?:\/\//.test(text) && URL.canParse(text) ? hostOf(text) : text;
@@ -45,7 +45,7 @@ export const dev = defineCommand({
   options: {
     nodes: text('names', 'Comma-separated node names'),
     devices: text('users', 'Users that MQTT devices log in as by certificate, separated by commas'),
-    out: text('dir', `Directory for the files; default ${defaultFolder}`),
+    out: text('dir', `Directory for the files; default ${defaultDirectory}`),
     host: repeated(
       'name',
       'A host name or address that clients connect to, or the URL of --advertise; nodes need none',
@@ -57,7 +57,9 @@ export const dev = defineCommand({
   ],
   client: false,
   view: () => textView(madeText),
-  async run({ options: { nodes = '', devices = '', out = defaultFolder, host } }): Promise<Made> {
+  async run({
+    options: { nodes = '', devices = '', out = defaultDirectory, host },
+  }): Promise<Made> {
     if (nodes + devices === '') {
       throw usageError('Name the nodes: --nodes n1,n2,n3. Or name users: --devices lamp1.');
     }
@@ -66,7 +68,7 @@ export const dev = defineCommand({
     const { makeDevCertificates } = await import('../../../broker/offline/dev-certificates.ts');
     try {
       const made = makeDevCertificates({
-        folder: out,
+        directory: out,
         nodes: split(nodes),
         devices: split(devices),
         hosts,
@@ -91,7 +93,7 @@ export const dev = defineCommand({
         devices: [...made.devices].map(([name, pair]) => ({ name, ...pair })),
         commands: nextCommands({
           ...made,
-          folder: out,
+          directory: out,
           nodes: files,
           devices: split(devices),
           hosts,

@@ -4,7 +4,7 @@ import { writeCommand } from '../../text/command-line.ts';
 import { nodesMax } from '../up/cluster/plan-cluster.ts';
 
 interface Certificates {
-  readonly folder: string;
+  readonly directory: string;
   readonly ca: string;
   readonly deviceCa: string | undefined;
   readonly nodes: readonly { readonly name: string; readonly cert: string; readonly key: string }[];
@@ -57,9 +57,9 @@ export function nextCommands(certificates: Certificates): NextCommands {
   return { start: writeCommand({}, 'up', [], options), connect: writeCommand({ url, ca }, 'ui') };
 }
 
-function addHostCommand({ folder, nodes, devices, hosts }: Certificates): string {
+function addHostCommand({ directory, nodes, devices, hosts }: Certificates): string {
   const names = nodes.map(({ name }) => name).join() || 'n1';
-  const options = ['--nodes', names, '--host', hosts[0] ?? '127.0.0.1', '--out', folder];
+  const options = ['--nodes', names, '--host', hosts[0] ?? '127.0.0.1', '--out', directory];
   if (devices.length > 0) {
     options.push('--devices', devices.join());
   }

@@ -16,9 +16,9 @@ const replace = 'cluster replace-key --yes';
 
 test('only a logged-in admin who confirms replaces the key, and only at feature level 5', () =>
   withCommands(
-    async ({ run, folder }) => {
+    async ({ run, directory }) => {
       assert.match((await run(replace)).err, 'Only an admin may do this.');
-      await run(`login --data ${folder}/data`);
+      await run(`login --data ${directory}/data`);
       const { token } = (await run('token create all --admin --publish --consume')).rows[0];
       assert.match((await run(`${replace} --token ${token}`)).err, 'No token may do this');
       assert.match((await run('cluster replace-key')).err, 'needs --yes');
@@ -28,26 +28,26 @@ test('only a logged-in admin who confirms replaces the key, and only at feature 
     { maxFeatureLevel: 4 },
   ));
 
-test('the command says what has ended, and the admin logs in through the data folder again, twice', () =>
-  withCommands(async ({ run, folder }) => {
+test('the command says what has ended, and the admin logs in through the data directory again, twice', () =>
+  withCommands(async ({ run, directory }) => {
     await run('token create shop --publish');
     await run('token create sensor --publish --short');
-    await run(`login --data ${folder}/data`);
+    await run(`login --data ${directory}/data`);
     const { out } = await run(replace, { terminal: { stdout: true } });
     assert.match(out, /log in again.*token create:\n {2}shop of ana .*1 short token\./s);
     assert.match((await run('whoami --context bob')).err, 'login');
-    assert.is((await run(`login --data ${folder}/data`)).exitCode, 0);
+    assert.is((await run(`login --data ${directory}/data`)).exitCode, 0);
     assert.equal((await run(replace)).rows[0].endedTokens, []);
-    await run(`login --data ${folder}/data`);
+    await run(`login --data ${directory}/data`);
     const { rows } = await run('cluster events');
     assert.is(rows.filter(({ code }) => code === 'signing_key_replaced').length, 2);
   }));
 
 test('a new key stops the schedules and webhooks of signed tokens, but not those of short tokens or logins', () =>
   withCommands(
-    async ({ run, folder, url }) => {
+    async ({ run, directory, url }) => {
       const secret = `whsec_${randomBytes(32).toString('base64')}`;
-      const logIn = `login --data ${folder}/data`;
+      const logIn = `login --data ${directory}/data`;
       await run(logIn);
       const withToken = async (options: string) =>
         ` --token ${(await run(`token create ${options} --admin --publish --consume`)).rows[0].token}`;
@@ -72,15 +72,15 @@ test('a new key stops the schedules and webhooks of signed tokens, but not those
     { webhookAllow: ['127.0.0.1'] },
   ));
 
-test('a login through the data folder waits for the new admin.token', () =>
-  withCommands(async ({ run, folder, url }) => {
-    const file = join(folder, 'data', 'admin.token');
+test('a login through the data directory waits for the new admin.token', () =>
+  withCommands(async ({ run, directory, url }) => {
+    const file = join(directory, 'data', 'admin.token');
     const old = readFileSync(file, 'utf8');
-    await run(`${replace} --url ${url} --token ${await adminToken(url, join(folder, 'data'))}`);
+    await run(`${replace} --url ${url} --token ${await adminToken(url, join(directory, 'data'))}`);
     await waitUntil('the file is new', () => readFileSync(file, 'utf8') !== old);
     const renewed = readFileSync(file, 'utf8');
     writeFileSync(file, old);
-    const { ended } = startCommandLine(`login --data ${folder}/data --context owner`);
+    const { ended } = startCommandLine(`login --data ${directory}/data --context owner`);
     await waitUntil(
       'the old token is tried',
       async () => (await new ContextStore().read()).contexts.owner,
@@ -91,7 +91,7 @@ test('a login through the data folder waits for the new admin.token', () =>
 
 test('streams, MQTT connections, leases and unfinished requests of signed tokens end, and the others go on', () =>
   withCommands(
-    async ({ run, folder, url, addresses }) => {
+    async ({ run, directory, url, addresses }) => {
       await run('queue create q');
       await run('queue send q 1');
       const create = async (words: string): Promise<string> =>
@@ -118,7 +118,7 @@ test('streams, MQTT connections, leases and unfinished requests of signed tokens
       });
       await once(unfinished, 'continue');
 
-      await run(`login --data ${folder}/data`);
+      await run(`login --data ${directory}/data`);
       await run(replace);
 
       const [answer] = await once(unfinished.end('{"messages":[{"payload":2}]}'), 'response');
@@ -128,7 +128,7 @@ test('streams, MQTT connections, leases and unfinished requests of signed tokens
       for (const one of devices) {
         await one.ping().then(() => one.disconnect());
       }
-      await run(`login --data ${folder}/data`);
+      await run(`login --data ${directory}/data`);
       await waitUntil(
         'the lease ends',
         async () => (await run('queue receive q')).rows.length === 1,

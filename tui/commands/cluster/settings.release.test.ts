@@ -6,7 +6,7 @@ import { withNodeAndClient } from '../../client/test/with-node.ts';
 import { password, withCommands } from '../test/with-commands.ts';
 
 test('an admin closes the broker, sees what stays public, and grants a prefix', () =>
-  withCommands(async ({ run, folder }) => {
+  withCommands(async ({ run, directory }) => {
     await run('queue create old');
     const history = { historyMs: 3_600_000, historyBytes: 2 ** 26 };
     const defaults = { closed: false, dropsAbsentQos0: false, ...history, copies: 1, minInSync: 1 };
@@ -16,7 +16,7 @@ test('an admin closes the broker, sees what stays public, and grants a prefix', 
       (await run('cluster settings --copies 3 --yes')).err,
       /^[^\n]*Only an admin may do this/,
     );
-    await run(`login --data ${folder}/data`);
+    await run(`login --data ${directory}/data`);
     assert.is((await run('cluster settings --closed ja')).exitCode, 2);
     assert.match((await run('cluster settings --history 5s')).err, 'From 1m to 30d, not 5s.');
     assert.match(

@@ -2,15 +2,15 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { connect } from '../../client/client.ts';
 import { ContextStore } from '../../client/contexts/context-store.ts';
 import { runCommandLine, runUntilError, withCommands } from '../test/with-commands.ts';
 
 test('a context remembers its CA, also for --url, --ca adds to it, and an unknown CA is refused', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const made = makeDevCertificates({
-      folder,
+      directory,
       nodes: ['n1'],
       hosts: ['127.0.0.1'],
       now: Date.now(),
@@ -18,7 +18,7 @@ test('a context remembers its CA, also for --url, --ca adds to it, and an unknow
     process.env.CHASQUI_CA = made.ca;
     const tls = { ...made.nodes.get('n1')!, ca: made.ca };
     await withCommands(
-      async ({ url, folder: home, run }) => {
+      async ({ url, directory: home, run }) => {
         delete process.env.CHASQUI_CA;
         assert.match(url, /^https:/);
         assert.is((await run('queue create orders')).exitCode, 0);

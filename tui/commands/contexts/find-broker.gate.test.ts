@@ -49,8 +49,8 @@ function certificateFor(host: string, from: number) {
 }
 
 test('a CA is read as people name and save it, and only its certificates are kept', () =>
-  withTlsCommands(async ({ url, folder, run }) => {
-    const pem = readFileSync(join(folder, 'ca.pem'), 'utf8');
+  withTlsCommands(async ({ url, directory, run }) => {
+    const pem = readFileSync(join(directory, 'ca.pem'), 'utf8');
     const files = {
       'my ca.pem': pem + certificateFor('n1', 0).key,
       'ca.cer': new X509Certificate(pem).raw,
@@ -58,20 +58,20 @@ test('a CA is read as people name and save it, and only its certificates are kep
       'mail.txt': `Here it is:\n${pem.replace(/^/gm, '    ')}`,
     };
     for (const [name, content] of Object.entries(files)) {
-      writeFileSync(join(folder, name), content);
+      writeFileSync(join(directory, name), content);
     }
 
     for (const typed of [
       ...Object.keys(files).map((name) => `~/${name}`),
-      ` '${folder}/my ca.pem' `,
+      ` '${directory}/my ca.pem' `,
       '~/my\\ ca.pem',
-      relative('.', join(folder, 'ca.pem')),
+      relative('.', join(directory, 'ca.pem')),
       pem.replaceAll('\n', ' '),
     ]) {
       assert.is((await find({ url, ca: typed })).target.ca, pem, typed);
     }
-    assert.match(await refusalOf({ url, ca: '~/no.pem' }), `there is no file ${folder}/no.pem.`);
-    assert.match(await refusalOf({ url, ca: folder }), /^ca: .* is not a file/);
+    assert.match(await refusalOf({ url, ca: '~/no.pem' }), `there is no file ${directory}/no.pem.`);
+    assert.match(await refusalOf({ url, ca: directory }), /^ca: .* is not a file/);
 
     await run(`login ana --password-stdin --url ${url} --ca=${ca} --context work`, {
       stdin: password,
@@ -82,9 +82,9 @@ test('a CA is read as people name and save it, and only its certificates are kep
   }));
 
 test('each fault of a certificate is told at the field that fixes it, and by commands', () =>
-  withTlsCommands(async ({ url, folder }) => {
+  withTlsCommands(async ({ url, directory }) => {
     const other = makeDevCertificates({
-      folder: join(folder, 'other'),
+      directory: join(directory, 'other'),
       nodes: [],
       now: Date.now(),
     });

@@ -16,7 +16,7 @@ const terminal = { terminal: { stdout: true } };
 const asAdmin = (body: (rig: CommandRig) => Promise<void>) =>
   withCommands(
     async (rig) => {
-      await rig.run(`login --data ${join(rig.folder, 'data')}`);
+      await rig.run(`login --data ${join(rig.directory, 'data')}`);
       await body(rig);
     },
     {
@@ -57,8 +57,8 @@ test('an export as YAML or JSON rebuilds the broker elsewhere, without the thing
 });
 
 test('diff and a dry run change nothing, and a refusal of the node names its line', () =>
-  asAdmin(async ({ run, folder }) => {
-    const file = join(folder, 'broker.yaml');
+  asAdmin(async ({ run, directory }) => {
+    const file = join(directory, 'broker.yaml');
     await run('queue create jobs --max-attempts 9');
     await run('queue create old');
     writeFileSync(

@@ -22,13 +22,13 @@ interface Rig extends CommandRig {
 const withAdmin = (body: (rig: Rig) => Promise<void>, settings: Partial<NodeSettings> = {}) =>
   withCommands(
     async (rig) => {
-      await rig.run(`login --data ${join(rig.folder, 'data')}`);
+      await rig.run(`login --data ${join(rig.directory, 'data')}`);
       const apply: Rig['apply'] = (files, ...options) => {
         for (const [name, content] of Object.entries(files)) {
-          mkdirSync(dirname(join(rig.folder, name)), { recursive: true });
-          writeFileSync(join(rig.folder, name), content);
+          mkdirSync(dirname(join(rig.directory, name)), { recursive: true });
+          writeFileSync(join(rig.directory, name), content);
         }
-        return rig.run(['defs', 'apply', join(rig.folder, Object.keys(files)[0]!), ...options]);
+        return rig.run(['defs', 'apply', join(rig.directory, Object.keys(files)[0]!), ...options]);
       };
       const logIn: Rig['logIn'] = async (username, secret) => {
         const client = await new PacketClient(rig.addresses[1]!).connect({
@@ -148,9 +148,9 @@ test("a listener's own setting decides whether anonymous clients get a user", ()
     assert.equal(await usersOf('listener 1883\nlistener_allow_anonymous true'), ['mqtt-anonymous']);
   }));
 
-test("a copied folder is never mixed up with this machine's, and the plan lists the files that were read", () =>
-  withAdmin(async ({ apply, folder }) => {
-    const local = join(folder, 'etc/conf.d');
+test("a copied directory is never mixed up with this machine's, and the plan lists the files that were read", () =>
+  withAdmin(async ({ apply, directory }) => {
+    const local = join(directory, 'etc/conf.d');
     const copy = { 'copy/mosquitto.conf': `include_dir ${local}/` };
     const alone = await apply({ ...copy, 'etc/conf.d/README': '' }, '--dry-run');
     assert.equal(namesOf(alone, 'grant'), []);

@@ -21,13 +21,13 @@ export interface MosquittoFiles {
   readonly start: string;
   /** Undefined if only an ACL file was given. */
   readonly settings?: readonly MosquittoSetting[];
-  /** The files and folders that were read. Undefined if only an ACL file was given. */
+  /** The files and directories that were read. Undefined if only an ACL file was given. */
   readonly paths?: readonly string[];
   /**
-   * An `include_dir` outside the folder of `mosquitto.conf`. If that file is a copy, it may be the
-   * wrong machine's.
+   * An `include_dir` outside the directory of `mosquitto.conf`. If that file is a copy, it may be
+   * the wrong machine's.
    */
-  readonly foreignFolder?: MosquittoSetting | undefined;
+  readonly foreignDirectory?: MosquittoSetting | undefined;
   readonly acl?: readonly MosquittoLine[] | undefined;
   readonly passwords?: readonly MosquittoLine[] | undefined;
 }
@@ -70,18 +70,18 @@ export async function readMosquitto(
   }
   const settings: MosquittoSetting[] = [];
   const paths = [file];
-  let foreignFolder: MosquittoSetting | undefined;
+  let foreignDirectory: MosquittoSetting | undefined;
   for (const setting of settingsOf(file, text)) {
     if (setting.key !== 'include_dir') {
       settings.push(setting);
       continue;
     }
-    const folder = locate(setting, file);
-    const included = filesIn(folder, setting);
-    if (!isInside(dirname(file), folder)) {
-      foreignFolder ??= setting;
+    const directory = locate(setting, file);
+    const included = filesIn(directory, setting);
+    if (!isInside(dirname(file), directory)) {
+      foreignDirectory ??= setting;
     }
-    paths.push(join(folder, sep), ...included);
+    paths.push(join(directory, sep), ...included);
     for (const other of included) {
       settings.push(...settingsOf(other, await read(other)));
     }
@@ -104,7 +104,7 @@ export async function readMosquitto(
     start,
     settings,
     paths,
-    foreignFolder,
+    foreignDirectory,
     acl,
     passwords: await linesNamedBy('password_file'),
   };
@@ -124,7 +124,7 @@ function settingsOf(file: string, text: string): MosquittoSetting[] {
 
 /**
  * Finds the path that a setting names. A relative one is tried beside `mosquitto.conf`, then in the
- * working folder. Last come the ends of the path beside `mosquitto.conf`, for the paths of a
+ * working directory. Last come the ends of the path beside `mosquitto.conf`, for the paths of a
  * container or another machine.
  */
 function locate({ key, value, at }: MosquittoSetting, conf: string): string {
@@ -151,15 +151,15 @@ function locate({ key, value, at }: MosquittoSetting, conf: string): string {
   throw invalid(at, `${key} can mean this machine's ${found}, or its copy ${copy}. ${wayOut}`);
 }
 
-const isInside = (folder: string, path: string) =>
-  join(resolve(path), sep).startsWith(join(resolve(folder), sep));
+const isInside = (directory: string, path: string) =>
+  join(resolve(path), sep).startsWith(join(resolve(directory), sep));
 
-function filesIn(folder: string, setting: MosquittoSetting): string[] {
+function filesIn(directory: string, setting: MosquittoSetting): string[] {
   try {
-    const names = readdirSync(folder).filter((name) => name.endsWith('.conf'));
+    const names = readdirSync(directory).filter((name) => name.endsWith('.conf'));
     return names
       .sort(new Intl.Collator('en', { caseFirst: 'upper' }).compare)
-      .map((name) => join(folder, name));
+      .map((name) => join(directory, name));
   } catch (error) {
     throw invalid(setting.at, (error as Error).message);
   }

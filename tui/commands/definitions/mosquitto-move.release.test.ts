@@ -1,4 +1,4 @@
-// Follows "Moving from Mosquitto" in docs/coming-from.md. Only its ports and the folder of
+// Follows "Moving from Mosquitto" in docs/coming-from.md. Only its ports and the directory of
 // Mosquitto are replaced.
 import { exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -28,27 +28,27 @@ const connect = (url: string, username: string, password: string) =>
 /**
  * Writes the files of a Mosquitto with the users `ana` and `lamp`. Their hashes are of both kinds.
  */
-async function writeMosquitto(folder: string, port: number): Promise<void> {
+async function writeMosquitto(directory: string, port: number): Promise<void> {
   const main = [`user ${userInfo().username}`, 'persistence true', 'include_dir conf.d', ''];
-  mkdirSync(join(folder, 'conf.d'));
-  writeFileSync(join(folder, 'mosquitto.conf'), main.join('\n'));
+  mkdirSync(join(directory, 'conf.d'));
+  writeFileSync(join(directory, 'mosquitto.conf'), main.join('\n'));
   writeFileSync(
-    join(folder, 'conf.d/own.conf'),
+    join(directory, 'conf.d/own.conf'),
     `listener ${port} 127.0.0.1\npassword_file passwd\nacl_file acl\n`,
   );
   writeFileSync(
-    join(folder, 'acl'),
+    join(directory, 'acl'),
     'pattern readwrite shop/%u/#\nuser ana\ntopic readwrite shop/#\n',
   );
   await shell(
     'mosquitto_passwd -H sha512 -c -b passwd ana old-password && mosquitto_passwd -b passwd lamp mqtt',
-    folder,
+    directory,
   );
 }
 
-/** Runs Mosquitto in `folder` until the result is disposed. It saves its messages then. */
-async function startMosquitto(folder: string, url: string) {
-  const child = spawn('/usr/sbin/mosquitto', ['-c', 'mosquitto.conf'], { cwd: folder });
+/** Runs Mosquitto in `directory` until the result is disposed. It saves its messages then. */
+async function startMosquitto(directory: string, url: string) {
+  const child = spawn('/usr/sbin/mosquitto', ['-c', 'mosquitto.conf'], { cwd: directory });
   const ended = once(child, 'exit');
   let output = '';
   child.stderr.on('data', (bytes) => {
@@ -65,17 +65,17 @@ async function startMosquitto(folder: string, url: string) {
   };
 }
 
-async function move({ run, folder, addresses }: CommandRig): Promise<void> {
+async function move({ run, directory, addresses }: CommandRig): Promise<void> {
   const [port] = await freePorts(1);
   const oldUrl = `mqtt://127.0.0.1:${port}`;
   const newUrl = addresses[1]!;
   const page = /\n#+ Moving from Mosquitto\n(.+?)(?:\n## |$)/s
     .exec(readFileSync('docs/coming-from.md', 'utf8'))![1]!
     .replace(/188[34]/g, (found) => new URL(found === '1883' ? oldUrl : newUrl).port)
-    .replaceAll('/etc/mosquitto', folder);
-  await writeMosquitto(folder, port!);
+    .replaceAll('/etc/mosquitto', directory);
+  await writeMosquitto(directory, port!);
   {
-    await using old = await startMosquitto(folder, oldUrl);
+    await using old = await startMosquitto(directory, oldUrl);
     old.ana.send(
       ...numbers(2_000).map((n) =>
         old.ana.message(`shop/item${n}/config`, n, { retain: true, qos: 0 }),
@@ -83,7 +83,7 @@ async function move({ run, folder, addresses }: CommandRig): Promise<void> {
     );
     await old.ana.ping();
   }
-  await run(`login --data ${join(folder, 'data')}`);
+  await run(`login --data ${join(directory, 'data')}`);
   for (const command of page.match(/(?<=^ {4}chasqui ).+/gm)!) {
     const asks = command.startsWith('user create') ? ' --password-stdin' : '';
     const { exitCode, err } = await run(command.replaceAll("'", '') + asks, {
@@ -91,10 +91,10 @@ async function move({ run, folder, addresses }: CommandRig): Promise<void> {
     });
     assert.is(exitCode, 0, `${command}: ${err}`);
   }
-  appendFileSync(join(folder, 'mosquitto.conf'), /```conf\n([^`]+)/.exec(page)![1]!);
-  await using bridged = await startMosquitto(folder, oldUrl);
+  appendFileSync(join(directory, 'mosquitto.conf'), /```conf\n([^`]+)/.exec(page)![1]!);
+  await using bridged = await startMosquitto(directory, oldUrl);
   const counts = () =>
-    Promise.all(page.match(/(?<=^ {4})mosquitto_sub .+/gm)!.map((line) => shell(line, folder)));
+    Promise.all(page.match(/(?<=^ {4})mosquitto_sub .+/gm)!.map((line) => shell(line, directory)));
   await waitUntil(
     'the bridge has copied all',
     async () => (await run('topic info shop')).rows[0].retained === 2_000,

@@ -97,8 +97,8 @@ async function playInMosquitto(): Promise<string[]> {
     'acl_file acl',
     `user ${userInfo().username}`,
   ];
-  copyFileSync(aclFile, join(servers.folder, 'acl'));
-  writeFileSync(join(servers.folder, 'mosquitto.conf'), `${settings.join('\n')}\n`);
+  copyFileSync(aclFile, join(servers.directory, 'acl'));
+  writeFileSync(join(servers.directory, 'mosquitto.conf'), `${settings.join('\n')}\n`);
   await servers.run('mosquitto', ['-c', 'mosquitto.conf'], ' running');
   return await play(`mqtt://127.0.0.1:${port}`);
 }
@@ -110,8 +110,8 @@ test('with an imported ACL file, the same clients write and read the same messag
       !expected.includes('bob writes home'),
   );
   await withCommands(
-    async ({ run, folder, addresses }) => {
-      await run(`login --data ${join(folder, 'data')}`);
+    async ({ run, directory, addresses }) => {
+      await run(`login --data ${join(directory, 'data')}`);
       const { exitCode, err } = await run(`defs apply ${aclFile}`);
       assert.is(exitCode, 0, err);
       for (const user of ['door', 'panel']) {

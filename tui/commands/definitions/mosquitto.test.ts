@@ -108,8 +108,8 @@ test('YAML whose text looks like an ACL line is not an ACL file', () => {
 
 test('an ACL file keeps the options of existing users and topics, and its grants survive an export and a prune', () =>
   withCommands(
-    async ({ run, folder }) => {
-      await run(`login --data ${join(folder, 'data')}`);
+    async ({ run, directory }) => {
+      await run(`login --data ${join(directory, 'data')}`);
       await run('topic create home --retention 300d --private yes');
       await run('defs apply -', { stdin: 'users: [{ name: door, disabled: true }]' });
       const command = 'defs apply tui/commands/definitions/test/mosquitto.acl';
@@ -146,10 +146,10 @@ test('an ACL file keeps the options of existing users and topics, and its grants
 
 test("an export keeps an owner's grant limited to that owner, also when its rights change", () =>
   withCommands(
-    async ({ run, folder }) => {
+    async ({ run, directory }) => {
       await run('topic create fleet --private yes');
       await run('grant add bob fleet/%u/# --publish');
-      await run(`login --data ${join(folder, 'data')}`);
+      await run(`login --data ${join(directory, 'data')}`);
       const exported = async () => (await run('defs export --json')).rows[0].grants;
       const apply = (grants: object[], more = '') =>
         run(`defs apply -${more}`, { stdin: JSON.stringify({ grants }) });

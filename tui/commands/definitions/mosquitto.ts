@@ -71,7 +71,8 @@ class MosquittoConversion extends Conversion {
     super();
     this.#files = files;
     this.#doubt =
-      unknownAccessSetting(files.settings ?? []) ?? (files.acl ? undefined : files.foreignFolder);
+      unknownAccessSetting(files.settings ?? []) ??
+      (files.acl ? undefined : files.foreignDirectory);
     if (files.paths) {
       this.skip('files', 'read', files.start, files.paths.join(', '));
     }

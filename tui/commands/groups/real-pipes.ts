@@ -44,19 +44,19 @@ export class RealPipes {
   }
 
   #makeIn(place: string): void {
-    const folder = mkdtempSync(join(place, 'chasqui-work-'));
+    const directory = mkdtempSync(join(place, 'chasqui-work-'));
     try {
       const names = Array.from({ length: pipesAtOnce }, (_, index) => String(index));
       const env = { PATH: `/usr/bin:/bin:${process.env.PATH}` };
-      execFileSync('mkfifo', names, { cwd: folder, env, stdio: 'ignore' });
+      execFileSync('mkfifo', names, { cwd: directory, env, stdio: 'ignore' });
 
-      for (const path of names.map((name) => join(folder, name))) {
+      for (const path of names.map((name) => join(directory, name))) {
         const reading = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
         const writing = openSync(path, constants.O_WRONLY);
         this.#spare.push({ reading, writing });
       }
     } finally {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   }
 }

@@ -69,7 +69,7 @@ test('a program works on a subscription, too, and is told the address', () =>
 test('exit code 75 counts no attempt; the last attempt of another one makes a dead letter that keeps the reason', () =>
   withCommands(async (rig) => {
     await fill(rig, '1');
-    const runs = join(rig.folder, 'runs');
+    const runs = join(rig.directory, 'runs');
     const script = `echo x >> '${runs}'; [ "$(wc -l < '${runs}')" -gt 2 ] && exit 3; exit 75`;
     const { ended, err } = work('--count', '5', '--', 'sh', '-c', script);
     assert.is(await ended, 0, err());
@@ -132,7 +132,7 @@ test('each program can open /dev/stderr by its path, and its exception is still 
 test('with concurrency programs run at the same time', () =>
   withCommands(async (rig) => {
     await fill(rig, '1', '2');
-    const both = join(rig.folder, 'both');
+    const both = join(rig.directory, 'both');
     // Each program waits for the other, so they finish only if they run concurrently.
     const script = `echo x >> '${both}'; while [ "$(wc -l < '${both}')" -lt 2 ]; do :; done`;
     const { ended, err } = work('--count', '2', '--concurrency', '2', '--', 'sh', '-c', script);
@@ -163,8 +163,8 @@ function waitingProgram(rig: CommandRig): {
   readonly pidFile: string;
   readonly go: () => void;
 } {
-  const pidFile = join(rig.folder, 'pid');
-  const goFile = join(rig.folder, 'go');
+  const pidFile = join(rig.directory, 'pid');
+  const goFile = join(rig.directory, 'go');
   const script = `echo $$ > '${pidFile}.new'; mv '${pidFile}.new' '${pidFile}'; while [ ! -e '${goFile}' ]; do sleep 0.05; done`;
   return { args: ['--', 'sh', '-c', script], pidFile, go: () => writeFileSync(goFile, '') };
 }

@@ -12,7 +12,7 @@ const withFile = (
   body: (rig: CommandRig & { file: string; ready(): Promise<number> }) => Promise<void>,
 ) =>
   withCommands(async (rig) => {
-    const file = join(rig.folder, 'lines');
+    const file = join(rig.directory, 'lines');
     await writeFile(file, content);
     await rig.run('queue create q');
     const ready = async () => (await rig.run('queue info q')).rows[0].counts.ready;

@@ -11,8 +11,8 @@ const line = (fields: object): string => `${JSON.stringify({ contentType: json, 
 const numbered = (count: number): string =>
   Array.from({ length: count }, (_, payload) => line({ payload })).join('');
 
-function sendFile({ folder, run }: CommandRig, command: string, content: string | Buffer) {
-  const file = join(folder, 'saved.ndjson');
+function sendFile({ directory, run }: CommandRig, command: string, content: string | Buffer) {
+  const file = join(directory, 'saved.ndjson');
   writeFileSync(file, content);
   return run([...command.split(' '), '--saved', file]);
 }

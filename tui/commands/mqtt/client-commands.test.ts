@@ -26,8 +26,8 @@ const connect = ({ addresses }: CommandRig, username: string, clientId: string, 
 
 test('users manage their own clients, and an admin chooses between users who have the same client id', () =>
   withCommands(async (rig) => {
-    const { run, url, folder } = rig;
-    const asAdmin = `--url ${url} --token ${await adminToken(url, join(folder, 'data'))}`;
+    const { run, url, directory } = rig;
+    const asAdmin = `--url ${url} --token ${await adminToken(url, join(directory, 'data'))}`;
     await connect(rig, 'ana', 'lamp');
     const ofBob = await connect(rig, 'bob', 'lamp');
     const names = async (options: string) =>

@@ -22,12 +22,12 @@ async function lines(source: PayloadSource): Promise<string[]> {
 }
 
 async function withFile(content: string, use: (file: string) => Promise<void>): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'chasqui-payload-'));
+  const directory = await mkdtemp(join(tmpdir(), 'chasqui-payload-'));
   try {
-    await writeFile(join(folder, 'payload'), content);
-    await use(join(folder, 'payload'));
+    await writeFile(join(directory, 'payload'), content);
+    await use(join(directory, 'payload'));
   } finally {
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   }
 }
 

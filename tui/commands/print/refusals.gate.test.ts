@@ -53,9 +53,9 @@ test('why offers a repair only to a user who may run it', () =>
   }));
 
 test('no error repeats a secret from a wrong option, address or header', () =>
-  withCommands(async ({ run, url, folder }) => {
+  withCommands(async ({ run, url, directory }) => {
     const host = new URL(url).host;
-    const serve = `serve --data ${join(folder, 'other')} --log-level silent`;
+    const serve = `serve --data ${join(directory, 'other')} --log-level silent`;
     const commands = [
       `queue ls --url http://ana:s3cret@${host}`,
       `queue ls --url http://ana:s3cret,more@${host}`,

@@ -148,8 +148,8 @@ test('moving stops when the token that set the option is deleted', () =>
   }));
 
 test('a definitions file may list targets last and reverse a chain, but has no cycle', () =>
-  withCommands(async ({ run, folder }) => {
-    const file = join(folder, 'defs.json');
+  withCommands(async ({ run, directory }) => {
+    const file = join(directory, 'defs.json');
     const define = (targets: Record<string, string>) => {
       const queues = Object.entries(targets).map(([name, deadTo]) => ({
         name,

@@ -282,8 +282,8 @@ test('redrive and resend warn before they repeat a job whose id was since acked 
 
 test('queue why says that the size of the history has ended kept ids, and only for their queue', () =>
   withQueues(
-    async ({ run, ana, folder }) => {
-      await run(`login --data ${folder}/data --context admin`);
+    async ({ run, ana, directory }) => {
+      await run(`login --data ${directory}/data --context admin`);
       await run('cluster settings --history-bytes 8MiB --context admin');
       await run('context use ana');
       await run('queue create idle --dedup-until end --keep-acked-ids');

@@ -3,13 +3,13 @@ import { join, resolve } from 'node:path';
 import { usageError } from '../command-error.ts';
 
 export interface StorePlace {
-  /** The node's data folder. */
+  /** The node's data directory. */
   readonly data: string;
   /** URL of the database in which the node stores its data. */
   readonly store: string;
 }
 
-/** Files that show that a data folder holds the data of a single node or a local cluster. */
+/** Files that show that a data directory holds the data of a single node or a local cluster. */
 const storeFiles = ['chasqui.db', 'store.json', join('n1', 'chasqui.db')];
 
 /**

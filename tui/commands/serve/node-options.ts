@@ -80,7 +80,7 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
 
 /**
  * Builds a node's settings. Options override variables, which override defaults. With `localAdmin`,
- * the node keeps an admin token in its data folder.
+ * the node keeps an admin token in its data directory.
  * @throws CommandError `usage`
  */
 export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean): NodeSettings {
@@ -161,7 +161,7 @@ function tlsOf({ tlsCert: cert, tlsKey: key, tlsCa: ca }: NodeOptions): Pick<Nod
   throw usageError('--tls-cert and --tls-key belong together.');
 }
 
-/** The data folder and store that a node would use with these options. */
+/** The data directory and store that a node would use with these options. */
 export function storePlace(typed: StoreOptions, env: Env): StorePlace {
   const { data, store } = placeOf(typed, env, fromHome);
   return { data, store: withStoreCa(store, env) };
@@ -169,8 +169,8 @@ export function storePlace(typed: StoreOptions, env: Env): StorePlace {
 
 /**
  * Locates the store for a `storage` command, as `serve` would.
- * @throws CommandError `usage` if the settings name no store, and the node of the data folder uses
- * another one
+ * @throws CommandError `usage` if the settings name no store, and the node of the data directory
+ * uses another one
  */
 export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<StorePlace> {
   const env = nodeVariables(typed, shellEnv);
@@ -185,7 +185,7 @@ export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<S
 }
 
 /**
- * Refuses a store that the running node of the data folder does not use.
+ * Refuses a store that the running node of the data directory does not use.
  * @throws CommandError `data_in_use`
  */
 export async function refuseOtherStore({ store, data }: StorePlace): Promise<void> {

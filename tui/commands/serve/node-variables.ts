@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { adminPasswordVariable } from '../../../proto/node-settings.ts';
 import { invalidLineOf, notText, textOf } from '../../../proto/text/text-file.ts';
-import { configFolder } from '../../client/internal.ts';
+import { configDirectory } from '../../client/internal.ts';
 import { usageError } from '../command-error.ts';
 import { parseSettings, type Setting } from './parse-settings.ts';
 
@@ -48,7 +48,7 @@ const critical = [
   adminPasswordVariable,
 ];
 
-/** Replaces `~` at the start of a path by the home folder. */
+/** Replaces `~` at the start of a path by the home directory. */
 export function fromHome(path: string, env: Env): string {
   return path === '~' || path.startsWith('~/') ? join(env.HOME || homedir(), path.slice(1)) : path;
 }
@@ -57,7 +57,7 @@ export function fromHome(path: string, env: Env): string {
 export const noFile = 'none';
 
 /**
- * Reads the named settings file, or else `node.env` in the config folder if it exists. @throws
+ * Reads the named settings file, or else `node.env` in the config directory if it exists. @throws
  * CommandError `usage`
  */
 export function readConfigFile(
@@ -69,7 +69,7 @@ export function readConfigFile(
   if (named === noFile) {
     return undefined;
   }
-  const path = named === undefined ? join(configFolder(env), 'node.env') : fromHome(named, env);
+  const path = named === undefined ? join(configDirectory(env), 'node.env') : fromHome(named, env);
   const text = readText(path, named !== undefined);
   if (text === undefined) {
     return undefined;
@@ -90,7 +90,7 @@ export function readConfigFile(
 }
 
 /**
- * Refuses a data folder, store URL or secret in a settings file if a "#" in it may start a
+ * Refuses a data directory, store URL or secret in a settings file if a "#" in it may start a
  * comment. A shell would drop such a comment, but systemd keeps it in the value.
  */
 function refuseAmbiguous({ name, line, beforeComment, hasBareHash }: Setting, path: string): void {

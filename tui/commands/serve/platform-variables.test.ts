@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { serveSettings } from '../../../broker/test/deploy/serve-settings.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { parseServerAddress } from '../../../storage-adapters/dialects/server-address.ts';
 import { connect } from '../../client/client.ts';
@@ -19,14 +19,14 @@ type Env = Record<string, string>;
 const password = 'correct horse';
 const store = 'postgres://ana:secret@db.example/x';
 
-/** Gives `body` a folder, a node's certificate files, and their CA as one line in quotes. */
+/** Gives `body` a directory, a node's certificate files, and their CA as one line in quotes. */
 function withCertificates(
-  body: (made: { folder: string; cert: string; key: string; ca: string }) => Promise<void>,
+  body: (made: { directory: string; cert: string; key: string; ca: string }) => Promise<void>,
 ) {
-  return withTemporaryFolder((folder) => {
+  return withTemporaryDirectory((directory) => {
     const hosts = ['127.0.0.1'];
-    const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], hosts, now: Date.now() });
-    return body({ folder, ...nodes.get('n1')!, ca: JSON.stringify(readFileSync(ca, 'utf8')) });
+    const { ca, nodes } = makeDevCertificates({ directory, nodes: ['n1'], hosts, now: Date.now() });
+    return body({ directory, ...nodes.get('n1')!, ca: JSON.stringify(readFileSync(ca, 'utf8')) });
   });
 }
 
@@ -34,10 +34,10 @@ const printConfig = (env: Env) =>
   runCommandLine(['serve', '--print-config', '--config', 'none'], { env });
 
 test("a node and its clients take the admin's password and each CA from variables", () =>
-  withCertificates(async ({ folder, cert, key, ca }) => {
+  withCertificates(async ({ directory, cert, key, ca }) => {
     const env = {
       CHASQUI_NODE_CONFIG: 'none',
-      CHASQUI_NODE_DATA: join(folder, 'data'),
+      CHASQUI_NODE_DATA: join(directory, 'data'),
       CHASQUI_NODE_LISTEN: 'https://127.0.0.1:0,mqtts://127.0.0.1:0',
       CHASQUI_NODE_LOG_LEVEL: 'silent',
       CHASQUI_NODE_ADMIN_PASSWORD: `${password}\n`,

@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
 /** `serve --print-config` with these lines, or bytes, in `node.env`. */
@@ -11,11 +11,11 @@ const printed = (
   options: readonly string[] = [],
   env: Readonly<Record<string, string>> = {},
 ) =>
-  withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'node.env');
+  withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'node.env');
     await writeFile(path, Buffer.isBuffer(lines) ? lines : lines.join('\n'));
     const ran = await runCommandLine(['serve', '--print-config', ...options], {
-      env: { CHASQUI_CONFIG_DIR: folder, HOME: folder, ...env },
+      env: { CHASQUI_CONFIG_DIR: directory, HOME: directory, ...env },
     });
     const rows = ran.rows.map(({ setting, value, from }) => [
       setting,
@@ -109,12 +109,12 @@ test('a comment after a path, or a "#" in a secret, is refused without showing t
 });
 
 test('a node refuses to create an empty store where earlier versions read its settings differently', () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const store = async (...path: string[]) => {
-      await mkdir(join(folder, ...path), { recursive: true });
-      await writeFile(join(folder, ...path, 'chasqui.db'), 'a store');
+      await mkdir(join(directory, ...path), { recursive: true });
+      await writeFile(join(directory, ...path, 'chasqui.db'), 'a store');
     };
-    const disk = join(folder, 'disk');
+    const disk = join(directory, 'disk');
     const begin = (value: string) => printed([`CHASQUI_NODE_DATA=${value}`]);
     assert.is(
       (await begin(`${disk}#2`)).settings.data[0],
@@ -134,12 +134,12 @@ test('a node refuses to create an empty store where earlier versions read its se
     assert.is((await begin(`${disk}#2`)).settings.data[0], `${disk}#2`);
   }));
 
-test('~ is the folder of the user, unless there is a store in a folder of that name', () =>
-  withTemporaryFolder(async (folder) => {
+test('~ is the directory of the user, unless there is a store in a directory of that name', () =>
+  withTemporaryDirectory(async (directory) => {
     const here = process.cwd();
-    process.chdir(folder);
+    process.chdir(directory);
     try {
-      const env = { HOME: join(folder, 'ana') };
+      const env = { HOME: join(directory, 'ana') };
       const { settings } = await printed(
         ['CHASQUI_NODE_DATA=~/data', 'CHASQUI_NODE_ADMIN_PASSWORD_FILE=~/password'],
         [],
@@ -147,10 +147,10 @@ test('~ is the folder of the user, unless there is a store in a folder of that n
       );
       assert.is(settings.data[0], join(env.HOME, 'data'));
       assert.is(settings['admin-password-file'][0], join(env.HOME, 'password'));
-      await mkdir(join(folder, '~/data'), { recursive: true });
-      await writeFile(join(folder, '~/data/chasqui.db'), 'a store');
+      await mkdir(join(directory, '~/data'), { recursive: true });
+      await writeFile(join(directory, '~/data/chasqui.db'), 'a store');
       const { err } = await printed([], ['--data', '~/data'], env);
-      assert.ok(err.includes(`but in ${join(folder, '~/data')},`), err);
+      assert.ok(err.includes(`but in ${join(directory, '~/data')},`), err);
     } finally {
       process.chdir(here);
     }

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { lacksLinux, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { slowly, waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { spawnChasqui, spawnProgram } from '../test/spawn-chasqui.ts';
@@ -19,9 +19,9 @@ const ourFlags = withNodeSettings({ execArgv: [], env: {} }).execArgv;
 
 for (const command of ['serve', 'up']) {
   test(`${command} runs its node with the settings, in the process that the user started`, () =>
-    withTemporaryFolder(async (folder) => {
-      const place = ['--data', folder, '--listen', 'http://127.0.0.1:0', '--config', 'none'];
-      const env = { ...noSettings, HOME: folder, XDG_CONFIG_HOME: folder };
+    withTemporaryDirectory(async (directory) => {
+      const place = ['--data', directory, '--listen', 'http://127.0.0.1:0', '--config', 'none'];
+      const env = { ...noSettings, HOME: directory, XDG_CONFIG_HOME: directory };
       const node = spawnChasqui([command, ...place, '--json'], { env });
       try {
         await waitUntil('it serves', () => node.out().endsWith('\n'), slowly);
@@ -40,12 +40,12 @@ for (const command of ['serve', 'up']) {
 }
 
 test('serve reads a pipe that only its file of settings names', () =>
-  withTemporaryFolder(async (folder) => {
-    writeFileSync(join(folder, 'node.env'), 'CHASQUI_NODE_ADMIN_PASSWORD_FILE=/dev/fd/3\n');
+  withTemporaryDirectory(async (directory) => {
+    writeFileSync(join(directory, 'node.env'), 'CHASQUI_NODE_ADMIN_PASSWORD_FILE=/dev/fd/3\n');
     const options = '--data "$2/data" --listen http://127.0.0.1:0 --config "$2/node.env"';
     const line = `exec "$0" "$1" serve ${options} 3< <(echo correct horse battery)`;
 
-    const node = spawnProgram('bash', ['-c', line, process.execPath, program, folder], {
+    const node = spawnProgram('bash', ['-c', line, process.execPath, program, directory], {
       env: noSettings,
     });
     await waitUntil('it serves or ends', () => node.out() !== '' || !!node.child.exitCode, slowly);

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withCoordinator, zookeeperPackages } from '../../../broker/test/rig/with-zookeeper.ts';
@@ -9,7 +9,7 @@ import { type Spawned, spawnChasqui } from '../test/spawn-chasqui.ts';
 const test = testUnless(missingPackage(...zookeeperPackages));
 
 interface Start {
-  /** The name of the data folder. */
+  /** The name of the data directory. */
   readonly data: string;
   /** The cluster to join. Undefined for a single node. */
   readonly cluster?: string;
@@ -23,14 +23,14 @@ interface Place {
   refusal(start: Start): Promise<{ readonly code: unknown; readonly said: string }>;
 }
 
-/** Provides a folder and a ZooKeeper for starting one-node clusters. */
+/** Provides a directory and a ZooKeeper for starting one-node clusters. */
 function withPlace(body: (place: Place) => Promise<void>): Promise<void> {
   return withCoordinator((coordinator) =>
-    withTemporaryFolder(async (folder) => {
+    withTemporaryDirectory(async (directory) => {
       const spawned: Spawned[] = [];
       const serve = ({ data, cluster, options = [] }: Start) => {
         const place = [
-          `--data=${join(folder, data)}`,
+          `--data=${join(directory, data)}`,
           '--listen=http://127.0.0.1:0',
           '--log-level=silent',
         ];

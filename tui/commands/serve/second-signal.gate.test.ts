@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { spawnChasqui } from '../test/spawn-chasqui.ts';
 
@@ -17,15 +17,15 @@ const stuckListener = `export default {
 };`;
 
 test('a node that something keeps from stopping ends at the second signal', () =>
-  withTemporaryFolder(async (folder) => {
-    const plugin = join(folder, 'stuck.mjs');
+  withTemporaryDirectory(async (directory) => {
+    const plugin = join(directory, 'stuck.mjs');
     writeFileSync(plugin, stuckListener);
-    const place = ['--data', folder, '--log-level', 'silent', '--config', 'none'];
+    const place = ['--data', directory, '--log-level', 'silent', '--config', 'none'];
     const node = spawnChasqui(['serve', ...place, '--plugin', plugin, '--listen', 'stuck://here']);
     try {
       await waitUntil('it serves', () => node.out() !== '');
       node.child.kill('SIGTERM');
-      await waitUntil('it stops', () => !existsSync(join(folder, 'node.json')));
+      await waitUntil('it stops', () => !existsSync(join(directory, 'node.json')));
       const handledAt = performance.now();
       await waitUntil(
         'the next signal counts as a second one',

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import {
@@ -36,8 +36,8 @@ async function whileRunning(
   }
 }
 
-test('serve on a folder that is in use says so in one sentence', () =>
-  withTemporaryFolder((data) =>
+test('serve on a directory that is in use says so in one sentence', () =>
+  withTemporaryDirectory((data) =>
     whileRunning(['serve', '--data', data, ...anywhere, ...quiet], async () => {
       const { exitCode, err, out } = await runCommandLine([
         'serve',
@@ -54,9 +54,9 @@ test('serve on a folder that is in use says so in one sentence', () =>
   ));
 
 test('serve and up on an address that is taken say what to do', () =>
-  withCommands(async ({ url, folder }) => {
+  withCommands(async ({ url, directory }) => {
     for (const command of ['serve', 'up']) {
-      const data = join(folder, command);
+      const data = join(directory, command);
       const ran = await runCommandLine([
         command,
         '--data',
@@ -77,7 +77,7 @@ test('serve and up on an address that is taken say what to do', () =>
   }));
 
 test('up takes a free port when nobody named one and the default is taken, and keeps it', () =>
-  withCommands(async ({ folder }) => {
+  withCommands(async ({ directory }) => {
     const { hostname, port } = new URL(defaultUrl);
     const server = createServer().listen({ host: hostname, port: Number(port), exclusive: true });
     // If another program already has the port, that serves the test equally well.
@@ -88,7 +88,7 @@ test('up takes a free port when nobody named one and the default is taken, and k
         '--mqtt-port',
         '0',
         '--data',
-        join(folder, 'other'),
+        join(directory, 'other'),
         '--store',
         'memory:',
         ...quiet,
@@ -110,14 +110,14 @@ test('up takes a free port when nobody named one and the default is taken, and k
   }));
 
 test('up where a node runs already says where, makes the context and leaves the node alone', () =>
-  withCommands(async ({ url, folder }) => {
-    const { exitCode, err, rows } = await runCommandLine(['up', '--data', join(folder, 'data')]);
+  withCommands(async ({ url, directory }) => {
+    const { exitCode, err, rows } = await runCommandLine(['up', '--data', join(directory, 'data')]);
     assert.is(exitCode, 0);
     assert.match(err, 'A node already runs on this data directory');
     assert.equal(rows, [
       {
         addresses: [url],
-        data: join(folder, 'data'),
+        data: join(directory, 'data'),
         pid: process.pid,
         attached: true,
         context: 'local',
@@ -127,10 +127,10 @@ test('up where a node runs already says where, makes the context and leaves the 
   }));
 
 test('a file that a setting names and nobody can use stops the start, is named, and nothing is made', () =>
-  withTemporaryFolder(async (folder) => {
-    const data = join(folder, 'data');
-    const missing = join(folder, 'missing');
-    const short = join(folder, 'short');
+  withTemporaryDirectory(async (directory) => {
+    const data = join(directory, 'data');
+    const missing = join(directory, 'missing');
+    const short = join(directory, 'short');
     writeFileSync(short, 'horse\n');
     const peers = [
       '--node=n1',
@@ -148,8 +148,8 @@ test('a file that a setting names and nobody can use stops the start, is named, 
         `--admin-password-file ${missing}: there is no such file.`,
       ],
       [
-        ['--admin-password-file', folder],
-        `--admin-password-file ${folder}: that is a directory, not a file.`,
+        ['--admin-password-file', directory],
+        `--admin-password-file ${directory}: that is a directory, not a file.`,
       ],
       [
         ['--admin-password-file', short],
@@ -169,7 +169,7 @@ test('a file that a setting names and nobody can use stops the start, is named, 
   }));
 
 test('invalid options of serve and up are usage errors that name valid values', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     for (const [wrong, sentence] of [
       [
         ['--bogus'],
@@ -209,10 +209,10 @@ test('invalid options of serve and up are usage errors that name valid values', 
   }));
 
 test('a login from another store is called that, and each way out works', () =>
-  withCommands(async ({ folder, run }) => {
+  withCommands(async ({ directory, run }) => {
     const url = await closedUrl();
-    const place = ['--data', join(folder, 'own'), '--listen', url, ...quiet];
-    const second = [...place, '--store', `sqlite:${join(folder, 'second.db')}`];
+    const place = ['--data', join(directory, 'own'), '--listen', url, ...quiet];
+    const second = [...place, '--store', `sqlite:${join(directory, 'second.db')}`];
     const whoami = () => run('whoami --context local');
 
     await whileRunning(['up', ...place], async () => {

@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 
@@ -108,13 +108,13 @@ function untilBlocked(action: () => unknown): void {
 
 for (const verb of ['serve', 'up']) {
   test(`${verb} on a full disk serves, counts the lines that it drops, and stops cleanly`, () =>
-    withTemporaryFolder((data) =>
+    withTemporaryDirectory((data) =>
       withNodeOn(data, verb, openSync('/dev/full', 'w'), ({ flood }) => flood()),
     ));
 }
 
 test('a node serves while its pipe is full or closed, logs again for a new reader, and stops on a full pipe', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const pipe = join(data, 'log');
     execFileSync('mkfifo', [pipe]);
     let reader = openSync(pipe, O_RDONLY | O_NONBLOCK);

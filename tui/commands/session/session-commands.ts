@@ -164,7 +164,8 @@ function throwLoginError(error: unknown): never {
 }
 
 /**
- * Logs in as admin without a password, using the token that a local node keeps in its data folder.
+ * Logs in as admin without a password, using the token that a local node keeps in its data
+ * directory.
  */
 async function logInAsOwner(
   data: string,

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { backUpStore } from '../../../broker/offline/backups.ts';
 import { databasePackages } from '../../../broker/test/rig/database-nodes.ts';
 import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/small-disk.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withMariadb } from '../../../broker/test/rig/with-mysql.ts';
@@ -61,7 +61,7 @@ async function checkLowDisk(store: string, disk: string): Promise<void> {
     assert.equal(readdirSync(target), []);
     assert.not(lacksDiskSpace((await adapter.stats()).freeBytes!));
 
-    await withTemporaryFolder(async (elsewhere) => {
+    await withTemporaryDirectory(async (elsewhere) => {
       leaveFree(disk, 50 * mebibyte);
       await backUpStore(store, join(elsewhere, 'low.db'), options);
 
@@ -119,11 +119,11 @@ for (const [name, withServer] of Object.entries({
 }
 
 test('a small backup fits on a small disk that no node uses', () =>
-  withTemporaryFolder((folder) =>
+  withTemporaryDirectory((directory) =>
     withSmallDisk('4m', async (disk) => {
-      const store = `sqlite:${join(folder, 'chasqui.db')}`;
+      const store = `sqlite:${join(directory, 'chasqui.db')}`;
       await withStore(store, (adapter) => fill(adapter, 3));
-      await succeed('backup', join(disk, 'backup.db'), '--store', store, '--data', folder);
+      await succeed('backup', join(disk, 'backup.db'), '--store', store, '--data', directory);
     }),
   ));
 
@@ -134,8 +134,8 @@ test('SIGINT, SIGTERM and SIGHUP end a backup that waits for its database, and r
     const blocker = await server.openSession(database);
     await blocker.ask('lock tables index_blocks write');
 
-    await withTemporaryFolder(async (folder) => {
-      const file = join(folder, 'backup.db');
+    await withTemporaryDirectory(async (directory) => {
+      const file = join(directory, 'backup.db');
       for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
         const backup = spawnChasqui([
           'storage',
@@ -144,14 +144,14 @@ test('SIGINT, SIGTERM and SIGHUP end a backup that waits for its database, and r
           '--store',
           server.url(database),
           '--data',
-          folder,
+          directory,
         ]);
         await waitUntil('the draft exists', () => existsSync(`${file}.unfinished`));
         backup.child.kill(signal);
 
         assert.is.not(await backup.ended, 0);
         assert.not.match(backup.err(), 'timeout');
-        assert.equal(readdirSync(folder), []);
+        assert.equal(readdirSync(directory), []);
       }
     });
     await blocker.end();

@@ -9,7 +9,7 @@ import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import { startNode } from '../../../broker/main.ts';
 import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
 import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings, withNode } from '../../../broker/test/rig/with-node.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { connect } from '../../client/client.ts';
@@ -48,8 +48,8 @@ function foldsOf(
 }
 
 test('a backup that is made under load has every message that was confirmed before it, and a node begins with it', () =>
-  withTemporaryFolder(async (folder) => {
-    const file = join(folder, 'backup.db');
+  withTemporaryDirectory(async (directory) => {
+    const file = join(directory, 'backup.db');
     const confirmed: number[] = [];
     const token = await withNode({}, async ({ address, token, data }) => {
       await using client = await connect({ nodes: address, token });
@@ -82,7 +82,7 @@ test('a backup that is made under load has every message that was confirmed befo
     });
     const store = `sqlite:${file}`;
     assert.is((await runCommandLine(['storage', 'verify', '--store', store])).exitCode, 0);
-    const node = await startNode(testNodeSettings(join(folder, 'restored'), { store }));
+    const node = await startNode(testNodeSettings(join(directory, 'restored'), { store }));
     try {
       await using client = await connect({ nodes: node.addresses[0]!, token });
       const received = new Set<unknown>();
@@ -100,13 +100,13 @@ test('a backup that is made under load has every message that was confirmed befo
     } finally {
       await node.close();
     }
-    assert.not.match(readdirSync(folder).join(), '.unfinished');
+    assert.not.match(readdirSync(directory).join(), '.unfinished');
   }));
 
 test('a backup comes to the same state as the store that it was made of while messages were sent and settled', () =>
-  withTemporaryFolder(async (folder) => {
-    const file = join(folder, 'backup.db');
-    const store = `sqlite:${join(folder, 'chasqui.db')}`;
+  withTemporaryDirectory(async (directory) => {
+    const file = join(directory, 'backup.db');
+    const store = `sqlite:${join(directory, 'chasqui.db')}`;
     await withNode({ store }, async ({ address, token }) => {
       await using client = await connect({ nodes: address, token });
       await client.queues.create({ name: 'orders' });
@@ -138,14 +138,14 @@ test('a backup comes to the same state as the store that it was made of while me
   }));
 
 test('without a store there is nothing to back up, and nothing is made', () =>
-  withTemporaryFolder(async (folder) => {
-    const to = join(folder, 'backup.db');
+  withTemporaryDirectory(async (directory) => {
+    const to = join(directory, 'backup.db');
     const { exitCode, err } = await runCommandLine([
       'storage',
       'backup',
       to,
       '--data',
-      join(folder, 'none'),
+      join(directory, 'none'),
     ]);
     assert.is(exitCode, 2);
     assert.match(err, /There is no store at .*chasqui\.db/);

@@ -15,7 +15,7 @@ import { restoreStore } from '../../../broker/offline/restore-store.ts';
 import { readStorageId } from '../../../broker/offline/stopped-store.ts';
 import { newestRelease, unpackRelease } from '../../../broker/test/compat/releases.ts';
 import { withServe } from '../../../broker/test/rig/database-nodes.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { tablesOfStore } from '../../../migrations/migrations.ts';
 import { backUpServer } from '../../../storage-adapters/backups/back-up-server.ts';
@@ -72,11 +72,11 @@ test("MySQL: a running node's backup is restored under the same name, also after
   withBackup(await servers.MySQL.get(), checkRoundTrip));
 
 testEach('a backup writes nothing, and a refused restore changes nothing', async (backedUp) => {
-  const { store, folder, data, file, place } = backedUp;
+  const { store, directory, data, file, place } = backedUp;
   const rows = await hashRows(backedUp);
-  await succeed('backup', join(folder, 'second.db'), ...place);
+  await succeed('backup', join(directory, 'second.db'), ...place);
 
-  const damaged = join(folder, 'damaged.db');
+  const damaged = join(directory, 'damaged.db');
   writeFileSync(damaged, damage(readFileSync(file)));
   assert.match((await storage('restore', damaged, ...place)).err, 'so nothing was restored');
   assert.is(await hashRows(backedUp), rows);
@@ -128,9 +128,9 @@ testEach(
 testOnce(
   'a backup refuses a recorded loss and a newer schema, and a restore ends the loss',
   async (backedUp) => {
-    const { server, database, store, folder, file, place } = backedUp;
+    const { server, database, store, directory, file, place } = backedUp;
     const refusalOf = async (...args: string[]) => (await storage(...args, ...place)).err;
-    const next = join(folder, 'next.db');
+    const next = join(directory, 'next.db');
 
     await server.ask(database, "insert into seen_loss values (1, 'c0de', 0, 'it is gone')");
     assert.match(await refusalOf('backup', next), /would hide a loss \(it is gone\).* c0de/);
@@ -140,16 +140,19 @@ testOnce(
     await server.ask(database, "insert into knex_migrations (name) values ('0099-later')");
     assert.match(await refusalOf('backup', next), 'a newer version of Chasqui');
     assert.match(await refusalOf('restore', file), 'a newer version of Chasqui');
-    assert.equal(readdirSync(folder).sort(), ['backup.db', 'data']);
+    assert.equal(readdirSync(directory).sort(), ['backup.db', 'data']);
   },
 );
 
 testOnce(
-  'an interrupted restore is saved if its first file is in another data folder',
+  'an interrupted restore is saved if its first file is in another data directory',
   async (backedUp) => {
-    const { store, folder, file, place } = backedUp;
+    const { store, directory, file, place } = backedUp;
     await interruptRestore(backedUp);
-    assert.match((await storage('backup', join(folder, 'next.db'), ...place)).err, 'is unfinished');
+    assert.match(
+      (await storage('backup', join(directory, 'next.db'), ...place)).err,
+      'is unfinished',
+    );
 
     const { exitCode, err, rows } = await storage(
       'restore',
@@ -157,7 +160,7 @@ testOnce(
       '--store',
       store,
       '--data',
-      folder,
+      directory,
     );
     assert.is(exitCode, 0, err);
     assert.match(err, /saved the old contents as chasqui\.db\.before-\w+, which is not in/);
@@ -184,11 +187,11 @@ testOnce('a standby waits until a restore has ended', async ({ store, data, file
 testEach(
   'the previous release runs during a backup, reads it, and refuses an unfinished restore',
   async (backedUp) => {
-    const { server, folder, data, file } = backedUp;
+    const { server, directory, data, file } = backedUp;
     const { program } = unpackRelease(newestRelease);
     const store = server.url(await server.createDatabase());
     const place = ['--store', store, '--data', data];
-    const old = join(folder, 'old.db');
+    const old = join(directory, 'old.db');
 
     await withServe(async (serve) => {
       const node = await (await serve(store, [], { data, program })).ready();
@@ -197,7 +200,7 @@ testEach(
 
       for (const args of [
         ['verify', old],
-        ['restore', old, '--data', join(folder, 'sqlite')],
+        ['restore', old, '--data', join(directory, 'sqlite')],
       ]) {
         const ran = spawnProgram(process.execPath, [program, 'storage', ...args], {});
         assert.is(await ran.ended, 0, ran.err());
@@ -283,7 +286,7 @@ testOnce(
 );
 
 testOnce(
-  'the contents that root saves belong to the owner of the data folder',
+  'the contents that root saves belong to the owner of the data directory',
   async ({ data, file, place }) => {
     const owner = process.getuid?.() === 0 ? 1234 : process.getuid!();
     mkdirSync(data);
@@ -309,10 +312,10 @@ function serverWithPauses(store: string, action: () => Promise<void>): DatabaseS
 
 for (const [name, shared] of Object.entries(servers)) {
   test(`${name}: a backup is one snapshot, although a node starts, appends and prunes meanwhile`, () =>
-    withTemporaryFolder(async (folder) => {
+    withTemporaryDirectory(async (directory) => {
       const server = await shared.get();
       const store = server.url(await server.createDatabase());
-      const file = join(folder, 'backup.db');
+      const file = join(directory, 'backup.db');
 
       let end = 0;
       const advance = () =>
@@ -344,15 +347,15 @@ for (const [name, shared] of Object.entries(servers)) {
 }
 
 test('a backup of SQLite is restored into each database, and comes back from there', () =>
-  withTemporaryFolder(async (folder) => {
-    let file = await writeHistory(folder);
+  withTemporaryDirectory(async (directory) => {
+    let file = await writeHistory(directory);
     const { rows } = await storage('verify', file);
 
     for (const [name, shared] of Object.entries(servers)) {
       const server = await shared.get();
-      const place = ['--store', server.url(await server.createDatabase()), '--data', folder];
+      const place = ['--store', server.url(await server.createDatabase()), '--data', directory];
       await succeed('restore', file, ...place);
-      file = join(folder, `${name}.db`);
+      file = join(directory, `${name}.db`);
       await succeed('backup', file, ...place);
       assert.equal((await storage('verify', file)).rows, rows);
     }

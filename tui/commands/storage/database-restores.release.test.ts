@@ -96,7 +96,7 @@ async function readPermissions({ server, database }: BackedUp) {
 
 test("PostgreSQL: an administrator's restore keeps owners and grants, also across an interruption", async () =>
   withBackup(await servers.PostgreSQL.get(), async (backedUp) => {
-    const { server, folder, file, data } = backedUp;
+    const { server, directory, file, data } = backedUp;
     const owner = await createUser(backedUp, 'select');
     const database = await server.createDatabase(`owner ${owner.name}`);
     const store = server.url(database);
@@ -121,7 +121,7 @@ test("PostgreSQL: an administrator's restore keeps owners and grants, also acros
     await succeed('restore', file, '--store', store, '--data', data);
     assert.equal(await readPermissions(ofNode), before);
 
-    await succeed('backup', join(folder, 'by-reader.db'), '--store', reader.url);
+    await succeed('backup', join(directory, 'by-reader.db'), '--store', reader.url);
     await succeed('restore', file, '--store', nodeUrl, '--data', data);
   }));
 
@@ -132,10 +132,10 @@ test('PostgreSQL: a view of a table stops a restore before it changes anything',
   }));
 
 test('MySQL: read-only transactions stop a restore, but no backup and no verification', async () =>
-  withBackup(await servers.MySQL.get(), async ({ server, folder, file, place }) => {
+  withBackup(await servers.MySQL.get(), async ({ server, directory, file, place }) => {
     await server.ask('mysql', 'set global transaction_read_only = 1');
     try {
-      await succeed('backup', join(folder, 'read-only.db'), ...place);
+      await succeed('backup', join(directory, 'read-only.db'), ...place);
       await succeed('verify', ...place);
 
       const { err } = await storage('restore', file, ...place);

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { contents, maintenance, makeHistory } from '../../../broker/runtime/test/pruned-history.ts';
 import { withRuntime } from '../../../broker/runtime/test/with-runtime.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { hastyMysql, mariadbPackages, withMariadb } from '../../../broker/test/rig/with-mysql.ts';
 import {
@@ -44,8 +44,8 @@ const contentsOf = (store: string) =>
 
 test('a stopped node moves from SQLite to PostgreSQL, from there to MariaDB and back, with all that it has', () =>
   withServers(({ postgres, mysql }) =>
-    withTemporaryFolder(async (folder) => {
-      const [first, last] = ['first', 'last'].map((name) => `sqlite:${join(folder, name)}`) as [
+    withTemporaryDirectory(async (directory) => {
+      const [first, last] = ['first', 'last'].map((name) => `sqlite:${join(directory, name)}`) as [
         string,
         string,
       ];
@@ -73,8 +73,8 @@ test('a stopped node moves from SQLite to PostgreSQL, from there to MariaDB and 
 
 test('a database in which no node has been is left as it is, and one that may lose data is no place for a copy', () =>
   withServers(({ postgres, mysql }) =>
-    withTemporaryFolder(async (folder) => {
-      const file = `sqlite:${join(folder, 'store')}`;
+    withTemporaryDirectory(async (directory) => {
+      const file = `sqlite:${join(directory, 'store')}`;
       await withRuntime(makeHistory, { storage: openStorage(file), maintenance });
       for (const store of [postgres, mysql]) {
         const copy = await storage('copy', file, '--to', store);

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../../broker/main.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
 test('the store of a node that runs is left alone; a stopped one is shown, verified and copied', () =>
-  withTemporaryFolder(async (folder) => {
-    const data = join(folder, 'data');
+  withTemporaryDirectory(async (directory) => {
+    const data = join(directory, 'data');
     const storage = (verb: string, ...args: string[]) =>
       runCommandLine(['storage', verb, '--data', data, ...args]);
     const node = await startNode(testNodeSettings(data));
@@ -20,8 +20,8 @@ test('the store of a node that runs is left alone; a stopped one is shown, verif
     } finally {
       await node.close();
     }
-    const to = `sqlite:${join(folder, 'copy.db')}`;
-    const toFile = join(folder, 'to.url');
+    const to = `sqlite:${join(directory, 'copy.db')}`;
+    const toFile = join(directory, 'to.url');
     await writeFile(toFile, `${to}\n`);
     const info = await storage('info');
     const verified = await storage('verify');
@@ -37,16 +37,16 @@ test('the store of a node that runs is left alone; a stopped one is shown, verif
   }));
 
 test('a command that would work on another store than the node uses is refused, and its advice works', () =>
-  withTemporaryFolder(async (folder) => {
-    const data = join(folder, 'data');
-    const store = `sqlite:${join(folder, 'elsewhere.db')}`;
+  withTemporaryDirectory(async (directory) => {
+    const data = join(directory, 'data');
+    const store = `sqlite:${join(directory, 'elsewhere.db')}`;
     const storage = (...args: string[]) => runCommandLine(['storage', ...args, '--data', data]);
     const nothing = await storage('set-aside');
     assert.is(nothing.exitCode, 2);
     assert.match(nothing.err, /There is no store at .*--data.*--config/);
     await (await startNode({ ...testNodeSettings(data), store })).close();
-    const file = join(folder, 'backup.db');
-    const config = join(folder, 'node.env');
+    const file = join(directory, 'backup.db');
+    const config = join(directory, 'node.env');
     await writeFile(config, `CHASQUI_NODE_STORE=${store}\n`);
     for (const args of [
       ['info'],
@@ -60,16 +60,16 @@ test('a command that would work on another store than the node uses is refused, 
       assert.is(exitCode, 2, args[0]);
       assert.match(err, `last used the store ${store}. Add its settings file with --config FILE`);
       assert.is((await storage(...args, '--config', config)).exitCode, 0, args[0]);
-      // A restore makes the data folder forget its store.
+      // A restore makes the data directory forget its store.
       await (await startNode({ ...testNodeSettings(data), store })).close();
     }
   }));
 
-/** Gives a node a store in its data folder, copies that store, and serves from the copy. */
-async function moveToCopy(folder: string) {
-  const data = join(folder, 'data');
+/** Gives a node a store in its data directory, copies that store, and serves from the copy. */
+async function moveToCopy(directory: string) {
+  const data = join(directory, 'data');
   const old = testNodeSettings(data).store;
-  const copy = `sqlite:${join(folder, 'copy.db')}`;
+  const copy = `sqlite:${join(directory, 'copy.db')}`;
   const storage = (...args: string[]) => runCommandLine(['storage', ...args, '--data', data]);
   const start = (store: string, acceptStorage?: string) =>
     startNode({ ...testNodeSettings(data), store, ...(acceptStorage && { acceptStorage }) }).then(
@@ -83,14 +83,14 @@ async function moveToCopy(folder: string) {
 }
 
 test('once a copy has served, the old store is refused for a start and a backup until the operator goes back', () =>
-  withTemporaryFolder(async (folder) => {
-    const { old, copy, storage, start } = await moveToCopy(folder);
+  withTemporaryDirectory(async (directory) => {
+    const { old, copy, storage, start } = await moveToCopy(directory);
     const moved = `has moved to ${copy}, and ${old} lacks everything since`;
     const refusal = await start(old);
     assert.match(refusal, moved);
     const code = /--accept-storage (\w+)/.exec(refusal)![1]!;
     for (const named of [[], ['--store', old]]) {
-      const { exitCode, err } = await storage('backup', join(folder, 'backup.db'), ...named);
+      const { exitCode, err } = await storage('backup', join(directory, 'backup.db'), ...named);
       assert.is(exitCode, 2);
       assert.match(err, moved);
       assert.match(err, `--accept-storage ${code}`);
@@ -102,8 +102,8 @@ test('once a copy has served, the old store is refused for a start and a backup 
   }));
 
 test('a copy of the copy may take the place of the old store, but an empty store may not', () =>
-  withTemporaryFolder(async (folder) => {
-    const { old, copy, storage, start } = await moveToCopy(folder);
+  withTemporaryDirectory(async (directory) => {
+    const { old, copy, storage, start } = await moveToCopy(directory);
     await rm(old.slice('sqlite:'.length));
     assert.match(await start(old), `has moved to ${copy}`);
     assert.is((await storage('copy', '--store', copy, '--to', old)).exitCode, 0);
@@ -111,9 +111,9 @@ test('a copy of the copy may take the place of the old store, but an empty store
   }));
 
 test('a node that was tried on a backup returns to its own store', () =>
-  withTemporaryFolder(async (folder) => {
-    const { copy, storage, start } = await moveToCopy(folder);
-    const backup = join(folder, 'backup.db');
+  withTemporaryDirectory(async (directory) => {
+    const { copy, storage, start } = await moveToCopy(directory);
+    const backup = join(directory, 'backup.db');
     assert.is((await storage('backup', backup, '--store', copy)).exitCode, 0);
     assert.is(await start(`sqlite:${backup}`), 'served');
     assert.is(await start(copy), 'served');

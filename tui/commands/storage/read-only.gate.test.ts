@@ -14,7 +14,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../../broker/main.ts';
 import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { runCommandLine } from '../test/with-commands.ts';
@@ -22,24 +22,24 @@ import { runCommandLine } from '../test/with-commands.ts';
 const storage = (...args: string[]) => runCommandLine(['storage', ...args]);
 
 /**
- * The hashes of a folder's files, and its time of change, which also shows a file that came and
+ * The hashes of a directory's files, and its time of change, which also shows a file that came and
  * went.
  */
-function stateOf(folder: string) {
+function stateOf(directory: string) {
   const hashOf = (name: string) =>
     createHash('sha256')
-      .update(readFileSync(join(folder, name)))
+      .update(readFileSync(join(directory, name)))
       .digest('hex');
   return {
-    changedAt: statSync(folder).mtimeMs,
-    files: readdirSync(folder).map((name) => [name, hashOf(name)]),
+    changedAt: statSync(directory).mtimeMs,
+    files: readdirSync(directory).map((name) => [name, hashOf(name)]),
   };
 }
 
-test('verify, info, copy and restore read a backup or a store in a read-only folder, and change nothing there', () =>
-  withTemporaryFolder(async (folder) => {
-    const data = join(folder, 'data');
-    const shelf = join(folder, 'shelf ?#%20');
+test('verify, info, copy and restore read a backup or a store in a read-only directory, and change nothing there', () =>
+  withTemporaryDirectory(async (directory) => {
+    const data = join(directory, 'data');
+    const shelf = join(directory, 'shelf ?#%20');
     const shelve = (name: string, part = '') =>
       copyFileSync(join(data, `chasqui.db${part}`), join(shelf, name + part));
     mkdirSync(shelf);
@@ -60,13 +60,13 @@ test('verify, info, copy and restore read a backup or a store in a read-only fol
     try {
       for (const name of ['backup', 'killed', 'stopped']) {
         const file = join(shelf, name);
-        const copy = `sqlite:${join(folder, `copy of ${name}`)}`;
+        const copy = `sqlite:${join(directory, `copy of ${name}`)}`;
         const runs = [
           await storage('verify', file),
           await storage('info', '--store', `sqlite:${file}`),
           await storage('copy', '--store', `sqlite:${file}`, '--to', copy),
-          await storage('restore', file, '--data', join(folder, name)),
-          await storage('verify', '--data', join(folder, name)),
+          await storage('restore', file, '--data', join(directory, name)),
+          await storage('verify', '--data', join(directory, name)),
         ];
         for (const { exitCode, err } of runs) {
           assert.is(exitCode, 0, `${name}: ${err}`);
@@ -89,7 +89,7 @@ const badEntries = {
 
 for (const [fault, entries] of Object.entries(badEntries)) {
   test(`verify fails if an entry after the newest checkpoint ${fault}, as the start of a node does`, () =>
-    withTemporaryFolder(async (data) => {
+    withTemporaryDirectory(async (data) => {
       await (await startNode(testNodeSettings(data))).close();
       await withExistingStore(`sqlite:${join(data, 'chasqui.db')}`, (store, { partitions }) => {
         const { partition, end, currentEpoch } = partitions[1]!;

@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
 test('a store that was put back gets another id; one that is in use, or not there, stays as it is', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const renew = (...args: string[]) => runCommandLine(['storage', 'renew', ...args]);
     const file = join(data, 'chasqui.db');
     const missing = await renew('--data', data);

@@ -1,17 +1,17 @@
 import { chownSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
 const test = testUnless(process.getuid?.() === 0 ? undefined : 'needs root');
 
-test('files that root restores belong to the owner of the data folder', () =>
-  withTemporaryFolder(async (folder) => {
-    const data = join(folder, 'data');
-    const file = join(folder, 'backup.db');
+test('files that root restores belong to the owner of the data directory', () =>
+  withTemporaryDirectory(async (directory) => {
+    const data = join(directory, 'data');
+    const file = join(directory, 'backup.db');
     const storage = openStorage(`sqlite:${file}`);
     await storage.open();
     await storage.close();

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../../broker/main.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
-test('a backup is verified and restored over a store or into an empty folder, but never while the node runs', () =>
-  withTemporaryFolder(async (folder) => {
-    const data = join(folder, 'data');
-    const file = join(folder, 'backup.db');
+test('a backup is verified and restored over a store or into an empty directory, but never while the node runs', () =>
+  withTemporaryDirectory(async (directory) => {
+    const data = join(directory, 'data');
+    const file = join(directory, 'backup.db');
     const storage = (verb: string, ...args: string[]) => runCommandLine(['storage', verb, ...args]);
     const ann = { user: 'ann', admin: false };
     const node = await startNode(testNodeSettings(data));
@@ -30,7 +30,7 @@ test('a backup is verified and restored over a store or into an empty folder, bu
     assert.ok(verified.rows.length > 1);
     // A leftover write-ahead log, which SQLite would apply to the restored backup.
     writeFileSync(join(data, 'chasqui.db-wal'), 'of another database');
-    for (const place of [data, join(folder, 'empty')]) {
+    for (const place of [data, join(directory, 'empty')]) {
       const { exitCode, err, rows } = await storage('restore', file, '--data', place);
       assert.is(exitCode, 0, err);
       assert.is(existsSync(`${rows[0].before}-wal`), place === data);
@@ -47,21 +47,29 @@ test('a backup is verified and restored over a store or into an empty folder, bu
     }
   }));
 
-test('a backup is put back also where the store has a folder of its own and the node has none yet', () =>
-  withTemporaryFolder(async (folder) => {
-    const file = join(folder, 'backup.db');
-    const store = `sqlite:${join(folder, 'stores', 'chasqui.db')}`;
+test('a backup is put back also where the store has a directory of its own and the node has none yet', () =>
+  withTemporaryDirectory(async (directory) => {
+    const file = join(directory, 'backup.db');
+    const store = `sqlite:${join(directory, 'stores', 'chasqui.db')}`;
     const storage = openStorage(`sqlite:${file}`);
     await storage.open();
     await storage.close();
-    const restored = ['storage', 'restore', file, '--store', store, '--data', join(folder, 'data')];
+    const restored = [
+      'storage',
+      'restore',
+      file,
+      '--store',
+      store,
+      '--data',
+      join(directory, 'data'),
+    ];
     const { err, exitCode } = await runCommandLine(restored);
     assert.is(exitCode, 0, err);
   }));
 
-/** Runs `body` with a data folder whose node has left a store, and a backup of that store. */
+/** Runs `body` with a data directory whose node has left a store, and a backup of that store. */
 function withStoppedNode(body: (data: string, file: string) => Promise<void>): Promise<void> {
-  return withTemporaryFolder(async (data) => {
+  return withTemporaryDirectory(async (data) => {
     const file = join(data, 'backup.db');
     const node = await startNode(testNodeSettings(data));
     await node.router.createQueue({ user: 'ann', admin: false }, 'orders', {});
@@ -103,27 +111,30 @@ test('no store opens between the two renames of a restore, and the next restore 
   }));
 
 test('an invalid backup or target is named, and the old store stays', () =>
-  withTemporaryFolder(async (folder) => {
-    const store = join(folder, 'chasqui.db');
-    const empty = join(folder, 'empty');
-    const foreign = join(folder, 'foreign');
+  withTemporaryDirectory(async (directory) => {
+    const store = join(directory, 'chasqui.db');
+    const empty = join(directory, 'empty');
+    const foreign = join(directory, 'foreign');
     writeFileSync(store, 'a store');
     writeFileSync(empty, '');
     writeFileSync(foreign, 'no database at all');
     for (const [args, sentence] of [
-      [['restore', join(folder, 'none'), '--data', folder], /There is no store at .*none\. /],
-      [['restore', empty, '--data', folder], /There is no store at .*empty: the file is empty\. /],
+      [['restore', join(directory, 'none'), '--data', directory], /There is no store at .*none\. /],
       [
-        ['restore', foreign, '--data', folder],
+        ['restore', empty, '--data', directory],
+        /There is no store at .*empty: the file is empty\. /,
+      ],
+      [
+        ['restore', foreign, '--data', directory],
         /foreign is damaged: file is not a database.* Unpack a compressed backup first/,
       ],
-      [['restore', folder, '--data', folder], /There is no store at .*: it is a directory/],
+      [['restore', directory, '--data', directory], /There is no store at .*: it is a directory/],
       [
         ['restore', foreign, '--store', 'redis://db/x'],
         /For the store of a plugin, copy the backup into an empty one with chasqui storage copy/,
       ],
       [
-        ['backup', join(folder, 'none', 'backup.db'), '--data', folder],
+        ['backup', join(directory, 'none', 'backup.db'), '--data', directory],
         /There is no directory .*none to write to/,
       ],
       [['verify', empty], /the file is empty/],

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { lacksLinux, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { spawnChasqui } from '../test/spawn-chasqui.ts';
 import { withoutPassword } from './without-password.ts';
@@ -27,7 +27,7 @@ test('the URL of a store is shown without its password, also one that is not esc
 const onLinux = testUnless(lacksLinux('/proc'));
 
 onLinux('the process list does not show the password of a store', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     await using database = createServer((socket) => socket.on('error', () => {}).resume()).listen(
       0,
       '127.0.0.1',

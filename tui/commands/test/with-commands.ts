@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { type NodeSettings, startNode } from '../../../broker/main.ts';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { runCli } from '../../run-cli.ts';
 import { type MemoryShell, memoryShell, type ShellGiven } from './memory-shell.ts';
@@ -20,7 +20,7 @@ export interface CommandRig {
   readonly url: string;
   /** The URLs of all listeners. */
   readonly addresses: readonly string[];
-  readonly folder: string;
+  readonly directory: string;
   /** Runs a command in this process; a text is split at its spaces. */
   run(command: string | readonly string[], given?: ShellGiven): Promise<Ran>;
 }
@@ -31,19 +31,19 @@ export const password = 'long password';
 export const closedUrl = async () => `http://127.0.0.1:${(await freePorts(1))[0]}`;
 
 /**
- * A node in memory and a folder of its own for contexts, with the users ana and bob logged in:
+ * A node in memory and a directory of its own for contexts, with the users ana and bob logged in:
  * `--context bob` is Bob, without it Ana acts.
  */
 export async function withCommands(
   body: (rig: CommandRig) => Promise<void>,
   settings: Partial<NodeSettings> = {},
 ): Promise<void> {
-  await withTemporaryFolder(async (folder) => {
+  await withTemporaryDirectory(async (directory) => {
     const node = await startNode(
-      testNodeSettings(join(folder, 'data'), { store: 'memory:', ...settings }),
+      testNodeSettings(join(directory, 'data'), { store: 'memory:', ...settings }),
     );
     const before = { ...process.env };
-    process.env.CHASQUI_CONFIG_DIR = join(folder, 'config');
+    process.env.CHASQUI_CONFIG_DIR = join(directory, 'config');
     for (const name of ['CHASQUI_URL', 'CHASQUI_TOKEN', 'CHASQUI_CONTEXT']) {
       delete process.env[name];
     }
@@ -52,7 +52,7 @@ export async function withCommands(
       if (settings.registration !== 'closed') {
         await logInUsers(url);
       }
-      await body({ url, addresses: node.addresses, folder, run: runCommandLine });
+      await body({ url, addresses: node.addresses, directory, run: runCommandLine });
     } finally {
       for (const name of Object.keys(process.env)) {
         if (!(name in before)) {

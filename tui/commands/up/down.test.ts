@@ -3,11 +3,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
 test('down spares a program that got the process id of a crashed node', () =>
-  withTemporaryFolder(async (data) => {
+  withTemporaryDirectory(async (data) => {
     const other = spawn('cat');
     try {
       await writeFile(

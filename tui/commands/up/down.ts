@@ -53,7 +53,7 @@ export const down = defineCommand({
 });
 
 /**
- * Returns the node recorded in a data folder's `node.json`, if its TCP port is in use. A crashed
+ * Returns the node recorded in a data directory's `node.json`, if its TCP port is in use. A crashed
  * node leaves that file behind, and another program may have its process id by now.
  */
 async function listeningNode(data: string): Promise<LocalNode | undefined> {

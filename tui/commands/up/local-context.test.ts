@@ -8,9 +8,9 @@ import { closedUrl, withCommands } from '../test/with-commands.ts';
 
 test('up takes the context local only if no other broker answers there', () =>
   withCommands(
-    async ({ url, folder, run }) => {
+    async ({ url, directory, run }) => {
       const up = async (name: string) =>
-        (await run(['up', '--data', join(folder, name)])).rows[0].context;
+        (await run(['up', '--data', join(directory, name)])).rows[0].context;
       await new ContextStore().save(
         'local',
         { nodes: [await closedUrl()], cluster: 'gone' },
@@ -18,7 +18,7 @@ test('up takes the context local only if no other broker answers there', () =>
       );
       assert.is(await up('data'), 'local');
       const other = await startNode(
-        testNodeSettings(join(folder, 'other'), { store: 'memory:', localAdmin: true }),
+        testNodeSettings(join(directory, 'other'), { store: 'memory:', localAdmin: true }),
       );
       try {
         assert.equal(

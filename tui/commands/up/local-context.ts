@@ -15,7 +15,7 @@ const tokenMs = 5_000;
 
 /**
  * Saves a connection (context) to these local nodes as admin. Keeps its login if that still works.
- * Otherwise logs in with the token in the data folder.
+ * Otherwise logs in with the token in the data directory.
  */
 export async function saveLocalContext(
   nodes: readonly string[],
@@ -59,15 +59,16 @@ export async function saveLocalContext(
 const localAdmin = 'admin';
 
 /**
- * Returns a function that logs in again as admin through the data folder. Returns undefined if the
- * saved connection belongs to another node or user, or the node keeps no session in the folder.
+ * Returns a function that logs in again as admin through the data directory. Returns undefined if
+ * the saved connection belongs to another node or user, or the node keeps no session in the
+ * directory.
  */
 export async function ownerOf(
   { context: { nodes, username = localAdmin }, name }: NamedContext,
   data: string,
   context: CommandContext,
 ): Promise<(() => Promise<void>) | undefined> {
-  // A user who cannot read the folder is not its owner.
+  // A user who cannot read the directory is not its owner.
   const node = await readNote(data).catch(() => undefined);
   if (node === undefined || !nodes.includes(node.address) || username !== localAdmin) {
     return undefined;

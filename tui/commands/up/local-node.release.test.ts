@@ -5,12 +5,14 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { requireLocalNode } from './local-node.ts';
 
-/** Returns the error for a data folder whose process lives. Without `respond`, nothing listens. */
+/**
+ * Returns the error for a data directory whose process lives. Without `respond`, nothing listens.
+ */
 function errorFor(respond?: RequestListener): Promise<string> {
-  return withTemporaryFolder(async (data) => {
+  return withTemporaryDirectory(async (data) => {
     const server = createServer(respond).listen(0, '127.0.0.1');
     await once(server, 'listening');
     const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -11,9 +11,9 @@ import { readNote } from './local-node.ts';
 
 const yearMs = 365 * 24 * 3600_000;
 
-/** Creates a CA and a node's certificate in `folder`, as on the day `now`. */
-function makeTls(folder: string, host = '127.0.0.1', now = Date.now()) {
-  const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], hosts: [host], now });
+/** Creates a CA and a node's certificate in `directory`, as on the day `now`. */
+function makeTls(directory: string, host = '127.0.0.1', now = Date.now()) {
+  const { ca, nodes } = makeDevCertificates({ directory, nodes: ['n1'], hosts: [host], now });
   return { ca, ...nodes.get('n1')! };
 }
 
@@ -23,8 +23,8 @@ function startTlsNode(data: string, tls: ReturnType<typeof makeTls>) {
 }
 
 test('login --data says why it refuses the certificate of a node that runs', () =>
-  withCommands(async ({ folder, run }) => {
-    const at = (name: string) => join(folder, name);
+  withCommands(async ({ directory, run }) => {
+    const at = (name: string) => join(directory, name);
     const cases = [
       [makeTls(at('old'), undefined, Date.now() - 2 * yearMs), 'certificate has expired'],
       [makeTls(at('early'), undefined, Date.now() + yearMs), 'certificate is not yet valid'],
@@ -43,10 +43,10 @@ test('login --data says why it refuses the certificate of a node that runs', () 
   }));
 
 test('login --data trusts the CA that a running node has loaded since its start', () =>
-  withCommands(async ({ folder, run }) => {
-    const data = join(folder, 'tls-data');
-    const tls = makeTls(join(folder, 'old'));
-    const renewed = makeTls(join(folder, 'new'));
+  withCommands(async ({ directory, run }) => {
+    const data = join(directory, 'tls-data');
+    const tls = makeTls(join(directory, 'old'));
+    const renewed = makeTls(join(directory, 'new'));
     const node = await startTlsNode(data, tls);
     try {
       for (const part of ['ca', 'cert', 'key'] as const) {

@@ -6,7 +6,7 @@ import { isAlive } from '../../client/internal.ts';
 import { CommandError } from '../command-error.ts';
 import { pollUntil } from './poll-until.ts';
 
-/** The content of node.json, which a running node keeps in its data folder. */
+/** The content of node.json, which a running node keeps in its data directory. */
 export interface LocalNode {
   readonly address: string;
   /** The REST address, then the addresses of other protocols. Older versions do not write it. */
@@ -26,7 +26,9 @@ type Probe =
 const startingMs = 10_000;
 const probeMs = 2_000;
 
-/** Finds the ready node that runs on this data folder. Waits for a node that is still starting. */
+/**
+ * Finds the ready node that runs on this data directory. Waits for a node that is still starting.
+ */
 export async function findLocalNode(
   data: string,
   signal: AbortSignal,
@@ -61,7 +63,7 @@ export async function requireLocalNode(data: string, signal: AbortSignal): Promi
   );
 }
 
-/** Probes the node of a data folder while it may be starting. Undefined if no process runs. */
+/** Probes the node of a data directory while it may be starting. Undefined if no process runs. */
 async function probeLocalNode(
   data: string,
   signal: AbortSignal,
@@ -117,7 +119,7 @@ async function probeNode(address: string, ca: string | undefined): Promise<Probe
 }
 
 /**
- * Reads a local node's address and pid from node.json in its data folder. Returns undefined if
+ * Reads a local node's address and pid from node.json in its data directory. Returns undefined if
  * there is none.
  * @throws CommandError `file_unreadable`
  */
@@ -136,7 +138,7 @@ export async function readNote(data: string): Promise<LocalNode | undefined> {
 /**
  * Turns a file permission error into advice for the user. Ignores other errors.
  * @throws CommandError `file_unreadable` when the error says that this user may not read the data
- * folder
+ * directory
  */
 export function refuseWithoutRight(error: unknown, data: string): void {
   const { code } = error as NodeJS.ErrnoException;

@@ -59,7 +59,7 @@ export function withRestAddress(settings: ServeSettings, address: string): Serve
 }
 
 /**
- * Chooses a listen address if the user gave none: the last one of this data folder, else the
+ * Chooses a listen address if the user gave none: the last one of this data directory, else the
  * default address, else a free port.
  */
 export async function withFreePort(
@@ -82,13 +82,13 @@ export async function withFreePort(
 }
 
 /**
- * Path of the file in a data folder that keeps the node's last listen address, so that restarts
+ * Path of the file in a data directory that keeps the node's last listen address, so that restarts
  * keep the same URL.
  */
 const fileOf = (data: string): string => join(data, 'address');
 
 /**
- * Saves a local node's address in its data folder, for the next start. A failure to write is
+ * Saves a local node's address in its data directory, for the next start. A failure to write is
  * ignored: the node works without the file.
  */
 export async function rememberAddress(data: string, address: string): Promise<void> {
@@ -96,8 +96,8 @@ export async function rememberAddress(data: string, address: string): Promise<vo
 }
 
 /**
- * The address that the node of this data folder last listened on. Undefined if there is none or it
- * is taken.
+ * The address that the node of this data directory last listened on. Undefined if there is none or
+ * it is taken.
  */
 export async function usualAddress(data: string): Promise<string | undefined> {
   const address = (await readFile(fileOf(data), 'utf8').catch(() => '')).trim();

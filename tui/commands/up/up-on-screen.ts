@@ -11,8 +11,8 @@ import { type NodePlan, rememberAddress, withFreePort, withRestAddress } from '.
 import { type ChildNode, startChild } from './start-child.ts';
 
 /**
- * Opens the terminal UI on the node of this data folder. Starts one if there is none, and stops it
- * afterwards unless the user wants to keep it.
+ * Opens the terminal UI on the node of this data directory. Starts one if there is none, and stops
+ * it afterwards unless the user wants to keep it.
  */
 export async function upOnScreen(
   plan: NodePlan,

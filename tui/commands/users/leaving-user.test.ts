@@ -9,8 +9,8 @@ type Run = (command: string, stdin?: string) => Promise<Ran>;
 /** Runs `body` with ana's private queue `bills`, and her token `billing` for it. */
 const withLeaver = (body: (run: CommandRig['run'], admin: Run, token: string) => Promise<void>) =>
   withCommands(
-    async ({ run, folder }) => {
-      await run(['login', '--data', join(folder, 'data'), '--context', 'admin']);
+    async ({ run, directory }) => {
+      await run(['login', '--data', join(directory, 'data'), '--context', 'admin']);
       await run('context use ana');
       await run('queue create bills --private yes');
       const admin: Run = (command, stdin = '') =>

@@ -8,7 +8,7 @@ const terminal = { terminal: { stdout: true } };
 const asAdmin = (body: (rig: CommandRig) => Promise<void>) =>
   withCommands(
     async (rig) => {
-      await rig.run(`login --data ${join(rig.folder, 'data')}`);
+      await rig.run(`login --data ${join(rig.directory, 'data')}`);
       await body(rig);
     },
     { localAdmin: true },

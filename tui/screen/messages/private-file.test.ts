@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { writePrivateFile } from './private-file.ts';
 
 /** Writes two chunks with an event between them, and returns the error's text. */
@@ -17,24 +17,24 @@ function writeAround(path: string, event: (stop: AbortController) => void): Prom
 }
 
 test('a full disk or an abort leaves no file', () =>
-  withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'file');
+  withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'file');
     const fillDisk = (): never => {
       throw Object.assign(new Error('full'), { code: 'ENOSPC', syscall: 'write' });
     };
 
     assert.match(await writeAround(path, fillDisk), 'does not fit on its disk');
     assert.match(await writeAround(path, (stop) => stop.abort()), 'abort');
-    assert.equal(readdirSync(folder), []);
+    assert.equal(readdirSync(directory), []);
   }));
 
 test('a file that appears during the save is not replaced', () =>
-  withTemporaryFolder(async (folder) => {
-    const path = join(folder, 'file');
+  withTemporaryDirectory(async (directory) => {
+    const path = join(directory, 'file');
 
     assert.match(await writeAround(path, () => writeFileSync(path, 'other')), 'already exists');
     assert.is(readFileSync(path, 'utf8'), 'other');
-    assert.equal(readdirSync(folder), ['file']);
+    assert.equal(readdirSync(directory), ['file']);
   }));
 
 test.run();

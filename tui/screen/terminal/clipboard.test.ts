@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { installScript } from '../../../broker/test/readme/install-program.ts';
-import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { copyToClipboard } from './clipboard.ts';
 
 /**
@@ -15,11 +15,11 @@ function copyWith(
   env: NodeJS.ProcessEnv,
   platform: NodeJS.Platform = 'linux',
 ) {
-  return withTemporaryFolder(async (folder) => {
-    const log = join(folder, 'calls');
+  return withTemporaryDirectory(async (directory) => {
+    const log = join(directory, 'calls');
     for (const [tool, code] of Object.entries(exitCodes)) {
       installScript(
-        folder,
+        directory,
         tool,
         `#!/bin/sh\necho ${tool} "$@" "< $(/bin/cat)" >> '${log}'\nexit ${code}\n`,
       );
@@ -29,7 +29,7 @@ function copyWith(
     const result = await copyToClipboard(
       Buffer.from('año'),
       terminal,
-      { ...env, PATH: folder },
+      { ...env, PATH: directory },
       platform,
     );
     assert.equal(written, ['\u001b]52;c;YcOxbw==\u0007'], 'the terminal gets every copy');

@@ -31,8 +31,8 @@ export function showAlone(terminal: Terminal, text: string): Promise<void> {
 }
 
 export async function editInEditor(terminal: Terminal, text: string): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'chasqui-'));
-  const file = join(folder, /^\s*([{[]|$)/.test(text) ? 'payload.json' : 'payload.txt');
+  const directory = await mkdtemp(join(tmpdir(), 'chasqui-'));
+  const file = join(directory, /^\s*([{[]|$)/.test(text) ? 'payload.json' : 'payload.txt');
   try {
     await writeFile(file, text, { mode: 0o600 });
     await terminal.lend(() =>
@@ -41,7 +41,7 @@ export async function editInEditor(terminal: Terminal, text: string): Promise<st
     // Editors add a final newline.
     return exactTextOf(await readFile(file)).replace(/\r?\n$/, '');
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 }
 

@@ -21,7 +21,7 @@ export interface Setup extends Partial<ScreenOptions> {
   readonly isSteady?: boolean;
 }
 
-const framesFolder = resolve('tui/screen/test/frames');
+const framesDirectory = resolve('tui/screen/test/frames');
 
 /**
  * Removes the row of tabs and their keys, so that a new view does not change the frames of all
@@ -185,7 +185,7 @@ export class TestScreen implements AsyncDisposable {
 
   /**
    * Compares the screen with its recorded frames. UPDATE_FRAMES=1 records them anew.
-   * FRAME_PICTURES=FOLDER also writes them there with colours.
+   * FRAME_PICTURES=Directory also writes them there with colours.
    */
   async expectFrames(name: string, sizes = ['80x24', '120x40', '200x60']): Promise<void> {
     const before = this.screen.size;
@@ -195,7 +195,7 @@ export class TestScreen implements AsyncDisposable {
       const drawn = await this.resize(width, height);
       const text = `${drawn}\n`.replace(/\d\d:\d\d:\d\d/g, '12:00:00');
       const { frame } = this;
-      const file = join(framesFolder, `${name}-${size}.txt`);
+      const file = join(framesDirectory, `${name}-${size}.txt`);
       const { UPDATE_FRAMES, FRAME_PICTURES } = process.env;
       assert.ok(
         frame.rows.every((line) => lineWidth(line) === width),
@@ -203,7 +203,7 @@ export class TestScreen implements AsyncDisposable {
       );
       assert.snapshot(clickableText(frame), drawn, `clicks miss their text in ${name}-${size}`);
       if (UPDATE_FRAMES) {
-        mkdirSync(framesFolder, { recursive: true });
+        mkdirSync(framesDirectory, { recursive: true });
       }
       if (UPDATE_FRAMES) {
         writeFileSync(file, text);

@@ -1,5 +1,5 @@
-// The packets of MQTT 3.1, 3.1.1 and 5.0. In this folder and its parent, § names a section of the
-// 5.0 specification.
+// The packets of MQTT 3.1, 3.1.1 and 5.0. In this directory and its parent, § names a section of
+// the 5.0 specification.
 
 /** The protocol level: 3 is MQTT 3.1, 4 is 3.1.1, and 5 is 5.0. */
 export type Version = 3 | 4 | 5;

@@ -35,19 +35,19 @@ export const miscountsIn = (log: string): string[] =>
   log.match(/^.*"event":"counts_estimated".*$/gm) ?? [];
 
 /** Finds the miscounts in the logs of a cluster's nodes. */
-export function loggedMiscounts(folder: string): Anomaly[] {
-  return nodeLogs(folder)
+export function loggedMiscounts(directory: string): Anomaly[] {
+  return nodeLogs(directory)
     .flatMap(miscountsIn)
     .map((text) => ({ kind: 'miscounted', text }));
 }
 
 /** Counts the replicas that a cluster's nodes have deleted after a move. */
-export function loggedDeletions(folder: string): number {
-  return nodeLogs(folder).flatMap((log) => log.match(/"event":"replica_deleted"/g) ?? []).length;
+export function loggedDeletions(directory: string): number {
+  return nodeLogs(directory).flatMap((log) => log.match(/"event":"replica_deleted"/g) ?? []).length;
 }
 
-function nodeLogs(folder: string): string[] {
-  return globSync(join(folder, 'n*.log')).map((file) => readFileSync(file, 'utf8'));
+function nodeLogs(directory: string): string[] {
+  return globSync(join(directory, 'n*.log')).map((file) => readFileSync(file, 'utf8'));
 }
 
 function* checkAnswer(answer: FinalCounts, messages: number): Generator<Anomaly> {

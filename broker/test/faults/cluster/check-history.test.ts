@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../rig/temporary-folder.ts';
 import { loggedMiscounts } from './check-counts.ts';
 import { checkHistory } from './check-history.ts';
 import { type Counts, type Delivery, History, type Send, type Settlement } from './history.ts';
@@ -354,10 +354,10 @@ test('a result must be that of the ack that counted, and must not change', () =>
 });
 
 test("a miscount in a node's log is an anomaly", () =>
-  withTemporaryFolder(async (folder) => {
+  withTemporaryDirectory(async (directory) => {
     const miscount = '{"level":40,"event":"counts_estimated","name":"orders"}';
-    writeFileSync(join(folder, 'n2.log'), `{"level":30,"msg":"serving"}\n${miscount}\n`);
-    assert.equal(loggedMiscounts(folder), [{ kind: 'miscounted', text: miscount }]);
+    writeFileSync(join(directory, 'n2.log'), `{"level":30,"msg":"serving"}\n${miscount}\n`);
+    assert.equal(loggedMiscounts(directory), [{ kind: 'miscounted', text: miscount }]);
   }));
 
 test.run();

@@ -32,7 +32,7 @@ export const wrongClockAtStart =
       await Promise.all(nodes.map((node) => node.kill()));
       const aheadMs = where === 'ahead' ? wrongMs : -wrongMs;
       const clock = new WrongClock(
-        join(storm.cluster.folder, `${wrong.name}.clock`),
+        join(storm.cluster.directory, `${wrong.name}.clock`),
         aheadMs / 1_000,
       );
       wrong.wrongClock = clock;

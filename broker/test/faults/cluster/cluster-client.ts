@@ -183,7 +183,7 @@ export class ClusterClient {
 
   /**
    * Returns an admin access token. The first comes from the single-use refresh token in a node's
-   * data folder.
+   * data directory.
    */
   async #adminToken(): Promise<string> {
     const known = this.#admin;

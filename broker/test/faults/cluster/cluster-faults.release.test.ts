@@ -39,7 +39,11 @@ test('with a node on each kind of store, killed and paused leaders and databases
     console.log(line);
   }
   const texts = report.anomalies.map(({ kind, text }) => `${kind}: ${text}`);
-  assert.equal(texts.slice(0, 20), [], `${told.join('\n')}\nlogs and data are in ${report.folder}`);
+  assert.equal(
+    texts.slice(0, 20),
+    [],
+    `${told.join('\n')}\nlogs and data are in ${report.directory}`,
+  );
   assert.is(report.faults.length, faults.length);
   assert.ok(report.history.deliveries.length > 500, 'the clients were busy');
   assert.ok(report.judgedOrder > 100, 'the order could be judged');
@@ -57,7 +61,7 @@ test('adding a node, and replacing a live and a dead one, costs nothing that was
   const report = await runClusterFaults({ ...shape, plan: { faults } });
 
   console.log(describeReport(report).join('\n'));
-  assert.equal(report.anomalies.slice(0, 20), [], `logs and data are in ${report.folder}`);
+  assert.equal(report.anomalies.slice(0, 20), [], `logs and data are in ${report.directory}`);
   const kinds = report.faults.map(({ kind }) => kind);
   assert.equal(kinds, ['node added', 'node drained', 'node added', 'dead node replaced']);
   assert.ok(report.replicas.deleted > 0, 'moved replicas were deleted');

@@ -82,8 +82,8 @@ export interface FaultReport {
    */
   readonly stalls: StallWatch | undefined;
   readonly seconds: number;
-  /** The folder with the nodes' logs and data. It is kept only if the test found an anomaly. */
-  readonly folder: string | undefined;
+  /** The directory with the nodes' logs and data. It is kept only if the test found an anomaly. */
+  readonly directory: string | undefined;
 }
 
 /** The sizes of the cluster, and the pace of its clients. */
@@ -149,16 +149,16 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
   const { partitions, servers } = scaleOf(settings);
   const shape = { nodes, more, partitions, servers, databases, release, hasSlowDisks, ...rooted };
   const cluster = new FaultCluster(shape, tell);
-  log = join(cluster.folder, 'storm.log');
+  log = join(cluster.directory, 'storm.log');
   let keeps = true;
   try {
     const { storm, history, healing, ...rest } = await weather(cluster, settings, tell);
     const { anomalies: found, judgedOrder } = checkHistory(history);
-    const anomalies = [...found, ...healing, ...loggedMiscounts(cluster.folder)];
+    const anomalies = [...found, ...healing, ...loggedMiscounts(cluster.directory)];
     keeps = anomalies.length > 0;
     const outages = outagesOf(storm.faults, history.sends);
     const seconds = (performance.now() - begunAt) / 1000;
-    const folder = keeps ? cluster.folder : undefined;
+    const directory = keeps ? cluster.directory : undefined;
     const report = {
       settings,
       history,
@@ -166,19 +166,19 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
       outages,
       anomalies,
       judgedOrder,
-      replicas: { moved: storm.map.moves, deleted: loggedDeletions(cluster.folder) },
+      replicas: { moved: storm.map.moves, deleted: loggedDeletions(cluster.directory) },
       seconds,
-      folder,
+      directory,
       ...rest,
     };
     if (keeps) {
-      keepHistory(cluster.folder, report);
+      keepHistory(cluster.directory, report);
     }
     return report;
   } finally {
     await cluster.close(keeps);
     if (keeps) {
-      tell(`logs and data are in ${cluster.folder}`);
+      tell(`logs and data are in ${cluster.directory}`);
     }
   }
 }
@@ -359,7 +359,7 @@ function anyOf({ faults }: Lane, random: Random): Fault {
   return faults[random.weighted(weights)]![0];
 }
 
-function keepHistory(folder: string, { history, faults, anomalies }: FaultReport): void {
+function keepHistory(directory: string, { history, faults, anomalies }: FaultReport): void {
   const { sends, deliveries, settlements, failedReceives, finalCounts, ends, schedules } = history;
   const parts = {
     anomalies,
@@ -373,7 +373,7 @@ function keepHistory(folder: string, { history, faults, anomalies }: FaultReport
     schedules,
   };
   for (const [name, rows] of Object.entries(parts)) {
-    const file = openSync(join(folder, `${name}.jsonl`), 'w');
+    const file = openSync(join(directory, `${name}.jsonl`), 'w');
     // The rows of an hour do not fit into one string.
     for (const row of rows) {
       writeSync(file, `${JSON.stringify(row)}\n`);

@@ -37,7 +37,11 @@ test('the SDK, mqtt.js and REST clients work on while one link or machine is bro
     console.log(line);
   }
   const texts = report.anomalies.map(({ kind, text }) => `${kind}: ${text}`);
-  assert.equal(texts.slice(0, 20), [], `${told.join('\n')}\nlogs and data are in ${report.folder}`);
+  assert.equal(
+    texts.slice(0, 20),
+    [],
+    `${told.join('\n')}\nlogs and data are in ${report.directory}`,
+  );
   assert.is(report.faults.length, faults.length);
   assert.ok(report.stalls!.judged > names.length, 'the progress of the clients was judged');
 });

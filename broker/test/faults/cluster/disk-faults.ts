@@ -37,10 +37,10 @@ const loseAll = async ({ data, database }: ServedNode): Promise<void> => {
   await database?.empty();
 };
 
-/** Deletes a folder's contents but keeps the folder, which may be a mount point. */
-function empty(folder: string): void {
-  for (const entry of readdirSync(folder)) {
-    rmSync(join(folder, entry), { recursive: true });
+/** Deletes a directory's contents but keeps the directory, which may be a mount point. */
+function empty(directory: string): void {
+  for (const entry of readdirSync(directory)) {
+    rmSync(join(directory, entry), { recursive: true });
   }
 }
 
@@ -63,7 +63,8 @@ export const oldDiskOfController: Fault = (storm, random) =>
   );
 
 /**
- * Snapshots a node's data folder, and some seconds later restarts the node on that stale snapshot.
+ * Snapshots a node's data directory, and some seconds later restarts the node on that stale
+ * snapshot.
  */
 async function revert(
   storm: Storm,
@@ -121,13 +122,13 @@ export const diskFull: Fault = async (storm, random) => {
   if (smallDisk === undefined) {
     return false;
   }
-  const { node, folder } = smallDisk;
-  const { blocks, bfree, bsize } = statfsSync(folder);
+  const { node, directory } = smallDisk;
+  const { blocks, bfree, bsize } = statfsSync(directory);
   const size = (blocks - bfree) * bsize + random.between(0, 1024 * 1024);
   const ms = random.between(3_000, 20_000);
   storm.strike('disk: full', `${node.name} for ${ms} ms`, storm.map.keptBy(node.name));
-  resizeDisk(folder, `${size}`);
+  resizeDisk(directory, `${size}`);
   await storm.endure(ms);
-  resizeDisk(folder, diskSize);
+  resizeDisk(directory, diskSize);
   return true;
 };

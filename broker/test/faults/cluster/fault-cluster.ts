@@ -52,15 +52,15 @@ export const diskSize = '256m';
 export const keepMovedReplicasMs = 3_000;
 
 /**
- * A real cluster for fault tests: node processes, ZooKeeper, their network, and a folder for data
- * and logs.
+ * A real cluster for fault tests: node processes, ZooKeeper, their network, and a directory for
+ * data and logs.
  */
 export class FaultCluster {
-  readonly folder: string;
+  readonly directory: string;
   readonly nodes: ServedNode[] = [];
   readonly client = new ClusterClient(() => this.nodes);
   /** The node that runs on a small disk for the disk-full fault, and that disk's mount point. */
-  smallDisk: { readonly node: ServedNode; readonly folder: string } | undefined;
+  smallDisk: { readonly node: ServedNode; readonly directory: string } | undefined;
   readonly network: NetworkNamespaces | undefined;
   /** Extra environment variables of the nodes that are added from now on, by name. */
   readonly environments = new Map<string, Readonly<Record<string, string>>>();
@@ -76,7 +76,7 @@ export class FaultCluster {
   constructor(shape: ClusterShape, tell: (text: string) => void) {
     this.#shape = shape;
     this.#tell = tell;
-    this.folder = mkdtempSync(join(tmpdir(), 'chasqui-faults-'));
+    this.directory = mkdtempSync(join(tmpdir(), 'chasqui-faults-'));
     const { nodes, more, hasNetwork } = shape;
     const names = Array.from({ length: nodes + more }, (_, index) => `n${index + 1}`);
     if (hasNetwork) {
@@ -104,11 +104,11 @@ export class FaultCluster {
   async start(): Promise<void> {
     process.once('exit', this.#abandon);
     this.network?.open();
-    const folder = join(this.folder, 'zookeeper');
+    const directory = join(this.directory, 'zookeeper');
     this.#zookeeper =
       this.network === undefined
-        ? await startEnsemble(folder, this.serverNames.length, 100)
-        : ensembleInNamespaces(folder, this.network, this.serverNames);
+        ? await startEnsemble(directory, this.serverNames.length, 100)
+        : ensembleInNamespaces(directory, this.network, this.serverNames);
     if (this.network !== undefined) {
       for (const server of this.#zookeeper.servers) {
         server.start();
@@ -135,12 +135,12 @@ export class FaultCluster {
     const { hasSmallDisk, nodes, partitions } = this.#shape;
     this.#named += 1;
     const name = `n${this.#named}`;
-    const data = join(this.folder, name);
+    const data = join(this.directory, name);
     mkdirSync(data, { recursive: true });
     const node = new ServedNode({
       name,
       data,
-      log: join(this.folder, `${name}.log`),
+      log: join(this.directory, `${name}.log`),
       secret: clusterSecret,
       host: this.network?.addressOf(name) ?? '127.0.0.1',
       ports: this.network
@@ -170,10 +170,10 @@ export class FaultCluster {
     });
     if (hasSmallDisk && this.#named === nodes) {
       mountDisk(data, diskSize);
-      this.smallDisk = { node, folder: data };
+      this.smallDisk = { node, directory: data };
     }
     if (this.#shape.hasSlowDisks) {
-      node.slowDisk = new SlowDisk(join(this.folder, `${name}.disk`));
+      node.slowDisk = new SlowDisk(join(this.directory, `${name}.disk`));
     }
     this.nodes.push(node);
     node.release = this.#shape.release;
@@ -242,28 +242,28 @@ export class FaultCluster {
     this.#databases.killNow();
     this.network?.close();
     if (this.smallDisk !== undefined) {
-      unmountDisk(this.smallDisk.folder, false);
+      unmountDisk(this.smallDisk.directory, false);
     }
   };
 
   /**
    * Kills the cluster's processes and removes its network and mount. Deletes data and logs unless
-   * `keepFolder`.
+   * `keepDirectory`.
    */
-  async close(keepFolder: boolean): Promise<void> {
+  async close(keepDirectory: boolean): Promise<void> {
     process.off('exit', this.#abandon);
     await Promise.all(this.nodes.map((node) => node.kill()));
     await this.#zookeeper?.kill();
     await this.#databases.close();
     for (const { id, output } of this.#zookeeper?.servers ?? []) {
-      writeFileSync(join(this.folder, `zk${id}.log`), output);
+      writeFileSync(join(this.directory, `zk${id}.log`), output);
     }
     this.network?.close();
     if (this.smallDisk !== undefined) {
-      unmountDisk(this.smallDisk.folder, keepFolder);
+      unmountDisk(this.smallDisk.directory, keepDirectory);
     }
-    if (!keepFolder) {
-      rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 });
+    if (!keepDirectory) {
+      rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 });
     }
   }
 }

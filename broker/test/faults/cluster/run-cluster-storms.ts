@@ -70,7 +70,7 @@ export async function runClusterStorms(options: StormOptions): Promise<boolean> 
 }
 
 function show(report: FaultReport, options: StormOptions): void {
-  const { anomalies, settings, folder } = report;
+  const { anomalies, settings, directory } = report;
   for (const line of describeReport(report)) {
     console.log(line);
   }
@@ -81,7 +81,7 @@ function show(report: FaultReport, options: StormOptions): void {
     return;
   }
   console.log(repeatLine(options, settings.seed, settings.nodes));
-  console.log(`  logs, data and history are in ${folder}`);
+  console.log(`  logs, data and history are in ${directory}`);
 }
 
 function repeatLine(

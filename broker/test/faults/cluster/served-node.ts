@@ -20,7 +20,7 @@ export type NodePorts = Readonly<Record<'http' | 'mqtt' | 'peer', number>>;
 
 export interface NodePlace {
   readonly name: string;
-  /** The node's data folder, kept across restarts. */
+  /** The node's data directory, kept across restarts. */
   readonly data: string;
   /** The file that collects the node's output across restarts. */
   readonly log: string;
@@ -31,7 +31,7 @@ export interface NodePlace {
   /** Options of `serve` that all nodes share. */
   readonly options: readonly string[];
   readonly secret: string;
-  /** The node's external database. Undefined if it uses a SQLite file in its data folder. */
+  /** The node's external database. Undefined if it uses a SQLite file in its data directory. */
   readonly database: NodeDatabase | undefined;
   /** Called when the node's process exits without the test having stopped it. */
   readonly ended: (node: string, how: string) => void;

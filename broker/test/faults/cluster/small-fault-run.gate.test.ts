@@ -26,7 +26,11 @@ test('a killed and a frozen leader cost nothing that three nodes have confirmed'
   });
 
   const texts = report.anomalies.map(({ kind, text }) => `${kind}: ${text}`);
-  assert.equal(texts.slice(0, 20), [], `${told.join('\n')}\nlogs and data are in ${report.folder}`);
+  assert.equal(
+    texts.slice(0, 20),
+    [],
+    `${told.join('\n')}\nlogs and data are in ${report.directory}`,
+  );
   assert.is(report.faults.length, faults.length);
   assert.ok(report.history.deliveries.length > 500, 'the clients were busy');
 });

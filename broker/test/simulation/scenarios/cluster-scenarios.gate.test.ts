@@ -4,9 +4,9 @@ import { test } from 'uvu';
 import { parseScenario, runScenario } from '../../replication/scenario.ts';
 import { ClusterScenario } from './cluster-scenario.ts';
 
-/** Scenario files are read from the source folder, because the build does not copy them. */
-const folder = pathToFileURL('broker/test/simulation/scenarios/');
-const files = readdirSync(folder).filter((name) => name.endsWith('.scenario'));
+/** Scenario files are read from the source directory, because the build does not copy them. */
+const directory = pathToFileURL('broker/test/simulation/scenarios/');
+const files = readdirSync(directory).filter((name) => name.endsWith('.scenario'));
 /**
  * A change in timing may reorder node events. UPDATE_TRACES=1 rewrites the expected traces; review
  * the diff afterwards.
@@ -15,7 +15,7 @@ const updatesTraces = process.env.UPDATE_TRACES === '1';
 
 for (const file of files.sort()) {
   test(`cluster scenario: ${file.replace('.scenario', '').replaceAll('-', ' ')}`, async () => {
-    const path = new URL(file, folder);
+    const path = new URL(file, directory);
     const text = readFileSync(path, 'utf8');
     const scenario = parseScenario(text);
     const world = new ClusterScenario();

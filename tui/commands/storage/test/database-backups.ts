@@ -12,7 +12,7 @@ import {
 import { withRuntime } from '../../../../broker/runtime/test/with-runtime.ts';
 import { type DatabaseRig, databasePackages } from '../../../../broker/test/rig/database-nodes.ts';
 import { SharedServer } from '../../../../broker/test/rig/shared-server.ts';
-import { withTemporaryFolder } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { mysqlPackages, withMariadb, withMysql } from '../../../../broker/test/rig/with-mysql.ts';
 import { withPostgres } from '../../../../broker/test/rig/with-postgres.ts';
@@ -57,9 +57,9 @@ export async function succeed(...args: string[]) {
 /** The bytes of an SQLite store with a history. Making one takes seconds, so all tests share it. */
 let historyBytes: Buffer | undefined;
 
-/** Writes an SQLite store with a pruned history into a folder, and returns its path. */
-export async function writeHistory(folder: string): Promise<string> {
-  const file = join(folder, 'history.db');
+/** Writes an SQLite store with a pruned history into a directory, and returns its path. */
+export async function writeHistory(directory: string): Promise<string> {
+  const file = join(directory, 'history.db');
   if (historyBytes === undefined) {
     await withRuntime(makeHistory, { storage: open(`sqlite:${file}`), maintenance });
     historyBytes = readFileSync(file);
@@ -73,10 +73,10 @@ export interface BackedUp {
   readonly server: DatabaseRig;
   readonly database: string;
   readonly store: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly data: string;
   readonly file: string;
-  /** The options that name the store and the data folder. */
+  /** The options that name the store and the data directory. */
   readonly place: readonly string[];
 }
 
@@ -84,14 +84,14 @@ export function withBackup(
   server: DatabaseRig,
   body: (backedUp: BackedUp) => Promise<void>,
 ): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     const database = await server.createDatabase();
     const store = server.url(database);
-    const data = join(folder, 'data');
-    const file = join(folder, 'backup.db');
+    const data = join(directory, 'data');
+    const file = join(directory, 'backup.db');
     const place = ['--store', store, '--data', data];
 
-    await withTemporaryFolder(async (source) => {
+    await withTemporaryDirectory(async (source) => {
       const history = await writeHistory(source);
       await succeed('copy', '--store', `sqlite:${history}`, '--data', source, '--to', store);
     });
@@ -102,7 +102,7 @@ export function withBackup(
       },
       { storage: open(store), maintenance },
     );
-    await body({ server, database, store, folder, data, file, place });
+    await body({ server, database, store, directory, data, file, place });
   });
 }
 

@@ -23,8 +23,8 @@ export interface HeldCluster extends ServingCluster {
 }
 
 /**
- * Waits for the cluster that runs on this data folder. If there is none, claims the folder for a
- * new one.
+ * Waits for the cluster that runs on this data directory. If there is none, claims the directory
+ * for a new one.
  * @throws CommandError `data_in_use`
  */
 export async function attachOrClaim(
@@ -42,7 +42,7 @@ export async function attachOrClaim(
 }
 
 /**
- * Finds the cluster that another process runs on this data folder. @throws CommandError
+ * Finds the cluster that another process runs on this data directory. @throws CommandError
  * `data_in_use`
  */
 export async function findRunningCluster(

@@ -26,7 +26,7 @@ export interface NodePlace {
   readonly data: string;
 }
 
-/** The content of cluster.json, which describes the local cluster in a data folder. */
+/** The content of cluster.json, which describes the local cluster in a data directory. */
 export interface ClusterNote {
   /**
    * Process id of the `chasqui up` command that runs the cluster, or of the script that runs it in
@@ -52,7 +52,7 @@ export interface ServingCluster {
 
 /**
  * The shell script that supervises a local cluster in the background. SIGTERM stops the nodes;
- * after the last one it stops ZooKeeper and frees the data folder. It forgets exited processes,
+ * after the last one it stops ZooKeeper and frees the data directory. It forgets exited processes,
  * because their ids may be reused.
  */
 const keeper = `
@@ -114,8 +114,8 @@ export type Claimed =
     };
 
 /**
- * Claims a local cluster's data folder for this process, unless a live process has it. This keeps
- * two ZooKeeper servers from using the same data.
+ * Claims a local cluster's data directory for this process, unless a live process has it. This
+ * keeps two ZooKeeper servers from using the same data.
  */
 export async function claimCluster(data: string): Promise<Claimed> {
   await mkdir(data, { recursive: true, mode: 0o700 });
@@ -131,7 +131,7 @@ export async function claimCluster(data: string): Promise<Claimed> {
 }
 
 /**
- * Maintains cluster.json, which marks a data folder as owned by this process and lists its local
+ * Maintains cluster.json, which marks a data directory as owned by this process and lists its local
  * cluster's processes.
  */
 export class ClusterClaim {
@@ -181,7 +181,7 @@ export class ClusterClaim {
   }
 
   /**
-   * Starts a background script that takes over the local cluster's data folder and processes, so
+   * Starts a background script that takes over the local cluster's data directory and processes, so
    * this one can exit.
    */
   async handOver(nodes: readonly number[], zookeeper: number | undefined): Promise<void> {
@@ -216,7 +216,7 @@ export class ClusterClaim {
   }
 
   /**
-   * Frees the local cluster's data folder by removing cluster.json, after all its processes have
+   * Frees the local cluster's data directory by removing cluster.json, after all its processes have
    * exited.
    */
   async release(): Promise<void> {

@@ -2,13 +2,13 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryFolder } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
 import type { CommandContext } from '../../command.ts';
 import { provideZooKeeper, type ZooKeeperProgram } from './find-zookeeper.ts';
 import { mayInstall } from './install-debian-packages.ts';
 
 interface Bare {
-  readonly folder: string;
+  readonly directory: string;
   readonly asked: string[];
   readonly said: string[];
   provide(env?: Record<string, string>, canInstall?: boolean): ZooKeeperProgram;
@@ -18,25 +18,25 @@ interface Bare {
 
 /** A machine without ZooKeeper and Java, whose apt-get brings both. */
 function withBareMachine(body: (machine: Bare) => void): Promise<void> {
-  return withTemporaryFolder((folder) => {
+  return withTemporaryDirectory((directory) => {
     const asked: string[] = [];
     const said: string[] = [];
-    const jar = join(folder, 'zookeeper.jar');
+    const jar = join(directory, 'zookeeper.jar');
     const bring = (args: readonly string[]): boolean => {
       asked!.push(args.join(' '));
       if (args[0] === 'install') {
         writeFileSync(jar, '');
-        writeFileSync(join(folder, 'slf4j-simple.jar'), '');
-        writeFileSync(join(folder, 'java'), '', { mode: 0o755 });
+        writeFileSync(join(directory, 'slf4j-simple.jar'), '');
+        writeFileSync(join(directory, 'java'), '', { mode: 0o755 });
       }
       return true;
     };
     const provide: Bare['provide'] = (env = {}, canInstall = true) => {
       const context = {
-        shell: { env: { PATH: folder, HOMEBREW_PREFIX: folder, ...env } },
+        shell: { env: { PATH: directory, HOMEBREW_PREFIX: directory, ...env } },
         note: (sentence: string) => said!.push(sentence),
       };
-      const machine = { canInstall, jar, policyFile: join(folder, 'policy'), aptGet: bring };
+      const machine = { canInstall, jar, policyFile: join(directory, 'policy'), aptGet: bring };
       return provideZooKeeper(context as unknown as CommandContext, machine);
     };
     const refusal: Bare['refusal'] = (...given) => {
@@ -47,13 +47,15 @@ function withBareMachine(body: (machine: Bare) => void): Promise<void> {
       }
       throw new Error('it was not refused');
     };
-    body({ folder, asked: asked!, said: said!, provide, refusal });
+    body({ directory, asked: asked!, said: said!, provide, refusal });
   });
 }
 
 test('missing packages are installed if that is allowed, and a note names them', () =>
-  withBareMachine(({ folder, asked, said, provide }) => {
-    const jars = ['zookeeper.jar', 'slf4j-simple.jar'].map((name) => join(folder, name)).join(':');
+  withBareMachine(({ directory, asked, said, provide }) => {
+    const jars = ['zookeeper.jar', 'slf4j-simple.jar']
+      .map((name) => join(directory, name))
+      .join(':');
     assert.equal(provide(), { java: 'java', classPath: jars });
     assert.equal(asked, [
       'update',
@@ -79,15 +81,15 @@ test('otherwise nothing is installed, and the error says how to get them', () =>
   }));
 
 test('a release that was unpacked, or a jar of one, is used as it is', () =>
-  withBareMachine(({ folder, asked, provide, refusal }) => {
-    const release = join(folder, 'apache-zookeeper');
+  withBareMachine(({ directory, asked, provide, refusal }) => {
+    const release = join(directory, 'apache-zookeeper');
     mkdirSync(join(release, 'lib'), { recursive: true });
     const jar = join(release, 'lib', 'zookeeper-3.9.4.jar');
     writeFileSync(jar, '');
-    const bin = join(folder, 'jdk', 'bin');
+    const bin = join(directory, 'jdk', 'bin');
     mkdirSync(bin, { recursive: true });
     writeFileSync(join(bin, 'java'), '', { mode: 0o755 });
-    const env = { JAVA_HOME: join(folder, 'jdk') };
+    const env = { JAVA_HOME: join(directory, 'jdk') };
     const java = join(bin, 'java');
     const classPath = ['conf', 'lib/*', '*'].map((part) => join(release, part)).join(':');
     assert.equal(provide({ ...env, CHASQUI_ZOOKEEPER: release }), { java, classPath });
@@ -103,13 +105,13 @@ test('a release that was unpacked, or a jar of one, is used as it is', () =>
   }));
 
 test("Homebrew's ZooKeeper and Java are found, and its Java wins over the one on the PATH", () =>
-  withBareMachine(({ folder, asked, provide }) => {
-    const release = join(folder, 'opt/zookeeper/libexec');
-    const java = join(folder, 'opt/openjdk/bin/java');
+  withBareMachine(({ directory, asked, provide }) => {
+    const release = join(directory, 'opt/zookeeper/libexec');
+    const java = join(directory, 'opt/openjdk/bin/java');
     for (const made of [release, dirname(java)]) {
       mkdirSync(made, { recursive: true });
     }
-    for (const program of [java, join(folder, 'java')]) {
+    for (const program of [java, join(directory, 'java')]) {
       writeFileSync(program, '', { mode: 0o755 });
     }
     const program = provide();

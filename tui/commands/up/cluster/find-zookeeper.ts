@@ -75,7 +75,7 @@ function findZooKeeper(env: Env, jar: string): { program?: ZooKeeperProgram; mis
     : { program: { java, classPath }, missing };
 }
 
-/** Finds a file or folder of a Homebrew package. */
+/** Finds a file or directory of a Homebrew package. */
 function findInHomebrew({ HOMEBREW_PREFIX }: Env, path: string): string | undefined {
   const prefixes = HOMEBREW_PREFIX ? [HOMEBREW_PREFIX] : ['/opt/homebrew', '/usr/local'];
   return prefixes.map((prefix) => join(prefix, 'opt', path)).find((found) => existsSync(found));
@@ -109,7 +109,7 @@ function findClassPath(env: Env, jar: string): string | undefined {
 /** Builds the Java class path for a ZooKeeper jar and its dependencies. */
 function classPathOfJar(jar: string): string {
   // Debian's jar names its dependencies in its manifest, except the logger. A release has them in
-  // the same folder.
+  // the same directory.
   const log = join(dirname(jar), 'slf4j-simple.jar');
   return [jar, existsSync(log) ? log : join(dirname(jar), '*')].join(delimiter);
 }
@@ -117,6 +117,8 @@ function classPathOfJar(jar: string): string {
 /**
  * The class path that a ZooKeeper release's `zkServer.sh` uses. Since 3.5 the jars are in `lib`.
  */
-function classPathOfRelease(folder: string): string {
-  return [join(folder, 'conf'), join(folder, 'lib', '*'), join(folder, '*')].join(delimiter);
+function classPathOfRelease(directory: string): string {
+  return [join(directory, 'conf'), join(directory, 'lib', '*'), join(directory, '*')].join(
+    delimiter,
+  );
 }

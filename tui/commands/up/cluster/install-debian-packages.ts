@@ -50,7 +50,7 @@ export function installDebianPackages(
 
 /** Whether a program of this name is on the PATH. */
 export function isOnPath(command: string, path = process.env.PATH): boolean {
-  return (path ?? '').split(delimiter).some((folder) => isExecutable(join(folder, command)));
+  return (path ?? '').split(delimiter).some((directory) => isExecutable(join(directory, command)));
 }
 
 export function isExecutable(file: string): boolean {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../../../../broker/test/rig/process-is-alive.ts';
-import { withTemporaryFolder } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { longPatienceMs } from '../../../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';
@@ -14,14 +14,14 @@ import { readClusterNote } from './cluster-note.ts';
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
 test('a cluster that is kept running outlives its terminal, up joins it, and down stops it', () =>
-  withTemporaryFolder(async (folder) => {
-    process.env.CHASQUI_CONFIG_DIR = folder;
-    const data = `${folder}/data`;
+  withTemporaryDirectory(async (directory) => {
+    process.env.CHASQUI_CONFIG_DIR = directory;
+    const data = `${directory}/data`;
     const command = `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 2 --partitions 2 --no-mouse --data "${data}"; echo "exit code $?"; cat`;
     await using stack = new AsyncDisposableStack();
     stack.defer(async () => void (await runCommandLine(['down', '--data', data])));
     await withTmuxTerminal(
-      { size: wide, command, env: { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' } },
+      { size: wide, command, env: { CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8' } },
       async (terminal) => {
         await terminal.until(/● live/, longPatienceMs);
         assert.is(await terminal.format('#{mouse_any_flag}'), '0');

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../../broker/offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
 import { advertiseWarning } from '../../serve/certificate-hosts.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
 import { anyLocalAddress, failoverWarning, planAddresses } from './node-addresses.ts';
@@ -34,9 +34,9 @@ test('a wildcard address gets the advice to advertise', () => {
 });
 
 function withTls(body: (tls: ServeSettings['tls']) => void): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryDirectory(async (directory) => {
     const hosts = ['a.example', '10.0.0.1'];
-    const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], hosts, now: Date.now() });
+    const { ca, nodes } = makeDevCertificates({ directory, nodes: ['n1'], hosts, now: Date.now() });
     body({ ca, ...nodes.get('n1')! });
   });
 }

@@ -10,7 +10,7 @@ const none = Object.fromEntries(
 const home = { HOME: '/nowhere/ana' };
 const secret = { value: 'hush' };
 
-test('each node has a name, a folder and ports of its own, and a session for its owner', () => {
+test('each node has a name, a directory and ports of its own, and a session for its owner', () => {
   const plan = planCluster(3, { ...none, data: '/d', partitions: 4 }, home);
   assert.equal(plan.names, ['n1', 'n2', 'n3']);
   const settings = plan.settings('n2', 'zookeeper://zk/c', secret);

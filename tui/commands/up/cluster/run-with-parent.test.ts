@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../../../../broker/test/rig/process-is-alive.ts';
-import { withTemporaryFolder } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../../broker/test/rig/wait-until.ts';
 import { NodeLog } from '../node-log.ts';
 import { runWithParent } from './run-with-parent.ts';
 
 function withLog(body: (log: NodeLog) => Promise<void>): Promise<void> {
-  return withTemporaryFolder(async (folder) => {
-    const log = new NodeLog(folder, 'program.log');
+  return withTemporaryDirectory(async (directory) => {
+    const log = new NodeLog(directory, 'program.log');
     await body(log).finally(() => log.close());
   });
 }

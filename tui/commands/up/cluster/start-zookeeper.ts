@@ -19,7 +19,7 @@ export interface LocalZooKeeper extends FollowingChild {
 
 interface ZooKeeperPlace {
   readonly program: ZooKeeperProgram;
-  /** ZooKeeper's data folder. It is kept between starts. */
+  /** ZooKeeper's data directory. It is kept between starts. */
   readonly data: string;
   /** The TCP port for ZooKeeper to listen on. Default: a free port. */
   readonly port?: number;

@@ -154,10 +154,11 @@ async function saveContext(row: ClusterRow, context: CommandContext): Promise<Cl
   const ready = await Promise.all(nodes.map(isNodeReady));
   const one = nodes[Math.max(0, ready.indexOf(true))]!;
   const addresses = nodes.map(({ address }) => address);
-  const folder = join(data, one.name);
+  const directory = join(data, one.name);
   const name =
-    row.context ?? (await localContextFor({ ...(await readNote(folder)), address: one.address }));
-  await saveLocalContext(addresses, folder, context, name);
+    row.context ??
+    (await localContextFor({ ...(await readNote(directory)), address: one.address }));
+  await saveLocalContext(addresses, directory, context, name);
   return { ...row, context: name };
 }
 

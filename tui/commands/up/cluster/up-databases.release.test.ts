@@ -42,7 +42,7 @@ async function down(rig: UpRig, up: Spawned): Promise<void> {
 }
 
 function assertPasswordIsHidden(rig: UpRig, up: Spawned): void {
-  const files = readdirSync(rig.folder, { recursive: true, withFileTypes: true })
+  const files = readdirSync(rig.directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && /\.(log|jsonl?)$/.test(entry.name))
     .filter(({ parentPath }) => !parentPath.includes('zookeeper'))
     .map(({ parentPath, name }) => join(parentPath, name));
@@ -71,7 +71,7 @@ test('a cluster creates its databases, grows, and never starts on the wrong ones
       assert.match(await refusal(rig), /--store mysql:\/\/USER:PASSWORD@\S+\/store, as before/);
       assert.match(await refusal(rig, ...other), /store_n1, not in \S+store2_n1/);
       assert.equal(await server.ask('mysql', "show databases like 'store2%'"), []);
-      const elsewhere = ['--store', store, '--data', join(rig.folder, 'other')];
+      const elsewhere = ['--store', store, '--data', join(rig.directory, 'other')];
       assert.match(await refusal(rig, ...elsewhere), 'store_n1 belongs to another cluster');
 
       await server.ask('mysql', 'drop database store_n2');
@@ -137,7 +137,7 @@ test('a cluster on SQLite refuses --store, and starts although its settings file
       await down(rig, (await rig.up('--nodes', '1')).up);
       assert.match(await refusal(rig, '--store', server.url('store')), 'Leave --store out.');
 
-      writeFileSync(join(rig.folder, 'node.env'), `CHASQUI_NODE_STORE=${server.url('store')}\n`);
+      writeFileSync(join(rig.directory, 'node.env'), `CHASQUI_NODE_STORE=${server.url('store')}\n`);
       const { up, row } = await rig.up('--nodes', '1');
       assert.match(up.err(), 'CHASQUI_NODE_STORE is not used');
       assert.is(row.nodes[0]!.store, undefined);

@@ -13,8 +13,8 @@ const test = testUnless(missingPackage(...zookeeperPackages));
 
 for (const nodes of [['safe'], ['n1', 'n2', 'n3']]) {
   test(`the command that cert dev prints for ${nodes} serves REST and MQTT over TLS`, () =>
-    withLocalCluster(async ({ folder, env }) => {
-      const start = (line: string) => spawnShell(`cd '${folder}'; ${line}`, { env });
+    withLocalCluster(async ({ directory, env }) => {
+      const start = (line: string) => spawnShell(`cd '${directory}'; ${line}`, { env });
       const run = async (line: string) => {
         const { ended, out, err } = start(line);
         assert.is(await ended, 0, err());
@@ -30,7 +30,7 @@ for (const nodes of [['safe'], ['n1', 'n2', 'n3']]) {
       try {
         const isDecided = () => up.out() !== '' || up.child.exitCode !== null;
         await waitUntil('it serves', isDecided, slowly);
-        const pem = readFileSync(join(folder, ca), 'utf8');
+        const pem = readFileSync(join(directory, ca), 'utf8');
         for (const index of nodes.keys()) {
           assert.ok(await isReady(`https://${host}:${7443 + index}`, pem), up.err());
           assert.match(up.out(), `mqtts://${host}:${8883 + index}`);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryFolder } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
 import type { Chasqui } from '../../../client/client.ts';
 import { type TestScreen, withScreen } from '../../test/with-screen.ts';
 
@@ -20,9 +20,9 @@ export const withSaving = (
   given: (client: Chasqui) => Promise<unknown>,
   body: (saving: Saving) => Promise<void>,
 ): Promise<void> =>
-  withTemporaryFolder((folder) =>
+  withTemporaryDirectory((directory) =>
     withScreen({ view: 'queues', given }, (ui, client) => {
-      const file = join(folder, 'saved.ndjson');
+      const file = join(directory, 'saved.ndjson');
       const save = async (keys: string): Promise<string> => {
         await ui.press(`${keys}${file}<enter>`);
         return ui.until(/Saved \d/);

@@ -1,27 +1,27 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { processIsAlive } from '../../../../../broker/test/rig/process-is-alive.ts';
-import { withTemporaryFolder } from '../../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../../broker/test/rig/temporary-folder.ts';
 import { slowly, waitUntil } from '../../../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../../../../client/client.ts';
 import { type Spawned, spawnChasqui } from '../../../test/spawn-chasqui.ts';
 import type { ClusterNote } from '../cluster-note.ts';
 import type { ClusterRow } from '../local-cluster-text.ts';
 
-/** `up --nodes` without a terminal, all in one folder of its own. */
+/** `up --nodes` without a terminal, all in one directory of its own. */
 export class UpRig {
-  readonly folder: string;
+  readonly directory: string;
   readonly data: string;
   readonly #started: Spawned[] = [];
   readonly #pids = new Set<number>();
 
-  constructor(folder: string) {
-    this.folder = folder;
-    this.data = join(folder, 'data');
+  constructor(directory: string) {
+    this.directory = directory;
+    this.data = join(directory, 'data');
   }
 
   get env(): Record<string, string | undefined> {
-    return { CHASQUI_CONFIG_DIR: this.folder, CHASQUI_URL: undefined, CHASQUI_TOKEN: undefined };
+    return { CHASQUI_CONFIG_DIR: this.directory, CHASQUI_URL: undefined, CHASQUI_TOKEN: undefined };
   }
 
   /** Runs `up` until it is ready or exits, and returns its output. */
@@ -63,7 +63,7 @@ export class UpRig {
 
   /** An admin client that uses only this node. */
   client(address: string): Promise<Chasqui> {
-    const file = JSON.parse(readFileSync(join(this.folder, 'contexts.json'), 'utf8')) as {
+    const file = JSON.parse(readFileSync(join(this.directory, 'contexts.json'), 'utf8')) as {
       readonly contexts: { readonly local: { readonly accessToken: string } };
     };
     return connect({
@@ -110,8 +110,8 @@ export class UpRig {
 }
 
 export async function withLocalCluster(body: (rig: UpRig) => Promise<void>): Promise<void> {
-  await withTemporaryFolder(async (folder) => {
-    const rig = new UpRig(folder);
+  await withTemporaryDirectory(async (directory) => {
+    const rig = new UpRig(directory);
     try {
       await body(rig);
     } finally {

@@ -179,7 +179,7 @@ async function assembleNode(
   const plugins = await loadPlugins(settings.plugins ?? []);
   const loaders = settings.listen.map((address) => findListener(address, plugins));
   const loadListeners = () => Promise.all(loaders.map((load) => load()));
-  // Loading blocks the process. A cluster node must answer its peers once it has joined, and a
+  // Loading blocks the process. A cluster node must respond to its peers once it has joined, and a
   // standby must take over quickly.
   if (settings.cluster !== undefined || settings.standby) {
     await loadListeners();

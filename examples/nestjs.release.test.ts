@@ -53,12 +53,12 @@ async function start(cwd: string, env: NodeJS.ProcessEnv) {
     id: string,
     body?: object,
   ): Promise<Record<string, unknown>> => {
-    const answer = await fetch(`${url}/jobs/${id}`, {
+    const response = await fetch(`${url}/jobs/${id}`, {
       method,
       headers,
       body: body ? JSON.stringify(body) : null,
     });
-    return Object(await answer.json());
+    return Object(await response.json());
   };
   return { url, child, ended, says, call, [Symbol.dispose]: kill };
 }
@@ -99,8 +99,8 @@ test('the NestJS application reports on its jobs, loses none in a stop during a 
       await once(late, 'continue');
       old.child.kill('SIGTERM');
       await old.says(/The worker has stopped/);
-      const [answer] = await once(late.end('{"pages":1}'), 'response');
-      assert.equal([answer.statusCode, await json(answer)], [202, { alreadyStarted: false }]);
+      const [response] = await once(late.end('{"pages":1}'), 'response');
+      assert.equal([response.statusCode, await json(response)], [202, { alreadyStarted: false }]);
       await old.ended;
 
       using next = await start(directory, env);

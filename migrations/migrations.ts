@@ -60,8 +60,8 @@ const createLog: Migration = {
       table.integer('id').primary().notNullable();
       table.string('storage_id', 64).notNullable();
       table.bigInteger('boot_sequence').notNullable();
-      // The number of the last transaction tells whether an unanswered commit happened. SQLite
-      // always answers.
+      // The number of the last transaction tells whether a commit without a response happened.
+      // SQLite always responds.
       if (databaseKind(knex) !== 'sqlite') {
         table.bigInteger('last_write').notNullable().defaultTo(0);
       }

@@ -18,7 +18,7 @@ const kind = (status: number, exit: number, sentence: string, retryable = false)
 
 /**
  * Every error a client can meet: its stable code, HTTP status, exit code and sentence. Codes are
- * the contract; sentences may be improved, and `detail` in an answer says more about the one case
+ * the contract; sentences may be improved, and `detail` in a response says more about the one case
  * at hand.
  * Exit codes: 1 failure, 2 usage, 3 partly done, 4 not found, 5 not allowed, 6 conflict, 7
  * unreachable, 8 nothing in time, 9 refused for now.

@@ -191,7 +191,7 @@ export const limits = {
    * the same sum.
    */
   senderBytes: { producers: 2.5 * 1024 * 1024, keys: 5 * 1024 * 1024, partitions: 32 },
-  /** Unanswered send requests of one producer. */
+  /** Pending send requests of one producer. */
   openRequestsMax: 8,
   /**
    * How long a send request waits for an earlier one of its producer, and how many may wait in one
@@ -290,7 +290,7 @@ export const limits = {
   /** Bytes of a node's MQTT messages that wait for slow clients, and that wait for their commit. */
   mqttQueuedBytesMax: 256 * 1024 * 1024,
   mqttUncommittedBytesMax: 64 * 1024 * 1024,
-  /** Bytes on their way to a node's MQTT clients. Its answers over HTTP have the same limit. */
+  /** Bytes on their way to a node's MQTT clients. Its responses over HTTP have the same limit. */
   unsentBytesMax: 1024 * 1024 * 1024,
   /** MQTT sessions that are persistent or have a will. */
   clientSessionsMax: 100_000,

@@ -189,7 +189,7 @@ export interface StorageAdapter {
     readonly exactBytes: boolean;
   };
 
-  /** The reason why calls wait for a database server. Undefined while the server answers. */
+  /** The reason why calls wait for a database server. Undefined while the server responds. */
   readonly outage?: string | undefined;
 
   /**

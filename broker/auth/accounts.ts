@@ -107,7 +107,7 @@ export class Accounts {
   async checkPassword(credentials: PasswordAttempt): Promise<UserRecord> {
     const { name, password, from, isCaughtUp } = credentials;
     const { env, hasher } = this.#deps;
-    // Refuses oversized input without hashing it. The answer is the same for every name.
+    // Refuses oversized input without hashing it. The response is the same for every name.
     if (Buffer.byteLength(password) > limits.passwordBytesMax) {
       throw new BrokerError('invalid_credentials');
     }

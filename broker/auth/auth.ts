@@ -47,8 +47,8 @@ export interface Auth {
   /** Creates a user with a password hash of Mosquitto. Only admins may call it. */
   importUser(by: Actor, username: string, mosquittoHash: string): Promise<UserView>;
   /**
-   * Opens a session. A wrong password and an unknown user get the same answer after the same time.
-   * `from` is the client's address: wrong passwords slow down only that address.
+   * Opens a session. A wrong password and an unknown user get the same response after the same
+   * time. `from` is the client's address: wrong passwords slow down only that address.
    */
   logIn(username: string, password: string, from?: string): Promise<IssuedTokens>;
   /**

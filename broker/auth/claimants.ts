@@ -4,7 +4,7 @@ import { type AccessClaims, type AccessTokens, claimedTokenId } from './access-t
 import type { AuthEnvironment } from './auth-environment.ts';
 
 /**
- * Finds the user of a refused token by its id or its signature. Neither can be guessed. The answers
+ * Finds the user of a refused token by its id or its signature. Neither can be guessed. The results
  * are for diagnosis, and must give no access.
  */
 export class Claimants {

@@ -60,14 +60,14 @@ test('a password is stored as an argon2id hash with its own salt', async () => {
   assert.is(await refusalOf(() => auth.logIn('ada', `${password}!`)), 'invalid_credentials');
 });
 
-test('a wrong password, an unknown user and a disabled one get the same answer after the same one hash', () =>
+test('a wrong password, an unknown user and a disabled one get the same response after the same one hash', () =>
   withAuth(async ({ auth, catalog, hashed }) => {
     await auth.register('ada', password);
     await auth.register('gone', password);
     const { id, passwordHash } = catalog.fold.user('gone') ?? { id: 0, passwordHash: '' };
     catalog.commitNow({ userDefined: { id, name: 'gone', passwordHash, disabled: true } });
     hashed.length = 0;
-    const answers = [];
+    const responses = [];
     for (const [name, tried] of [
       ['ada', 'wrong'],
       ['nobody', 'wrong'],
@@ -76,13 +76,13 @@ test('a wrong password, an unknown user and a disabled one get the same answer a
       ['__proto__', 'wrong'],
     ] as const) {
       const { code, message, detail, retryAfterMs } = await refusal(() => auth.logIn(name, tried));
-      answers.push({ code, message, detail, retryAfterMs, hashes: hashed.splice(0) });
-      assert.equal(answers.at(-1)?.hashes, [tried]);
+      responses.push({ code, message, detail, retryAfterMs, hashes: hashed.splice(0) });
+      assert.equal(responses.at(-1)?.hashes, [tried]);
     }
-    for (const answer of answers) {
-      assert.equal({ ...answer, hashes: [] }, { ...answers[0], hashes: [] });
+    for (const response of responses) {
+      assert.equal({ ...response, hashes: [] }, { ...responses[0], hashes: [] });
     }
-    assert.is(answers[0]?.code, 'invalid_credentials');
+    assert.is(responses[0]?.code, 'invalid_credentials');
   }));
 
 test('a password beyond 1024 bytes is refused before any hash', () =>

@@ -214,7 +214,9 @@ export class NodeAuth implements Auth {
     });
   }
 
-  /** The user of a genuine token, even an expired or revoked one. The answer must give no access. */
+  /**
+   * The user of a genuine token, even an expired or revoked one. The response must give no access.
+   */
   issuedTo(token: string): string | undefined {
     try {
       return isToken(token) ? this.#tokens.signedClaims(token).user : undefined;

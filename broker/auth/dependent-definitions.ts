@@ -6,7 +6,7 @@ import { webhookStop } from '../core/catalog/webhook-rights.ts';
 import { destinationOf } from '../core/schedules/schedule-rights.ts';
 
 /**
- * Describes the webhooks and schedules among these definitions, for the answer to a change of a
+ * Describes the webhooks and schedules among these definitions, for the response to a change of a
  * user.
  */
 export function affectedOf(

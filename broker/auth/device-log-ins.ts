@@ -82,7 +82,7 @@ export class DeviceLogIns {
   }
 
   /**
-   * Answers a log-in from cached password checks: returns the user, throws if wrong, or undefined
+   * Decides a log-in from cached password checks: returns the user, throws if wrong, or undefined
    * if not cached.
    */
   #recall(credentials: PasswordAttempt): UserRecord | undefined {

@@ -8,7 +8,7 @@ import type { UncountedCall } from './heartbeat-allowance.ts';
 export interface Identity extends Actor {
   readonly sessionId: string;
   /**
-   * Expiry time of the access token, in ms since 1970. Long-polls end then with an empty answer.
+   * Expiry time of the access token, in ms since 1970. Long-polls end then with an empty response.
    */
   readonly expiresAt: number;
   /** Whether the key that signed the access token has been replaced since the token was checked. */

@@ -59,7 +59,7 @@ test('a new key ends sessions, signed tokens and tickets at every node, also tho
     }
   }));
 
-test('passwords and short tokens go on, and the answer lists each token by its fate', () =>
+test('passwords and short tokens go on, and the response lists each token by its fate', () =>
   withAdmin(async ({ auth, admin, short, olderShort }) => {
     const { endedSessions, endedTokens, keptTokens, olderTokens } =
       await auth.replaceSigningKey(admin);

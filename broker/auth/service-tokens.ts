@@ -46,7 +46,7 @@ export class ServiceTokens {
     this.#deps = deps;
   }
 
-  /** Creates a token. Only this answer contains the token text. */
+  /** Creates a token. Only this response contains the token text. */
   async create(by: Identity, request: NewServiceToken): Promise<CreatedToken> {
     mustBeAllowed(by, 'manageTokens');
     const { env, perUser, tokens, live } = this.#deps;

@@ -131,8 +131,8 @@ test('a malformed or unknown refresh token ends no session', () =>
 test('two refreshes at once with one token both get the same successor, on one node or on two', () =>
   withSession(async ({ auth, otherNode, tokens, rotate }) => {
     const at = [auth, auth, otherNode()];
-    const answers = await Promise.all(at.map((node) => node.refresh(tokens.refreshToken ?? '')));
-    const successors = new Set(answers.map(({ refreshToken }) => refreshToken));
+    const responses = await Promise.all(at.map((node) => node.refresh(tokens.refreshToken ?? '')));
+    const successors = new Set(responses.map(({ refreshToken }) => refreshToken));
     assert.is(successors.size, 1);
     await rotate([...successors][0]);
   }));

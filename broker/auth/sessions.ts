@@ -399,8 +399,8 @@ const machineSessionId = (random: string): string =>
  * A refresh token is `<session id>.<secret>`. The catalog stores the SHA-256 of the secret.
  *
  * The first secret is random. Each later one is a MAC of the previous one, under a key that only
- * the cluster has. A token that is sent twice in the grace period (two windows, a lost answer, two
- * nodes) therefore gets the same successor. A thief cannot compute the successor.
+ * the cluster has. A token that is sent twice in the grace period (two windows, a lost response,
+ * two nodes) therefore gets the same successor. A thief cannot compute the successor.
  */
 const refreshTokenPattern = /^([A-Za-z0-9_-]{22})\.([A-Za-z0-9_-]{43})$/;
 

@@ -8,7 +8,7 @@ import { atTheLimits } from './limits.bench.ts';
 import { matches } from './matches.bench.ts';
 import { receive, send } from './node.bench.ts';
 import type { Scale } from './question.ts';
-import { reportAnswer } from './report.ts';
+import { reportResult } from './report.ts';
 import { screen } from './screen.bench.ts';
 import { chasqui } from './steady/contenders.ts';
 import { compareSteady } from './steady.bench.ts';
@@ -34,17 +34,17 @@ const tinyScale: Scale = {
 
 for (const question of [send, receive]) {
   test(`the benchmark ${question.name} reports rates and CPU times of a durable node`, async () => {
-    const answer = await question.answer(tinyScale);
-    assert.ok(answer.rows.length > 0);
-    for (const { work, perSecond, clientMicros, nodeMicros } of answer.rows) {
+    const result = await question.run(tinyScale);
+    assert.ok(result.rows.length > 0);
+    for (const { work, perSecond, clientMicros, nodeMicros } of result.rows) {
       const figures = [perSecond, clientMicros, nodeMicros.main, nodeMicros.writer];
       assert.ok(Math.min(...figures) > 0, `${work}: ${figures}`);
     }
-    for (const { what, value } of answer.findings) {
+    for (const { what, value } of result.findings) {
       assert.ok(Number.isFinite(value), `${what}: ${value}`);
     }
-    assert.is(answer.durability.synchronous, 'FULL');
-    assert.match(reportAnswer(question.name, answer), answer.findings[0]!.what);
+    assert.is(result.durability.synchronous, 'FULL');
+    assert.match(reportResult(question.name, result), result.findings[0]!.what);
   });
 }
 
@@ -60,7 +60,7 @@ test('the benchmark steady fills every row for Chasqui', async () => {
 test('the benchmark distance has a figure in every row, and names the stores that it leaves out', async () => {
   // Each start of a node takes seconds, so one database stands for all.
   const only = /^(a worker|an open).*Chasqui|^(?!an open).*PostgreSQL$|INSERT, MariaDB$/;
-  const { table, remarks } = await distance.answer({ ...tinyScale, only });
+  const { table, remarks } = await distance.run({ ...tinyScale, only });
   const [headings, ...lines] = table!;
   for (const [title, ...cells] of lines) {
     assert.match(cells.join(''), /^\d[\d.,/ ×]*$/, `${title}: ${cells}`);
@@ -72,7 +72,7 @@ test('the benchmark distance has a figure in every row, and names the stores tha
 });
 
 test('the benchmark stores measures only the rows that are asked for', async () => {
-  const { table } = await stores.answer({ ...tinyScale, only: /^one send.*SQLite/ });
+  const { table } = await stores.run({ ...tinyScale, only: /^one send.*SQLite/ });
   assert.equal(
     table!.slice(1).map(([title]) => title),
     ['one send, 0 ms away: p50 / p99 ms, Chasqui'],
@@ -80,7 +80,7 @@ test('the benchmark stores measures only the rows that are asked for', async () 
 });
 
 test('the benchmark topics reports CPU time, delays and syncs for each kind of consumer', async () => {
-  const { table, remarks } = await topics.answer({ ...tinyScale, only: /^(?!1,000).*Chasqui$/ });
+  const { table, remarks } = await topics.run({ ...tinyScale, only: /^(?!1,000).*Chasqui$/ });
   assert.is(table!.length, 6);
   for (const [title, ...cells] of table!.slice(1)) {
     assert.ok(Math.min(...cells.map(Number)) > 0, `${title}: ${cells} ${remarks!.at(-1)}`);
@@ -88,12 +88,12 @@ test('the benchmark topics reports CPU time, delays and syncs for each kind of c
 });
 
 test('the benchmark matches postpones, readies and deletes four fifths of the messages', async () => {
-  const { findings } = await matches.answer(tinyScale);
+  const { findings } = await matches.run(tinyScale);
   assert.is(findings.filter(({ what, value }) => what.endsWith(': time') && value > 0).length, 3);
 });
 
 test('the benchmark failures times a comparison that finds the planted value', async () => {
-  const { findings, remarks } = await failures.answer(tinyScale);
+  const { findings, remarks } = await failures.run(tinyScale);
   for (const { what, value } of findings) {
     assert.ok(value > 0, `${what}: ${value}`);
   }
@@ -101,7 +101,7 @@ test('the benchmark failures times a comparison that finds the planted value', a
 });
 
 test('the benchmark limits reports the CPU time and the memory of each heavy request', async () => {
-  const { table, remarks } = await atTheLimits.answer(tinyScale);
+  const { table, remarks } = await atTheLimits.run(tinyScale);
   const lines = table!.slice(1);
   assert.not.match(remarks!.join(), 'got no message');
   assert.ok(lines.length > 12);
@@ -111,7 +111,7 @@ test('the benchmark limits reports the CPU time and the memory of each heavy req
 });
 
 test('the benchmark screen sees the result of each key, and measures its CPU time', async () => {
-  const { findings } = await screen.answer({ ...tinyScale, queues: 30, seconds: 0.2 });
+  const { findings } = await screen.run({ ...tinyScale, queues: 30, seconds: 0.2 });
 
   assert.ok(findings.some(({ what }) => what.startsWith('the feed')));
   for (const { what, value } of findings) {

@@ -17,8 +17,8 @@ import { fleet, mqtt } from './mqtt.bench.ts';
 import { receive, send } from './node.bench.ts';
 import { overload } from './overload.bench.ts';
 import { clusterPeers, peers } from './peers.bench.ts';
-import type { Answer, Question, Scale } from './question.ts';
-import { reportAnswer, reportConditions } from './report.ts';
+import type { BenchResult, Question, Scale } from './question.ts';
+import { reportConditions, reportResult } from './report.ts';
 import { starterIn } from './rivals/chasqui.ts';
 import { screen } from './screen.bench.ts';
 import { smallCluster } from './small-cluster.bench.ts';
@@ -145,9 +145,9 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
   process.exit(2);
 }
 
-/** Prints an answer and how to reach its cluster, and waits until a signal ends the process. */
-function keepRunning(answer: Answer, access: readonly string[]): Promise<void> {
-  console.log(reportAnswer(`${growth.name}: ${growth.asks}`, answer));
+/** Prints a response and how to reach its cluster, and waits until a signal ends the process. */
+function keepRunning(result: BenchResult, access: readonly string[]): Promise<void> {
+  console.log(reportResult(`${growth.name}: ${growth.asks}`, result));
   console.log(access.join('\n'));
   console.log(`The cluster keeps running. To remove it, press Ctrl-C or run: kill ${process.pid}`);
   return new Promise(() => {});
@@ -162,11 +162,11 @@ process.once('SIGINT', () => process.exit(130));
 process.once('SIGTERM', () => process.exit(143));
 
 const { asked, scale } = readArguments();
-let durability: Answer['durability'] | undefined;
+let durability: BenchResult['durability'] | undefined;
 for (const question of asked) {
-  const answer = await question.answer(scale);
-  console.log(reportAnswer(`${question.name}: ${question.asks}`, answer));
-  durability ??= answer.durability;
+  const result = await question.run(scale);
+  console.log(reportResult(`${question.name}: ${question.asks}`, result));
+  durability ??= result.durability;
 }
 console.log(reportConditions(durability!, fileSystems[statfsSync(tmpdir()).type] ?? 'unknown'));
 // A broker or client that was given up may still be running.

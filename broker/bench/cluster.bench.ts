@@ -14,14 +14,14 @@ import {
 import { createQueues } from './create-queues.ts';
 import { median, readThreadTimes, sumTimes } from './measure.ts';
 import { measureCuts } from './measure-cuts.ts';
-import type { Answer, Finding, Question, Scale } from './question.ts';
+import type { BenchResult, Finding, Question, Scale } from './question.ts';
 import { measureSlowDisks } from './slow-rows.ts';
 import { compareTraffic } from './traffic.ts';
 
 export const forward: Question = {
   name: 'forward',
   asks: 'The cost of calling a node that does not lead the queue',
-  answer: (scale) =>
+  run: (scale) =>
     withBenchZooKeeper(async (ensemble) => {
       await using cluster = await startCluster(scale, ensemble, 'three');
       const { client, token, processes } = cluster;
@@ -95,14 +95,14 @@ function isInLostZone({ zone }: Cluster['nodes'][number], cluster: Cluster): boo
 export const failover: Question = {
   name: 'failover',
   asks: 'How long clients wait after a leader is killed or frozen, a disk gets slow, a link is cut, or a machine or a zone is lost',
-  async answer(scale) {
+  async run(scale) {
     const processes = await failProcesses(scale);
     const { table, remarks, durability } = await measureCuts(scale);
     return { ...processes, table, remarks, durability: { ...processes.durability, ...durability } };
   },
 };
 
-function failProcesses(scale: Scale): Promise<Answer> {
+function failProcesses(scale: Scale): Promise<BenchResult> {
   return withBenchZooKeeper(async (ensemble) => {
     const findings: Finding[] = [];
     let durability = {};
@@ -198,7 +198,7 @@ const idleRounds = 3;
 export const partitions: Question = {
   name: 'partitions',
   asks: 'How soon a cluster of many partitions serves, and the cost of idle partitions',
-  answer: (scale) =>
+  run: (scale) =>
     withBenchZooKeeper(async (ensemble) => {
       const least = await observe(ensemble, few, scale);
       const most = await observe(ensemble, scale.partitions, scale);

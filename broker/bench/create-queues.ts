@@ -19,7 +19,7 @@ export async function createQueues(
   await Promise.all(Array.from({ length: atOnce }, lane));
 }
 
-/** Creates one queue. Retries on `outcome_unknown`, which a busy cluster may answer. */
+/** Creates one queue. Retries on `outcome_unknown`, which a busy cluster may return. */
 async function create(client: Chasqui, queue: NewQueue): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {

@@ -4,7 +4,7 @@ import { limits } from '../../proto/limits.ts';
 import type { Chasqui, ReceivedMessage } from '../../tui/client/client.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { startCluster, withBenchZooKeeper } from './bench-broker.ts';
-import type { Answer, Finding, Question } from './question.ts';
+import type { BenchResult, Finding, Question } from './question.ts';
 
 const jobMs = 10;
 const slots = 8;
@@ -105,7 +105,7 @@ async function cureFlood(client: Chasqui, name: string, prefetch: number) {
 export const cure: Question = {
   name: 'cure',
   asks: 'After a flood of jobs of 10 ms, how long do the others wait with the advice of why, and how busy are the workers?',
-  answer: (scale): Promise<Answer> =>
+  run: (scale): Promise<BenchResult> =>
     withBenchZooKeeper(async (ensemble) => {
       await using cluster = await startCluster(scale, ensemble, 'cure');
       const plain = await cureFlood(cluster.client, 'builds', 0);

@@ -12,20 +12,20 @@ import {
   type Store,
 } from './distance/sides.ts';
 import { measureStores } from './distance/store-rows.ts';
-import type { Answer, Finding, Question, Scale } from './question.ts';
+import type { BenchResult, Finding, Question, Scale } from './question.ts';
 import { loadCheckout, loadRelease, thisCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
 
 export const stores: Question = {
   name: 'stores',
   asks: 'Sends and jobs on each store, with the database 0 to 60 ms away',
-  answer: (scale) => compareStores([nodeOf(thisCheckout, scale)], scale, new Results(scale)),
+  run: (scale) => compareStores([nodeOf(thisCheckout, scale)], scale, new Results(scale)),
 };
 
 export const distance: Question = {
   name: 'distance',
   asks: 'The work of stores beside 0.7.0, a bare INSERT and Graphile Worker; an open transaction; a far worker',
-  async answer(scale) {
+  async run(scale) {
     const others = await Promise.all((scale.against ?? []).map(loadCheckout));
     const checkouts = [thisCheckout, await loadRelease('0.7.0', '87ad01de'), ...others];
     const results = new Results(scale);
@@ -44,7 +44,7 @@ async function compareStores(
   programs: readonly Program[],
   scale: Scale,
   results: Results,
-): Promise<Answer> {
+): Promise<BenchResult> {
   const installed = allStores.filter(isInstalled);
   const entrants = installed.flatMap((store) =>
     programs.filter(({ stores }) => stores.includes(store)).map((program) => ({ program, store })),

@@ -3,7 +3,7 @@ import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
-import type { Answer, Finding, Question, Scale } from './question.ts';
+import type { BenchResult, Finding, Question, Scale } from './question.ts';
 
 interface Workload {
   readonly what: string;
@@ -74,7 +74,7 @@ async function measure(scale: Scale, workload: Workload) {
   return { findings, remarks: [...remarks], durability: node.durability };
 }
 
-async function answer(scale: Scale): Promise<Answer> {
+async function run(scale: Scale): Promise<BenchResult> {
   const item = { sku: 'a-1000', count: 2, note: 'x'.repeat(60) };
   const items = new Array(
     Math.floor((limits.payloadBytesMax - 100) / (JSON.stringify(item).length + 1)),
@@ -102,5 +102,5 @@ async function answer(scale: Scale): Promise<Answer> {
 export const failures: Question = {
   name: 'failures',
   asks: 'How long does queue why take with a million dead letters, and with large payloads?',
-  answer,
+  run,
 };

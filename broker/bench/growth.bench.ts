@@ -13,7 +13,7 @@ import {
   topicPartitions,
 } from './growth/checked-traffic.ts';
 import { type Growth, growCluster, oldNodes, type Period } from './growth/grow-cluster.ts';
-import type { Answer, Finding, Question, Scale } from './question.ts';
+import type { BenchResult, Finding, Question, Scale } from './question.ts';
 import { short, whole } from './report.ts';
 
 const backlogPayloadBytes = 16 * 1024;
@@ -23,11 +23,10 @@ const errorsShown = 5;
 export const growth: Question = {
   name: 'growth',
   asks: 'A cluster grows from three nodes to six, with a backlog and steady traffic (needs ZooKeeper)',
-  answer: (scale) =>
-    withOperator((operator) => foundAndMeasure(operator, scale), withBenchZooKeeper),
+  run: (scale) => withOperator((operator) => foundAndMeasure(operator, scale), withBenchZooKeeper),
 };
 
-async function foundAndMeasure(operator: Operator, scale: Scale): Promise<Answer> {
+async function foundAndMeasure(operator: Operator, scale: Scale): Promise<BenchResult> {
   using _cleanUp = atExit(() => {
     void operator.stop(operator.names, 'SIGKILL');
     rmSync(operator.directory, { recursive: true, force: true, maxRetries: 3 });
@@ -40,9 +39,9 @@ async function foundAndMeasure(operator: Operator, scale: Scale): Promise<Answer
   const nodes = oldNodes.map((name) => operator.node(name).address);
   await using client = (await openSession(nodes)).client;
   await using admin = (await logIn(nodes, { username: 'admin', password })).client;
-  const answer = await measure(operator, client, admin, scale);
+  const result = await measure(operator, client, admin, scale);
 
-  await scale.keepRunning?.(answer, [
+  await scale.keepRunning?.(result, [
     ...operator.names.map(
       (name) => `${name}  ${operator.node(name).address}  ${operator.data(name)}`,
     ),
@@ -50,7 +49,7 @@ async function foundAndMeasure(operator: Operator, scale: Scale): Promise<Answer
     `Options that name the cluster: ${operator.access.join(' ')}`,
     `Each payload begins with "${payloadMark}".`,
   ]);
-  return answer;
+  return result;
 }
 
 async function measure(
@@ -58,7 +57,7 @@ async function measure(
   client: Chasqui,
   admin: Chasqui,
   scale: Scale,
-): Promise<Answer> {
+): Promise<BenchResult> {
   const { backlogMegabytes, sendsPerSecond, seconds, note } = scale;
   const { storage } = await inSync(admin);
   const backlog = new CheckedTraffic(client, 'backlog', backlogPayloadBytes);

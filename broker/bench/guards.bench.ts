@@ -7,7 +7,7 @@ import { makeDevCertificates } from '../offline/dev-certificates.ts';
 import { type BenchBroker, nodeSettings, openSession, queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { type Done, measure, median, sumTimes } from './measure.ts';
-import type { Answer, Finding, Question, Row, Scale } from './question.ts';
+import type { BenchResult, Finding, Question, Row, Scale } from './question.ts';
 import { textPayload } from './traffic.ts';
 
 const many = 500;
@@ -55,7 +55,7 @@ const works: Readonly<Record<string, Work>> = {
  * turns, and each turn is compared with that of the plain node, so other load affects both. A
  * second plain node shows the precision of the measurement.
  */
-async function answer(scale: Scale): Promise<Answer> {
+async function run(scale: Scale): Promise<BenchResult> {
   await using node = await startBroker({ ...scale, profileFolder: undefined });
   const kinds = await startKinds(node);
   const turns = Math.ceil(turnsPerSecond * scale.seconds * scale.rounds);
@@ -117,11 +117,11 @@ function connected(
   node.defer(() => pool.close());
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   const call = async (path: string, body: string) => {
-    const answered = await pool.request({ method: 'POST', path, headers, body });
-    if (answered.statusCode >= 300) {
-      throw new Error(`${path}: ${answered.statusCode} ${await answered.body.text()}`);
+    const response = await pool.request({ method: 'POST', path, headers, body });
+    if (response.statusCode >= 300) {
+      throw new Error(`${path}: ${response.statusCode} ${await response.body.text()}`);
     }
-    return answered.body.json();
+    return response.body.json();
   };
   return { name, call };
 }
@@ -191,5 +191,5 @@ const cpuOf = ({ nodeMicros }: Row) => sumTimes(nodeMicros);
 export const guards: Question = {
   name: 'guards',
   asks: 'The cost of TLS, of a rate limit and of reading the metrics',
-  answer,
+  run,
 };

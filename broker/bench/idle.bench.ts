@@ -13,7 +13,7 @@ const program = join(import.meta.dirname, `../../tui/main${extname(import.meta.f
 export const idle: Question = {
   name: 'idle',
   asks: 'The start time of chasqui serve, and its memory and CPU while nothing happens',
-  async answer({ seconds }) {
+  async run({ seconds }) {
     using data = mkdtempDisposableSync(join(tmpdir(), 'chasqui-'));
     const since = performance.now();
     const args = [

@@ -3,7 +3,7 @@ import type { Incident } from '../../proto/diagnosis/incidents.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
-import type { Answer, Finding, Question, Scale } from './question.ts';
+import type { BenchResult, Finding, Question, Scale } from './question.ts';
 
 const atOnce = 50;
 const minuteMs = 60_000;
@@ -52,7 +52,7 @@ async function untilRecorded({ client }: BenchBroker, count: number): Promise<nu
   return Date.now();
 }
 
-async function answer(scale: Scale): Promise<Answer> {
+async function run(scale: Scale): Promise<BenchResult> {
   await using node = await startBroker(scale);
   const names = Array.from({ length: scale.queues }, (_, n) => `q-${n}`);
   const late = names.slice(0, scale.queues / 10);
@@ -122,5 +122,5 @@ function figuresOf(records: readonly Incident[], queues: number, lateAt: number)
 export const incidents: Question = {
   name: 'incidents',
   asks: 'What does the node spend on 1,000 queues that turn late together?',
-  answer,
+  run,
 };

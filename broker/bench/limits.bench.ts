@@ -8,17 +8,17 @@ import {
 } from './bench-broker.ts';
 import { cases, largest } from './limits/cases.ts';
 import { type Cost, Trial } from './limits/trial.ts';
-import type { Answer, Question } from './question.ts';
+import type { BenchResult, Question } from './question.ts';
 import { keepSending } from './traffic.ts';
 
 const heapMegabytes = 256;
 const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
 
-function answerOf(
+function resultOf(
   costs: readonly Cost[],
-  durability: Answer['durability'],
+  durability: BenchResult['durability'],
   more: readonly string[] = [],
-): Answer {
+): BenchResult {
   const lines = costs.map(({ what, cpuMs, longestTurnMs, peakBytes }) => [
     what,
     `${(cpuMs / 1_000).toFixed(2)} s`,
@@ -36,7 +36,7 @@ function answerOf(
 export const atTheLimits: Question = {
   name: 'limits',
   asks: 'What do the heaviest requests cost a node with a small heap?',
-  async answer(scale) {
+  async run(scale) {
     const idle = (trial: Trial) => trial.measure('no request', async () => {});
     const chosen = Object.entries({ idle, ...cases }).filter(
       ([name]) => scale.only?.test(name) !== false,
@@ -52,7 +52,7 @@ export const atTheLimits: Question = {
       remarks.push(...trial.remarks.map((remark) => `${name}: ${remark}`));
       durability = broker.durability;
     }
-    return answerOf(costs, durability, remarks);
+    return resultOf(costs, durability, remarks);
   },
 };
 
@@ -71,7 +71,7 @@ async function rolesIn({ client, processes }: BenchBroker) {
 export const clusterAtTheLimits: Question = {
   name: 'limits',
   asks: 'What do the largest messages cost three nodes with small heaps?',
-  answer: (scale) =>
+  run: (scale) =>
     withBenchZooKeeper(async (ensemble) => {
       await using cluster = await startCluster({ ...scale, heapMegabytes }, ensemble, 'three');
       using trial = new Trial(cluster, scale);
@@ -98,6 +98,6 @@ export const clusterAtTheLimits: Question = {
           trial.costs.push(await stop());
         },
       );
-      return answerOf(trial.costs, cluster.durability);
+      return resultOf(trial.costs, cluster.durability);
     }),
 };

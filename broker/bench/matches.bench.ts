@@ -3,7 +3,7 @@ import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
-import type { Answer, Finding, Question, Scale } from './question.ts';
+import type { BenchResult, Finding, Question, Scale } from './question.ts';
 
 const search = 'json.project:88213';
 const isMatch = (n: number) => n % 5 > 0;
@@ -72,7 +72,7 @@ async function memoryOfDelayed(scale: Scale): Promise<number> {
   return await memoryOf(node);
 }
 
-async function answer(scale: Scale): Promise<Answer> {
+async function run(scale: Scale): Promise<BenchResult> {
   scale.note(`sending ${scale.backlog} messages, twice`);
   const delayed = await memoryOfDelayed(scale);
   await using node = await startBroker(scale);
@@ -102,5 +102,5 @@ async function answer(scale: Scale): Promise<Answer> {
 export const matches: Question = {
   name: 'matches',
   asks: 'How long do postpone, its undo and delete --search take with a million messages, of which 80 % match?',
-  answer,
+  run,
 };

@@ -19,7 +19,7 @@ import { longPatienceMs, patienceMs, slowly, waitUntil } from '../test/rig/wait-
 import { type CutFigures, cutHeadings, cutLegend, judgeCut, pauseMs } from './cut-figures.ts';
 import { type BenchTarget, type CutRow, cutRows, type Role } from './cut-rows.ts';
 import { LeaderWatch } from './leader-watch.ts';
-import type { Answer, Scale } from './question.ts';
+import type { BenchResult, Scale } from './question.ts';
 
 const partitions = limits.partitionsDefault;
 const sendEveryMs = 500;
@@ -43,7 +43,7 @@ interface Bed {
  */
 export async function measureCuts(
   scale: Scale,
-): Promise<Required<Pick<Answer, 'table' | 'remarks' | 'durability'>>> {
+): Promise<Required<Pick<BenchResult, 'table' | 'remarks' | 'durability'>>> {
   const rows = cutRows.filter(({ title }) => scale.only?.test(title) ?? true);
   if (rows.length === 0) {
     return { table: [], remarks: [], durability: {} };

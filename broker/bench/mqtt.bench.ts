@@ -31,9 +31,9 @@ async function openSocket(
   const socket = connect({ host: '127.0.0.1', port, noDelay: true }).on('error', () => {});
   const ask = async (packet: Packet) => {
     socket.write(codec.generate(packet));
-    const [answer] = await once(socket, 'data');
-    if (answer.at(-1) !== 0) {
-      throw new Error(`${packet.cmd} was answered with ${answer.toString('hex')}`);
+    const [response] = await once(socket, 'data');
+    if (response.at(-1) !== 0) {
+      throw new Error(`${packet.cmd} was answered with ${response.toString('hex')}`);
     }
   };
   await ask({
@@ -229,7 +229,7 @@ async function reconnectDevices(
 export const mqtt: Question = {
   name: 'mqtt',
   asks: 'How fast is MQTT beside Mosquitto, and what do many devices cost?',
-  async answer(scale) {
+  async run(scale) {
     await using broker = await startBroker(scale, [{ listen }]);
     if (findProgram('mosquitto') === undefined) {
       throw new Error('This bench needs Mosquitto: apt-get install mosquitto');
@@ -291,7 +291,7 @@ async function publishFromAll(
 export const fleet: Question = {
   name: 'fleet',
   asks: 'What do address grants cost when many devices publish?',
-  async answer(scale) {
+  async run(scale) {
     await using broker = await startBroker(scale, [{ listen }]);
     const { client } = broker;
     const userOf = (device: number) => `user${Math.floor(device / devicesPerUser)}`;

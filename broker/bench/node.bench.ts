@@ -7,7 +7,7 @@ import { drain, inFlight, max, messagesPerSecond, type SendPlan, sendMany } from
 export const send: Question = {
   name: 'send',
   asks: `One SDK client, ${inFlight} sends in flight: to one queue, over many, one at a time`,
-  async answer(scale) {
+  async run(scale) {
     const { seconds, queues, warmUp, note } = scale;
     await using node = await startBroker(scale);
     const sends = (work: string, plan: Partial<SendPlan>) =>
@@ -40,7 +40,7 @@ export const send: Question = {
 export const receive: Question = {
   name: 'receive',
   asks: `Receive and ack a backlog: ${max} per call`,
-  async answer(scale) {
+  async run(scale) {
     await using node = await startBroker(scale);
     const receives = async (work: string, messages: number, consumers: number) => {
       scale.note(work);

@@ -1,7 +1,7 @@
 import { crowd, reachSecondsMax } from './overload/crowd.ts';
 import { flood, recoverySecondsMax } from './overload/flood.ts';
 import { surge } from './overload/surge.ts';
-import type { Answer, Question, Scale } from './question.ts';
+import type { BenchResult, Question, Scale } from './question.ts';
 import { short, whole } from './report.ts';
 import { findProgram } from './rivals/rival.ts';
 import type { Contender } from './steady/contenders.ts';
@@ -53,12 +53,12 @@ const cases = Object.entries(workloads).flatMap(([work, run]) =>
 export const overload: Question = {
   name: 'overload',
   asks: 'A node with a fraction of a core under too much work, beside RabbitMQ. Pass --seconds 60',
-  async answer(scale) {
+  async run(scale) {
     const all = await singleNodes(scale);
     const entrants = all.filter(({ program }) => program === undefined || findProgram(program));
     const missing = all.filter((entrant) => !entrants.includes(entrant));
     const rows = new Map<string, Record<string, string>>();
-    let durability: Answer['durability'] | undefined;
+    let durability: BenchResult['durability'] | undefined;
 
     for (const { title, run, share } of cases) {
       const chosen = entrants.filter(({ name }) => scale.only?.test(`${title}, ${name}`) !== false);

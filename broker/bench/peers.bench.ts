@@ -6,7 +6,7 @@ import {
   withBenchZooKeeper,
 } from './bench-broker.ts';
 import { type Measured, median } from './measure.ts';
-import type { Answer, Finding, Question, Row, Scale } from './question.ts';
+import type { BenchResult, Finding, Question, Row, Scale } from './question.ts';
 import { bullMq, bullMqOnPostgres } from './rivals/bull-mq.ts';
 import { chasquiCalls, otherCheckout } from './rivals/chasqui.ts';
 import { type Calls, findProgram, type Rival, type Send, startRival } from './rivals/rival.ts';
@@ -16,7 +16,7 @@ import { firstSends, producerCount, type Side, type Work, works } from './rivals
 export const peers: Question = {
   name: 'peers',
   asks: 'The same work on Chasqui, BullMQ, RabbitMQ, Redis and Mosquitto, in turns',
-  async answer(scale) {
+  async run(scale) {
     await using node = await startBroker(scale);
     const checkouts = (scale.against ?? []).map((directory) => otherCheckout(directory, scale));
     return await compare(
@@ -30,14 +30,14 @@ export const peers: Question = {
 export const clusterPeers: Question = {
   name: 'peers',
   asks: 'The same work on three nodes of Chasqui and three of RabbitMQ, in turns',
-  answer: (scale) =>
+  run: (scale) =>
     withBenchZooKeeper(async (ensemble) => {
       await using cluster = await startCluster(scale, ensemble, 'three');
       const checkouts = (scale.against ?? []).map((directory, index) =>
         otherCheckout(directory, scale, clusterSettings(ensemble, `other${index}x`)),
       );
-      const { findings, ...answer } = await compare(cluster, [...checkouts, rabbitMq(3)], scale);
-      return { ...answer, findings: findings.map(({ atLeast: _, ...finding }) => finding) };
+      const { findings, ...result } = await compare(cluster, [...checkouts, rabbitMq(3)], scale);
+      return { ...result, findings: findings.map(({ atLeast: _, ...finding }) => finding) };
     }),
 };
 
@@ -49,7 +49,7 @@ async function compare(
   chasqui: BenchBroker,
   rivals: readonly Rival[],
   scale: Scale,
-): Promise<Answer> {
+): Promise<BenchResult> {
   await using stack = new AsyncDisposableStack();
   const isChosen = (name: string) => scale.only?.test(name) !== false;
   const sides = new Map<string, Side>();

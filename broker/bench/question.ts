@@ -35,7 +35,9 @@ export interface Scale {
   /** The directory for CPU profiles of nodes and client. */
   readonly profileFolder?: string | undefined;
   /** Shows the result of `growth` and how to reach its cluster, which runs until this resolves. */
-  readonly keepRunning?: ((answer: Answer, access: readonly string[]) => Promise<void>) | undefined;
+  readonly keepRunning?:
+    | ((result: BenchResult, access: readonly string[]) => Promise<void>)
+    | undefined;
   /** Reports progress. */
   readonly note: (text: string) => void;
 }
@@ -61,7 +63,7 @@ export interface Finding {
   readonly atMost?: number;
 }
 
-export interface Answer {
+export interface BenchResult {
   readonly rows: readonly Row[];
   readonly findings: readonly Finding[];
   /** A table of other figures than rates. Its first line has the headings. */
@@ -75,7 +77,7 @@ export interface Answer {
 export interface Question {
   readonly name: string;
   readonly asks: string;
-  answer(scale: Scale): Promise<Answer>;
+  run(scale: Scale): Promise<BenchResult>;
 }
 
 /** CPU time in µs, by thread. */

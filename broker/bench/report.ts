@@ -1,5 +1,5 @@
 import { cpus } from 'node:os';
-import type { Answer, Finding, Row } from './question.ts';
+import type { BenchResult, Finding, Row } from './question.ts';
 
 type Column = readonly [title: string, cell: (row: Row) => string];
 
@@ -14,10 +14,10 @@ const columns: readonly Column[] = [
   ['others', ({ nodeMicros }) => short(nodeMicros.others)],
 ];
 
-/** Formats an answer. The four columns on the right are µs of CPU per message. */
-export function reportAnswer(
+/** Formats a benchmark's result. The four columns on the right are µs of CPU per message. */
+export function reportResult(
   title: string,
-  { rows, findings, table = [], remarks = [] }: Answer,
+  { rows, findings, table = [], remarks = [] }: BenchResult,
 ): string {
   const lines = [title];
   if (rows.length > 0) {

@@ -5,7 +5,7 @@ import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
 import { escapeKey, homeText, openScreen } from './open-screen.ts';
-import type { Answer, Finding, Question, Scale } from './question.ts';
+import type { BenchResult, Finding, Question, Scale } from './question.ts';
 
 type Screen = Awaited<ReturnType<typeof openScreen>>;
 
@@ -156,7 +156,7 @@ async function failQueues({ client }: BenchBroker, names: readonly string[]): Pr
   }
 }
 
-async function answer(scale: Scale): Promise<Answer> {
+async function run(scale: Scale): Promise<BenchResult> {
   await using node = await startBroker(scale);
   const count = Math.min(10 * scale.queues, limits.queuesMax) - 1;
   scale.note(`creating ${count} queues`);
@@ -180,5 +180,5 @@ async function answer(scale: Scale): Promise<Answer> {
 export const screen: Question = {
   name: 'screen',
   asks: 'How soon the screen shows the result of a key among 100,000 queues, of which 1,000 fail, and its CPU at rest and under traffic',
-  answer,
+  run,
 };

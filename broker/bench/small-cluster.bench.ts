@@ -45,7 +45,7 @@ type Figures = Partial<Record<keyof typeof titles, string>>;
 export const smallCluster: Question = {
   name: 'small-cluster',
   asks: 'Three nodes with a tenth of a core each, at 10 messages per second (needs ZooKeeper)',
-  async answer(scale) {
+  async run(scale) {
     const sides = [{ name: 'Chasqui', Process: BenchProcess, figures: {} as Figures }];
     for (const directory of scale.against ?? []) {
       const { BenchProcess: Process } = await loadStarter(directory);

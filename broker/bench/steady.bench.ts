@@ -1,5 +1,5 @@
 import { startBroker, startCluster, withBenchZooKeeper } from './bench-broker.ts';
-import type { Answer, Question, Scale } from './question.ts';
+import type { BenchResult, Question, Scale } from './question.ts';
 import { whole } from './report.ts';
 import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
@@ -38,7 +38,7 @@ export async function singleNodes(scale: Scale): Promise<Entrant[]> {
 export const steady: Question = {
   name: 'steady',
   asks: 'Latency at a fixed rate, on slow disks and beside a backlog, with memory and disk space, beside RabbitMQ and BullMQ',
-  async answer(scale) {
+  async run(scale) {
     const entrants = await singleNodes(scale);
     entrants.push({ name: 'BullMQ', start: bullMq, program: 'redis-server' });
     return compareSteady(entrants, scale, { hasBacklog: true });
@@ -48,7 +48,7 @@ export const steady: Question = {
 export const clusterSteady: Question = {
   name: 'steady',
   asks: 'Latency at a fixed rate and on slow disks, on three nodes of Chasqui and three of RabbitMQ',
-  answer: (scale) =>
+  run: (scale) =>
     withBenchZooKeeper((ensemble) => {
       const ours = {
         name: 'Chasqui',
@@ -67,7 +67,7 @@ export async function compareSteady(
   entrants: readonly Entrant[],
   scale: Scale,
   { hasBacklog }: { readonly hasBacklog: boolean },
-): Promise<Answer> {
+): Promise<BenchResult> {
   await using stack = new AsyncDisposableStack();
   const remarks = [
     'Messages have 1 KiB, and a worker acks each. A latency lasts from when a send is due to its confirmation.',

@@ -74,7 +74,7 @@ function timingMicros(batch: number, count: number): number {
 export const timings: Question = {
   name: 'timings',
   asks: 'How much of the CPU time of a job does a node spend on measuring waits and run times?',
-  async answer(scale) {
+  async run(scale) {
     await using node = await startBroker(scale);
     const findings: Finding[] = [];
     for (const batch of [1, 100]) {

@@ -1,7 +1,7 @@
 import type { NodeSettings } from '../main.ts';
 import { clusterSettings, withBenchZooKeeper } from './bench-broker.ts';
 import { sumTimes } from './measure.ts';
-import type { Answer, Question, Scale } from './question.ts';
+import type { BenchResult, Question, Scale } from './question.ts';
 import { short } from './report.ts';
 import { loadCheckout, thisCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
@@ -41,13 +41,13 @@ interface Entrant {
 export const topics: Question = {
   name: 'topics',
   asks: 'CPU time and delay of a delivery to subscriptions and to an MQTT session, beside RabbitMQ',
-  answer: (scale) => compare(scale, 1, () => [{}]),
+  run: (scale) => compare(scale, 1, () => [{}]),
 };
 
 export const clusterTopics: Question = {
   name: 'topics',
   asks: `${topics.asks}, on three nodes`,
-  answer: (scale) =>
+  run: (scale) =>
     withBenchZooKeeper((ensemble) => {
       let clusters = 0;
       return compare(scale, 3, () => clusterSettings(ensemble, `topics${++clusters}x`));
@@ -59,7 +59,7 @@ async function compare(
   scale: Scale,
   nodes: number,
   newSettings: () => readonly Partial<NodeSettings>[],
-): Promise<Answer> {
+): Promise<BenchResult> {
   const remarks = [...legend];
   const others = await Promise.all((scale.against ?? []).map(loadCheckout));
   const entrants = [thisCheckout, ...others].map<Entrant>((checkout) => ({
@@ -73,7 +73,7 @@ async function compare(
   }
 
   const lines = new Map(workloads.map((workload) => [workload, [] as string[][]]));
-  let durability: Answer['durability'] | undefined;
+  let durability: BenchResult['durability'] | undefined;
   for (const { name, start } of entrants) {
     await using stack = new AsyncDisposableStack();
     let starting: Promise<TopicBroker> | undefined;

@@ -19,7 +19,7 @@ import type {
 } from './coordinator.ts';
 
 /** Sends a proposal to the coordinator, and calls back with its outcome. */
-export type Propose = (answer: (outcome: ProposalOutcome) => void) => void;
+export type Propose = (callback: (outcome: ProposalOutcome) => void) => void;
 
 export interface ControllerDriverOptions {
   readonly coordinator: Coordinator;
@@ -49,7 +49,8 @@ interface OwnSeat {
   isReady: boolean;
   firstRecords?: ReadonlyMap<number, VersionedRecord>;
   /**
-   * Partitions whose proposed change of leader or replicas the coordinator has not answered yet.
+   * Partitions whose proposed change of leader or replicas the coordinator has not responded to
+   * yet.
    */
   readonly asked: Set<number>;
 }
@@ -67,8 +68,8 @@ const calmMs = 1_000;
 
 /**
  * Runs the `Controller`, which assigns leaders and replicas, while this node has that role (the
- * "seat") and the coordinator answers. On other nodes it only waits to replace a controller that is
- * unreachable or slow.
+ * "seat") and the coordinator responds. On other nodes it only waits to replace a controller that
+ * is unreachable or slow.
  */
 export class ControllerDriver {
   readonly #options: ControllerDriverOptions;
@@ -200,7 +201,7 @@ export class ControllerDriver {
       if (decision.handsOver === undefined || handOver === undefined) {
         this.#propose(seat, decision);
       } else {
-        handOver(decision, (answer) => this.#propose(seat, decision, answer));
+        handOver(decision, (callback) => this.#propose(seat, decision, callback));
       }
     }
   }
@@ -302,7 +303,7 @@ export class ControllerDriver {
         controller.recordRead(partition, versioned, this.#now);
       }
     };
-    const answer = (outcome: ProposalOutcome) => {
+    const callback = (outcome: ProposalOutcome) => {
       asked.delete(partition);
       onOutcome?.(outcome);
       if (outcome === 'done') {
@@ -312,7 +313,7 @@ export class ControllerDriver {
       }
     };
     decided?.(decision);
-    coordinator.propose(partition, proposal, answer, controllerEpoch);
+    coordinator.propose(partition, proposal, callback, controllerEpoch);
   }
 }
 

@@ -64,9 +64,9 @@ export type RegistrationOutcome =
   | { readonly type: 'full' };
 
 /**
- * State of the session with the coordinator. `suspended`: no answer for a while, so the session may
- * have ended unnoticed. `expired`: the session and its registration are gone. A new session starts
- * automatically, and the `registered` event then comes before `reachable`.
+ * State of the session with the coordinator. `suspended`: no response for a while, so the session
+ * may have ended unnoticed. `expired`: the session and its registration are gone. A new session
+ * starts automatically, and the `registered` event then comes before `reachable`.
  */
 export type SessionState = 'reachable' | 'suspended' | 'expired';
 
@@ -113,7 +113,7 @@ export type CoordinatorEvent =
 export interface CoordinatorServer {
   /** `host:port`. */
   readonly address: string;
-  /** Whether the server answered its last check, and was part of a majority. */
+  /** Whether the server responded to its last check, and was part of a majority. */
   readonly isUp: boolean;
 }
 
@@ -121,12 +121,12 @@ export type OnOutcome = (outcome: ProposalOutcome) => void;
 
 /**
  * The coordination service of a cluster, such as ZooKeeper. It stores the live nodes and each
- * partition's leader and replicas, with compare-and-set. Answers and events are asynchronous and
+ * partition's leader and replicas, with compare-and-set. Responses and events are asynchronous and
  * ordered. None arrives after `close`.
  *
- * While the coordinator is unreachable, `read` and `readAll` may never answer. The events `record`,
- * `nodes`, `cluster`, `controller` and `placement` are repeated when it is back. Every other
- * callback is called exactly once.
+ * While the coordinator is unreachable, `read` and `readAll` may never call back. The events
+ * `record`, `nodes`, `cluster`, `controller` and `placement` are repeated when it is back. Every
+ * other callback is called exactly once.
  */
 export interface Coordinator {
   /** Undefined for a single node, whose records cannot be lost. */
@@ -150,32 +150,32 @@ export interface Coordinator {
 
   /**
    * Registers this node as a live cluster member at `address`, unless its store may have lost data.
-   * Retries until answered, and again in each new coordinator session. Replaces any earlier process
-   * of this store, which is dead.
+   * Retries until it gets a response, and again in each new coordinator session. Replaces any
+   * earlier process of this store, which is dead.
    */
   register(
     store: StoreIdentity,
     address: string,
-    answer: (outcome: RegistrationOutcome) => void,
+    callback: (outcome: RegistrationOutcome) => void,
   ): void;
   /**
    * Marks a store as failed for good, and retries until that succeeds. The process stops
    * afterwards.
    */
-  poison(storageId: string, answer: () => void): void;
+  poison(storageId: string, callback: () => void): void;
   /**
    * Starts or cancels moving a node's leaders and replicas to other nodes. The setting survives
    * restarts.
    */
-  setDraining(node: string, isDraining: boolean, answer: OnOutcome): void;
+  setDraining(node: string, isDraining: boolean, callback: OnOutcome): void;
   /**
    * Locks out nodes whose release does not support feature level `level`: they cannot join, and
    * running ones stop. The level never falls. A single node's coordinator omits this method.
    */
-  fenceOlderNodes?(level: number, answer: OnOutcome): void;
+  fenceOlderNodes?(level: number, callback: OnOutcome): void;
 
-  /** Reads the cluster's settings, and retries until it gets an answer. */
-  readCluster(answer: (cluster: ClusterRecord | undefined) => void): void;
+  /** Reads the cluster's settings, and retries until it gets a response. */
+  readCluster(callback: (cluster: ClusterRecord | undefined) => void): void;
   /**
    * Atomically stores a new cluster's settings, unless a cluster exists. `records` gives each
    * partition's leader and replicas if this node already has data, and `timeline` names that data.
@@ -184,14 +184,14 @@ export interface Coordinator {
   createCluster(
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
-    answer: OnOutcome,
+    callback: OnOutcome,
     timeline?: Timeline,
   ): void;
   /**
    * Raises the copies in the cluster's settings, by `withCopies`. The answer is `done` if they are
    * at least that many afterwards. A single node's coordinator omits this method.
    */
-  raiseCopies?(copies: number, answer: OnOutcome): void;
+  raiseCopies?(copies: number, callback: OnOutcome): void;
 
   /**
    * Makes this node the controller in place of the one of this epoch, whose later writes fail. Does
@@ -211,26 +211,32 @@ export interface Coordinator {
   read(
     partition: number,
     isCurrent: boolean,
-    answer: (versioned: VersionedRecord | undefined) => void,
+    callback: (versioned: VersionedRecord | undefined) => void,
   ): void;
   /** Reads the leader and replicas of every partition. The result may be stale. */
-  readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void;
+  readAll(callback: (records: ReadonlyMap<number, VersionedRecord>) => void): void;
   /**
-   * Answers like `readAll`, but fetches only the records that have changed since the last call, and
-   * retries until it gets an answer. The result includes every change that an event has reported.
+   * Responds like `readAll`, but fetches only the records that have changed since the last call,
+   * and retries until it gets a response. The result includes every change that an event has
+   * reported.
    */
-  readPlacement(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void;
+  readPlacement(callback: (records: ReadonlyMap<number, VersionedRecord>) => void): void;
   /**
    * Changes a partition's leader and replicas by compare-and-set. The stored version must equal
    * `proposal.version` (0: none yet), the processes in `proposal.alive` must be registered, and
-   * `controllerEpoch`, if given, must be current. `answer` gets `done`, `refused` or `unknown`.
+   * `controllerEpoch`, if given, must be current. `callback` gets `done`, `refused` or `unknown`.
    */
-  propose(partition: number, proposal: Proposal, answer: OnOutcome, controllerEpoch?: number): void;
+  propose(
+    partition: number,
+    proposal: Proposal,
+    callback: OnOutcome,
+    controllerEpoch?: number,
+  ): void;
   /**
    * Checks that the record of a partition's leader and replicas had this version at some moment
-   * during the call. Answers false if that is unknown.
+   * during the call. Responds with false if that is unknown.
    */
-  checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void;
+  checkVersion(partition: number, version: number, callback: (isCurrent: boolean) => void): void;
 }
 
 /**
@@ -244,15 +250,15 @@ export type CoordinatorGuard = () => (view: CoordinatorView) => boolean;
  * rules 31 to 39).
  */
 export interface RecoveryCalls {
-  /** Reads the coordinator's whole state, and retries until it gets an answer. */
-  inspect(answer: (view: CoordinatorView) => void): void;
+  /** Reads the coordinator's whole state, and retries until it gets a response. */
+  inspect(callback: (view: CoordinatorView) => void): void;
   /** Sets the check that runs after each reconnect, before any other use of the coordinator. */
   guard(guard: CoordinatorGuard): void;
   /**
-   * Raises this node's stamp, if this process is registered. Answers with the new value, or
+   * Raises this node's stamp, if this process is registered. Responds with the new value, or
    * undefined if unknown.
    */
-  stamp(answer: (stamp: number | undefined) => void): void;
+  stamp(callback: (stamp: number | undefined) => void): void;
   /**
    * Publishes this node's announcement and report until its session ends. Without an announcement,
    * removes both.
@@ -260,21 +266,21 @@ export interface RecoveryCalls {
   announce(
     announcement: Announcement | undefined,
     report: StoreReport | undefined,
-    answer: OnOutcome,
+    callback: OnOutcome,
   ): void;
 
   /**
    * Publishes an operator's request until this session ends. It replaces the request of any other
    * session.
    */
-  request(request: RecoveryRequest, answer: OnOutcome): void;
-  /** Reads the reports that answer a request, and retries until it gets an answer. */
-  readReports(request: RecoveryRequest, answer: (reports: readonly StoreReport[]) => void): void;
+  request(request: RecoveryRequest, callback: OnOutcome): void;
+  /** Reads the reports that were written for a request, and retries until it gets a response. */
+  readReports(request: RecoveryRequest, callback: (reports: readonly StoreReport[]) => void): void;
   /**
    * Atomically writes a recovery and ends its request. It is refused if the request is gone or a
    * record has changed. It locks out releases that do not check the timeline. A recovery of the
    * whole cluster also ends all registrations, and adds the nodes that it expects to the absent
    * ones.
    */
-  recover(change: RecoveryChange, answer: OnOutcome): void;
+  recover(change: RecoveryChange, callback: OnOutcome): void;
 }

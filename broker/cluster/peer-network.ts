@@ -37,7 +37,7 @@ export interface NewConnection {
   readonly from: string;
   readonly at: number;
   /**
-   * The client's token, if it has one. The answer lists the positions of the connections whose
+   * The client's token, if it has one. The response lists the positions of the connections whose
    * token was refused.
    */
   readonly claimant?: Actor | undefined;
@@ -77,7 +77,7 @@ export type ClientsQuestion =
   | { readonly what: 'facts' | 'disconnect'; readonly names: readonly string[] };
 
 /**
- * A call from one node to another. Calls and answers are plain data, and their property names are
+ * A call from one node to another. Calls and responses are plain data, and their property names are
  * part of the wire format.
  */
 export type PeerCall =
@@ -136,7 +136,7 @@ export type PeerCall =
   /** Tells a leader that the caller has given up the planned leader change with this id. */
   | { readonly type: 'cancelHandOver'; readonly partition: number; readonly change: string };
 
-export type PeerAnswer = PeerReply | object | number | undefined;
+export type PeerResponse = PeerReply | object | number | undefined;
 
 /** A node's handlers for incoming peer traffic. */
 export interface PeerEnd {
@@ -154,15 +154,15 @@ export interface PeerEnd {
   /** Called repeatedly while a long message occupies the replication stream to `node`. */
   busy?(node: string): void;
   /**
-   * Answers a call. A `BrokerError` is passed on to the caller. `signal` aborts when the caller
+   * Handles a call. A `BrokerError` is passed on to the caller. `signal` aborts when the caller
    * stops waiting.
    */
-  answer(from: string, call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
+  answer(from: string, call: PeerCall, signal: AbortSignal): Promise<PeerResponse>;
   /** Streams a snapshot for a follower that is too far behind to catch up from the log. */
   snapshot(partition: number, follower: string): AsyncIterable<SnapshotChunk>;
 }
 
-/** The other node could not be asked, or did not answer. */
+/** The other node could not be asked, or did not respond. */
 export class PeerUnreachable extends Error {
   override readonly name = 'PeerUnreachable';
   /** The call may have reached the node and taken effect. */
@@ -194,7 +194,8 @@ export interface PeerNetwork {
   readonly vitals: ReadonlyMap<string, PeerVitals>;
   open(end: PeerEnd): void;
   /**
-   * Stops all traffic with other nodes. Resolves when the answers to finished calls have been sent.
+   * Stops all traffic with other nodes. Resolves when the responses to finished calls have been
+   * sent.
    */
   close(): Promise<void>;
   /** Makes this node wait `factor` times as long as usual before it gives up on a peer. */
@@ -207,14 +208,14 @@ export interface PeerNetwork {
    */
   send(to: string, partition: number, message: PeerMessage): void;
   /**
-   * Calls another node and returns its answer. Rejects with that node's `BrokerError`, or with
+   * Calls another node and returns its response. Rejects with that node's `BrokerError`, or with
    * `PeerUnreachable`.
    */
-  call(to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer>;
+  call(to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerResponse>;
   /** Fetches a snapshot of a partition. Throws `PeerUnreachable` if the transfer breaks. */
   snapshot(from: string, partition: number): AsyncIterable<SnapshotChunk>;
   /**
-   * Whether another process answers at `address` under this node's name, in the given cluster and
+   * Whether another process responds at `address` under this node's name, in the given cluster and
    * timeline.
    */
   hasTwinAt?(address: string, clusterId: string, timelineId: string): Promise<boolean>;

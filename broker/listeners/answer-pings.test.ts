@@ -1,16 +1,16 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { answerPings } from './answer-pings.ts';
+import { createPingResponder } from './answer-pings.ts';
 
 test('a client that does not read gets 16 pongs, and the pong of its latest ping when it reads again', () => {
   const pongs: string[] = [];
   const unsent: (() => void)[] = [];
-  const answer = answerPings((data, done) => {
+  const respond = createPingResponder((data, done) => {
     pongs.push(String(data));
     unsent.push(done);
   });
   for (let ping = 1; ping <= 1_000; ping++) {
-    answer(Buffer.from(String(ping)));
+    respond(Buffer.from(String(ping)));
   }
   assert.is(pongs.length, 16);
   for (const done of unsent) {

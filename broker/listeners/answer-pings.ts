@@ -5,16 +5,16 @@
 const unsentPongsMax = 16;
 
 /**
- * Returns a function that answers a WebSocket's pings. For a client that does not read, it keeps
- * only the latest ping, as RFC 6455 allows. `writePong` must call `done` when the pong is written,
- * or cannot be.
+ * Returns a function that responds to a WebSocket's pings. For a client that does not read, it
+ * keeps only the latest ping, as RFC 6455 allows. `writePong` must call `done` when the pong is
+ * written, or cannot be.
  */
-export function answerPings(
+export function createPingResponder(
   writePong: (data: Buffer, done: () => void) => void,
 ): (data: Buffer) => void {
   let unsent = 0;
   let latest: Buffer | undefined;
-  const answer = (data: Buffer) => {
+  const respond = (data: Buffer) => {
     if (unsent === unsentPongsMax) {
       // The copy frees the chunk of input that the ping came in.
       latest = Buffer.from(data);
@@ -25,9 +25,9 @@ export function answerPings(
     writePong(data, () => {
       unsent -= 1;
       if (latest) {
-        answer(latest);
+        respond(latest);
       }
     });
   };
-  return answer;
+  return respond;
 }

@@ -54,7 +54,7 @@ export interface OpenListener {
   /** The URL for clients, with the actual port: `http://127.0.0.1:7470`. */
   readonly address: string;
   /**
-   * Stops accepting calls, ends long-polls with an empty answer and lets other calls finish. Cuts
+   * Stops accepting calls, ends long-polls with an empty response and lets other calls finish. Cuts
    * connections that are still open after `deadlineMs`. Resolves when no connection is left.
    */
   close(deadlineMs: number): Promise<void>;

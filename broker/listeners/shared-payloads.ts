@@ -9,8 +9,8 @@ const isShared = ({ length, buffer }: Uint8Array): boolean =>
   length >= largeBytes && 2 * length > buffer.byteLength;
 
 /**
- * Joins the parts of an answer, but leaves large payloads as they are. The first and last piece may
- * be empty.
+ * Joins the parts of a response, but leaves large payloads as they are. The first and last piece
+ * may be empty.
  */
 export function joinUnshared(parts: readonly Uint8Array[]): Uint8Array[] {
   const pieces: Uint8Array[] = [];

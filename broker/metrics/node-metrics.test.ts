@@ -7,9 +7,9 @@ import { nodeMetricTable, queueMetricTable } from './metric-table.ts';
 
 /** Reads the metrics into a map from the name with its labels to the value. */
 async function scrape(address: string): Promise<Map<string, number>> {
-  const answer = await fetch(`${address}/metrics`);
-  assert.match(answer.headers.get('content-type')!, /^text\/plain/);
-  const lines = (await answer.text())
+  const response = await fetch(`${address}/metrics`);
+  assert.match(response.headers.get('content-type')!, /^text\/plain/);
+  const lines = (await response.text())
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('#'));
   return new Map(

@@ -4,7 +4,7 @@ import { waitUntil } from '../test/rig/wait-until.ts';
 import { withNode } from '../test/rig/with-node.ts';
 import { queueMetricsText } from './node-metrics.ts';
 
-type Answer = Readonly<Record<string, never>>;
+type ResponseBody = Readonly<Record<string, never>>;
 
 interface Caller {
   readonly address: string;
@@ -16,18 +16,18 @@ async function call(
   path: string,
   body: object,
   method = 'POST',
-): Promise<Answer> {
+): Promise<ResponseBody> {
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
-  const answer = await fetch(`${address}/v1${path}`, {
+  const response = await fetch(`${address}/v1${path}`, {
     method,
     headers,
     body: JSON.stringify(body),
   });
-  assert.ok(answer.ok, `${path}: ${answer.status}`);
-  return answer.status === 204 ? {} : ((await answer.json()) as Answer);
+  assert.ok(response.ok, `${path}: ${response.status}`);
+  return response.status === 204 ? {} : ((await response.json()) as ResponseBody);
 }
 
-const send = (caller: Caller, queue: string, count: number): Promise<Answer> =>
+const send = (caller: Caller, queue: string, count: number): Promise<ResponseBody> =>
   call(caller, `/queues/${queue}/messages`, {
     messages: Array.from({ length: count }, (_, payload) => ({ payload })),
   });
@@ -38,9 +38,9 @@ async function scrape(
   { query = '', authorization = '' } = {},
 ): Promise<Map<string, number>> {
   const headers = authorization === '' ? {} : { authorization };
-  const answer = await fetch(`${address}/metrics${query}`, { headers });
-  assert.is(answer.status, 200);
-  const lines = (await answer.text())
+  const response = await fetch(`${address}/metrics${query}`, { headers });
+  assert.is(response.status, 200);
+  const lines = (await response.text())
     .split('\n')
     .filter((line) => line.startsWith('chasqui_queue_'));
   return new Map(
@@ -142,10 +142,10 @@ test('a survey puts the trouble of queues into the metrics', () =>
 
 test('an invalid token is refused, and a password for a proxy is ignored', () =>
   withNode({}, async ({ address }) => {
-    const answer = await fetch(`${address}/metrics`, {
+    const response = await fetch(`${address}/metrics`, {
       headers: { authorization: 'Bearer nonsense' },
     });
-    assert.is(answer.status, 401);
+    assert.is(response.status, 401);
     assert.ok((await scrape(address, { authorization: 'Basic bTpt' })).size > 0);
   }));
 

@@ -14,8 +14,8 @@ import { systemAfter, withinTime } from '../runtime/time/clock.ts';
 
 export type { RecoveryPlan };
 
-/** How long an operator's command waits for ZooKeeper's first answer. */
-const answerMs = 15_000;
+/** How long an operator's command waits for ZooKeeper's first response. */
+const responseTimeoutMs = 15_000;
 /** How long it waits for the ZooKeeper that the stores remember, which is often gone. */
 const elsewhereMs = 5_000;
 
@@ -62,7 +62,7 @@ export function openOperatorSession(
     inspectWithin,
     /** Collects the nodes' reports, and returns the plan. Undefined if nothing is lost. */
     async plan(given: PlanOptions): Promise<RecoveryPlan | undefined> {
-      if ((await inspectWithin(answerMs)) === undefined) {
+      if ((await inspectWithin(responseTimeoutMs)) === undefined) {
         throw new RecoveryRefusal(
           `ZooKeeper does not respond at ${place}. Start it, or correct --coordinator.`,
         );

@@ -79,7 +79,7 @@ test('an unusable plugin stops the start with an error that names its file', asy
   await assertRefused(listener('return {}'), 'must return { address, close }');
 });
 
-test('a plugin that never answers blocks neither the start nor the stop', async () => {
+test('a plugin that never responds blocks neither the start nor the stop', async () => {
   const neverCloses = listener(`return { address: 'x://here', close: () => ${never} }`);
   await Promise.all([
     assertRefused(`await ${never};`, 'cannot be loaded: no response within 15 s'),

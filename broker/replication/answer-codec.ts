@@ -1,9 +1,9 @@
-// The answers to calls between nodes, as bytes.
+// The responses to calls between nodes, as bytes.
 
 import { isErrorCode } from '../../proto/error-catalogue.ts';
 import type { NotHeldReason } from '../../proto/holds.ts';
 import { encodeReusing } from '../../proto/log/encode-entries.ts';
-import type { PeerAnswer } from '../cluster/peer-network.ts';
+import type { PeerResponse } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PublishOutcome, Refused, SettleOutcome } from '../core/partition/partition-input.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
@@ -23,11 +23,11 @@ import { decodePlain, encodePlain } from './plain-data.ts';
 type Grants = Extract<PeerReply, { type: 'received' }>['grants'];
 
 /**
- * Encodes the answer to another node's call. `isReply`: the call was a `request` forwarded to a
+ * Encodes the response to another node's call. `isReply`: the call was a `request` forwarded to a
  * partition's leader.
  */
-export function encodeAnswer(answer: PeerAnswer, isReply: boolean): Uint8Array {
-  const message = isReply ? toReply(answer as PeerReply) : { plain: encodePlain(answer) };
+export function encodeResponse(response: PeerResponse, isReply: boolean): Uint8Array {
+  const message = isReply ? toReply(response as PeerReply) : { plain: encodePlain(response) };
   return encodeReusing((writer) => CallAnswer.encode(message, writer));
 }
 
@@ -99,19 +99,19 @@ function toGrant({
 }
 
 /**
- * Decodes another node's answer to a call: a value or an error. Throws `Malformed` if the bytes are
- * invalid.
+ * Decodes another node's response to a call: a value or an error. Throws `Malformed` if the bytes
+ * are invalid.
  */
-export function decodeAnswer(
+export function decodeResponse(
   bytes: Uint8Array,
-): { readonly value: PeerAnswer } | { readonly error: BrokerError } {
+): { readonly value: PeerResponse } | { readonly error: BrokerError } {
   return decoded(() => {
-    const answer: ICallAnswer = CallAnswer.decode(bytes);
-    return answer.error ? { error: fromCallError(answer.error) } : { value: toValue(answer) };
+    const response: ICallAnswer = CallAnswer.decode(bytes);
+    return response.error ? { error: fromCallError(response.error) } : { value: toValue(response) };
   });
 }
 
-function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnswer {
+function toValue({ plain, published, received, settled }: ICallAnswer): PeerResponse {
   if (received?.neededBytes) {
     return { type: 'received', grants: [], neededBytes: numberOf(received.neededBytes) };
   }
@@ -135,7 +135,7 @@ function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnsw
     };
   }
   if (plain) {
-    return decodePlain(plain) as PeerAnswer;
+    return decodePlain(plain) as PeerResponse;
   }
   throw new Malformed('Unknown kind of response.');
 }

@@ -32,7 +32,7 @@ test('a peer of an older release is never pinged', () =>
     async ({ a, b }) => {
       const pinged: string[] = [];
       for (const peer of [a, b]) {
-        peer.answer = async (from) => pinged.push(from);
+        peer.handleCall = async (from) => pinged.push(from);
       }
       await waitUntil('a has pinged b several times', () => pinged.length >= 3);
       assert.equal([...new Set(pinged)], ['a']);

@@ -16,8 +16,8 @@ export class CallProbe {
   readonly #settings: LinkTools['settings'];
   readonly #stopTimer: () => void;
   /**
-   * Intervals since the last answer. Counting ticks keeps a pause of this process from looking like
-   * a closed port.
+   * Intervals since the last response. Counting ticks keeps a stall of this process from looking
+   * like a closed port.
    */
   #missed = 0;
   #isWaiting = false;
@@ -58,7 +58,7 @@ export class CallProbe {
 
   async #probe(): Promise<void> {
     this.#isWaiting = true;
-    const isAnswered = await Promise.all([
+    const hasResponded = await Promise.all([
       this.#pings.call({ type: 'ping' }, undefined),
       this.#calls.connect(),
     ]).then(
@@ -66,7 +66,7 @@ export class CallProbe {
       (error) => !(error instanceof PeerUnreachable),
     );
     this.#isWaiting = false;
-    if (!isAnswered || this.#isClosed) {
+    if (!hasResponded || this.#isClosed) {
       return;
     }
     this.#missed = 0;

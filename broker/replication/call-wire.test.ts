@@ -115,7 +115,7 @@ test('a dropped body never arrives, and both sides free its bytes', async () => 
   assert.equal(events, ['dropped 1', 'dropped 2', 'dropped 3', 'dropped 4', 'received 6']);
 });
 
-test('the rest of an answer is not sent once the caller has dropped its call', async () => {
+test('the rest of a response is not sent once the caller has dropped its call', async () => {
   const { sender, events, deliver } = connectWires();
   sender.send(1, randomBytes(1_000));
   await deliver(1);
@@ -125,7 +125,7 @@ test('the rest of an answer is not sent once the caller has dropped its call', a
   assert.equal(events, ['dropped 1', 'dropped 1']);
 });
 
-test('a finishing callee names the calls whose answers still wait as started', async () => {
+test('a finishing callee names the calls whose responses still wait as started', async () => {
   const { sender, events, deliver } = connectWires();
   sender.send(1, randomBytes(1_000));
   sender.finish([2]);

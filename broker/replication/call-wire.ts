@@ -13,7 +13,7 @@ const splitBodiesMax = 4;
 /** The estimated memory of a waiting body, without its bytes. */
 const overheadBytes = 200;
 
-/** The unsent rest of a request or an answer. */
+/** The unsent rest of a request or a response. */
 interface Unsent {
   bytes: Uint8Array;
   isBegun: boolean;
@@ -21,13 +21,13 @@ interface Unsent {
 }
 
 export interface CallWireOwner {
-  /** Handles a whole request or answer. */
+  /** Handles a whole request or response. */
   received(id: number, body: Uint8Array): void;
-  /** Called when the caller wants the answer now. */
+  /** Called when the caller wants the response now. */
   withdrawn?(id: number): void;
   /** Called when the other side has given up a call. */
   dropped?(id: number): void;
-  /** Called when the callee starts no more calls, with the calls that it will still answer. */
+  /** Called when the callee starts no more calls, with the calls that it will still respond to. */
   finishing?(ids: readonly number[]): void;
   /** Called when the connection has accepted a frame. */
   written?(): void;
@@ -36,11 +36,11 @@ export interface CallWireOwner {
 
 /**
  * One side of a call stream. It sends and receives numbered bodies, which are requests in one
- * direction and answers in the other.
+ * direction and responses in the other.
  *
- * Bytes that gRPC has got can be neither overtaken nor taken back. So gRPC gets one frame at a time,
- * and the rest waits here. Each frame has the waiting small bodies. While the window is open, it
- * also has one part each of the oldest large ones.
+ * Bytes that gRPC has got can be neither overtaken nor taken back. So gRPC gets one frame at a
+ * time, and the rest waits here. Each frame has the waiting small bodies. While the window is open,
+ * it also has one part each of the oldest large ones.
  */
 export class CallWire {
   readonly #connection: Pick<StreamWire, 'write'>;
@@ -90,7 +90,7 @@ export class CallWire {
     this.#planWrite();
   }
 
-  /** Asks the callee to answer now. The notice never overtakes its request. */
+  /** Asks the callee to respond now. The notice never overtakes its request. */
   withdraw(id: number): void {
     const unsent = this.#unsent(id);
     if (unsent === undefined) {

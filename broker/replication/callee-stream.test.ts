@@ -7,7 +7,7 @@ import { CalleeStream } from './callee-stream.ts';
 import { CallFrame } from './peer-messages.ts';
 import { peerSettings } from './peer-settings.ts';
 
-test('a callee starts no calls while too many answers wait for a frozen caller', async () => {
+test('a callee starts no calls while too many responses wait for a frozen caller', async () => {
   const thawed = Promise.withResolvers<void>();
   const stream = new Duplex({
     objectMode: true,
@@ -15,13 +15,13 @@ test('a callee starts no calls while too many answers wait for a frozen caller',
     write: (_frame, _encoding, taken) => void thawed.promise.then(() => taken()),
   });
   let started = 0;
-  const answer = async () => {
+  const handle = async () => {
     started += 1;
     return new Uint8Array(100_000);
   };
   new CalleeStream(
     stream,
-    { isAdmitted: () => true, answer },
+    { isAdmitted: () => true, handle },
     { ...peerSettings, bufferedBytesMax: 1_000_000 },
   );
 

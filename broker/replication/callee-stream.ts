@@ -8,8 +8,8 @@ import type { PeerSettings } from './peer-settings.ts';
 export interface CalleeOwner {
   /** Whether the check of the caller's introduction still holds. */
   isAdmitted(): boolean;
-  /** Runs an encoded request, and resolves with its encoded answer or error. It never rejects. */
-  answer(request: Uint8Array, controller: AbortController): Promise<Uint8Array>;
+  /** Runs an encoded request, and resolves with its encoded response or error. It never rejects. */
+  handle(request: Uint8Array, controller: AbortController): Promise<Uint8Array>;
 }
 
 /** The callee's side of a call stream (docs/internals/replication.md, rule 63). */
@@ -17,7 +17,7 @@ export class CalleeStream {
   readonly #stream: Readable & Writable;
   readonly #owner: CalleeOwner;
   readonly #wire: CallWire;
-  /** The running calls whose answers the caller still accepts. */
+  /** The running calls whose responses the caller still accepts. */
   readonly #running = new BusyMap<number, AbortController>();
   #isFinishing = false;
 
@@ -65,9 +65,9 @@ export class CalleeStream {
 
     const controller = new AbortController();
     this.#running.set(id, controller);
-    void this.#owner.answer(request, controller).then((answer) => {
+    void this.#owner.handle(request, controller).then((response) => {
       if (this.#running.delete(id)) {
-        this.#wire.send(id, answer);
+        this.#wire.send(id, response);
         this.#controlFlow();
       }
     });
@@ -78,7 +78,7 @@ export class CalleeStream {
     this.#running.delete(id);
   }
 
-  /** Reads requests only while the caller reads its answers, and ends a finished stream. */
+  /** Reads requests only while the caller reads its responses, and ends a finished stream. */
   #controlFlow(): void {
     if (this.#wire.isFull) {
       this.#stream.pause();

@@ -37,7 +37,7 @@ const withCallStream = (
     },
   );
 
-/** Calls node b, and resolves with the answer or the kind of failure. */
+/** Calls node b, and resolves with the response or the kind of failure. */
 async function outcomeOf(a: TestPeer, call: PeerCall, signal?: AbortSignal): Promise<unknown> {
   try {
     return await a.network.call('b', call, signal);
@@ -49,21 +49,21 @@ async function outcomeOf(a: TestPeer, call: PeerCall, signal?: AbortSignal): Pro
   }
 }
 
-/** Lets the node answer each call only when it is aborted. Returns the signals of its calls. */
-function answerAtAbort(peer: TestPeer, answer: object | number = 7): AbortSignal[] {
+/** Lets the node respond to each call only when it is aborted. Returns the signals of its calls. */
+function respondAtAbort(peer: TestPeer, response: object | number = 7): AbortSignal[] {
   const signals: AbortSignal[] = [];
-  peer.answer = async (_from, _call, signal) => {
+  peer.handleCall = async (_from, _call, signal) => {
     signals.push(signal);
     await once(signal, 'abort');
-    return answer;
+    return response;
   };
   return signals;
 }
 
-test('1,000 calls open no stream after the first call, and each gets its own answer', () =>
+test('1,000 calls open no stream after the first call, and each gets its own response', () =>
   withPeers(
     async ({ a, b }) => {
-      b.answer = async (_from, call) => (call.type === 'obey' ? call.catalogOffset : 0);
+      b.handleCall = async (_from, call) => (call.type === 'obey' ? call.catalogOffset : 0);
       const offsets = Array.from({ length: 1_000 }, (_, index) => index);
       const ask = (catalogOffset: number) => {
         const signal = catalogOffset % 2 === 0 ? undefined : new AbortController().signal;
@@ -79,26 +79,26 @@ test('1,000 calls open no stream after the first call, and each gets its own ans
     () => ({ settings: patientSettings }),
   ));
 
-test('small calls are answered while a large request or a large answer travels', () =>
+test('small calls get responses while a large request or a large response travels', () =>
   withCallStream(async (a, b) => {
-    b.answer = async (_from, { type }) => (type === 'describe' ? large : 0);
+    b.handleCall = async (_from, { type }) => (type === 'describe' ? large : 0);
 
     for (const slow of [large, { type: 'describe' } as const]) {
-      let isAnswered = false;
-      const answered = a.network.call('b', slow).then(() => {
-        isAnswered = true;
+      let hasResponse = false;
+      const responded = a.network.call('b', slow).then(() => {
+        hasResponse = true;
       });
       for (let count = 0; count < 3; count++) {
         await a.network.call('b', question);
       }
-      assert.not(isAnswered);
-      await answered;
+      assert.not(hasResponse);
+      await responded;
     }
   }));
 
-test('a call that is cancelled before it is sent still gets its answer', () =>
+test('a call that is cancelled before it is sent still gets its response', () =>
   withCallStream(async (a, b) => {
-    answerAtAbort(b);
+    respondAtAbort(b);
     assert.is(await outcomeOf(a, question, AbortSignal.abort()), 7);
   }));
 
@@ -112,7 +112,7 @@ test('a call that times out is aborted at the callee, and the stream goes on', (
 
   return withCallStream(
     async (a, b) => {
-      const signals = answerAtAbort(b);
+      const signals = respondAtAbort(b);
       const outcome = outcomeOf(a, question);
       await until('b was asked', () => signals.length === 1);
 
@@ -125,10 +125,10 @@ test('a call that times out is aborted at the callee, and the stream goes on', (
   );
 });
 
-test('a stopping node answers the calls that it has started, and the others were not received', () =>
+test('a stopping node responds to the calls that it has started, and the others were not received', () =>
   withCallStream(
     async (a, b) => {
-      const signals = answerAtAbort(b, large);
+      const signals = respondAtAbort(b, large);
       const started = outcomeOf(a, question);
       await until('b was asked', () => signals.length === 1);
 
@@ -144,7 +144,7 @@ test('a stopping node answers the calls that it has started, and the others were
 test('a frozen peer gets a limited number of bytes, and the unsent calls were not received', () =>
   withCallStream(
     async (a, b) => {
-      const signals = answerAtAbort(b);
+      const signals = respondAtAbort(b);
       const started = outcomeOf(a, question);
       await until('b was asked', () => signals.length === 1);
 
@@ -164,7 +164,7 @@ test('a broken connection aborts its calls, and the next one has a stream again'
   withCallStream(async (a, b) => {
     // Node a has opened the replication stream, so only calls pass its proxy.
     await openCallStream(b, 'a');
-    const signals = answerAtAbort(a);
+    const signals = respondAtAbort(a);
     const failure = b.network.call('a', question).catch((error) => error);
     await until('a was asked', () => signals.length === 1);
 
@@ -172,14 +172,14 @@ test('a broken connection aborts its calls, and the next one has a stream again'
     assert.is((await failure).wasHeard, true);
     await until('a knows', () => signals[0]!.aborted);
 
-    a.answer = async () => 0;
+    a.handleCall = async () => 0;
     await openCallStream(b, 'a');
   }));
 
 test("a call beyond the callee's limit is refused, and the other calls go on", () =>
   withCallStream(
     async (a, b) => {
-      answerAtAbort(b);
+      respondAtAbort(b);
       const controller = new AbortController();
       const first = outcomeOf(a, question, controller.signal);
       assert.is(await outcomeOf(a, question), 'too_many_requests');

@@ -13,12 +13,12 @@ import { checkWelcome, introduce, type PeerIdentity, watchCluster } from './peer
 import { peerService, raw } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
-/** A call to another node that waits for its answer. */
+/** A call to another node that waits for its response. */
 export interface OpenCall {
-  readonly answer: Promise<Uint8Array>;
-  /** Asks the peer to answer now. The answer may hold messages that it has leased meanwhile. */
+  readonly response: Promise<Uint8Array>;
+  /** Asks the peer to respond now. The response may hold messages that it has leased meanwhile. */
   withdraw(): void;
-  /** Gives up the answer, which then rejects with `PeerUnreachable`. */
+  /** Gives up the response, which then rejects with `PeerUnreachable`. */
   cancel(): void;
 }
 
@@ -29,7 +29,7 @@ interface CallerTools {
 }
 
 interface Waiter {
-  resolve(answer: Uint8Array): void;
+  resolve(response: Uint8Array): void;
   reject(error: PeerUnreachable): void;
   stopTimer(): void;
 }
@@ -42,7 +42,7 @@ export class CallerStream {
   readonly #wire: CallWire;
   readonly #waiters = new BusyMap<number, Waiter>();
   readonly #isSameCluster: () => boolean;
-  /** `unsupported`: the peer runs a release before 0.7.0. `retired`: only answers still come. */
+  /** `unsupported`: the peer runs a release before 0.7.0. `retired`: only responses still come. */
   #state: 'opening' | 'open' | 'unsupported' | 'retired' = 'opening';
   #lastId = 0;
 
@@ -56,7 +56,7 @@ export class CallerStream {
     this.#wire = new CallWire(
       this.#stream,
       {
-        received: (id, answer) => this.#remove(id)?.resolve(answer),
+        received: (id, response) => this.#remove(id)?.resolve(response),
         finishing: (ids) => this.#keepOnly(new Set(ids)),
         malformed: (error) => this.#end(error),
       },
@@ -92,10 +92,10 @@ export class CallerStream {
 
     this.#waiters.set(id, { resolve, reject, stopTimer: this.#after(timeoutMs, cancel) });
     this.#wire.send(id, request);
-    return { answer: promise, withdraw: () => this.#wire.withdraw(id), cancel };
+    return { response: promise, withdraw: () => this.#wire.withdraw(id), cancel };
   }
 
-  /** Takes no more calls, and closes the stream after its last answer. */
+  /** Takes no more calls, and closes the stream after its last response. */
   retire(): void {
     if (this.#state !== 'unsupported') {
       this.#state = 'retired';

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { Entry } from '../../proto/log/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { copyOf } from '../test/rig/copy-of.ts';
-import { decodeAnswer, encodeAnswer, encodeError } from './answer-codec.ts';
+import { decodeResponse, encodeError, encodeResponse } from './answer-codec.ts';
 import { decodeCall, encodeCall } from './call-codec.ts';
 import { decodeFrame, encodeMessage } from './frame-codec.ts';
 import { Malformed } from './malformed-input.ts';
@@ -103,14 +103,14 @@ test('every call arrives as it was', () => {
   });
 });
 
-test('every answer arrives as it was', () => {
+test('every response arrives as it was', () => {
   fc.assert(
-    fc.property(reply, (value) => same(decodeAnswer(encodeAnswer(value, true)), { value })),
+    fc.property(reply, (value) => same(decodeResponse(encodeResponse(value, true)), { value })),
     runs,
   );
   fc.assert(
     fc.property(plain, (value) =>
-      same(decodeAnswer(encodeAnswer(value as object, false)), { value }),
+      same(decodeResponse(encodeResponse(value as object, false)), { value }),
     ),
     runs,
   );
@@ -123,11 +123,11 @@ test('an error arrives with its code, detail and retry time', () => {
     { retryAfterMs: 12.5 },
     { detail: '', retryAfterMs: 0 },
   ]) {
-    const answer = decodeAnswer(encodeError(new BrokerError('queue_full', options)));
-    if (!('error' in answer)) {
+    const response = decodeResponse(encodeError(new BrokerError('queue_full', options)));
+    if (!('error' in response)) {
       return assert.unreachable();
     }
-    const { code, detail, retryAfterMs } = answer.error;
+    const { code, detail, retryAfterMs } = response.error;
     assert.equal(
       { code, detail, retryAfterMs },
       { code: 'queue_full', detail: undefined, retryAfterMs: undefined, ...options },
@@ -169,7 +169,7 @@ test('undecodable bytes always cause a known kind of error', () => {
   const decoders: ((bytes: Uint8Array) => unknown)[] = [
     decodeFrame,
     decodeCall,
-    decodeAnswer,
+    decodeResponse,
     (bytes) => new ChunkDecoder().decode(bytes),
   ];
   const attempt = (bytes: Uint8Array) => {
@@ -187,11 +187,11 @@ test('undecodable bytes always cause a known kind of error', () => {
   );
   const damaged = fc.tuple(peerCall, peerMessage, reply, fc.nat(), fc.nat(255));
   fc.assert(
-    fc.property(damaged, ([call, message, answer, place, byte]) => {
+    fc.property(damaged, ([call, message, response, place, byte]) => {
       for (const whole of [
         encodeCall(call),
         encodeMessage(1, message),
-        encodeAnswer(answer, true),
+        encodeResponse(response, true),
       ]) {
         const bytes = Buffer.from(whole);
         if (bytes.length === 0) {

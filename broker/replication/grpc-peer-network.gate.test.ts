@@ -5,7 +5,7 @@ import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { decodeAnswer } from './answer-codec.ts';
+import { decodeResponse } from './answer-codec.ts';
 import { encodeMessage } from './frame-codec.ts';
 import type { PeerRefusal } from './peer-identity.ts';
 import { withRawPeer } from './test/raw-peer.ts';
@@ -88,7 +88,7 @@ test('a link that drops all packets is noticed by missing heartbeats, and open c
     const { a, b } = peers;
     await connected(peers);
     const signals: AbortSignal[] = [];
-    b.answer = (_from, _call, signal) => {
+    b.handleCall = (_from, _call, signal) => {
       signals.push(signal);
       return never();
     };
@@ -104,7 +104,7 @@ test('a link that drops all packets is noticed by missing heartbeats, and open c
     assert.not(((await failureOf(a.network.call('b', question))) as PeerUnreachable).wasHeard);
     b.proxy.requests = 'pass';
     b.proxy.responses = 'pass';
-    b.answer = () => Promise.resolve(8);
+    b.handleCall = () => Promise.resolve(8);
     await connectedAgain(peers);
     assert.is(await a.network.call('b', question), 8);
   }, impatient));
@@ -211,7 +211,7 @@ test('a call that times out may have been received', () =>
     withPeers(
       async ({ a, b }) => {
         let signal: AbortSignal | undefined;
-        b.answer = (_from, _call, given) => {
+        b.handleCall = (_from, _call, given) => {
           signal = given;
           return never();
         };
@@ -228,7 +228,7 @@ test('a call that times out may have been received', () =>
 test('a forwarded receive times out a little after its own wait', () =>
   withPeers(
     async ({ a, b }) => {
-      b.answer = () =>
+      b.handleCall = () =>
         new Promise((resolve) => after(300, () => resolve({ type: 'received', grants: [] })));
       const input = {
         type: 'receive',
@@ -239,8 +239,8 @@ test('a forwarded receive times out a little after its own wait', () =>
         consumer: '',
         user: '',
       } as const;
-      const answer = await a.network.call('b', { type: 'request', partition: 1, input });
-      assert.equal(answer, { type: 'received', grants: [] });
+      const response = await a.network.call('b', { type: 'request', partition: 1, input });
+      assert.equal(response, { type: 'received', grants: [] });
     },
     () => ({ settings: { callMs: 100, receiveMarginMs: 3_600_000 } }),
   ));
@@ -248,18 +248,18 @@ test('a forwarded receive times out a little after its own wait', () =>
 test('a read that its client can cancel outlasts the timeout of other calls', () =>
   withPeers(
     async ({ a, b }) => {
-      b.answer = () => new Promise((resolve) => after(300, () => resolve([])));
+      b.handleCall = () => new Promise((resolve) => after(300, () => resolve([])));
       const call = { type: 'query', partition: 1, query: { type: 'groups', ids: [] } } as const;
       assert.equal(await a.network.call('b', call, new AbortController().signal), []);
     },
     () => ({ settings: { callMs: 100 } }),
   ));
 
-test('a cancelled call ends even if no answer comes', () =>
+test('a cancelled call ends even if no response comes', () =>
   withPeers(
     async ({ a, b }) => {
       let isAsked = false;
-      b.answer = () => {
+      b.handleCall = () => {
         isAsked = true;
         return never();
       };
@@ -275,7 +275,7 @@ test('a cancelled call ends even if no answer comes', () =>
 test('too many open calls are refused, by the caller or by the peer', () =>
   withPeers(
     async ({ a, b }) => {
-      b.answer = never;
+      b.handleCall = never;
       const error = (await soonFailureOf(
         Promise.all([1, 2, 3].map(() => a.network.call('b', question))),
       )) as BrokerError;
@@ -295,15 +295,15 @@ test('too many open calls are refused, by the caller or by the peer', () =>
     () => ({ settings: { callsPerPeerMax: 2 } }),
   ));
 
-test('a call that is too large is not made, and an answer that is too large is an error', () =>
+test('a call that is too large is not made, and a response that is too large is an error', () =>
   withPeers(
     async ({ a, b }) => {
       const entry = { sessionRemoved: { id: 'x'.repeat(20_000) } };
       const error = await failureOf(a.network.call('b', { type: 'appendToCatalog', entry }));
       assert.is((error as BrokerError).code, 'body_too_large');
-      b.answer = () => Promise.resolve({ rows: new Uint8Array(20_000) });
-      const answer = await failureOf(a.network.call('b', question));
-      assert.is((answer as BrokerError).code, 'limit_reached');
+      b.handleCall = () => Promise.resolve({ rows: new Uint8Array(20_000) });
+      const response = await failureOf(a.network.call('b', question));
+      assert.is((response as BrokerError).code, 'limit_reached');
     },
     () => ({ settings: { callBytesMax: 10_000 } }),
   ));
@@ -350,7 +350,7 @@ test("a snapshot ends with the sender's refusal, or with an internal error if th
     }
   }));
 
-test('a snapshot arrives although its pings are answered too late for a call', () =>
+test('a snapshot arrives although its pings get responses too late for a call', () =>
   withPeers(
     async ({ a, b }) => {
       const rows = [{ offset: 0, leaderEpoch: 1, stream: 0, crc: 0, bytes: new Uint8Array(1) }];
@@ -523,8 +523,8 @@ test('rubbish on the stream ends it, rubbish as a call is an error, and the node
       await until('it is welcome', isWelcome);
       write(Buffer.from('rubbish'));
       await until('the stream is ended', () => ended() !== undefined);
-      const answer = decodeAnswer(await ask(Buffer.from('rubbish')));
-      assert.is('error' in answer && answer.error.code, 'internal');
+      const response = decodeResponse(await ask(Buffer.from('rubbish')));
+      assert.is('error' in response && response.error.code, 'internal');
     });
     assert.equal(b.heard, ['connected a', 'disconnected a']);
   } finally {
@@ -532,29 +532,29 @@ test('rubbish on the stream ends it, rubbish as a call is an error, and the node
   }
 });
 
-test('the answers of a stopping node arrive, even after its stream has ended', () =>
+test('the responses of a stopping node arrive, even after its stream has ended', () =>
   withPeers(async (peers) => {
     const { a, b } = peers;
     await connected(peers);
     const asked = Promise.withResolvers<void>();
     const decided = Promise.withResolvers<number>();
-    b.answer = () => {
+    b.handleCall = () => {
       asked.resolve();
       return decided.promise;
     };
-    const answer = a.network.call('b', question);
+    const response = a.network.call('b', question);
     await asked.promise;
     a.network.know(new Map());
     decided.resolve(7);
     await b.network.close();
-    assert.is(await answer, 7);
+    assert.is(await response, 7);
   }));
 
-test('a closed network emits no events and answers no calls', () =>
+test('a closed network emits no events and handles no calls', () =>
   withPeers(async (peers) => {
     const { a, b } = peers;
     await connected(peers);
-    b.answer = never;
+    b.handleCall = never;
     const waiting = failureOf(a.network.call('b', question));
     a.network.close();
     assert.instance(await waiting, PeerUnreachable);

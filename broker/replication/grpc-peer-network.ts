@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
 import {
-  type PeerAnswer,
   type PeerCall,
   type PeerEnd,
   type PeerNetwork,
+  type PeerResponse,
   PeerUnreachable,
   type PeerVitals,
 } from '../cluster/peer-network.ts';
@@ -55,7 +55,7 @@ export interface GrpcPeerOptions {
 }
 
 /**
- * How long a starting node waits for an answer of the process that is still registered under its
+ * How long a starting node waits for a response of the process that is still registered under its
  * name.
  */
 const twinMs = 5_000;
@@ -207,7 +207,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
     this.#links.get(to)?.send(partition, message);
   }
 
-  call(to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
+  call(to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerResponse> {
     return (
       this.#links.get(to)?.calls.call(call, signal) ??
       Promise.reject(new PeerUnreachable(to, false))

@@ -53,9 +53,9 @@ test('a killed peer is noticed at once, and its open calls may have been receive
 test('a process that is stopped and goes on is still there when heartbeats are not missed', () =>
   withPeerProcess(async (a, child) => {
     child.kill('SIGSTOP');
-    const answer = a.network.call('b', { type: 'obey', partition: 1, catalogOffset: 1 });
+    const response = a.network.call('b', { type: 'obey', partition: 1, catalogOffset: 1 });
     child.kill('SIGCONT');
-    assert.is(await answer, 1);
+    assert.is(await response, 1);
     assert.not(a.heard.includes('disconnected b'));
   }));
 

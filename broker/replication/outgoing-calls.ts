@@ -6,12 +6,12 @@ import {
   type ServiceError,
   status,
 } from '@grpc/grpc-js';
-import { type PeerAnswer, type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
+import { type PeerCall, type PeerResponse, PeerUnreachable } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
-import { decodeAnswer } from './answer-codec.ts';
+import { decodeResponse } from './answer-codec.ts';
 import { encodeCall } from './call-codec.ts';
 import { CallerStream, type OpenCall } from './caller-stream.ts';
 import { PartJoiner } from './frame-codec.ts';
@@ -106,7 +106,7 @@ class PeerChannel {
     return this.#stream.isOpen ? this.#stream : undefined;
   }
 
-  /** Closes the gRPC connection after its last answer. The next remote call opens a new one. */
+  /** Closes the gRPC connection after its last response. The next remote call opens a new one. */
   discard(): void {
     this.#stream?.retire();
     this.#stream = undefined;
@@ -176,7 +176,7 @@ function isReady(client: Client, deadline: number): Promise<boolean> {
 
 type Settle = (error: ServiceError | null, bytes?: Buffer) => void;
 
-/** Sends gRPC requests to one other node, and tracks them until they are answered. */
+/** Sends gRPC requests to one other node, and tracks them until they get responses. */
 export class OutgoingCalls {
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;
@@ -184,10 +184,10 @@ export class OutgoingCalls {
   readonly #channel: PeerChannel;
   readonly #underWay = new Set<OpenCall>();
   #count = 0;
-  /** The size of the unanswered requests. */
+  /** The size of the pending requests. */
   #bytes = 0;
   /**
-   * Whether the peer's heartbeats or answers have stopped, so calls must fail fast. A frozen node
+   * Whether the peer's heartbeats or responses have stopped, so calls must fail fast. A frozen node
    * still accepts connections, so each call would wait for its timeout.
    */
   #isSilent = false;
@@ -199,8 +199,8 @@ export class OutgoingCalls {
     this.#channel = new PeerChannel(target, tools);
   }
 
-  /** Calls the peer and returns its answer. Rejects at once if too many calls to it are open. */
-  async call(call: PeerCall, signal: AbortSignal | undefined): Promise<PeerAnswer> {
+  /** Calls the peer and returns its response. Rejects at once if too many calls to it are open. */
+  async call(call: PeerCall, signal: AbortSignal | undefined): Promise<PeerResponse> {
     const request = asBuffer(encodeCall(call));
     const { length } = request;
     this.#checkLimits(length);
@@ -219,7 +219,7 @@ export class OutgoingCalls {
       const open =
         this.#channel.callStream()?.call(request, timeoutMs) ??
         this.#askAlone(client, request, timeoutMs, isCancellable);
-      return this.#valueOf(await this.#answerOf(open, signal));
+      return this.#valueOf(await this.#responseOf(open, signal));
     } finally {
       this.#count -= 1;
       this.#bytes -= length;
@@ -235,11 +235,11 @@ export class OutgoingCalls {
   }
 
   /**
-   * Fails the unanswered calls to a disconnected peer, after a grace period. `isSilent`: its
+   * Fails the pending calls to a disconnected peer, after a grace period. `isSilent`: its
    * heartbeats stopped, so client requests for it fail at once until it reconnects.
    */
   abandon(isSilent = false): void {
-    // A stopping node sends its answers before it ends the stream, but on another connection, so
+    // A stopping node sends its responses before it ends the stream, but on another connection, so
     // they may still come.
     this.#isSilent = isSilent;
     this.#channel.discard();
@@ -260,9 +260,7 @@ export class OutgoingCalls {
     this.#isSilent = false;
   }
 
-  /**
-   * Closes the connection to the peer for good. Unanswered calls fail after a short grace period.
-   */
+  /** Closes the connection to the peer for good. Pending calls fail after a short grace period. */
   close(): void {
     this.#channel.close();
     this.abandon(this.#isSilent);
@@ -295,14 +293,14 @@ export class OutgoingCalls {
     const { identity, clock } = this.#tools;
     const introduction = introduce(identity, this.#target.node);
     const options = { deadline: clock.machineNow() + timeoutMs };
-    const { promise: answer, resolve, reject } = Promise.withResolvers<Buffer>();
+    const { promise: response, resolve, reject } = Promise.withResolvers<Buffer>();
     const settle: Settle = (error, bytes) =>
       error === null ? resolve(bytes!) : reject(this.#errorOf(error));
 
     if (!isCancellable) {
       const { path } = peerService.ask;
       const call = client.makeUnaryRequest(path, raw, raw, request, introduction, options, settle);
-      return { answer, withdraw: () => {}, cancel: () => call.cancel() };
+      return { response, withdraw: () => {}, cancel: () => call.cancel() };
     }
 
     const { path } = peerService.askWhileWanted;
@@ -310,11 +308,11 @@ export class OutgoingCalls {
     // `settle` gets the same error.
     call.on('error', () => {});
     call.write(request);
-    return { answer, withdraw: () => call.end(), cancel: () => call.cancel() };
+    return { response, withdraw: () => call.end(), cancel: () => call.cancel() };
   }
 
-  /** Waits for the answer to a call. After `signal` has aborted, it waits only briefly. */
-  async #answerOf(call: OpenCall, signal: AbortSignal | undefined): Promise<Uint8Array> {
+  /** Waits for the response to a call. After `signal` has aborted, it waits only briefly. */
+  async #responseOf(call: OpenCall, signal: AbortSignal | undefined): Promise<Uint8Array> {
     const { after, settings } = this.#tools;
     let stopTimer = () => {};
     // Cancelling at once would lose the messages that the peer has leased meanwhile.
@@ -331,7 +329,7 @@ export class OutgoingCalls {
 
     this.#underWay.add(call);
     try {
-      return await call.answer;
+      return await call.response;
     } finally {
       this.#underWay.delete(call);
       stopTimer();
@@ -339,13 +337,13 @@ export class OutgoingCalls {
     }
   }
 
-  #valueOf(bytes: Uint8Array): PeerAnswer {
+  #valueOf(bytes: Uint8Array): PeerResponse {
     try {
-      const answer = decodeAnswer(bytes);
-      if ('error' in answer) {
-        throw answer.error;
+      const response = decodeResponse(bytes);
+      if ('error' in response) {
+        throw response.error;
       }
-      return answer.value;
+      return response.value;
     } catch (error) {
       if (!(error instanceof Malformed)) {
         throw error;

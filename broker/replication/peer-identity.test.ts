@@ -35,7 +35,7 @@ test('nodes of one history accept each other', () => {
   }
 });
 
-test('a node refuses calls and handshake answers from another history of its cluster', () => {
+test('a node refuses calls and handshake responses from another history of its cluster', () => {
   for (const [theirs, mine] of [
     ['h1', 'h2'],
     ['', 'h1'],

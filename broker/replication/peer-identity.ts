@@ -42,8 +42,8 @@ export type Caller = Pick<
 >;
 
 /**
- * Builds the metadata of each call, stream and handshake answer: protocol version, cluster, sender
- * and recipient.
+ * Builds the metadata of each call, stream and handshake response: protocol version, cluster,
+ * sender and recipient.
  */
 export function introduce(
   { node, address, clusterId, timelineId }: PeerIdentity,
@@ -82,7 +82,9 @@ export function identify(
   return { from, address: textOf(metadata, keys.address) };
 }
 
-/** Checks that a stream's handshake was answered by the expected node. Throws `PeerRefusal`. */
+/**
+ * Checks that a stream's handshake got its response from the expected node. Throws `PeerRefusal`.
+ */
 export function checkWelcome(metadata: Metadata, me: PeerIdentity, expected: string): void {
   const from = textOf(metadata, keys.from);
   checkTerms(metadata, me, from);

@@ -114,7 +114,7 @@ export class PeerLink {
     this.#stream?.send(partition, message);
   }
 
-  /** Ends the replication stream to the peer, and fails unanswered calls and snapshot transfers. */
+  /** Ends the replication stream to the peer, and fails pending calls and snapshot transfers. */
   close(): void {
     this.#isClosed = true;
     this.#stream?.end('closed');

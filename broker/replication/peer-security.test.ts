@@ -53,7 +53,7 @@ test('nodes with certificates of one authority talk to each other', () =>
           'both are connected',
           () => a.heard.includes('connected b') && b.heard.includes('connected a'),
         );
-        b.answer = (from) => Promise.resolve(from.length);
+        b.handleCall = (from) => Promise.resolve(from.length);
         assert.is(await a.network.call('b', question), 1);
         assert.is(await b.network.call('a', question), 0);
         b.snapshot = async function* () {
@@ -98,7 +98,7 @@ test('a node is not believed to be another one than its certificate names', () =
     const b = await startPeer('b', { tls: tlsOf('b') });
     const c = await startPeer('c', { tls: tlsOf('c') });
     try {
-      // Node c answers at the addresses of a and z. That covers calls in one direction and the
+      // Node c listens at the addresses of a and z. That covers calls in one direction and the
       // stream in the other.
       b.network.know(
         new Map([...'abz'].map((node) => [node, (node === 'b' ? b : c).network.address])),
@@ -191,7 +191,7 @@ test('certificates of another authority are taken over while nodes talk, and old
             'both are connected',
             () => a.heard.includes('connected b') && b.heard.includes('connected a'),
           );
-          a.answer = b.answer = () => Promise.resolve(1);
+          a.handleCall = b.handleCall = () => Promise.resolve(1);
           assert.throws(() => a.network.renewTls(newOf('b')), /does not name this node, a/);
           a.network.renewTls(newOf('a'));
           b.network.renewTls(newOf('b'));
@@ -299,7 +299,7 @@ test('a certificate names a node by all of one of its names, not by a part of on
   }
 });
 
-test('a node connects to a registered peer and answers it, also beyond the limit of peers', () =>
+test('a node connects to a registered peer and responds to it, also beyond the limit of peers', () =>
   withPeers(
     async ({ a }) => {
       await until('b is connected', () => a.heard.includes('connected b'));

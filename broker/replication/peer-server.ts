@@ -12,7 +12,7 @@ import {
 import type { PeerEnd } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/clock.ts';
-import { encodeAnswer, encodeError } from './answer-codec.ts';
+import { encodeError, encodeResponse } from './answer-codec.ts';
 import { decodeCall } from './call-codec.ts';
 import { CalleeStream } from './callee-stream.ts';
 import { partsOf } from './frame-codec.ts';
@@ -44,7 +44,8 @@ export interface PeerServerOwner {
   /** Called when this node has refused another node's call, for example for a wrong certificate. */
   refused(refusal: PeerRefusal): void;
   /**
-   * Reports an unexpected error in answering a peer. The peer only gets the error code `internal`.
+   * Reports an unexpected error in handling a peer's call. The peer only gets the error code
+   * `internal`.
    */
   failed(from: string, error: unknown): void;
 }
@@ -57,7 +58,7 @@ export interface PeerServerTools extends StreamTools {
 export class PeerServer {
   readonly #server: Server;
   readonly #tools: PeerServerTools;
-  /** The unanswered incoming calls of each peer, kept to limit their number and to abort them. */
+  /** The pending incoming calls of each peer, kept to limit their number and to abort them. */
   readonly #calls = new Map<string, Set<AbortController>>();
   readonly #callStreams = new Set<CalleeStream>();
   /** The running snapshot transfers, each with the name of the node that receives it. */
@@ -83,15 +84,15 @@ export class PeerServer {
     this.#server.addService(peerService, {
       exchange: (call: ServerDuplexStream<Buffer, Buffer>) => this.#exchange(call),
       calls: (call: ServerDuplexStream<Buffer, Buffer>) => this.#serveCalls(call),
-      ask: (call: ServerUnaryCall<Buffer, Buffer>, answer: sendUnaryData<Buffer>) =>
-        this.#answer(call, call.request, answer, (abort) => call.on('cancelled', abort)),
+      ask: (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) =>
+        this.#handleCall(call, call.request, respond, (abort) => call.on('cancelled', abort)),
       askWhileWanted: (
         call: ServerReadableStream<Buffer, Buffer>,
-        answer: sendUnaryData<Buffer>,
+        respond: sendUnaryData<Buffer>,
       ) => {
         call.on('error', () => {});
         call.once('data', (bytes: Buffer) => {
-          this.#answer(call, bytes, answer, (abort) =>
+          this.#handleCall(call, bytes, respond, (abort) =>
             call.on('cancelled', abort).on('end', abort),
           );
         });
@@ -145,8 +146,8 @@ export class PeerServer {
   }
 
   /**
-   * Stops the gRPC server: refuses new calls, briefly lets finished answers go out, then closes all
-   * connections.
+   * Stops the gRPC server: refuses new calls, briefly lets finished responses go out, then closes
+   * all connections.
    */
   async close(): Promise<void> {
     for (const from of this.#calls.keys()) {
@@ -240,7 +241,7 @@ export class PeerServer {
         call,
         {
           isAdmitted: watchCluster(identity),
-          answer: (request, controller) => this.#answerOnStream(from, request, controller),
+          handle: (request, controller) => this.#handleStreamCall(from, request, controller),
         },
         this.#tools.settings,
       );
@@ -251,8 +252,8 @@ export class PeerServer {
     }
   }
 
-  /** Runs a call of a call stream. A refusal is its answer, because the other calls go on. */
-  #answerOnStream(
+  /** Runs a call of a call stream. A refusal is its response, because the other calls go on. */
+  #handleStreamCall(
     from: string,
     bytes: Uint8Array,
     controller: AbortController,
@@ -266,37 +267,37 @@ export class PeerServer {
     }
   }
 
-  /** Answers a call that has a gRPC call of its own. */
-  #answer(
+  /** Handles a call that has a gRPC call of its own. */
+  #handleCall(
     caller: Caller,
     bytes: Buffer,
-    answer: sendUnaryData<Buffer>,
+    response: sendUnaryData<Buffer>,
     onEnd: (abort: () => void) => void,
   ): void {
     try {
       const { from } = this.#admit(caller);
       const controller = new AbortController();
 
-      this.#run(from, bytes, controller).then((encoded) => answer(null, asBuffer(encoded)));
+      this.#run(from, bytes, controller).then((encoded) => response(null, asBuffer(encoded)));
       onEnd(() => {
         if (this.#calls.get(from)?.has(controller)) {
           controller.abort();
         }
       });
     } catch (error) {
-      answer(this.#refuse(error));
+      response(this.#refuse(error));
     }
   }
 
   /** Runs a call, and counts it as open meanwhile. Throws `PeerRefusal` if too many are open. */
   #run(from: string, bytes: Uint8Array, controller: AbortController): Promise<Uint8Array> {
     const open = this.#openCallsOf(from).add(controller);
-    const answer = this.#encodedAnswer(from, bytes, controller.signal);
-    return answer.finally(() => open.delete(controller));
+    const response = this.#encodedResponse(from, bytes, controller.signal);
+    return response.finally(() => open.delete(controller));
   }
 
   /**
-   * Returns the abort controllers of the unanswered calls from node `from`. Throws `PeerRefusal` at
+   * Returns the abort controllers of the pending calls from node `from`. Throws `PeerRefusal` at
    * their limit.
    */
   #openCallsOf(from: string): Set<AbortController> {
@@ -326,12 +327,16 @@ export class PeerServer {
     );
   }
 
-  async #encodedAnswer(from: string, bytes: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
+  async #encodedResponse(
+    from: string,
+    bytes: Uint8Array,
+    signal: AbortSignal,
+  ): Promise<Uint8Array> {
     try {
       const call = decodeCall(bytes);
-      const answer = await this.#owner!.end.answer(from, call, signal);
+      const response = await this.#owner!.end.answer(from, call, signal);
 
-      const encoded = encodeAnswer(answer, call.type === 'request');
+      const encoded = encodeResponse(response, call.type === 'request');
       if (encoded.length <= this.#tools.settings.callBytesMax) {
         return encoded;
       }

@@ -9,11 +9,11 @@ export const peerSettings = {
   missedHeartbeatsMax: 5,
   /** The time between two pings that test whether calls to a peer work. */
   probeMs: 1_000,
-  /** Calls to a peer count as failing after this many of those intervals without an answer. */
+  /** Calls to a peer count as failing after this many of those intervals without a response. */
   missedProbesMax: 4,
   /** The time between two of gRPC's keepalive pings. */
   keepaliveMs: 10_000,
-  /** A caller closes its connection if such a ping gets no answer within this time. */
+  /** A caller closes its connection if such a ping gets no response within this time. */
   keepaliveAnswerMs: 5_000,
   /**
    * The same for a connection that may carry a snapshot, and so for all that a node accepts. On a
@@ -34,7 +34,7 @@ export const peerSettings = {
    * Limit of the bytes that wait to be sent to one peer. Above it the replication stream is
    * restarted. It equals the most that a node may have appended and not yet synced. With less, a
    * follower that catches up (8 MiB per partition at once) would cause restart after restart.
-   * A call stream with so many bytes of unsent answers reads no further requests.
+   * A call stream with so many bytes of unsent responses reads no further requests.
    */
   bufferedBytesMax: limits.inFlightBytesMax,
   /**
@@ -71,7 +71,7 @@ export const peerSettings = {
   unconfirmedFramesMax: 16,
   /** Fewer such frames are sent ahead if the peer confirms one later than this. */
   slowConfirmationMs: 500,
-  /** Limit of the bytes of the unanswered requests to one peer: twice what a leader may accept. */
+  /** Limit of the bytes of the pending requests to one peer: twice what a leader may accept. */
   openCallBytesMax: 2 * limits.inFlightBytesMax,
   /** Requests up to this size, such as acks and receives, are limited only by their number. */
   smallCallBytesMax: 4 * 1024,
@@ -83,9 +83,9 @@ export const peerSettings = {
    * passed.
    */
   receiveMarginMs: 10_000,
-  /** How long a cancelled call to another node still accepts its answer. */
+  /** How long a cancelled call to another node still accepts its response. */
   lateAnswerMs: 2_000,
-  /** How long a stopping node still sends finished answers, and its peers still wait for them. */
+  /** How long a stopping node still sends finished responses, and its peers still wait for them. */
   partingMs: 500,
   /** Limit of open calls to one peer, and of open calls from it. */
   callsPerPeerMax: limits.waitersPerGroupMax,

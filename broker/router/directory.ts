@@ -468,12 +468,12 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
   }
 
   /**
-   * Awaits a partition's answer. Turns "not found" into undefined if the queue, topic or
+   * Awaits a partition's response. Turns "not found" into undefined if the queue, topic or
    * subscription does exist, because the partition may not have its definition yet.
    */
-  async skipUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
+  async skipUnknown<T>(response: Promise<T>): Promise<T | undefined> {
     try {
-      return await answer;
+      return await response;
     } catch (error) {
       if (isNotFound(error) && this.isDefined()) {
         return undefined;
@@ -487,9 +487,9 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
    * know it. Rejects with "not found" if none does.
    */
   async askAll<T>(ask: (port: PartitionPort) => Promise<T>, ports = this.ports): Promise<T[]> {
-    const answers = await Promise.all(ports.map((port) => this.skipUnknown(ask(port))));
-    const known = answers.filter((answer) => answer !== undefined);
-    if (known.length === 0 && answers.length > 0) {
+    const responses = await Promise.all(ports.map((port) => this.skipUnknown(ask(port))));
+    const known = responses.filter((response) => response !== undefined);
+    if (known.length === 0 && responses.length > 0) {
       throw new BrokerError(`${this.record.kind}_not_found`);
     }
     return known;
@@ -512,7 +512,7 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
 
   /**
    * Rejects with "not found" if no partition knows this queue, topic or subscription. Call it
-   * before answering from the local catalog alone, which may be stale.
+   * before responding from the local catalog alone, which may be stale.
    */
   async mustExist(): Promise<void> {
     const { kind, id } = this.record;

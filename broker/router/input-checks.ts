@@ -125,7 +125,7 @@ export function checkSettle(
     ackWithResult,
     late,
   } = request ?? {};
-  // Acks are the hot path, so they skip the schema. A string that is not a lease is answered with
+  // Acks are the hot path, so they skip the schema. A string that is not a lease gets the result
   // `stale_lease`.
   checkLeases('ack', ack);
   checkLeases('release', release);

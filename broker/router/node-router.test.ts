@@ -50,7 +50,7 @@ const receive = (
 ): Promise<readonly Delivery[]> =>
   router.queues.receive(bob, queue, { max, waitMs, leaseMs: undefined, consumer: 'c' }, forever);
 
-test('a creation is answered when the partition has the queue, which accepts messages at once', () =>
+test('a creation gets its response when the partition has the queue, which accepts messages at once', () =>
   withRuntime(async (rig) => {
     const { pending } = await rig.router.createQueue(ann, 'orders', {});
     assert.is(pending, false);
@@ -269,7 +269,7 @@ test('only an admin gives a partition another leader, and a node alone has no ot
     );
   }));
 
-test('everything that was answered is there after a restart, through checkpoints, pruning and replay', async () => {
+test('everything that was acknowledged is there after a restart, through checkpoints, pruning and replay', async () => {
   const storage = new MemoryStorageAdapter();
   const clock = new TestClock();
   const maintenance = {
@@ -300,7 +300,7 @@ test('everything that was answered is there after a restart, through checkpoints
   }, options);
 });
 
-test('a node whose store failed says so, and answers open calls with an unknown outcome', async () => {
+test('a node whose store failed says so, and responds to open calls with an unknown outcome', async () => {
   const storage = new MemoryStorageAdapter();
   const code = await withRuntime(
     async (rig) => {
@@ -402,10 +402,11 @@ test('statistics wait for the next change, and no longer than they were asked to
     const query = { scope: 'top', names: [], limit: 10, waitMs: 5_000 } as const;
     const { cursor } = await router.stats(ann, { ...query, cursor: undefined }, forever);
     const later = (signal: AbortSignal) => {
-      const answer = router.stats(ann, { ...query, cursor }, signal);
+      const response = router.stats(ann, { ...query, cursor }, signal);
       return {
-        answer,
-        isPending: () => Promise.race([answer.then(() => false), microtasks(50).then(() => true)]),
+        response,
+        isPending: () =>
+          Promise.race([response.then(() => false), microtasks(50).then(() => true)]),
       };
     };
 
@@ -413,20 +414,20 @@ test('statistics wait for the next change, and no longer than they were asked to
     clock.tick(4_999);
     assert.ok(await timed.isPending());
     clock.tick(1);
-    assert.is((await timed.answer).cursor, cursor, 'nothing has changed');
+    assert.is((await timed.response).cursor, cursor, 'nothing has changed');
 
     const stop = new AbortController();
     const aborted = later(stop.signal);
     assert.ok(await aborted.isPending());
     stop.abort();
-    assert.is((await aborted.answer).cursor, cursor);
+    assert.is((await aborted.response).cursor, cursor);
 
     const woken = later(forever);
     assert.ok(await woken.isPending());
     await send(rig, 'orders', 'a');
-    const { queues, cursor: next } = await woken.answer;
+    const { queues, cursor: next } = await woken.response;
     assert.not.equal(next, cursor);
-    const behind = await later(forever).answer;
+    const behind = await later(forever).response;
     assert.is(behind.queues[0]!.counts.ready, 1, 'who is behind need not wait');
     assert.is(queues.length, 1);
   }));

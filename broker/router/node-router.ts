@@ -141,8 +141,8 @@ export class NodeRouter implements Router {
     this.quotas = new UserQuotas(this.#catalog, this.clients, this.shareGroups);
     this.examiner = new Examiner(this.#catalog);
     runtime.addHooks({
-      answerFeed: ({ actor, query }, signal) => pollFeed(this.#catalog, actor, query, signal),
-      answerClients: (question) => this.clients.answer(question),
+      handleFeed: ({ actor, query }, signal) => pollFeed(this.#catalog, actor, query, signal),
+      handleClients: (question) => this.clients.respond(question),
       takeOver: (connections) => this.sessions.takenOver(connections),
       tickSessions: () => {
         this.sessions.tick();

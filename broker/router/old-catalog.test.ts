@@ -230,9 +230,9 @@ test('calls through a node with an old catalog reach the current group', async (
       { dropped: 0, again: 0, seeking: false },
     ],
   ];
-  for (const [what, call, answer] of calls) {
+  for (const [what, call, expected] of calls) {
     await withRenewedGroups(async (_, second, ids) =>
-      assert.equal(await call(second, ids), answer, what),
+      assert.equal(await call(second, ids), expected, what),
     );
   }
 });

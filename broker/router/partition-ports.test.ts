@@ -7,7 +7,7 @@ import { PartitionPort } from './partition-ports.ts';
 
 const ann = { user: 'ann', admin: false };
 
-test('every partition query is answered with plain data that can be sent to another node', () =>
+test('every partition query returns plain data that can be sent to another node', () =>
   withRuntime(async ({ router, runtime }) => {
     const { id: topic, partitions } = await router.topics.create(ann, 'news', { partitions: 1 });
     const { view } = await router.subscriptions.put(ann, 'all', { filter: 'news/#' }, {});
@@ -54,11 +54,11 @@ test('every partition query is answered with plain data that can be sent to anot
       { type: 'topicPage', ...wish, from: 0, until },
       { type: 'newest', ...wish, limit: 5 },
     ];
-    // Both answers are copied, because a copy turns the `Buffer` of a cached entry into plain
+    // Both results are copied, because a copy turns the `Buffer` of a cached entry into plain
     // bytes.
-    const answerTo = async (query: PartitionQuery) => copyOf(await port.query(query));
+    const resultOf = async (query: PartitionQuery) => copyOf(await port.query(query));
     for (const query of queries) {
-      assert.equal(await answerTo(query), await answerTo(query), query.type);
+      assert.equal(await resultOf(query), await resultOf(query), query.type);
     }
   }));
 

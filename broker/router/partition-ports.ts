@@ -1,5 +1,5 @@
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
-import type { PeerAnswer, PeerCall } from '../cluster/peer-network.ts';
+import type { PeerCall, PeerResponse } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
@@ -10,7 +10,7 @@ import { type PeerReply, unpackReply } from '../runtime/membership/peer-reply.ts
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { QueueRunner, Requests } from '../runtime/partition/partition-runner.ts';
 import { publishInParts } from '../runtime/partition/publish-in-parts.ts';
-import type { AnswerOf, PartitionQuery } from '../runtime/queries/partition-query.ts';
+import type { PartitionQuery, QueryResultOf } from '../runtime/queries/partition-query.ts';
 
 /**
  * Sends requests and queries to a partition's leader. They are plain data, so the leader may be on
@@ -68,14 +68,14 @@ export class PartitionPort {
     );
   }
 
-  async query<Q extends PartitionQuery>(query: Q, signal?: AbortSignal): Promise<AnswerOf<Q>> {
+  async query<Q extends PartitionQuery>(query: Q, signal?: AbortSignal): Promise<QueryResultOf<Q>> {
     const runner = this.#ledHere();
     if (runner !== undefined) {
       return this.#runtime.query(runner, query, signal);
     }
 
-    const answer = await this.#ask({ type: 'query', partition: this.partition, query }, signal);
-    return answer as AnswerOf<Q>;
+    const response = await this.#ask({ type: 'query', partition: this.partition, query }, signal);
+    return response as QueryResultOf<Q>;
   }
 
   /**
@@ -119,8 +119,8 @@ export class PartitionPort {
   ): Promise<ReplyValue> {
     try {
       const call = { type: 'request', partition: this.partition, input } as const;
-      const answer = await this.#ask(call, cancelSignal(onStart));
-      return unpackReply(answer as PeerReply);
+      const response = await this.#ask(call, cancelSignal(onStart));
+      return unpackReply(response as PeerReply);
     } catch (error) {
       if (!(error instanceof BrokerError)) {
         throw error;
@@ -133,7 +133,7 @@ export class PartitionPort {
     }
   }
 
-  #ask(call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
+  #ask(call: PeerCall, signal?: AbortSignal): Promise<PeerResponse> {
     return this.#runtime.membership.calls.askLeader(this.partition, call, signal);
   }
 }

@@ -133,7 +133,7 @@ export interface Router {
   /** Changes the given settings of the whole cluster. For admins. */
   updateSettings(actor: Actor, patch: ClusterSettingsPatch): Promise<ClusterSettings>;
   /**
-   * Returns the merged event logs of all nodes that answer, starting after the cursor. For admins.
+   * Returns the merged event logs of all nodes that respond, starting after the cursor. For admins.
    */
   events(actor: Actor, cursor: string | undefined): Promise<EventsView>;
   /**

@@ -24,7 +24,7 @@ const outcomeOf = (result: object | undefined) =>
 /** Sends a job, and resolves with the outcome as JSON, whether it was refused or not. */
 const send = (router: NodeRouter) =>
   router.send(ann, [job], {}).then(
-    (answer) => JSON.stringify(answer),
+    (response) => JSON.stringify(response),
     ({ code, detail }) => JSON.stringify({ code, detail }),
   );
 
@@ -72,13 +72,13 @@ test('a node whose database is away says why, and takes nothing that would pile 
     assert.is(runtime.inFlightBytes, waitingBytes);
   }));
 
-test('a send that waits when the outage begins gets an answer', () =>
+test('a send that waits when the outage begins gets a response', () =>
   withOutage(async ({ early, clock }) => {
     clock.tick(replicaSettings.stuckMs);
     assert.match(await early, 'outcome_unknown');
   }));
 
-test('during an outage a lease is extended, and an ack is answered at once and counts later', () =>
+test('during an outage a lease is extended, and an ack gets a response at once and counts later', () =>
   withOutage(async ({ router, leases: [done, running], early, end }) => {
     const extend = [{ lease: running!, leaseMs: 60_000 }];
     const settle = () =>

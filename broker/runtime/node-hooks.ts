@@ -8,10 +8,10 @@ import type { QueueRunner } from './partition/partition-runner.ts';
  * start after the runtime, so a hook is undefined until its owner calls `NodeRuntime.addHooks`.
  */
 export interface NodeHooks {
-  /** Answers another node's read of a live feed, after checking the reader's rights. */
-  answerFeed?(call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal): Promise<object>;
-  /** Answers another node's question about this node's MQTT connections. */
-  answerClients?(question: ClientsQuestion): object;
+  /** Handles another node's read of a live feed, after checking the reader's permissions. */
+  handleFeed?(call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal): Promise<object>;
+  /** Handles another node's query about this node's MQTT connections. */
+  handleClients?(question: ClientsQuestion): object;
   /** Closes the MQTT connections that these new connections on another node replace. */
   takeOver?(connections: readonly NewConnection[]): Promise<readonly number[]>;
   /** Runs the timers of MQTT sessions. It is called at each tick while the node serves. */

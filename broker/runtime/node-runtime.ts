@@ -24,7 +24,7 @@ import { EventWatch, type OwnState } from './events/event-watch.ts';
 import { FeedHub } from './feed/feed-hub.ts';
 import { largestPart } from './figures/largest-part.ts';
 import { partitionFigures, refusingSends } from './figures/node-figures.ts';
-import { answerPeer } from './membership/answer-peer.ts';
+import { handlePeerCall } from './membership/answer-peer.ts';
 import type { NodeBasics } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
 import {
@@ -39,8 +39,8 @@ import { NodeMemory } from './node-memory.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
 import type { CatalogRunner, QueueRunner } from './partition/partition-runner.ts';
 import { cancelHandOversOf, saveLeases, stepDownEverywhere } from './partition/stepping-down.ts';
-import { answerQuery } from './queries/answer-query.ts';
-import type { AnswerOf, PartitionQuery } from './queries/partition-query.ts';
+import { runQuery } from './queries/answer-query.ts';
+import type { PartitionQuery, QueryResultOf } from './queries/partition-query.ts';
 import { querySourceOf } from './queries/query-source.ts';
 import { RecordsDistrusted } from './recovery/admission.ts';
 import { Scheduler } from './schedules/scheduler.ts';
@@ -67,7 +67,7 @@ export interface RuntimeOptions extends NodeBasics {
   readonly rowCacheBytes?: number;
   /** Returns the id and settings for a new cluster. An existing cluster keeps its own. */
   readonly newCluster: () => ClusterIdentity;
-  /** Called when the store has failed or an invariant is broken. The node then answers nothing. */
+  /** Called when the store has failed or an invariant is broken. The node then stops responding. */
   readonly onFailure: (error: Error) => void;
   /** The log of events for operators. Defaults to a new one. */
   readonly events?: EventLog;
@@ -185,7 +185,7 @@ export class NodeRuntime {
       syncs,
       after: this.after,
       events: this.events,
-      answer: (call, signal) => answerPeer(this, name, call, signal),
+      handleCall: (call, signal) => handlePeerCall(this, name, call, signal),
       partitions: () => this.cluster.partitions,
       onFailure,
     });
@@ -335,7 +335,7 @@ export class NodeRuntime {
     return this.#spaceWatch.stats;
   }
 
-  /** Whether the store has stopped answering. Sends and settlements wait for it. */
+  /** Whether the store has stopped responding. Sends and settlements wait for it. */
   get isStoreAway(): boolean {
     const isOverloaded = this.lines.sends.isOverloaded;
     return this.outage !== undefined || this.#spaceWatch.isAway(this.steadyNow, isOverloaded);
@@ -382,7 +382,7 @@ export class NodeRuntime {
     return this.#state === 'serving' ? undefined : `the node is ${this.#state}`;
   }
 
-  /** Whether the store has failed or an invariant is broken. The node then answers nothing. */
+  /** Whether the store has failed or an invariant is broken. The node then stops responding. */
   get hasFailed(): boolean {
     return this.#state === 'failed';
   }
@@ -393,7 +393,7 @@ export class NodeRuntime {
   }
 
   /**
-   * Answers a query about a partition that this node leads. Rejects with `BrokerError` or
+   * Runs a query about a partition that this node leads. Rejects with `BrokerError` or
    * `StorageError`. Damage found in the store stops a cluster node. A standalone node goes on with
    * the readable data.
    */
@@ -401,13 +401,13 @@ export class NodeRuntime {
     runner: QueueRunner,
     query: Q,
     signal?: AbortSignal,
-  ): Promise<AnswerOf<Q>> {
+  ): Promise<QueryResultOf<Q>> {
     const { machine } = runner;
     const { isAlone } = this.membership;
     try {
-      const answer = await answerQuery(querySourceOf(runner, this, signal), query);
+      const result = await runQuery(querySourceOf(runner, this, signal), query);
       if (runner.machine === machine) {
-        return answer;
+        return result;
       }
     } catch (error) {
       const isClosed = error instanceof StorageError && error.code === 'closed';
@@ -442,7 +442,9 @@ export class NodeRuntime {
     return this.#watchers.add(callback, partition);
   }
 
-  /** Shuts down: hands over the leases, answers the open requests, and writes a last checkpoint. */
+  /**
+   * Shuts down: hands over the leases, responds to the open requests, and writes a last checkpoint.
+   */
   async close(): Promise<void> {
     this.#ticker.stop();
     if (this.#state !== 'failed') {
@@ -488,7 +490,7 @@ export class NodeRuntime {
         cancelHandOversOf(this, this.#hosted, node);
       },
       busy: (node) => this.#hosted.tell({ type: 'busy', node }),
-      answer: (from, call, signal) => answerPeer(this, from, call, signal),
+      answer: (from, call, signal) => handlePeerCall(this, from, call, signal),
       snapshot: (partition, follower) => this.snapshot(partition, follower),
     });
     await this.membership.join(identity);

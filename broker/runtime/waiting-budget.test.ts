@@ -33,7 +33,7 @@ test('waiting calls get room in their order, and only as many as fit', async () 
   assert.equal([budget.total, budget.isAwaited], [0, false]);
 });
 
-test("small answers and other users' answers pass a user's line, and small ones have a limit too", () => {
+test("small responses and other users' responses pass a user's queue, and small ones have a limit too", () => {
   const { budget } = fullBudget();
   assert.is(budget.open('ana').reserve(megabyte), 0);
   assert.is(budget.open('ben').reserve(megabyte), megabyte);

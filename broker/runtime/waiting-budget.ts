@@ -5,14 +5,16 @@ import { type After, withinTime } from './time/clock.ts';
 // In this file, "room" is free memory in a user's share of a budget. node-memory.ts explains the
 // budgets as a whole.
 
-/** Small answers may exceed a user's share by `reserve`, so that they pass large ones that wait. */
+/**
+ * Small responses may exceed a user's share by `reserve`, so that they pass large ones that wait.
+ */
 const small = { bytes: 64 * 1024, reserve: 32 * 1024 * 1024 };
 /** How long a call waits for room if it has no wait of its own. */
 const roomWaitMs = 25_000;
 
-/** A connection on which answers are written. */
-export interface AnswerReader {
-  /** Closes the connection if it has answers to read, and has read nothing for too long. */
+/** A connection on which responses are written. */
+export interface ResponseReader {
+  /** Closes the connection if it has responses to read, and has read nothing for too long. */
   closeIfStalled(now: number): void;
 }
 
@@ -26,7 +28,7 @@ interface Wait {
  * in a line.
  */
 export class WaitingBudget extends Budget {
-  readonly readers = new Set<AnswerReader>();
+  readonly readers = new Set<ResponseReader>();
   /** The number of this node's receives that wait at a leader on another node. */
   forwarded = 0;
   readonly #lines = new Map<string, Set<Wait>>();
@@ -72,9 +74,9 @@ export class WaitingBudget extends Budget {
    * or `signal` aborts.
    */
   inLine(user: string, wait: Wait, waitMs: number, signal: AbortSignal): Promise<true | undefined> {
-    const join = (answer: (isAdmitted: true) => void) => {
+    const join = (callback: (isAdmitted: true) => void) => {
       const admit = () => {
-        answer(true);
+        callback(true);
         wait.admit();
       };
       const place = { bytes: wait.bytes, admit };

@@ -17,7 +17,7 @@ export interface RunningNode {
    * change.
    */
   renewCertificates(): void;
-  /** Resolves after a fatal error. The node then answers nothing and must be closed. */
+  /** Resolves after a fatal error. The node then stops responding and must be closed. */
   readonly failed: Promise<Error>;
 }
 

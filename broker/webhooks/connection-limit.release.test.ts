@@ -20,7 +20,7 @@ const hookTo = ({ url }: Target, path: string) => ({
   webhookSecret: secret,
   leaseMs: hour,
 });
-const hangsUnlessHealthy: Target['answer'] = ({ path }) =>
+const hangsUnlessHealthy: Target['respond'] = ({ path }) =>
   path.endsWith('healthy') ? 204 : undefined;
 
 interface Scene {
@@ -47,7 +47,7 @@ const withLimit = (connectionsMax: number, body: (scene: Scene) => Promise<void>
         log: pino({ enabled: false }),
         connectionsMax,
       });
-      target.answer = hangsUnlessHealthy;
+      target.respond = hangsUnlessHealthy;
       const fill: Scene['fill'] = async (user, queue, count, options) => {
         const actor = { user, admin: false };
         await router.createQueue(actor, queue, {
@@ -105,7 +105,7 @@ test('a hanging request yields to another user, and no waiting message is leased
       'the other user is served',
       async () => (await countsOf('healthy')).acked === 20,
     );
-    target.answer = () => 204;
+    target.respond = () => 204;
     for (const { response } of target.open) {
       response.end();
     }
@@ -178,7 +178,7 @@ test('the verdict and the metrics show that the limit of the settings is reached
   withTarget((target) =>
     withNode({ webhookAllow: ['127.0.0.1'], webhookConnections: 2 }, async ({ address, token }) => {
       await using client = await connect({ nodes: [address], token });
-      target.answer = hangsUnlessHealthy;
+      target.respond = hangsUnlessHealthy;
       await client.queues.create({ name: 'q', ...hookTo(target, 'q') });
       for (const payload of [1, 2, 3]) {
         await client.queue('q').send({ payload });
@@ -194,7 +194,7 @@ test('the verdict and the metrics show that the limit of the settings is reached
       ]) {
         assert.match(metrics, `\nchasqui_${line}\n`);
       }
-      target.answer = () => 204;
+      target.respond = () => 204;
       for (const { response } of target.open) {
         response.end();
       }

@@ -9,7 +9,7 @@ import { AddressGuard } from '../webhook-security/address-guard.ts';
 import { Pusher } from './pusher.ts';
 import { SlotPool } from './slot-pool.ts';
 import { secret } from './test/with-target.ts';
-import type { TargetAnswer, WebhookClient } from './webhook-client.ts';
+import type { TargetResponse, WebhookClient } from './webhook-client.ts';
 
 const ana = { user: 'ana', admin: false };
 
@@ -24,9 +24,9 @@ const withSimulatedTarget = (options: object, body: (scene: Simulated) => Promis
     });
     const pool = new SlotPool(100, () => runtime.steadyNow);
     const post: WebhookClient['post'] = ({ body, timeoutMs }) => {
-      const answer = scene.answer(String(Buffer.from(body)));
-      const ms = answer === hang ? timeoutMs : 30;
-      return new Promise((resolve) => runtime.after(ms, () => resolve(answer)));
+      const response = scene.respond(String(Buffer.from(body)));
+      const ms = response === hang ? timeoutMs : 30;
+      return new Promise((resolve) => runtime.after(ms, () => resolve(response)));
     };
     const tools = {
       runtime,
@@ -48,7 +48,7 @@ const withSimulatedTarget = (options: object, body: (scene: Simulated) => Promis
       sequence: undefined,
     };
     const scene: Simulated = {
-      answer: (text) => (text.startsWith('bad') ? hang : { status: 200 }),
+      respond: (text) => (text.startsWith('bad') ? hang : { status: 200 }),
       downMs: 0,
       send: (texts) =>
         router.send(
@@ -86,7 +86,8 @@ const withSimulatedTarget = (options: object, body: (scene: Simulated) => Promis
   });
 
 /**
- * Lets the node write its entries and answer its calls, which takes some turns of the event loop.
+ * Lets the node write its entries and respond to its calls, which takes some ticks of the event
+ * loop.
  */
 async function finishPendingWork(): Promise<void> {
   for (let turns = 0; turns < 5; turns++) {
@@ -102,7 +103,7 @@ const times = (count: number, text: string) => new Array<string>(count).fill(tex
 
 type Counts = Record<'acked' | 'dead', number>;
 interface Simulated {
-  answer(text: string): TargetAnswer;
+  respond(text: string): TargetResponse;
   /** The time for which the target has counted as down. */
   downMs: number;
   send(texts: string[]): Promise<unknown>;
@@ -131,7 +132,7 @@ for (const [name, failure, options] of [
 ] as const) {
   test(`eight messages let fifty others pass and become dead letters, if the target ${name}`, () =>
     withSimulatedTarget(options, async (scene) => {
-      scene.answer = (text) => (text === 'bad' ? failure : { status: 200 });
+      scene.respond = (text) => (text === 'bad' ? failure : { status: 200 });
       await scene.send([...times(8, 'bad'), ...times(50, 'good')]);
       assert.is((await scene.run(3 * minute, ({ acked }) => acked === 50)).acked, 50);
       assert.is((await scene.run(30 * minute, ({ dead }) => dead === 8)).dead, 8);
@@ -154,7 +155,7 @@ for (const failure of [hang, { status: 500 }, { status: 502 }]) {
     withSimulatedTarget({ maxAttempts: 3 }, async (scene) => {
       await scene.send(times(20, 'good'));
       let accepts = 0;
-      scene.answer = () => (accepts-- > 0 ? { status: 200 } : failure);
+      scene.respond = () => (accepts-- > 0 ? { status: 200 } : failure);
       await scene.run(5 * minute);
       accepts = 2;
       await scene.run(10 * minute);

@@ -35,7 +35,7 @@ test('a webhook keeps its concurrency while the leader moves, and goes on when t
           ).body.consumers[0].consumer.replace('webhook@', '');
         const first = await waitUntil('a pusher waits', () => pusherSeenBy('n1'));
         const [second, third] = names.filter((name) => name !== first) as [string, string];
-        target.answer = () => undefined;
+        target.respond = () => undefined;
         const messages = Array.from({ length: 20 }, (_, payload) => ({ payload }));
         await rig.call(third, 'POST', '/v1/queues/q/messages', { messages });
         await target.received(2);
@@ -47,7 +47,7 @@ test('a webhook keeps its concurrency while the leader moves, and goes on when t
         await target.received(4);
         assert.equal([await pusherSeenBy(third), target.mostOpen], [second, 2]);
 
-        target.answer = () => 503;
+        target.respond = () => 503;
         await rig.nodes.get(second)!.kill('SIGKILL');
         for (const node of [first, third]) {
           const causeAt = async () =>
@@ -57,7 +57,7 @@ test('a webhook keeps its concurrency while the leader moves, and goes on when t
             async () => (await causeAt()) === 'webhook_down',
           );
         }
-        target.answer = () => 200;
+        target.respond = () => 200;
         const countsOf = async () => (await rig.call(third, 'GET', '/v1/queues/q')).body.counts;
         await waitUntil('all messages are acked', async () => (await countsOf()).acked === 20);
         assert.is(new Set(target.bodies).size, 20);

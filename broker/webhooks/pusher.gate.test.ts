@@ -14,7 +14,7 @@ const ana = { user: 'ana', admin: false };
 const leaseMs = 10_000;
 
 /**
- * Runs a test in which two messages were pushed, and the target has not answered. Each message has
+ * Runs a test in which two messages were pushed, and the target has not responded. Each message has
  * one attempt.
  */
 const withOpenRequests = (
@@ -25,7 +25,7 @@ const withOpenRequests = (
       const { runtime, clock } = rig;
       const guard = new AddressGuard(['127.0.0.1']);
       const router = new NodeRouter(runtime, 'memory', guard);
-      target.answer = () => undefined;
+      target.respond = () => undefined;
       await router.createQueue(ana, 'q', {
         webhook: target.url,
         webhookSecret: secret,
@@ -97,7 +97,7 @@ for (const [kind, status, state] of [
   ['ack', 200, 'acked'],
   ['release', 503, 'ready'],
 ] as const) {
-  test(`the ${kind} after an answer of ${status} is retried after a change of leader`, () =>
+  test(`the ${kind} after a response of ${status} is retried after a change of leader`, () =>
     withOpenRequests(async (rig, target, webhooks) => {
       const refused = changeLeaderOnce(rig.router.queues, kind);
       target.requests[0]!.response.writeHead(status).end();
@@ -173,7 +173,7 @@ for (const [status, limit] of [[410], [502], [503], [503, { maxLeased: 1 }]] as 
     withQueue(
       { webhookConcurrency: 1, maxAttempts: 2, retryDelayMs: 100, ordered: 'key', ...limit },
       async (scene) => {
-        scene.target.answer = ({ body }) => (String(body) === 'a1' ? status : 200);
+        scene.target.respond = ({ body }) => (String(body) === 'a1' ? status : 200);
         for (const text of ['a1', 'a2', 'b1', 'c1']) {
           await scene.send(text, text[0]);
         }
@@ -190,7 +190,7 @@ for (const [status, limit] of [[410], [502], [503], [503, { maxLeased: 1 }]] as 
 test('the pause after a refusal does not use up the rate', () =>
   withQueue({ rate: '2/h' }, async ({ target, send, until, steady }) => {
     const startedAt = steady();
-    target.answer = () => (target.requests.length === 1 ? 503 : 200);
+    target.respond = () => (target.requests.length === 1 ? 503 : 200);
     await send('1');
     await until('acked', 1);
     assert.ok(steady() - startedAt < 3_600_000);

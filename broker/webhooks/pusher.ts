@@ -18,7 +18,7 @@ import { redirectText, refusalText } from './refusal-text.ts';
 import { requestHeaders } from './request-headers.ts';
 import type { Slot, SlotHolder, SlotPool } from './slot-pool.ts';
 import { TargetHealth } from './target-health.ts';
-import type { TargetAnswer, WebhookClient } from './webhook-client.ts';
+import type { TargetResponse, WebhookClient } from './webhook-client.ts';
 
 interface PusherTools {
   readonly runtime: NodeRuntime;
@@ -336,17 +336,17 @@ export class Pusher {
       sentAt: runtime.steadyNow,
       isLimited: Boolean(options.rate || options.maxLeased || options.maxLeasedPerKey),
     };
-    const answer = await this.#post(delivery, slot, timeoutMs);
-    if (answer === undefined) {
+    const response = await this.#post(delivery, slot, timeoutMs);
+    if (response === undefined) {
       return source.release([delivery]);
     }
     const before = health.outage;
-    const settlement = health.judge(delivery, answer, runtime, request);
+    const settlement = health.judge(delivery, response, runtime, request);
     // A receive that still waits would take messages during the pause, and use up the rate.
     if (runtime.steadyNow < health.resumeAt) {
       this.#wait.abort();
     }
-    if ('isOutOfFiles' in answer) {
+    if ('isOutOfFiles' in response) {
       onOutOfFiles();
     } else {
       requests[settlement.ack ? 'succeeded' : 'failed']++;
@@ -368,7 +368,7 @@ export class Pusher {
     delivery: Delivery,
     slot: Slot,
     timeoutMs: number,
-  ): Promise<TargetAnswer | undefined> {
+  ): Promise<TargetResponse | undefined> {
     const { runtime, client, pool } = this.#tools;
     const cancelled = new AbortController();
     const cancel = () => cancelled.abort();
@@ -381,18 +381,19 @@ export class Pusher {
         cluster: runtime.cluster.id,
         now: runtime.now,
       });
-      const answer = await client.post({
+      const response = await client.post({
         url,
         headers,
         body: delivery.payload,
         timeoutMs,
         signal: cancelled.signal,
       });
-      this.#location = 'location' in answer ? redirectText(answer.location!, webhook) : undefined;
-      if ('body' in answer) {
-        return { ...answer, body: refusalText(answer.body!, webhook) };
+      this.#location =
+        'location' in response ? redirectText(response.location!, webhook) : undefined;
+      if ('body' in response) {
+        return { ...response, body: refusalText(response.body!, webhook) };
       }
-      return cancelled.signal.aborted && 'error' in answer ? undefined : answer;
+      return cancelled.signal.aborted && 'error' in response ? undefined : response;
     } finally {
       this.#cancel.signal.removeEventListener('abort', cancel);
       pool.giveBack(slot);

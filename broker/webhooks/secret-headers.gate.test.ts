@@ -93,7 +93,7 @@ test('a new URL never gets the old headers, and new headers need the rights of t
 
 test("a refusal's body is shown to the readers of the message, without the headers that it repeats", () =>
   withScene(async ({ run, create, pushed, target }) => {
-    target.answer = ({ headers, response }) =>
+    target.respond = ({ headers, response }) =>
       void response.writeHead(401).end(`bad\n${headers.authorization}\u001b`);
     await run(`${create} --private yes --webhook-header Authorization=${token}`);
     await run('grant add bob q --publish');

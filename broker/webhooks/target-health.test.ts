@@ -1,20 +1,23 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { TargetHealth } from './target-health.ts';
-import type { TargetAnswer } from './webhook-client.ts';
+import type { TargetResponse } from './webhook-client.ts';
 
 const start = Date.UTC(2030, 0, 1);
-const judge = (health: TargetHealth, id: string, answer: TargetAnswer, ms = 0, more = {}) =>
-  health.judge({ id, lease: id, attempt: 1, ...more }, answer, { now: start + ms, steadyNow: ms });
+const judge = (health: TargetHealth, id: string, response: TargetResponse, ms = 0, more = {}) =>
+  health.judge({ id, lease: id, attempt: 1, ...more }, response, {
+    now: start + ms,
+    steadyNow: ms,
+  });
 
 test('a target that takes no requests costs no attempt, and is tried after pauses that grow to 10 s', () => {
   const refused = { error: 'connection refused', wasConnected: false };
-  for (const answer of [refused, { status: 503 }, { status: 429 }]) {
+  for (const response of [refused, { status: 503 }, { status: 429 }]) {
     const health = new TargetHealth();
     const times = Array.from({ length: 6 }, () => {
       const at = health.resumeAt;
       for (const id of ['a', 'b']) {
-        assert.equal(judge(health, id, answer, at), { release: [id] });
+        assert.equal(judge(health, id, response, at), { release: [id] });
       }
       return health.resumeAt;
     });
@@ -44,8 +47,8 @@ test('Retry-After sets the pause, as seconds or as a date, up to an hour', () =>
 });
 
 test('a failed message waits for its retry pause, or for Retry-After if that is longer', () => {
-  const delayOf = (answer: TargetAnswer, more: object) =>
-    judge(new TargetHealth(), 'a', answer, 0, more).nack?.[0]?.delayMs;
+  const delayOf = (response: TargetResponse, more: object) =>
+    judge(new TargetHealth(), 'a', response, 0, more).nack?.[0]?.delayMs;
   assert.is(delayOf({ status: 500 }, { attempt: 3 }), 20_000);
   assert.is(delayOf({ status: 500 }, { attempt: 1_000 }), 600_000);
   assert.is(delayOf({ status: 500, retryAfter: '1' }, { retryPauseMs: 7_000 }), 7_000);
@@ -54,7 +57,7 @@ test('a failed message waits for its retry pause, or for Retry-After if that is 
 
 test('a message that keeps failing uses its attempts, the next ones are spared once, and five mean an outage', () => {
   const timeout = { error: 'request timed out', wasConnected: true };
-  for (const answer of [
+  for (const response of [
     { status: 500 },
     { status: 401 },
     { status: 404 },
@@ -62,7 +65,7 @@ test('a message that keeps failing uses its attempts, the next ones are spared o
     timeout,
   ]) {
     const health = new TargetHealth();
-    const isFree = (id: string) => judge(health, id, answer).nack![0]!.temporary === true;
+    const isFree = (id: string) => judge(health, id, response).nack![0]!.temporary === true;
     assert.equal([...'aaaaaabcdbcd'].filter(isFree), [...'bcd']);
     assert.is(health.outage, undefined);
     assert.equal([...'efa'].filter(isFree), [...'efa']);
@@ -115,10 +118,10 @@ function pushForAnHour(
       continue;
     }
     const pushed = { id: String(next.id), lease: '', attempt: next.used + 1 };
-    const answer = { status: statusOf(next.id, ms) };
+    const response = { status: statusOf(next.id, ms) };
     const { ack, nack } = health.judge(
       pushed,
-      answer,
+      response,
       { now: start + ms, steadyNow: ms },
       { isLimited },
     );

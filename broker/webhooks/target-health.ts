@@ -1,4 +1,4 @@
-// Decides what an answer means for the message and for the target. docs/rules/webhooks.md has the
+// Decides what a response means for the message and for the target. docs/rules/webhooks.md has the
 // rules as a table.
 //
 // A failed request has one of two causes: the target is down, or the target cannot handle this one
@@ -20,7 +20,7 @@
 import { webhookTimeoutText } from '../../proto/diagnosis/words.ts';
 import { backoffMs } from '../core/backoff.ts';
 import type { Delivery, SettleRequest } from '../router/messages/message-types.ts';
-import type { TargetAnswer } from './webhook-client.ts';
+import type { TargetResponse } from './webhook-client.ts';
 
 /** Statuses that blame the message. The target works. */
 const badMessageStatuses = [400, 409, 413, 415, 422, 431];
@@ -75,7 +75,7 @@ type Pushed = Pick<Delivery, 'id' | 'lease' | 'attempt' | 'retryPauseMs'>;
 
 /** A failed request. */
 interface Failure {
-  /** The HTTP status, or 0 without an answer. */
+  /** The HTTP status, or 0 without a response. */
   readonly status: number;
   /**
    * The error without the response's body. The body may quote the message, so logs and other users
@@ -191,22 +191,22 @@ export class TargetHealth {
   }
 
   /**
-   * Records the answer to a delivery, and returns how to settle it. With `isLimited`, no message
+   * Records the response to a delivery, and returns how to settle it. With `isLimited`, no message
    * can be passed over.
    */
   judge(
     delivery: Pushed,
-    answer: TargetAnswer,
+    response: TargetResponse,
     at: Moment,
     { sentAt = at.steadyNow, isLimited = false } = {},
   ): Settlement {
     const { id, lease } = delivery;
-    if ('isOutOfFiles' in answer) {
+    if ('isOutOfFiles' in response) {
       this.resumeAt = Math.max(this.resumeAt, at.steadyNow + probePauseMs.first);
       return { release: [lease] };
     }
 
-    const { status = 0, retryAfter, body } = 'status' in answer ? answer : {};
+    const { status = 0, retryAfter, body } = 'status' in response ? response : {};
     if (status >= 200 && status < 300) {
       this.#works();
       this.#accepted(id, sentAt);
@@ -214,7 +214,7 @@ export class TargetHealth {
     }
 
     const { error: cause, wasConnected } =
-      'error' in answer ? answer : { error: `HTTP ${status}`, wasConnected: true };
+      'error' in response ? response : { error: `HTTP ${status}`, wasConnected: true };
     const error = body ? `${cause}: ${body}` : cause;
     const askedMs = retryAfterMs(retryAfter, at.now);
 

@@ -1,4 +1,4 @@
-// Every URL and every DNS answer here leads to a server of the test, so a broken guard reaches
+// Every URL and every DNS response here leads to a server of the test, so a broken guard reaches
 // nothing else.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -15,7 +15,7 @@ const forbidden = {
   wasConnected: false,
 };
 
-/** A client whose DNS answers and whose timeout are in the hands of the test. */
+/** A client whose DNS responses and whose timeout are in the hands of the test. */
 function clientAllowing(...allowed: string[]) {
   const world = { dns: ['127.0.0.1'], lookups: 0, timeOut: () => {} };
   const after: After = (_, callback) => {
@@ -58,7 +58,7 @@ onLinux(
         async (inner) => {
           const { world, post } = clientAllowing('127.0.0.1');
           const url = `http://localhost:${allowed.port}/`;
-          allowed.answer = ({ response }) =>
+          allowed.respond = ({ response }) =>
             void response.writeHead(200, { connection: 'close' }).end();
           world.dns = ['127.0.0.2', '127.0.0.1'];
           assert.equal(await post(url), { status: 200, retryAfter: undefined });
@@ -75,7 +75,8 @@ onLinux(
 test('a redirect is not followed', () =>
   withTarget((target) =>
     withTarget(async (other) => {
-      target.answer = ({ response }) => void response.writeHead(307, { location: other.url }).end();
+      target.respond = ({ response }) =>
+        void response.writeHead(307, { location: other.url }).end();
       assert.equal(await clientAllowing('127.0.0.1').post(target.url), {
         status: 307,
         retryAfter: undefined,
@@ -85,16 +86,16 @@ test('a redirect is not followed', () =>
     }),
   ));
 
-test('a request without an answer ends at its timeout', () =>
+test('a request without a response ends at its timeout', () =>
   withTarget(async (target) => {
     const { world, post } = clientAllowing('127.0.0.1');
-    target.answer = () => void world.timeOut();
+    target.respond = () => void world.timeOut();
     assert.equal(await post(target.url), { error: 'request timed out', wasConnected: true });
   }));
 
 test('an endless response is cut off, and its status counts', () =>
   withTarget(async (target) => {
-    target.answer = ({ response }) => {
+    target.respond = ({ response }) => {
       const stop = machineClock.every(1, () => response.write(Buffer.alloc(16_384)));
       response.on('close', stop);
       return undefined;
@@ -109,10 +110,10 @@ test('a request is repeated once if the target closes a connection that was kept
   withTarget(async (target) => {
     const { post } = clientAllowing('127.0.0.1');
     await post(target.url);
-    target.answer = ({ response }) =>
+    target.respond = ({ response }) =>
       target.requests.length === 2 ? void response.destroy() : 200;
     assert.equal(await post(target.url), { status: 200, retryAfter: undefined });
-    target.answer = ({ response }) => void response.destroy();
+    target.respond = ({ response }) => void response.destroy();
     assert.equal(await post(target.url), {
       error: 'connection closed without a response',
       wasConnected: true,
@@ -122,8 +123,8 @@ test('a request is repeated once if the target closes a connection that was kept
 
 test('a failed TLS handshake counts as no connection', () =>
   withTarget(async ({ port }) => {
-    const answer = await clientAllowing('127.0.0.1').post(`https://localhost:${port}/`);
-    assert.is('error' in answer && answer.wasConnected, false);
+    const response = await clientAllowing('127.0.0.1').post(`https://localhost:${port}/`);
+    assert.is('error' in response && response.wasConnected, false);
   }));
 
 test('an idle connection is closed when another target needs its place', () =>

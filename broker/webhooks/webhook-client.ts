@@ -26,7 +26,7 @@ interface Post {
  * The result of a request. `error` never contains the URL or text from the target. `body` is a
  * refusal's start, and `location` the address of a redirect.
  */
-export type TargetAnswer =
+export type TargetResponse =
   | {
       readonly status: number;
       readonly retryAfter?: string | undefined;
@@ -55,7 +55,7 @@ const errorTexts: Readonly<Record<string, string>> = {
 
 const isOutOfFiles = (code?: string) => code === 'EMFILE' || code === 'ENFILE';
 const errorWith = (code: string) => Object.assign(new Error(code), { code });
-const failure = (code: string, wasConnected: boolean): TargetAnswer =>
+const failure = (code: string, wasConnected: boolean): TargetResponse =>
   isOutOfFiles(code) ? { isOutOfFiles: true } : { error: errorTexts[code] ?? code, wasConnected };
 
 /**
@@ -98,7 +98,7 @@ export class WebhookClient {
     this.#guard = guard;
     this.#after = after;
     this.#connectionsMax = connectionsMax;
-    // The socket connects to exactly the checked addresses, so a second DNS answer cannot change
+    // The socket connects to exactly the checked addresses, so a second DNS response cannot change
     // them.
     const checkedLookup: LookupFunction = (hostname, _options, done) => {
       resolve(hostname).then(
@@ -126,7 +126,7 @@ export class WebhookClient {
   }
 
   /** Sends a POST request. A network failure resolves with an `error`. */
-  async post(post: Post): Promise<TargetAnswer> {
+  async post(post: Post): Promise<TargetResponse> {
     // Node.js does not look up a host that is an IP address.
     const address = addressIn(post.url);
     if (address !== undefined && !this.#guard.allows(address)) {
@@ -136,10 +136,14 @@ export class WebhookClient {
     const stopTimer = this.#after(post.timeoutMs, () => request.destroy(errorWith('TIMEOUT')));
     try {
       request = this.#open(post);
-      const answer = await exchange(request, post.body);
+      const response = await exchange(request, post.body);
       // The target may have closed an idle connection at the moment when it was reused.
-      if (!request.reusedSocket || !('error' in answer) || answer.error !== errorTexts.ECONNRESET) {
-        return answer;
+      if (
+        !request.reusedSocket ||
+        !('error' in response) ||
+        response.error !== errorTexts.ECONNRESET
+      ) {
+        return response;
       }
       request = this.#open(post);
       return await exchange(request, post.body);
@@ -190,8 +194,8 @@ export class WebhookClient {
  * Sends the body, and resolves when the request has ended. The status counts even if the response
  * is cut off.
  */
-async function exchange(request: http.ClientRequest, body: Uint8Array): Promise<TargetAnswer> {
-  let answer: TargetAnswer | undefined;
+async function exchange(request: http.ClientRequest, body: Uint8Array): Promise<TargetResponse> {
+  let result: TargetResponse | undefined;
   let wasConnected = false;
   const kept: Buffer[] = [];
   request.on('socket', (socket) => {
@@ -204,13 +208,13 @@ async function exchange(request: http.ClientRequest, body: Uint8Array): Promise<
     });
   });
   request.on('error', ({ code = 'request failed' }: NodeJS.ErrnoException) => {
-    answer ??= failure(code, wasConnected);
+    result ??= failure(code, wasConnected);
   });
   request.on('response', (response) => {
     const status = response.statusCode!;
     const { 'retry-after': retryAfter, location } = response.headers;
     const isRedirect = status >= 300 && status < 400;
-    answer = { status, retryAfter, ...(isRedirect && location && { location }) };
+    result = { status, retryAfter, ...(isRedirect && location && { location }) };
 
     let bytes = 0;
     response.on('data', (chunk: Buffer) => {
@@ -226,7 +230,7 @@ async function exchange(request: http.ClientRequest, body: Uint8Array): Promise<
   request.end(body);
   await new Promise((resolve) => request.on('close', resolve));
   return {
-    ...(answer ?? failure('ECONNRESET', wasConnected)),
+    ...(result ?? failure('ECONNRESET', wasConnected)),
     ...(kept[0] && { body: String(Buffer.concat(kept)) }),
   };
 }

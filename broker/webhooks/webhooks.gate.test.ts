@@ -65,7 +65,7 @@ test('a message is pushed byte for byte, with a signature for each secret, and 2
 test('a failing message is retried with the pauses of its queue and the same id, and then is a dead letter', () =>
   withScene(async (scene) => {
     const { client, target } = scene;
-    target.answer = ({ body }) => (String(body) === '0' ? 500 : 200);
+    target.respond = ({ body }) => (String(body) === '0' ? 500 : 200);
     await fillQueue(scene, 3, { maxAttempts: 3, retryDelayMs: 100 });
     await countsReach(client, 'dead', 1);
     const tries = target.requests.filter(({ body }) => String(body) === '0');
@@ -80,7 +80,7 @@ test('a failing message is retried with the pauses of its queue and the same id,
 test('an outage makes no dead letter, the verdict and the metrics show it, and Retry-After is obeyed', () =>
   withScene(async (scene) => {
     const { node, client, target } = scene;
-    target.answer = ({ response }) => void response.writeHead(503, { 'retry-after': '2' }).end();
+    target.respond = ({ response }) => void response.writeHead(503, { 'retry-after': '2' }).end();
     await fillQueue(scene, 30, { maxAttempts: 1, webhookConcurrency: 1 });
     const { sentence } = await causeAppears(client, 'webhook_down');
     assert.match(
@@ -89,7 +89,7 @@ test('an outage makes no dead letter, the verdict and the metrics show it, and R
     );
     const metrics = async () => (await fetch(`${node.address}/metrics`)).text();
     assert.match(await metrics(), 'chasqui_webhooks{state="down"} 1\n');
-    target.answer = () => 200;
+    target.respond = () => 200;
     assert.is((await countsReach(client, 'acked', 30)).dead, 0);
     assert.ok(target.requests[1]!.at - target.requests[0]!.at >= 1_990);
     assert.equal(target.bodies.slice(-30), [...Array(30).keys()].map(String));
@@ -100,7 +100,7 @@ test('an outage makes no dead letter, the verdict and the metrics show it, and R
 test('a redirect is named with its new address, and the advice is to set that', () =>
   withScene(async (scene) => {
     const { client, target } = scene;
-    target.answer = ({ response }) => void response.writeHead(307, { location: '/v2/in' }).end();
+    target.respond = ({ response }) => void response.writeHead(307, { location: '/v2/in' }).end();
     await fillQueue(scene, 30, {});
 
     const location = `http://127.0.0.1:${target.port}/v2/in`;
@@ -112,22 +112,22 @@ test('a redirect is named with its new address, and the advice is to set that', 
     assert.match(cause!.advice, /^Set the new URL/);
   }));
 
-test('a target that answers 500 to everything gets one request at a time, and the backlog survives', () =>
+test('a target that responds with 500 to everything gets one request at a time, and the backlog survives', () =>
   withScene(async (scene) => {
     const { client, target } = scene;
-    target.answer = () => 500;
+    target.respond = () => 500;
     await fillQueue(scene, 30, { maxAttempts: 1, retryDelayMs: hour });
     await causeAppears(client, 'webhook_down');
     await waitUntil(
       'no request is open',
       async () => (await client.queues.info('q')).counts.leased === 0,
     );
-    target.answer = () => undefined;
+    target.respond = () => undefined;
     await waitUntil('the target is tried again', () => target.open.length > 0);
     const { counts } = await client.queues.info('q');
     assert.equal([counts.dead, counts.leased], [1, 1]);
     target.open[0]!.response.end();
-    target.answer = () => 200;
+    target.respond = () => 200;
   }));
 
 test('a subscription over several partitions keeps to its concurrency', () =>
@@ -136,7 +136,7 @@ test('a subscription over several partitions keeps to its concurrency', () =>
     await client
       .subscription('s')
       .put({ filter: 't/#', ...hookTo(target), webhookConcurrency: 3, leaseMs: hour });
-    target.answer = () => undefined;
+    target.respond = () => undefined;
     await Promise.all(
       [...Array(12).keys()].map((n) => client.topic('t').publish(`é/${n}`, { payload: n })),
     );
@@ -154,7 +154,7 @@ test('a subscription over several partitions keeps to its concurrency', () =>
 test('the push follows a changed URL, and ends when the webhook is removed', () =>
   withScene(async (scene) => {
     const { client, target } = scene;
-    target.answer = ({ path, response }) =>
+    target.respond = ({ path, response }) =>
       path === '/new' ? 200 : void response.writeHead(429, { 'retry-after': '3600' }).end();
     await fillQueue(scene, 1);
     await causeAppears(client, 'webhook_down');

@@ -7,7 +7,7 @@ import { writeFile } from './files.ts';
 const packageNames = ['libatomic1', 'libgcc-s1', 'libstdc++6'];
 
 /**
- * Queries Debian's package database. The answer is empty for an unknown package, and on other
+ * Queries Debian's package database. The response is empty for an unknown package, and on other
  * systems.
  */
 const query = (...args: string[]): string =>

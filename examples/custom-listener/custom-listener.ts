@@ -42,7 +42,7 @@ const commands: Readonly<
   },
 };
 
-/** Answers the lines of one client until it disconnects. */
+/** Responds to the lines of one client until it disconnects. */
 async function serve(socket: Socket, { logIn }: PluginContext): Promise<void> {
   let session: Session | undefined;
   socket.on('close', () => session?.close());
@@ -71,7 +71,8 @@ async function serve(socket: Socket, { logIn }: PluginContext): Promise<void> {
     const text = await answer(line).catch((error) =>
       error instanceof BrokerError ? error.code : 'internal',
     );
-    // A client that does not read gets no further answers. They would pile up in the node's memory.
+    // A client that does not read gets no further responses. They would pile up in the node's
+    // memory.
     if (!socket.write(`${text.replaceAll(/[\r\n]/g, ' ')}\n`)) {
       await once(socket, 'drain');
     }

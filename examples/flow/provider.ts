@@ -1,6 +1,6 @@
 /**
- * A mock of the slow provider that flow.ts calls. It allows 100 calls in 30 seconds, and answers
- * further ones with status 429. The variables below change that: try LIMIT=8.
+ * A mock of the slow provider that flow.ts calls. It allows 100 calls in 30 seconds, and responds
+ * to further ones with status 429. The variables below change that: try LIMIT=8.
  */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -16,7 +16,7 @@ async function build(directory: string): Promise<string> {
   return program;
 }
 
-test('the Go sender stores a message once through a crash, a lost answer and a full queue', () =>
+test('the Go sender stores a message once through a crash, a lost response and a full queue', () =>
   withTemporaryDirectory(async (directory) => {
     const program = await build(directory);
     await withBadDay(async (day) => {
@@ -34,9 +34,9 @@ test('the Go sender stores a message once through a crash, a lost answer and a f
 
       await withProxy(day.addresses[0], async (proxy) => {
         proxy.once('cut');
-        const unanswered = send(2, { CHASQUI_URL: proxy.address });
-        assert.is(await unanswered.end(), 0);
-        assert.match(unanswered.output, /trying again.*\nsent \d+-\d+\n$/);
+        const withLostResponse = send(2, { CHASQUI_URL: proxy.address });
+        assert.is(await withLostResponse.end(), 0);
+        assert.match(withLostResponse.output, /trying again.*\nsent \d+-\d+\n$/);
       });
 
       const tooLarge = day.start([program, 'jobs', 'large', `"${'x'.repeat(5_000)}"`]);

@@ -16,8 +16,8 @@ import { giveWorkerBadDay, leaseMs, onQueue } from '../test/worker-day.ts';
 const WAREHOUSE_SECRET = `whsec_${'A'.repeat(32)}`;
 
 /**
- * Plays the bank, the mail service and the warehouse. The bank declines 13, and answers when `gate`
- * has resolved and the order's `ms` have passed.
+ * Plays the bank, the mail service and the warehouse. The bank declines 13, and responds when
+ * `gate` has resolved and the order's `ms` have passed.
  */
 async function startServices() {
   const services = {

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { AnswerReader } from './answer-reader.ts';
+import { CallResponseReader } from './answer-reader.ts';
 import { FrameError } from './call-socket.ts';
 
 /** Passes `body` in parts of `partBytes`, through a buffer that is overwritten after each. */
-function read(body: Buffer, partBytes: number, isPacked = true): AnswerReader {
-  const reader = new AnswerReader(isPacked);
+function read(body: Buffer, partBytes: number, isPacked = true): CallResponseReader {
+  const reader = new CallResponseReader(isPacked);
   for (let at = 0; at < body.length; at += partBytes) {
     const reused = Buffer.from(body.subarray(at, at + partBytes));
     reader.add(reused);
@@ -20,7 +20,7 @@ function pack(payloads: readonly Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.from(`${JSON.stringify({ messages })}\n`), ...payloads]);
 }
 
-test('a packed answer gives its payloads, wherever its parts are cut', () => {
+test('a packed response gives its payloads, wherever its parts are cut', () => {
   const payloads = fc.array(fc.uint8Array({ max: 12, maxLength: 40 }), { maxLength: 4 });
   const property = fc.property(payloads, fc.integer({ min: 1, max: 200 }), (sent, partBytes) => {
     const deliveries = read(pack(sent), partBytes).deliveries();
@@ -32,7 +32,7 @@ test('a packed answer gives its payloads, wherever its parts are cut', () => {
   fc.assert(property);
 });
 
-test('a packed answer with too few or too many bytes is refused', () => {
+test('a packed response with too few or too many bytes is refused', () => {
   const whole = pack([Buffer.from('abc')]);
   const wrong = [whole.subarray(0, -1), whole.subarray(0, 5), Buffer.concat([whole, whole])];
   for (const body of wrong) {
@@ -43,14 +43,14 @@ test('a packed answer with too few or too many bytes is refused', () => {
   }
 });
 
-test('the refusal of a receive and an answer with line feeds are joined as they are', () => {
+test('the refusal of a receive and a response with line feeds are joined as they are', () => {
   assert.is(String(read(Buffer.from('{"code":"forbidden"}'), 3).body()), '{"code":"forbidden"}');
   assert.is(String(read(Buffer.from('{"a":\n1}'), 3, false).body()), '{"a":\n1}');
 });
 
 test('a large payload takes its own size in new memory while it arrives, and no more', () => {
   const body = pack([Buffer.alloc(4_000_000)]);
-  const reader = new AnswerReader(true);
+  const reader = new CallResponseReader(true);
   const before = process.memoryUsage().arrayBuffers;
 
   for (let at = 0; at < body.length; at += 16_384) {

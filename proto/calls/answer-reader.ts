@@ -9,17 +9,17 @@ export type RawDelivery = Omit<Delivery, 'payload' | 'payloadBase64' | 'payloadT
 const lineFeed = 10;
 
 /**
- * Puts an answer together from its parts, whose memory the caller may reuse.
+ * Puts a response together from its parts, whose memory the caller may reuse.
  *
- * The answer to a receive is *packed*. Its first line is the JSON of REST's answer, in which each
- * `payload` is a size in bytes. The payloads follow that line, one after the other. So their room
- * is known before they arrive, and each byte is copied only once.
+ * The response to a receive is *packed*. Its first line is the JSON of REST's response, in which
+ * each `payload` is a size in bytes. The payloads follow that line, one after the other. So their
+ * total size is known before they arrive, and each byte is copied only once.
  */
-export class AnswerReader {
+export class CallResponseReader {
   /** The number of parts so far. */
   parts = 0;
   readonly #isPacked: boolean;
-  /** The parts so far. In a packed answer, only those before the end of its first line. */
+  /** The parts so far. In a packed response, only those before the end of its first line. */
   readonly #text: Buffer[] = [];
   #deliveries: RawDelivery[] = [];
   /** The room for all payloads. Undefined until the first line has ended. */
@@ -49,12 +49,12 @@ export class AnswerReader {
     part.copy(this.#payloads, 0, lineEnd + 1);
   }
 
-  /** The whole body of a refusal, or of an answer that is not packed. */
+  /** The whole body of a refusal, or of a response that is not packed. */
   body(): Buffer {
     return this.#text.length === 1 ? this.#text[0]! : Buffer.concat(this.#text);
   }
 
-  /** The deliveries of a whole packed answer. @throws FrameError */
+  /** The deliveries of a whole packed response. @throws FrameError */
   deliveries(): RawDelivery[] {
     if (this.#payloads?.length !== this.#payloadBytesRead) {
       throw new FrameError('the payloads do not fit their sizes');

@@ -5,8 +5,8 @@
  * | bytes | field |
  * | --- | --- |
  * | 1 | kind |
- * | 4 | id: the client numbers its calls from 1, and an answer repeats the id |
- * | 2 | status: in an answer that of the REST call, otherwise 0 |
+ * | 4 | id: the client numbers its calls from 1, and a response repeats the id |
+ * | 2 | status: in a response that of the REST call, otherwise 0 |
  * | 2 | the size of the head |
  * | … | head: a JSON object (`FrameHead`), or nothing |
  * | … | body |
@@ -18,39 +18,41 @@
 import { allocateFrame, FrameError, opcodes, type Sender, sealFrame } from './call-socket.ts';
 
 export const frameKinds = {
-  /** `POST /v1/messages` with a packed batch. The answer's `results` have runs. */
+  /** `POST /v1/messages` with a packed batch. The response's `results` have runs. */
   send: 1,
   /** `POST /v1/messages` with a JSON body. */
   sendJson: 2,
   /**
-   * A receive from the head's queue or subscription. `AnswerReader` reads an answer with
+   * A receive from the head's queue or subscription. `AnswerReader` reads a response with
    * status 200.
    */
   receive: 3,
   /** A settle at the head's queue or subscription. */
   settle: 4,
   /**
-   * Ends the receive with this id, which is then answered at once. The node releases the messages
-   * of that answer.
+   * Ends the receive with this id, which then gets its response at once. The node releases the
+   * messages of that response.
    */
   cancel: 5,
   /**
    * The body is the token of all later calls. Until then, the token of the upgrade applies. It has
-   * id 0 and no answer.
+   * id 0 and no response.
    */
   token: 6,
-  /** The node answers with the same body and status 200. A client tests its proxies with it. */
+  /** The node responds with the same body and status 200. A client tests its proxies with it. */
   echo: 7,
-  /** The node's answer to a call. If parts came before, its body is the last piece. */
+  /** The node's response to a call. If parts came before, its body is the last piece. */
   answer: 8,
-  /** A piece of a large answer's body. No other message comes between the pieces of an answer. */
+  /**
+   * A piece of a large response's body. No other message comes between the pieces of a response.
+   */
   part: 9,
   /**
-   * The node asks the client to make no further calls on this socket. It has id 0. Open calls are
-   * still answered.
+   * The node asks the client to make no further calls on this socket. It has id 0. Open calls still
+   * get their responses.
    */
   retire: 10,
-  /** A receive whose answer is the JSON of the REST call. */
+  /** A receive whose response is the JSON of the REST call. */
   receiveJson: 11,
 } as const;
 
@@ -58,7 +60,7 @@ export interface FrameHead {
   /** A receive or settle names exactly one of `queue` and `subscription`. */
   readonly queue?: string | undefined;
   readonly subscription?: string | undefined;
-  /** REST's `X-Request-Id`. An answer has it with status 207. A refusal has it in its body. */
+  /** REST's `X-Request-Id`. A response has it with status 207. A refusal has it in its body. */
   readonly requestId?: string | undefined;
   /** REST's `Idempotency-Key` of a send. */
   readonly idempotencyKey?: string | undefined;

@@ -13,9 +13,9 @@ export const callSocket = {
    */
   protocolsHeader: 'chasqui-socket-protocols',
   messageBytesMax: limits.socketMessageBytesMax,
-  /** The size of the parts of a large answer. Gateways limit messages, some to 32 KiB. */
+  /** The size of the parts of a large response. Gateways limit messages, some to 32 KiB. */
   partBytes: 16_384,
-  /** The most calls of a socket whose answer is not written yet. */
+  /** The most calls of a socket whose response is not written yet. */
   openCallsMax: 256,
   /**
    * How often a client writes a pong to keep an idle socket open. A node closes a socket on which

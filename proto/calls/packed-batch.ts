@@ -7,7 +7,7 @@
 export const packedBatchType = 'application/vnd.chasqui.batch';
 
 /**
- * The media type of the answer to a packed batch. Its `results` have runs in place of single
+ * The media type of the response to a packed batch. Its `results` have runs in place of single
  * receipts.
  */
 export const receiptRunsType = 'application/vnd.chasqui.runs+json';

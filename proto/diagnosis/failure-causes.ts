@@ -68,7 +68,7 @@ export interface FailureCause {
   readonly shared: readonly SharedValue[];
   readonly workers: readonly SickWorker[];
   /**
-   * Whether there is evidence that these messages would succeed now. Absent in the answer of
+   * Whether there is evidence that these messages would succeed now. Absent in the response of
    * release 0.4.0.
    */
   readonly succeedsAgain?: boolean;

@@ -47,6 +47,6 @@ export interface BrokerIncidents {
   readonly incidents: readonly BrokerIncident[];
   /** The number of all incidents, listed or not. */
   readonly total: number;
-  /** The number of partitions that did not answer. Their incidents are not counted. */
+  /** The number of partitions that did not respond. Their incidents are not counted. */
   readonly missingPartitions: number;
 }

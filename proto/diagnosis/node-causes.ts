@@ -55,8 +55,8 @@ function absentNodes(cluster: ClusterHealth, isMeant: (node: ClusterNode) => boo
 }
 
 /**
- * Finds the nodes that do not answer. `viewer` is set if they are so many that they, and not the
- * nodes that answer, may be the working cluster.
+ * Finds the nodes that do not respond. `viewer` is set if they are so many that they, and not the
+ * nodes that respond, may be the working cluster.
  */
 function downNodes(cluster: ClusterHealth) {
   const down = absentNodes(cluster, ({ cutOff, stopped }) => !cutOff && !stopped);

@@ -20,7 +20,7 @@ export type ProblemKind =
 export type NodeProblem = {
   /** A `ProblemKind`. Newer nodes may know more. */
   readonly kind: string;
-  /** The time for which the store has not answered. */
+  /** The time for which the store has not responded. */
   readonly waitedMs?: number;
   /** The usual time of a write or of a stall on this node, and of a write on the others. */
   readonly writeMs?: number;

@@ -53,7 +53,7 @@ export const MessageEnd = component('MessageEnd', {
 export type MessageEnd = Static<typeof MessageEnd>;
 
 /**
- * Messages that are in neither list have not ended, or did not fit into the answer. Ask for them
+ * Messages that are in neither list have not ended, or did not fit into the response. Ask for them
  * again.
  */
 export const MessageEnds = component('MessageEnds', {

@@ -193,7 +193,7 @@ export const Looked = optionalInteger({
   description: 'With `search`: the number of messages examined for this page',
 });
 
-/** Query or body field of every call that answers with messages. */
+/** Query or body field of every call that responds with messages. */
 export const PayloadText = optionalBoolean({
   description:
     'true: text comes as `payloadText` instead of `payloadBase64`, which is then for bytes that are not UTF-8',

@@ -51,7 +51,7 @@ export const leasesFeatureLevel = 5;
  * The feature level from which every leader can list retrying messages and make them ready early.
  */
 export const retryFeatureLevel = 5;
-/** The feature level from which every leader answers the queries of the address tree. */
+/** The feature level from which every leader handles the queries of the address tree. */
 export const addressTreeFeatureLevel = 5;
 
 /**

@@ -10,7 +10,7 @@ const jsonType = /^application\/(?:json|[^;\s]+\+json)\s*(?:;|$)/i;
 
 /**
  * Whether the content type is `application/json` or `application/…+json`. Only valid JSON in UTF-8
- * is stored under these types, so a listener can copy such a payload into a JSON answer.
+ * is stored under these types, so a listener can copy such a payload into a JSON response.
  */
 export const isJsonContent = (type: string): boolean =>
   type === 'application/json' || jsonType.test(type);

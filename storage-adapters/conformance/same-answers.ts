@@ -46,8 +46,8 @@ async function assertSameContents(
  * Runs random sequences of operations on the store and on the memory adapter, and compares the
  * results.
  */
-export function registerSameAnswers(kind: StoreKind, { runs, test = uvuTest }: Options): void {
-  test(`${kind.name}: any sequence of operations gives the same answers, errors and contents as the reference`, () =>
+export function registerSameResults(kind: StoreKind, { runs, test = uvuTest }: Options): void {
+  test(`${kind.name}: any sequence of operations gives the same results, errors and contents as the reference`, () =>
     kind.open(async (data) => {
       const memory = new MemoryStorageAdapter();
       const reference = await OpenStore.on({ createAdapter: () => memory });

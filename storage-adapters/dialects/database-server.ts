@@ -19,16 +19,16 @@ export const connectMs = 10_000;
  * sends a ping after this time.
  */
 const silenceMs = 10_000;
-export const noAnswer = `no response for ${silenceMs / 1000} s`;
+export const noResponseText = `no response for ${silenceMs / 1000} s`;
 /**
  * The server ends a session whose client sends or reads nothing for this long. That releases the
  * lock of a node that is frozen or has lost its machine. TCP keepalives alone would not: a proxy
- * answers them, and Linux sends none while data is unacknowledged.
+ * responds to them, and Linux sends none while data is unacknowledged.
  */
 export const sessionTimeoutSeconds = 25;
 /** The longest wait for another transaction's lock. It must be shorter than `silenceMs`. */
 export const lockTimeoutSeconds = 5;
-/** The time that a server gets to answer the end of a session. */
+/** The time that a server gets to confirm the end of a session. */
 const closeMs = 1_000;
 /** The longest name of a new database. PostgreSQL silently cuts a longer one. */
 export const nameBytesMax = 63;
@@ -47,8 +47,8 @@ export abstract class ServerConnection {
   onLost = () => {};
   readonly #socket: Socket;
   protected readonly place: string;
-  /** The number of calls that wait for the server's answer. */
-  #unanswered = 0;
+  /** The number of calls that wait for the server's response. */
+  #pendingCalls = 0;
 
   constructor(driver: Pick<EventEmitter, 'on'>, socket: Socket, place: string) {
     this.#socket = socket;
@@ -56,8 +56,8 @@ export abstract class ServerConnection {
     driver.on('error', () => this.#markLost());
     driver.on('end', () => this.#markLost());
     socket.setTimeout(silenceMs).on('timeout', () => {
-      if (this.#unanswered > 0) {
-        this.destroy(noAnswer);
+      if (this.#pendingCalls > 0) {
+        this.destroy(noResponseText);
       } else {
         this.command('select 1').catch(() => {}); // A broken connection calls `onLost`.
       }
@@ -119,7 +119,7 @@ export abstract class ServerConnection {
       }
     };
 
-    await this.answer(this.stream(sql, take)).catch((error) => {
+    await this.awaitDriver(this.stream(sql, take)).catch((error) => {
       failure ??= error;
     });
     if (failure !== undefined) {
@@ -139,7 +139,7 @@ export abstract class ServerConnection {
     }
     this.isLost = true;
     this.#socket.setTimeout(closeMs);
-    await this.answer(this.end()).catch(() => {});
+    await this.awaitDriver(this.end()).catch(() => {});
   }
 
   /** Drops the connection. Running statements fail with this reason. */
@@ -159,8 +159,8 @@ export abstract class ServerConnection {
    * Awaits a call of the driver, and rethrows its error as a `ServerError`. Drops the connection if
    * only a new one can help.
    */
-  protected async answer<T>(call: Promise<T>): Promise<T> {
-    this.#unanswered += 1;
+  protected async awaitDriver<T>(call: Promise<T>): Promise<T> {
+    this.#pendingCalls += 1;
     try {
       return await call;
     } catch (cause) {
@@ -170,7 +170,7 @@ export abstract class ServerConnection {
       }
       throw error;
     } finally {
-      this.#unanswered -= 1;
+      this.#pendingCalls -= 1;
     }
   }
 
@@ -249,7 +249,7 @@ export abstract class DatabaseServer {
   get migrations(): Knex.Config {
     const afterCreate = (session: DriverSession, done: (error?: unknown) => void) => {
       const socket = this.socketOf(session);
-      socket.setTimeout(silenceMs, () => socket.destroy(new Error(noAnswer)));
+      socket.setTimeout(silenceMs, () => socket.destroy(new Error(noResponseText)));
       runEach(session, this.setUpSession).then(() => done(), done);
     };
     const tls = this.#lacksTls ? undefined : tlsOptions(this.address);

@@ -1,9 +1,9 @@
-import { registerSameAnswers } from '../conformance/same-answers.ts';
+import { registerSameResults } from '../conformance/same-answers.ts';
 import { mysqlStores } from '../test/server-stores.ts';
 
 const { kind, test } = mysqlStores('mariadb');
 
 // Fewer runs than for SQLite, because each operation takes several round trips.
-registerSameAnswers(kind, { runs: 40, test });
+registerSameResults(kind, { runs: 40, test });
 
 test.run();

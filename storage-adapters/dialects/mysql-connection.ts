@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { Connection as Driver } from 'mysql2';
 import type { Connection, ResultSetHeader } from 'mysql2/promise';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
-import { noAnswer, queryTimeoutMs, ServerConnection } from './database-server.ts';
+import { noResponseText, queryTimeoutMs, ServerConnection } from './database-server.ts';
 import { ServerError } from './server-errors.ts';
 
 /** Marks a parameter as a 64-bit integer. Otherwise the driver sends every number as a float. */
@@ -97,7 +97,7 @@ export class MysqlConnection extends ServerConnection {
     } catch (error) {
       const { kind, message } = error as ServerError;
       // A busy or unresponsive server has not refused the script.
-      if (kind === 'temporary' || message.includes(noAnswer)) {
+      if (kind === 'temporary' || message.includes(noResponseText)) {
         this.destroy();
         throw error;
       }
@@ -226,7 +226,9 @@ export class MysqlConnection extends ServerConnection {
 
   /** Sends a request when those queued before it have succeeded. */
   async #send<T>(request: () => Promise<T>): Promise<T> {
-    const result = this.answer((this.#last ?? Promise.resolve()).then(() => this.#inTime(request)));
+    const result = this.awaitDriver(
+      (this.#last ?? Promise.resolve()).then(() => this.#inTime(request)),
+    );
     this.#last = result;
     try {
       return await result;

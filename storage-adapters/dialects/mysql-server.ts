@@ -29,7 +29,7 @@ const raisePacketSize = `SET GLOBAL max_allowed_packet = ${packetBytesMin}`;
 /**
  * Settings of every session, whatever defaults the server has.
  * - Each statement outside a transaction commits, and a commit starts no new transaction.
- * - No limit cuts an answer short, or refuses a statement for the rows that it might touch.
+ * - No limit cuts a response short, or refuses a statement for the rows that it might touch.
  * - The lock timeouts turn a lock on a row or table that is never released into an error.
  * - A silent client loses its session, also in the middle of a request or a response.
  */

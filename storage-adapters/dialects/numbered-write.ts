@@ -20,16 +20,17 @@ interface Numbered<Result> {
  *
  * Each transaction begins with a guard, which stores the write's number. The guard fails if another
  * process has opened the store. `commit` travels with the statements, so almost any failure leaves
- * the outcome unknown. The next attempt then reads the number, which tells whether the write happened.
+ * the outcome unknown. The next attempt then reads the number, which tells whether the write
+ * happened.
  *
  * In a replication group, an earlier attempt can still take effect after that read, on another
  * member. Only one of the two guards succeeds then. So a failed guard also leads to a new attempt,
  * on a new connection: its checks find a takeover or a loss, and the number tells the rest.
  *
  * A write that is visible is not yet durable: a commit that waits for a synchronous replica becomes
- * visible when its session ends. So only the answer to a commit that changes a row confirms a
+ * visible when its session ends. So only the response to a commit that changes a row confirms a
  * write. For a visible write, that is a commit of the guard alone. Replicas get commits in order,
- * so its answer also covers all earlier ones.
+ * so its response also covers all earlier ones.
  */
 export class NumberedWrite<Result> {
   /** Whether the last attempt has found that an earlier one took effect. */

@@ -18,19 +18,19 @@ type StreamPlace = ReadResult<'streams'>[number];
 const returnsRows = (kind: ReadKind): boolean =>
   kind === 'range' || kind === 'offsets' || kind === 'retained';
 
-export function packAnswer(kind: ReadKind, answer: ReadResult): unknown {
+export function packResult(kind: ReadKind, result: ReadResult): unknown {
   if (returnsRows(kind)) {
-    return packRows(answer as LogRow[]);
+    return packRows(result as LogRow[]);
   }
   if (kind !== 'streams') {
-    return answer;
+    return result;
   }
   return Float64Array.from(
-    (answer as StreamPlace[]).flatMap(({ offset, stream }) => [offset, stream]),
+    (result as StreamPlace[]).flatMap(({ offset, stream }) => [offset, stream]),
   );
 }
 
-export function unpackAnswer(kind: ReadKind, value: unknown): ReadResult {
+export function unpackResult(kind: ReadKind, value: unknown): ReadResult {
   if (returnsRows(kind)) {
     return unpackRows(value as PackedRows);
   }

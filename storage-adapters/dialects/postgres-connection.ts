@@ -81,7 +81,7 @@ export class PostgresConnection extends ServerConnection {
   async commit(): Promise<void> {
     const cancelledBefore = this.#cancelledWaits;
     this.#gather();
-    const { command } = await this.answer(this.#client.query('commit'));
+    const { command } = await this.awaitDriver(this.#client.query('commit'));
 
     if (command !== 'COMMIT') {
       throw new ServerError('temporary', `${this.place} rolled a transaction back`);
@@ -113,7 +113,9 @@ export class PostgresConnection extends ServerConnection {
   async #readSession(): Promise<number> {
     this.#gather();
     // Not a prepared statement: behind a pooler its name may already exist.
-    const { rows } = await this.answer(this.#client.query('select pg_backend_pid() as "session"'));
+    const { rows } = await this.awaitDriver(
+      this.#client.query('select pg_backend_pid() as "session"'),
+    );
     return rows[0].session;
   }
 
@@ -141,13 +143,13 @@ export class PostgresConnection extends ServerConnection {
       this.#client.query(planAgain).catch(() => {}); // The next statement reports the same failure.
     }
     const query = { name, text, values: values.map(asParameter) };
-    const { rows } = await this.answer(this.#client.query<SqlRow>(query));
+    const { rows } = await this.awaitDriver(this.#client.query<SqlRow>(query));
     return rows;
   }
 
   async command(sql: string): Promise<void> {
     this.#gather();
-    await this.answer(this.#client.query(sql));
+    await this.awaitDriver(this.#client.query(sql));
   }
 
   protected async stream(sql: string, onRow: (row: SqlRow) => void): Promise<void> {
@@ -168,7 +170,7 @@ export class PostgresConnection extends ServerConnection {
   async vacuum(): Promise<void> {
     const query = { text: 'vacuum log_segments', query_timeout: vacuumMs };
     this.allowSilence();
-    await this.answer(this.#client.query(query));
+    await this.awaitDriver(this.#client.query(query));
   }
 
   protected end(): Promise<void> {

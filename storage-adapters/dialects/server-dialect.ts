@@ -59,7 +59,7 @@ const countWaitsMs = 3_000;
  * transaction also checks that no other node has opened the store since: see `NumberedWrite`. Each
  * new session checks that the server still has all confirmed writes: see queries/loss-rows.ts.
  *
- * A start or a takeover may find writes that are visible, but not durable yet. The answer to the
+ * A start or a takeover may find writes that are visible, but not durable yet. The response to the
  * commit that records the start covers them.
  */
 export class ServerDialect implements Dialect {

@@ -183,8 +183,8 @@ function copyLog(connection: Connection, mode: CopyMode): 'copied' | 'busy' | 'n
     if (bytesMissingForCopy(connection) > 0) {
       return 'no room';
     }
-    const [answer] = connection.pragma(`wal_checkpoint(${mode})`) as { readonly busy: number }[];
-    return answer?.busy === 0 ? 'copied' : 'busy';
+    const [result] = connection.pragma(`wal_checkpoint(${mode})`) as { readonly busy: number }[];
+    return result?.busy === 0 ? 'copied' : 'busy';
   } catch (error) {
     const failure = sqliteError(error, connection.name);
     if (failure.code === 'full') {

@@ -107,7 +107,7 @@ test('checkpoints and pruning leave their sync to the next write, and a power cu
 });
 
 for (const write of ['append', 'epoch', 'truncate', 'snapshot', 'removal', 'storageId']) {
-  test(`a write of the kind ${write} is synced before its answer, with the pruning before it`, async () => {
+  test(`a write of the kind ${write} is synced before its response, with the pruning before it`, async () => {
     assert.is((await cutAfter(write)).floor, 5);
   });
 }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
-import { registerSameAnswers } from '../conformance/same-answers.ts';
+import { registerSameResults } from '../conformance/same-answers.ts';
 import { sqliteStore } from '../test/sqlite-store.ts';
 
-registerSameAnswers(sqliteStore, { runs: 120 });
+registerSameResults(sqliteStore, { runs: 120 });
 
 test.run();

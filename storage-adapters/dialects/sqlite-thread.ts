@@ -1,15 +1,17 @@
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { StorageError } from '../storage-adapter.ts';
-import type { Answer, Calls, ReaderCalls, WriterCalls } from './sqlite-worker.ts';
+import type { Calls, ReaderCalls, ThreadResponse, WriterCalls } from './sqlite-worker.ts';
 
 export type Writer = SqliteThread<WriterCalls>;
 export type Reader = SqliteThread<ReaderCalls>;
 
-/** A worker thread that runs `sqlite-worker.ts`. It answers calls in the order they were made. */
+/**
+ * A worker thread that runs `sqlite-worker.ts`. It responds to calls in the order they were made.
+ */
 export class SqliteThread<Api extends Calls> {
   readonly worker: Worker;
-  readonly #pending: ((answer: Answer) => void)[] = [];
+  readonly #pending: ((response: ThreadResponse) => void)[] = [];
   #ended = false;
 
   constructor(role: 'writer' | 'reader') {
@@ -18,7 +20,7 @@ export class SqliteThread<Api extends Calls> {
     const resourceLimits = { maxYoungGenerationSizeMb: 3 };
     // Tools such as `top` show the thread under this name.
     this.worker = new Worker(program, { workerData: role, name: `sqlite-${role}`, resourceLimits });
-    this.worker.on('message', (answer: Answer) => this.#pending.shift()?.(answer));
+    this.worker.on('message', (response: ThreadResponse) => this.#pending.shift()?.(response));
     this.worker.on('messageerror', (error) =>
       this.#end(`the storage thread failed: ${String(error)}`),
     );
@@ -26,7 +28,7 @@ export class SqliteThread<Api extends Calls> {
     this.worker.on('exit', () => this.#end('the storage thread has ended'));
   }
 
-  /** The number of calls that the worker thread has not answered yet. */
+  /** The number of calls that the worker thread has not responded to yet. */
   get waiting(): number {
     return this.#pending.length;
   }
@@ -41,11 +43,11 @@ export class SqliteThread<Api extends Calls> {
         throw new StorageError('failed', 'the storage thread has ended');
       }
       this.worker.postMessage([name, args], transfer);
-      this.#pending.push((answer) => {
-        if ('value' in answer) {
-          resolve(answer.value as ReturnType<Api[Name]>);
+      this.#pending.push((response) => {
+        if ('value' in response) {
+          resolve(response.value as ReturnType<Api[Name]>);
         } else {
-          reject(new StorageError(answer.code, answer.message));
+          reject(new StorageError(response.code, response.message));
         }
       });
     });

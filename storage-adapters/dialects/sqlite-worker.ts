@@ -11,7 +11,7 @@ import { performRead, type ReadOperation } from '../queries/read-operation.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { DiskReserve } from './disk-reserve.ts';
 import { EarlyWalCopy } from './early-wal-copy.ts';
-import { buffersOf, packAnswer } from './packed-answer.ts';
+import { buffersOf, packResult } from './packed-answer.ts';
 import { PruneSteps } from './prune-steps.ts';
 import {
   appliedMigrations,
@@ -51,7 +51,7 @@ const marginPages = 256;
 /**
  * The writes that leave their sync to the next append. Nobody relies on them: if a power cut takes
  * them back, the node replays its log from an earlier checkpoint and prunes again. Every other
- * write is synced before its answer.
+ * write is synced before its response.
  */
 const unsyncedKinds = new Set<WriteOperation['kind']>([
   'saveCheckpointSlice',
@@ -74,7 +74,7 @@ function openForReading(path: string) {
 function readerCalls(session: SqliteSession) {
   return {
     read: (operation: ReadOperation) =>
-      packAnswer(operation.kind, session.read(performRead(operation))),
+      packResult(operation.kind, session.read(performRead(operation))),
     copyWal: () => session.copyWal(),
     walLength: () => session.walLength(),
     space: () => ({
@@ -254,7 +254,7 @@ function writerCalls(connection: Database, path: string, appendRoom: SharedArray
     giveUpLog: () => giveUpLog(connection),
     restartWal: () => restartLog(connection),
     fillReserve: (storeBytes: number) => reserve.fill(storeBytes),
-    write: (operation: WriteOperation, fullSeen: number): WriteAnswer => ({
+    write: (operation: WriteOperation, fullSeen: number): WriteResponse => ({
       continueWith: write(
         operation,
         fullSeen,
@@ -266,7 +266,7 @@ function writerCalls(connection: Database, path: string, appendRoom: SharedArray
      * Appends the batches in the shared memory. Its arguments are only numbers, which cross threads
      * fastest.
      */
-    append(fullSeen: number, size: number, numbers: readonly number[]): WriteAnswer | undefined {
+    append(fullSeen: number, size: number, numbers: readonly number[]): WriteResponse | undefined {
       write({ kind: 'append', packed: { numbers, bytes } }, fullSeen, size);
       unmeasured.bytes += size;
       const isDue =
@@ -280,7 +280,7 @@ function writerCalls(connection: Database, path: string, appendRoom: SharedArray
   };
 }
 
-interface WriteAnswer {
+interface WriteResponse {
   readonly continueWith?: WriteOperation | undefined;
   readonly wal: WalLength;
 }
@@ -289,7 +289,7 @@ type Opening = { open(path: string, appendRoom?: SharedArrayBuffer): void };
 export type WriterCalls = Awaited<ReturnType<typeof openForWriting>> & Opening;
 export type ReaderCalls = ReturnType<typeof openForReading> & Opening;
 export type Calls = Record<string, (...args: never[]) => unknown>;
-export type Answer = { readonly value: unknown } | Pick<StorageError, 'code' | 'message'>;
+export type ThreadResponse = { readonly value: unknown } | Pick<StorageError, 'code' | 'message'>;
 
 const callsWhileClosed: Calls = {
   async open(path: string, appendRoom: SharedArrayBuffer) {
@@ -302,7 +302,7 @@ const callsWhileClosed: Calls = {
  */
 let calls = callsWhileClosed;
 
-async function answer(name: string, args: never[]): Promise<void> {
+async function handleCall(name: string, args: never[]): Promise<void> {
   try {
     const call = calls[name];
     if (call === undefined) {
@@ -312,19 +312,19 @@ async function answer(name: string, args: never[]): Promise<void> {
     if (name === 'close') {
       calls = callsWhileClosed;
     }
-    parentPort?.postMessage({ value } satisfies Answer, buffersOf(value));
+    parentPort?.postMessage({ value } satisfies ThreadResponse, buffersOf(value));
   } catch (error) {
     const { code, message } =
       error instanceof StorageError ? error : new StorageError('failed', String(error));
-    parentPort?.postMessage({ code, message } satisfies Answer);
+    parentPort?.postMessage({ code, message } satisfies ThreadResponse);
   }
 }
 
-// Calls run one at a time. The main thread matches answers to calls by their order.
+// Calls run one at a time. The main thread matches responses to calls by their order.
 let earlier = Promise.resolve();
 parentPort?.on('message', ([name, args]: [string, never[]]) => {
-  earlier = earlier.then(() => answer(name, args));
+  earlier = earlier.then(() => handleCall(name, args));
 });
-// A call that got lost would make every later answer go to the wrong caller, so the thread must
+// A call that got lost would make every later response go to the wrong caller, so the thread must
 // end.
 parentPort?.on('messageerror', () => process.exit(1));

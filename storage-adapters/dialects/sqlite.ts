@@ -11,7 +11,7 @@ import { StorageError, type StorageIdentity, type StorageStats } from '../storag
 import { type Dialect, standbyPauseMs } from './dialect.ts';
 import { DiskReserve } from './disk-reserve.ts';
 import { measureDisk } from './disk-space.ts';
-import { unpackAnswer } from './packed-answer.ts';
+import { unpackResult } from './packed-answer.ts';
 import {
   isInUse,
   isLogTooLong,
@@ -193,17 +193,17 @@ export class SqliteDialect implements Dialect {
     }
     try {
       const writer = this.#openWriter();
-      const answer = await (operation.kind === 'append' &&
+      const result = await (operation.kind === 'append' &&
       operation.packed.bytes.buffer === this.appendRoom
         ? writer.call('append', [fullSeen, operation.packed.bytes.length, operation.packed.numbers])
         : writer.call('write', [operation, fullSeen], transfer));
       if (operation.kind !== 'append') {
         this.#clearAt ??= performance.now() + this.#remainsMs;
       }
-      if (answer !== undefined) {
-        this.#walCopier.copyIfDue(answer.wal);
+      if (result !== undefined) {
+        this.#walCopier.copyIfDue(result.wal);
       }
-      return answer?.continueWith;
+      return result?.continueWith;
     } catch (error) {
       if (error instanceof StorageError && error.code === 'full') {
         this.#fullSeen = fullSeen + 1;
@@ -216,8 +216,8 @@ export class SqliteDialect implements Dialect {
     if (++this.#reads > readsOnWriterMax) {
       this.#startReaders();
     }
-    const answer = await this.#idlestReader().call('read', [operation]);
-    return unpackAnswer(operation.kind, answer);
+    const result = await this.#idlestReader().call('read', [operation]);
+    return unpackResult(operation.kind, result);
   }
 
   async stats(): Promise<StorageStats> {

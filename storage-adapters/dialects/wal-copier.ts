@@ -1,8 +1,8 @@
 // How SQLite's write-ahead log stays short without holding up commits.
 //
 // The problem. A commit only appends to the log. The log must later be copied into the database,
-// which reads, writes and syncs megabytes. SQLite's own answer does that inside a commit, so every
-// send waits for it. That is turned off here.
+// which reads, writes and syncs megabytes. SQLite's own solution does that inside a commit, so
+// every send waits for it. That is turned off here.
 //
 // A reader thread makes the copy instead, while commits go on. But SQLite uses the log file again
 // only after a copy that no commit has overtaken, and a busy store has no such moment. So once the

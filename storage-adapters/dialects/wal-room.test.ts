@@ -22,8 +22,8 @@ test('small commits do not make the write-ahead log grow, and survive a crash in
       const sizes: number[] = [];
       for (let baseOffset = 0; baseOffset < 150; baseOffset++) {
         await store.append([{ ...batch, baseOffset }]);
-        // The writer thread adds the zeros after its answer. It refuses this gap only when they are
-        // complete.
+        // The writer thread adds the zeros after its response. It refuses this gap only when they
+        // are complete.
         const gap = await store
           .append([{ ...batch, baseOffset: baseOffset + 2 }])
           .catch((error) => error);

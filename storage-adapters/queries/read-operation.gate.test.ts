@@ -20,7 +20,7 @@ const mebibyte = 1024 * 1024;
 
 /** A query's result, and what its selects would have cost on a server. */
 interface Asked<Result> {
-  readonly answer: Result;
+  readonly result: Result;
   readonly roundTrips: number;
   /** The bytes of heads and bodies that each round trip returned. */
   readonly bytes: readonly number[];
@@ -92,18 +92,18 @@ function runCounting<Result>(database: Database.Database, query: Query<Result>):
   while (!step.done) {
     step = query.next(run(step.value));
   }
-  return { answer: step.value, roundTrips: bytes.length, bytes };
+  return { result: step.value, roundTrips: bytes.length, bytes };
 }
 
 /** Runs a write with all its transactions. Returns the round trips of the selects in each. */
 function write(ask: Ask, operation: WriteOperation): number[] {
-  const store = new LogStore(ask(readIdentity()).answer, ask(readPartitions()).answer);
+  const store = new LogStore(ask(readIdentity()).result, ask(readPartitions()).result);
   const roundTrips: number[] = [];
   for (let next: WriteOperation | undefined = operation; next !== undefined; ) {
     const asked: Asked<Written> = ask(store.write(next, noGuard()));
-    store.keep(asked.answer);
+    store.keep(asked.result);
     roundTrips.push(asked.roundTrips);
-    next = asked.answer.continueWith;
+    next = asked.result.continueWith;
   }
   return roundTrips;
 }
@@ -146,7 +146,7 @@ for (const [layout, log] of Object.entries({ packed, single })) {
       for (const [what, [read, roundTripsMax]] of Object.entries(cases)) {
         const one = ask(performRead(read));
         const ahead = ask(performReadAhead(read));
-        assert.ok(isDeepStrictEqual(ahead.answer, one.answer), what);
+        assert.ok(isDeepStrictEqual(ahead.result, one.result), what);
         assert.ok(ahead.roundTrips <= roundTripsMax, `${what}: ${ahead.roundTrips} round trips`);
 
         // The heads come twice.
@@ -166,11 +166,11 @@ test('a round trip returns at most 2 MiB or one message, also when large message
 
   return withLog(log, (ask) => {
     for (const read of [all, atOffsets(offsetsOf(305)), atOffsets([0, 100, 301, 302, 303, 304])]) {
-      const { answer, bytes } = ask(performReadAhead(read));
+      const { result, bytes } = ask(performReadAhead(read));
       const headBytes = 20;
       const tooLarge = bytes.filter((size) => size > 2 * mebibyte);
       assert.equal(tooLarge, Array(2).fill(limits.payloadBytesMax + headBytes));
-      assert.is((answer as LogRow[]).at(-1)!.offset, 304);
+      assert.is((result as LogRow[]).at(-1)!.offset, 304);
     }
 
     const limited = ask(performReadAhead({ ...all, limit: { rows: 1_000, bytes: mebibyte } }));
@@ -180,7 +180,7 @@ test('a round trip returns at most 2 MiB or one message, also when large message
 
 test("a server's entries keep no other bytes of their segments in memory", () =>
   withLog(packed, (ask) => {
-    const rows = ask(performReadAhead(atOffsets([7, 700]))).answer as LogRow[];
+    const rows = ask(performReadAhead(atOffsets([7, 700]))).result as LogRow[];
     assert.is(rows[0]!.bytes.buffer.byteLength, 2 * 240);
   }));
 
@@ -189,11 +189,11 @@ test('the entries that pruning has left are read in few round trips', () =>
     write(ask, prune(offsetsOf(3_000).filter((offset) => offset % 100 !== 0)));
 
     const limit = { ...unlimited, rows: 20 };
-    const { answer, roundTrips } = ask(
+    const { result, roundTrips } = ask(
       performReadAhead({ kind: 'retained', partition: 1, from: 0, limit }),
     );
     assert.equal(
-      (answer as LogRow[]).map(({ offset }) => offset),
+      (result as LogRow[]).map(({ offset }) => offset),
       offsetsOf(20, 0, 100),
     );
     assert.ok(roundTrips <= 7, `${roundTrips} round trips`);
@@ -214,12 +214,12 @@ const deletions = {
 for (const [what, { log, rows, expected }] of Object.entries(deletions)) {
   test(`pruning waits for few selects: ${what}`, () =>
     withLog(log, (ask) => {
-      const before = ask(performReadAhead(all)).answer as LogRow[];
+      const before = ask(performReadAhead(all)).result as LogRow[];
       assert.equal(write(ask, prune(rows)), expected);
 
       const deleted = new Set(rows);
       const kept = before.filter(({ offset }) => !deleted.has(offset));
-      const after = ask(performReadAhead(all)).answer as LogRow[];
+      const after = ask(performReadAhead(all)).result as LogRow[];
       assert.ok(isDeepStrictEqual(after, kept));
     }));
 }

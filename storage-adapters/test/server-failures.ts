@@ -114,7 +114,7 @@ function registerLostConnections(test: RegisterTest, server: () => Promise<TestS
     assert.match(told[0]!, /read-only/);
   });
 
-  test('a connection that breaks at any answer, that of a commit too, leaves each write done once', async () => {
+  test('a connection that breaks at any response, that of a commit too, leaves each write done once', async () => {
     const { rig, database } = await emptyDatabase(server);
     await withProxy(`http://127.0.0.1:${rig.port}`, async (proxy) => {
       await withStore(rig.url(database, new URL(proxy.address).host), async (adapter) => {
@@ -124,9 +124,9 @@ function registerLostConnections(test: RegisterTest, server: () => Promise<TestS
           end += 3;
         };
         await append();
-        for (let answers = 1; answers <= 6; answers++) {
+        for (let responses = 1; responses <= 6; responses++) {
           const before = proxy.connections;
-          proxy.cutAfter(answers);
+          proxy.cutAfter(responses);
           while (proxy.connections === before) {
             await append();
           }

@@ -157,7 +157,7 @@ export class Chasqui implements AsyncDisposable {
 
   /** The address of a node that is believed to be up. If all are down, the first address. */
   get answeringNode(): string {
-    return this.#transport.answering;
+    return this.#transport.respondingNode;
   }
 
   /**
@@ -323,8 +323,8 @@ export class Chasqui implements AsyncDisposable {
       isAnswer,
     } as const;
     // A waiting node cannot show its broker yet, so it gets no token.
-    const answers = (await this.#transport.askEach(call, undefined)) as Map<string, api.Health>;
-    return [...answers].flatMap(([url, health]) =>
+    const responses = (await this.#transport.askEach(call, undefined)) as Map<string, api.Health>;
+    return [...responses].flatMap(([url, health]) =>
       isAnswer(health) ? [{ url, reason: String(health.reason) }] : [],
     );
   }

@@ -274,7 +274,7 @@ test('a handler that takes longer than the lease keeps its message', () =>
     }),
   ));
 
-test('answers cut off in a storm of sends and acks: every message is there exactly once', () =>
+test('responses cut off in a storm of sends and acks: every message is there exactly once', () =>
   withNodeAndClient(async (admin, node) => {
     const queues = ['q1', 'q2', 'q3', 'q4', 'q5'];
     for (const name of queues) {

@@ -126,7 +126,7 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
    */
   question?(invocation: Invocation<A, O>): string | undefined | Promise<string | undefined>;
   /**
-   * The label of the answer that runs the command, if it asks only when it would delete messages.
+   * The label of the response that runs the command, if it asks only when it would delete messages.
    * The terminal UI then preselects Cancel.
    */
   readonly lossAnswer?: string;

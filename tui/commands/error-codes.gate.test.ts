@@ -135,12 +135,12 @@ test('registration_closed, brought about by a command', () =>
     { registration: 'closed' },
   ));
 
-/** A server that answers each call in this way. */
+/** A server that responds to each call in this way. */
 async function withServer(
-  answer: Parameters<typeof createServer>[1],
+  respond: Parameters<typeof createServer>[1],
   body: (url: string) => Promise<void>,
 ): Promise<void> {
-  const server: Server = createServer(answer as never);
+  const server: Server = createServer(respond as never);
   await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
   try {
     await body(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
@@ -151,15 +151,15 @@ async function withServer(
 }
 
 for (const code of codes) {
-  test(`${code}, when a node answers so`, () => {
+  test(`${code}, when a node responds with it`, () => {
     const { status, sentence } = errorCatalogue[code];
     const problem = JSON.stringify({ type: 'about:blank', title: sentence, status, code });
-    const answer = (
+    const respond = (
       _: unknown,
       response: { writeHead: (status: number, headers: object) => { end: (body: string) => void } },
     ) =>
       void response.writeHead(status, { 'content-type': 'application/problem+json' }).end(problem);
-    return withServer(answer as never, async (url) => {
+    return withServer(respond as never, async (url) => {
       // A read whose outcome is not known has had no effect, so only a write can end so.
       const command = code === 'outcome_unknown' ? 'queue rm q --yes' : 'queue info q';
       agrees(
@@ -170,7 +170,7 @@ for (const code of codes) {
   });
 }
 
-test('timed_out, when a node does not answer', () =>
+test('timed_out, when a node does not respond', () =>
   withClock((pass) =>
     withServer(
       () => void pass(200),

@@ -6,7 +6,7 @@ import { loadCommands } from './registry.ts';
 import { runCommandLine, withCommands } from './test/with-commands.ts';
 
 /**
- * Clears the screen, sets a title, reverses the text, and asks the terminal to answer as if
+ * Clears the screen, sets a title, reverses the text, and asks the terminal to respond as if
  * somebody typed.
  */
 const hostile = 'a\u001b[2J\u001b]0;title\u0007\u202eb\u009b6n\r\u0008\u200bz';
@@ -53,10 +53,10 @@ test('no command passes control characters of other users to a terminal', () =>
   }));
 
 test('no command passes control characters of a foreign server to a terminal', async () => {
-  const server = createServer((_request, answer) => {
-    answer.writeHead(400, { 'content-type': 'application/problem+json' });
+  const server = createServer((_request, response) => {
+    response.writeHead(400, { 'content-type': 'application/problem+json' });
     const issues = [{ path: hostile, message: hostile }];
-    answer.end(
+    response.end(
       JSON.stringify({
         type: hostile,
         title: hostile,

@@ -7,7 +7,7 @@ import { type ClusterRig, withCluster } from '../client/test/with-cluster.ts';
 import { withEnvironment } from '../client/test/with-environment.ts';
 import { runCommandLine, runUntilError } from './test/with-commands.ts';
 
-/** Accepts every login and answers who is logged in. */
+/** Accepts every login and reports who is logged in. */
 function serve({ path }: Asked): Scripted {
   const expiresAt = new Date(Date.now() + 900_000).toISOString();
   if (path === clusterPaths.readyz) {

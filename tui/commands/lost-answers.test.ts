@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adminToken } from '../../broker/test/rig/test-users.ts';
-import { withLostAnswers } from '../client/test/with-lost-answers.ts';
+import { withLostResponses } from '../client/test/with-lost-answers.ts';
 import { password, runUntilError, withCommands } from './test/with-commands.ts';
 
 const commands = [
@@ -20,9 +20,9 @@ const commands = [
   'queue rm q --yes --if-exists',
 ];
 
-test('--if-not-exists and --if-exists succeed when the first answer is lost', () =>
+test('--if-not-exists and --if-exists succeed when the first response is lost', () =>
   withCommands(({ url, directory, run }) =>
-    withLostAnswers(url, async (proxy, lost) => {
+    withLostResponses(url, async (proxy, lost) => {
       const token = await adminToken(url, join(directory, 'data'));
       for (const command of commands) {
         const before = lost.size;
@@ -35,7 +35,7 @@ test('--if-not-exists and --if-exists succeed when the first answer is lost', ()
     }),
   ));
 
-test('after a lost answer, only a command that takes an idempotency key advises one', () =>
+test('after a lost response, only a command that takes an idempotency key advises one', () =>
   withCommands(async () => {
     await using server = createServer((request) => request.socket.destroy());
     await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -126,8 +126,8 @@ export function flagOf(spec: OptionSpec): Option<unknown> {
     case 'choice':
       return choice('what', spec.choices, help);
     case 'boolean': {
-      const answer = choice('yes|no', ['no', 'yes'], help);
-      return { ...answer, parse: (typed) => answer.parse(typed) === 'yes' };
+      const yesOrNo = choice('yes|no', ['no', 'yes'], help);
+      return { ...yesOrNo, parse: (typed) => yesOrNo.parse(typed) === 'yes' };
     }
     case 'text':
       if (spec.secret) {

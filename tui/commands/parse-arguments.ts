@@ -253,8 +253,8 @@ const isYesOrNo = (choices: readonly string[] | undefined): boolean =>
   choices?.toSorted().join() === 'no,yes';
 
 /**
- * Words that are meant as an answer. A wrong one, such as `false`, must be refused and not become a
- * name.
+ * Words that are meant as a response. A wrong one, such as `false`, must be refused and not become
+ * a name.
  */
 const answerLike = /^(?:yes|no|y|n|true|false|on|off|0|1|)$/i;
 

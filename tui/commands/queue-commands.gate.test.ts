@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { withLostAnswers } from '../client/test/with-lost-answers.ts';
+import { withLostResponses } from '../client/test/with-lost-answers.ts';
 import type { ShellGiven } from './test/memory-shell.ts';
 import { type CommandRig, type Ran, startCommandLine, withCommands } from './test/with-commands.ts';
 
@@ -240,11 +240,11 @@ test('nothing in time is exit code 8, without a line', () =>
     assert.is(err, 'chasqui: Nothing came within 50ms. (nothing_received)\n');
   }));
 
-test('a receive that finds nothing after a lost answer says that a message may be leased', () =>
+test('a receive that finds nothing after a lost response says that a message may be leased', () =>
   withCommands(async (rig) => {
     await fill(rig, 1);
     const { token } = succeeded(await rig.run('token create reader --for q --consume')).rows[0];
-    await withLostAnswers(rig.url, async (losing) => {
+    await withLostResponses(rig.url, async (losing) => {
       // Under two names, the proxy stands for two nodes.
       const nodes = `${losing},${losing.replace('127.0.0.1', 'localhost')}`;
       const { exitCode, err } = await rig.run(

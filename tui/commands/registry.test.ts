@@ -188,7 +188,9 @@ function completionsOf(lines: readonly string[]): string[][] {
     cwd: '/',
   });
   assert.is(stderr, '');
-  return stdout.split('==\n').map((answer) => answer.split('\n').filter((word) => word !== ''));
+  return stdout
+    .split('==\n')
+    .map((completions) => completions.split('\n').filter((word) => word !== ''));
 }
 
 const completed = (line: string): string[] => completionsOf([line])[0]!;

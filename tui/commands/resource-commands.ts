@@ -178,8 +178,8 @@ export const ls = (kind: ResourceKind) =>
     async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context }) {
       const calls = kind.calls(await context.client());
       const ask = countingHidden(context, kind.word, async (page) => {
-        const answer = await calls.list({ ...defined(query), ...page }, context.call);
-        return { ...answer, rows: (answer as NamedValues)[`${kind.word}s`] as never[] };
+        const response = await calls.list({ ...defined(query), ...page }, context.call);
+        return { ...response, rows: (response as NamedValues)[`${kind.word}s`] as never[] };
       });
       yield* pageByPage(count, 'rows', ask);
     },

@@ -97,7 +97,7 @@ export class Verb {
   readonly fields: readonly Field[];
   /** A text for the top of the command's form. */
   readonly formText: string | undefined;
-  /** The label of the answer that runs the command, if its question is about a loss. */
+  /** The label of the response that runs the command, if its question is about a loss. */
   readonly lossAnswer: string | undefined;
   /** Whether the command deletes data, and so needs `--yes` in a script. */
   readonly destroys: boolean;

@@ -22,14 +22,14 @@ export async function brokerCauses(
 ): Promise<BrokerCauses> {
   // The client also learns the other nodes here, in case its first node is cut off.
   const report = await clusterReport(client, call);
-  const answer = await client.why(queryFor(report, query), call);
+  const response = await client.why(queryFor(report, query), call);
 
-  const all = withCauses(answer.causes, causesUnknownToNode(report));
+  const all = withCauses(response.causes, causesUnknownToNode(report));
   if (query.cause !== undefined) {
-    return { ...answer, causes: all.filter(({ id }) => id === query.cause) };
+    return { ...response, causes: all.filter(({ id }) => id === query.cause) };
   }
-  const limit = answer.total > answer.causes.length ? answer.causes.length : query.limit;
-  return { ...answer, causes: all.slice(0, limit), total: Math.max(answer.total, all.length) };
+  const limit = response.total > response.causes.length ? response.causes.length : query.limit;
+  return { ...response, causes: all.slice(0, limit), total: Math.max(response.total, all.length) };
 }
 
 /** Narrows a query to the causes that the report's node can list. */
@@ -38,7 +38,7 @@ export function queryFor(report: ClusterReport, query: BrokerCausesQuery): Broke
   return isCutOff ? { ...query, nodesOnly: true } : query;
 }
 
-/** The causes in a report that a node cannot know. For the others, its later answer counts. */
+/** The causes in a report that a node cannot know. For the others, its later response counts. */
 export function causesUnknownToNode(report: ClusterReport): FoundCause[] {
   const hasAllRows = (report.featureLevel ?? 0) >= clusterCausesFeatureLevel;
   const isAboutReach = ({ row }: FoundCause) => row.breaks === 'node' || row.breaks === 'network';
@@ -47,7 +47,7 @@ export function causesUnknownToNode(report: ClusterReport): FoundCause[] {
 
 /**
  * Completes a node's list with the causes in the client's report. The report knows the absent nodes
- * that answer the client, and the rows that an older node lacks.
+ * that respond to the client, and the rows that an older node lacks.
  */
 export function withCauses(
   listed: readonly BrokerCause[],

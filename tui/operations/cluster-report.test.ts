@@ -6,7 +6,7 @@ import { compareViews } from './cluster-report.ts';
 const names = ['n1', 'n2', 'n3'];
 
 interface Sight {
-  /** The nodes that do not answer the viewer. */
+  /** The nodes that do not respond to the viewer. */
   readonly silent?: readonly string[];
   /** The leaders of partitions 0, 1 and 2. */
   readonly leaders?: readonly string[];
@@ -90,7 +90,7 @@ test('a view that nobody confirms is doubted, unless the silent nodes have annou
   ]);
 });
 
-test('a node that answers is not called stopped, although a peer remembers its stop', () => {
+test('a node that responds is not called stopped, although a peer remembers its stop', () => {
   const outdated = viewOf('n2', { ...withoutN1, reports: { n1: { stopped: true } } });
   assert.is(compareViews(outdated, [alone]).nodes[0]!.stopped, false);
 });

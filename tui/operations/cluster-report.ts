@@ -8,7 +8,7 @@ export type ReportedNode = Cluster['nodes'][number] & {
 };
 
 /**
- * The status of a cluster from the node that sees most of it, with the nodes that answer only
+ * The status of a cluster from the node that sees most of it, with the nodes that respond only to
  * this client, and with the causes in it.
  */
 export interface ClusterReport extends Cluster {
@@ -54,9 +54,9 @@ function isWhole({ coordinator, coordinatorReachable, nodes }: Cluster): boolean
 }
 
 /**
- * Builds the report from the first answer and from the `later` ones. A node's later view replaces
- * its first one. The cluster hears nothing of a node that waits, so only the client can tell it
- * from one that is stopped or down.
+ * Builds the report from the first response and from the `later` ones. A node's later view replaces
+ * its first one. The cluster receives nothing from a node that waits, so only the client can tell
+ * it from one that is stopped or down.
  */
 export function compareViews(
   first: Cluster,

@@ -35,11 +35,11 @@ export async function currentIncidents(
   recentReport?: ClusterReport,
 ): Promise<CurrentIncidents> {
   const report = recentReport ?? (await clusterReport(client, call));
-  const { causes, incidents, ...answer } = await ask(client, queryFor(report, { limit }), call);
+  const { causes, incidents, ...response } = await ask(client, queryFor(report, { limit }), call);
 
   const all = withNodeCauses(incidents ?? incidentsOf(causes), causesUnknownToNode(report));
-  const unlisted = answer.total - (incidents ?? causes).length;
-  return { ...answer, incidents: all.slice(0, limit), total: all.length + unlisted };
+  const unlisted = response.total - (incidents ?? causes).length;
+  return { ...response, incidents: all.slice(0, limit), total: all.length + unlisted };
 }
 
 /** Asks for the incidents. A node before release 0.8.0 lists its causes instead. */

@@ -44,17 +44,17 @@ interface Shown {
 }
 
 const shownMs = 15_000;
-/** The time in which a person has read the answer to an action that succeeded. */
+/** The time in which a person has read the feedback on an action that succeeded. */
 const readMs = 3_000;
 const logMax = 500;
 const jobsMax = 20;
 
-/** The user's actions: the last answer, the log, and the jobs that still run or can be undone. */
+/** The user's actions: the last feedback, the log, and the jobs that still run or can be undone. */
 export class Activity {
   /** The newest entry comes first. */
   log: readonly LogEntry[] = [];
   jobs: readonly BackgroundJob[] = [];
-  #answer: Shown | undefined;
+  #feedback: Shown | undefined;
   #notice: Shown | undefined;
   #deletedAt: number | undefined;
   readonly #onChange: () => void;
@@ -67,15 +67,16 @@ export class Activity {
     this.#steadyNow = steadyNow;
   }
 
-  get answer(): StatusMessage | undefined {
-    return this.#ifRecent(this.#answer);
+  get feedback(): StatusMessage | undefined {
+    return this.#ifRecent(this.#feedback);
   }
 
   /**
-   * Whether the answer is a success that has been shown long enough to give way to the demo's line.
+   * Whether the feedback is a success that has been shown long enough to give way to the demo's
+   * line.
    */
   get isSuccessRead(): boolean {
-    return this.#answer?.report.tone === 'ok' && this.#steadyNow() - this.#answer.at > readMs;
+    return this.#feedback?.report.tone === 'ok' && this.#steadyNow() - this.#feedback.at > readMs;
   }
 
   get notice(): StatusMessage | undefined {
@@ -83,18 +84,19 @@ export class Activity {
   }
 
   /**
-   * Answers the user's action in the status line. An answer with a command also goes into the log.
+   * Shows the feedback on the user's action in the status line. Feedback with a command also goes
+   * into the log.
    */
   tell(tone: Tone, text: string, more: Pick<StatusMessage, 'command' | 'requestId'> = {}): void {
     const said = tone === 'error' ? aimCommands(text, this.#target()) : text;
-    this.#answer = { report: { tone, text: said, ...more }, at: this.#steadyNow() };
+    this.#feedback = { report: { tone, text: said, ...more }, at: this.#steadyNow() };
     if (more.command !== undefined) {
-      this.record(this.#answer.report);
+      this.record(this.#feedback.report);
     }
     this.#onChange();
   }
 
-  /** Reports something that the user did not ask for. It never replaces an answer. */
+  /** Reports something that the user did not ask for. It never replaces feedback. */
   notify(text: string, tone: Tone = 'note'): void {
     this.#notice = { report: { tone, text }, at: this.#steadyNow() };
     this.#onChange();
@@ -107,8 +109,8 @@ export class Activity {
 
   /** Removes a refusal or an error from the status line. A success stays for its time. */
   dismiss(): void {
-    if (this.#answer?.report.tone !== 'ok' || this.jobs.length > 0) {
-      this.#answer = undefined;
+    if (this.#feedback?.report.tone !== 'ok' || this.jobs.length > 0) {
+      this.#feedback = undefined;
     }
   }
 
@@ -151,7 +153,7 @@ export class Activity {
       this.#remove(job);
     });
     this.jobs = [...this.jobs, job];
-    this.#answer = undefined;
+    this.#feedback = undefined;
     return job;
   }
 

@@ -77,9 +77,9 @@ function healthLine(connection: BrokerConnection): Line {
   }
   const state = describeError(error).code === 'unreachable' ? 'disconnected' : 'unavailable';
   const age =
-    connection.answeredAt === undefined
+    connection.respondedAt === undefined
       ? ''
-      : `, data ${shortDurationText(Date.now() - connection.answeredAt)} old`;
+      : `, data ${shortDurationText(Date.now() - connection.respondedAt)} old`;
   return [span(`  ✖ ${state}`, 'danger'), span(`, retrying${age}`, 'warn'), trouble];
 }
 
@@ -178,8 +178,8 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
   const typed = waiting ? ` ${counted(waiting, 'key')} typed ahead.` : '';
   const reports: (StatusMessage | undefined | false)[] = [
     waiting !== undefined && { tone: 'busy', text: `Waiting for the node.${typed} Esc cancels.` },
-    activity.undoable === undefined || activity.answer?.tone !== 'ok'
-      ? unlessHealed(activity.answer, connection)
+    activity.undoable === undefined || activity.feedback?.tone !== 'ok'
+      ? unlessHealed(activity.feedback, connection)
       : undefined,
     job && { tone: job.dueAt ? 'note' : 'busy', text: truncateText(jobText(job), width - 4) },
     unlessHealed(activity.notice, connection),
@@ -187,7 +187,7 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
   ];
   const report = reports.find((each) => !!each);
   const isFree = reports.every(
-    (each) => !each || (each === activity.answer && activity.isSuccessRead),
+    (each) => !each || (each === activity.feedback && activity.isSuccessRead),
   );
   const story = isFree && screen.keep(demoOf).lines(width);
   if (story) {

@@ -39,14 +39,14 @@ export class BrokerConnection {
   /** Work to do before the connection closes, such as releasing leases. */
   readonly onLeave = new Set<() => Promise<unknown>>();
   mark: ContextMark;
-  /** The local time of the node's last answer. */
-  answeredAt: number | undefined;
+  /** The local time of the node's last response. */
+  respondedAt: number | undefined;
   #clockOffsetMs = 0;
 
-  constructor(broker: Broker, onAnswer: (wasAwaited: boolean) => void) {
+  constructor(broker: Broker, onResponse: (wasAwaited: boolean) => void) {
     this.broker = broker;
     this.mark = broker.mark ?? {};
-    this.polls = new Polls(onAnswer);
+    this.polls = new Polls(onResponse);
   }
 
   /** The options that lead a command to this broker, whichever context is the current one. */
@@ -103,8 +103,8 @@ export class BrokerConnection {
       if (node.inPerSecond + node.outPerSecond > 0) {
         this.polls.wake();
       }
-      this.answeredAt = Date.now();
-      this.#clockOffsetMs = Date.parse(at) - this.answeredAt;
+      this.respondedAt = Date.now();
+      this.#clockOffsetMs = Date.parse(at) - this.respondedAt;
       return node;
     });
   }

@@ -80,13 +80,13 @@ export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputS
   const dialogEnds = panes.map(({ isDialog, area }) => (isDialog ? area.top + area.height : 0));
   const statusRows = size.height - 1 - Math.max(0, ...dialogEnds);
   const footer = [...statusLines(screen, waiting).slice(0, statusRows), footerLine(screen, press)];
-  const { answer, notice } = screen.activity;
+  const { feedback, notice } = screen.activity;
   const isLoading = focused?.isLoading?.();
   const moment = [
     inputCount,
     pages.length,
     isLoading,
-    answer?.text,
+    feedback?.text,
     notice?.text,
     !screen.connection.totals().error,
   ];
@@ -180,7 +180,7 @@ function rowsOf({ size: { width, height }, header, panes, footer }: Picture): Li
 
 function tooSmallFrame({ size, activity }: Screen): Frame {
   const { width, height } = size;
-  const text = `chasqui\ntoo small: ${width}×${height}\nneeds ${smallestSize.width}×${smallestSize.height}\n${activity.answer?.text ?? 'q quits'}`;
+  const text = `chasqui\ntoo small: ${width}×${height}\nneeds ${smallestSize.width}×${smallestSize.height}\n${activity.feedback?.text ?? 'q quits'}`;
   return frameOf(
     { size, header: paragraph(text, width).slice(0, height), panes: [], footer: [] },
     text,

@@ -41,8 +41,8 @@ export interface ActionGuard {
 }
 
 /**
- * A box on the screen. It keeps its own state, and is drawn again after each key and each answer of
- * the node.
+ * A box on the screen. It keeps its own state, and is drawn again after each key and each response
+ * from the node.
  */
 export interface Pane {
   /** Returns the content for the space inside the border. */

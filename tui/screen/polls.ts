@@ -1,12 +1,13 @@
 /**
- * The latest answer to a repeated request. After an error, `value` is still the last good answer.
+ * The latest response to a repeated request. After an error, `value` is still the last good
+ * response.
  */
 export interface Reading<T> {
   readonly value: T | undefined;
   readonly error?: unknown;
-  /** Whether the first answer, or the first one since a refresh, is still missing. */
+  /** Whether the first response, or the first one since a refresh, is still missing. */
   readonly isLoading?: boolean;
-  /** Whether the answer came by itself, and not after an action of the user. */
+  /** Whether the response came by itself, and not after an action of the user. */
   readonly isUnasked?: boolean;
 }
 
@@ -31,7 +32,7 @@ export interface PollOptions {
    * refresh.
    */
   readonly version?: string;
-  /** Whether a busy node may need long for the answer. The request then gets a minute. */
+  /** Whether a busy node may need long for the response. The request then gets a minute. */
   readonly isSlow?: boolean;
 }
 
@@ -63,16 +64,16 @@ const wakeMs = 100;
  */
 export class Polls {
   readonly #polls = new Map<string, Poll>();
-  readonly #onAnswer: (wasAwaited: boolean) => void;
+  readonly #onResponse: (wasAwaited: boolean) => void;
   #isStopped = false;
   #busyAt = Date.now();
 
-  constructor(onAnswer: (wasAwaited: boolean) => void) {
-    this.#onAnswer = onAnswer;
+  constructor(onResponse: (wasAwaited: boolean) => void) {
+    this.#onResponse = onResponse;
   }
 
   /**
-   * Returns the latest answer. `key` must contain everything that makes the request a different
+   * Returns the latest response. `key` must contain everything that makes the request a different
    * one.
    */
   read<T>(key: string, fetch: PollFetch<T>, options: PollOptions = {}): Reading<T> {
@@ -110,8 +111,8 @@ export class Polls {
   }
 
   /**
-   * Repeats all requests now. Answers that are on their way are dropped, because they may predate a
-   * change.
+   * Repeats all requests now. Responses that are on their way are dropped, because they may predate
+   * a change.
    */
   refresh(): void {
     for (const poll of this.#polls.values()) {
@@ -161,7 +162,7 @@ export class Polls {
       const { signal } = poll.request;
       const timeoutMs = isSlow ? timeouts.slowMs : timeouts.usualMs;
       const reading = await poll.fetch({ signal, timeoutMs }).then(
-        (answer) => ({ value: answer, isUnasked: !isLoading }),
+        (response) => ({ value: response, isUnasked: !isLoading }),
         (failure: unknown) => ({ value, error: failure }),
       );
       if (signal.aborted) {
@@ -174,10 +175,10 @@ export class Polls {
       poll.fetchedVersion = version;
     }
     const everyMs = this.isResting ? Math.max(wantedMs, restingEveryMs) : wantedMs;
-    // All polls run on the same beat, so their answers share one frame.
+    // All polls run on the same beat, so their responses share one frame.
     this.#schedule(poll, everyMs - (Date.now() % everyMs) + 20);
     if (isDue) {
-      this.#onAnswer(isLoading);
+      this.#onResponse(isLoading);
     }
   }
 }

@@ -139,8 +139,8 @@ class Walk {
     this.#check(this.#helpKeys.includes(key), `${key} is shown, but is refused`);
 
     const touched = await this.#press(key);
-    const answer = this.#ui.screen.activity.answer?.text ?? '';
-    this.#check(!answer.includes('does nothing here'), `${key} was offered, and does nothing`);
+    const feedback = this.#ui.screen.activity.feedback?.text ?? '';
+    this.#check(!feedback.includes('does nothing here'), `${key} was offered, and does nothing`);
     if (marked.length === 1 && touched.length > 0 && !withoutRow.includes(key)) {
       this.checked.rows += 1;
       this.#check(touched.includes(marked[0]!), `${key} on ${marked} acted on ${touched}`);

@@ -104,7 +104,9 @@ const fieldsOf = ({ verb, form, values = {} }: VerbUse): Field[] =>
 const sendsPayload = ({ verb }: VerbUse): boolean =>
   verb === 'queue send' || verb === 'topic publish';
 
-/** Takes a verb through its steps: permission, form, question, time for undo, call and answer. */
+/**
+ * Takes a command through its steps: permission, form, question, time for undo, call and feedback.
+ */
 export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal): Promise<void> {
   const verb = verbs[use.verb];
   const { form, values: given = {} } = use;

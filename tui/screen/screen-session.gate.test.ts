@@ -46,7 +46,7 @@ test('a narrow screen leaves out the counts of the tabs, and then those tabs tha
     }
   }));
 
-test('a slow answer is shown as such, and Esc stops waiting for it', () =>
+test('a slow response is shown as such, and Esc stops waiting for it', () =>
   withScreen({ view: 'queues', given: createShop }, async (ui, client) => {
     client.queues.pause = () => new Promise(() => {});
     ui.session.input(keyEvents('zjj'));
@@ -55,7 +55,7 @@ test('a slow answer is shown as such, and Esc stops waiting for it', () =>
     );
     assert.match(await ui.press('<escape>'), /▸ ✖ +ledger.*Stopped waiting/s);
     ui.session.input(keyEvents(`z${'j'.repeat(10_005)}`));
-    assert.match(ui.screen.activity.answer!.text, 'Too much was typed ahead.');
+    assert.match(ui.screen.activity.feedback!.text, 'Too much was typed ahead.');
   }));
 
 test('a lost node leaves the data on the screen with its age, and its return is noticed', () =>
@@ -73,7 +73,7 @@ test('a lost node leaves the data on the screen with its age, and its return is 
     await ui.until(/● live/);
   }));
 
-test('a hidden view is not polled, and a notice never replaces an answer', () =>
+test('a hidden view is not polled, and a notice never replaces the feedback on an action', () =>
   withScreen({ view: 'topics', given: createShop }, async (ui, client) => {
     await ui.press('1');
     let calls = 0;

@@ -95,7 +95,7 @@ export class Screen {
   /** Whether a new failure rings the bell. */
   hasBell: boolean;
   readonly connection: BrokerConnection;
-  /** The open tab. Without `options.view`, it is undefined until the node's first answer. */
+  /** The open tab. Without `options.view`, it is undefined until the node's first response. */
   view: ScreenView | undefined;
   /** The page whose focused pane fills the screen. */
   zoomed: Page | undefined;
@@ -262,7 +262,8 @@ export class Screen {
   }
 
   /**
-   * Puts text on the clipboard. If that may have failed, the answer says so, and offers `otherWay`.
+   * Puts text on the clipboard. If that may have failed, the status message says so, and offers
+   * `otherWay`.
    */
   async copy(
     content: string | Uint8Array,

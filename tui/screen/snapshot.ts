@@ -15,7 +15,7 @@ const noTerminal: Terminal = {
   quit: () => {},
 };
 
-/** Returns the first complete frame as text. Rejects if the node does not answer. */
+/** Returns the first complete frame as text. Rejects if the node does not respond. */
 export async function takeSnapshot(
   options: ScreenOptions,
   size: Size,

@@ -143,7 +143,7 @@ test('after any failure the terminal is restored before the error is printed', (
     await withTmuxTerminal({ size: wide, command, env: { LANG: 'C.UTF-8' } }, async (terminal) => {
       // They start one after the other.
       const text = await terminal.until(/all done/);
-      // The input only seems to have ended, so the terminal may still answer for the last frame.
+      // The input only seems to have ended, so the terminal may still respond to the last frame.
       const lines = text.replaceAll('^[[0n', '').split('\n');
       assert.equal(
         lines.slice(0, 2 * failures.length),

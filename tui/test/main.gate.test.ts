@@ -58,7 +58,7 @@ test('in the bundle, a command asks a proxy for a tunnel', async () => {
   const asked = new Set<string | undefined>();
   const proxy = createServer().on('connect', (request, socket) => {
     asked.add(request.url);
-    // Killing the command resets the connection if it has not read the answer yet.
+    // Killing the command resets the connection if it has not read the response yet.
     socket.on('error', () => {});
     socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
   });

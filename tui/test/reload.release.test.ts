@@ -95,8 +95,8 @@ test('at SIGHUP a service shows a renewed certificate at once, and connections s
     const after = await comeIn();
     assert.is(after.name, 'n2');
     before.socket.write('GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
-    const [answer] = await once(before.socket, 'data');
-    assert.match(String(answer), /^HTTP\/1\.1 200/);
+    const [response] = await once(before.socket, 'data');
+    assert.match(String(response), /^HTTP\/1\.1 200/);
     for (const { socket } of [before, after]) {
       socket.destroy();
     }

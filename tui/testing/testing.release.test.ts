@@ -10,7 +10,7 @@ import { rejection } from '../client/test/rejection.ts';
 import { withEnvironment } from '../client/test/with-environment.ts';
 import { startTestBroker } from './testing.ts';
 
-const answers = (url: string): Promise<boolean> =>
+const responds = (url: string): Promise<boolean> =>
   fetch(`${url}/healthz`).then(Boolean, () => false);
 
 test('a test broker waits until a queue is empty, keeps messages across a restart, and leaves nothing behind', () =>
@@ -32,7 +32,7 @@ test('a test broker waits until a queue is empty, keeps messages across a restar
     assert.is((await broker.untilEmpty(program.queue('q'))).acked, 1);
     assert.is(readdirSync(TMPDIR).length, 1);
     await Promise.all([broker.stop(), working]);
-    assert.equal([readdirSync(TMPDIR), await answers(broker.url)], [[], false]);
+    assert.equal([readdirSync(TMPDIR), await responds(broker.url)], [[], false]);
   }));
 
 for (const [how, last] of [
@@ -49,7 +49,7 @@ for (const [how, last] of [
       });
       const [[url]] = await Promise.all([once(child.stdout, 'data'), once(child, 'exit')]);
       await waitUntil('the folder is removed', () => readdirSync(TMPDIR).length === 0);
-      assert.not(await answers(String(url).trim()));
+      assert.not(await responds(String(url).trim()));
     }));
 }
 

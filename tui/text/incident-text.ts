@@ -8,7 +8,7 @@ import { ageWords, runTimeWords } from '../../proto/diagnosis/words.ts';
 import { limits } from '../../proto/limits.ts';
 import { clockText, dayText, minuteText } from './numbers.ts';
 
-/** The answer without incidents. */
+/** The text to show if there are no incidents. */
 export const noIncidentText = `No incident is known from the last ${limits.incidentKeptMs / 86_400_000} days.`;
 
 /** The time of an incident: `from 03:02 to 03:41`, `at 03:02` or `since 03:02`. */

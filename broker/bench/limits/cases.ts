@@ -135,8 +135,8 @@ async function stalledFeeds(trial: Trial): Promise<void> {
 }
 
 /**
- * Reads answers to their ends. A remark counts the answers without a large message, which cost the
- * node less.
+ * Reads responses to their ends. A remark counts the responses without a large message, which cost
+ * the node less.
  */
 async function readLarge(trial: Trial, calls: readonly Promise<IncomingMessage>[]): Promise<void> {
   const isLarge = async (call: Promise<IncomingMessage>) => {

@@ -127,7 +127,7 @@ export class Trial extends DisposableStack {
   }
 
   /**
-   * Makes a REST call on a connection of its own, and does not read the body of the answer. A
+   * Makes a REST call on a connection of its own, and does not read the body of the response. A
    * `body` makes it a POST.
    */
   call(path: string, body?: object, more: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {

@@ -66,7 +66,7 @@ class Counts {
     this.jobs += 1;
   }
 
-  /** Sends for half of the surge, without waiting for answers. `senders` may grow meanwhile. */
+  /** Sends for half of the surge, without waiting for responses. `senders` may grow meanwhile. */
   async offer(senders: readonly Send[]): Promise<void> {
     const begun = performance.now();
     for (let dueMs = step.ms; dueMs <= halfSeconds * 1_000; dueMs += step.ms) {

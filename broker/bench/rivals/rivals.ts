@@ -18,7 +18,7 @@ export const host = '127.0.0.1';
  */
 const prefetch = max * consumers * 2;
 
-/** Starts a Redis that syncs each write before it answers. Returns its port. */
+/** Starts a Redis that syncs each write before it responds. Returns its port. */
 export async function startRedis(servers: RivalServers): Promise<number> {
   const [port] = (await freePorts(1)) as [number];
   const settings = { bind: host, port, appendonly: 'yes', appendfsync: 'always', save: '' };
@@ -44,9 +44,15 @@ export const redis: Rival = {
     ]);
     await first.xGroupCreate(queue, 'workers', '0', { MKSTREAM: true });
     const read = async (reader: typeof first, options: { COUNT: number; BLOCK?: number }) => {
-      const answer = await reader.xReadGroup('workers', 'bench', { key: queue, id: '>' }, options);
+      const response = await reader.xReadGroup(
+        'workers',
+        'bench',
+        { key: queue, id: '>' },
+        options,
+      );
       return (
-        (answer as { messages: { id: string }[] }[] | null)?.[0]?.messages.map(({ id }) => id) ?? []
+        (response as { messages: { id: string }[] }[] | null)?.[0]?.messages.map(({ id }) => id) ??
+        []
       );
     };
     const consume = async (reader: typeof first) => {

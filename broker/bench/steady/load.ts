@@ -17,7 +17,7 @@ export const usualWorker = { concurrency: 50, prefetch: 250 };
 const behindSeconds = 2;
 
 /**
- * Sends at a fixed rate until `work` ends, without waiting for answers. A latency counts from the
+ * Sends at a fixed rate until `work` ends, without waiting for responses. A latency counts from the
  * moment when the message was due, so a stall counts for every message that it holds up. Returns
  * false if the broker fell behind.
  */

@@ -21,19 +21,19 @@ class Rig {
     }
   }
 
-  /** Returns a call's answer, and checks that it came asynchronously. */
-  ask<T>(call: (answer: (value: T) => void) => void): T {
-    const answers: T[] = [];
-    call((value) => answers.push(value));
-    assert.is(answers.length, 0, 'answered within the call');
+  /** Returns a call's response, and checks that it came asynchronously. */
+  ask<T>(call: (callback: (value: T) => void) => void): T {
+    const results: T[] = [];
+    call((value) => results.push(value));
+    assert.is(results.length, 0, 'answered within the call');
     this.settle();
-    assert.is(answers.length, 1);
-    return answers[0]!;
+    assert.is(results.length, 1);
+    return results[0]!;
   }
 
   record(partition: number): { version: number; record: PartitionRecord } {
-    return this.ask((answer) =>
-      this.coordinator.read(partition, true, (versioned) => answer(versioned!)),
+    return this.ask((callback) =>
+      this.coordinator.read(partition, true, (versioned) => callback(versioned!)),
     );
   }
 }
@@ -42,7 +42,7 @@ function registeredRig(): Rig {
   const rig = new Rig();
   rig.coordinator.open((event) => rig.events.push(event));
   const store = { storageId: 's', bootSequence: 3, isNew: false };
-  const outcome = rig.ask((answer) => rig.coordinator.register(store, 'nowhere', answer));
+  const outcome = rig.ask((callback) => rig.coordinator.register(store, 'nowhere', callback));
   assert.equal(outcome, { type: 'registered', incarnation: 's-3-1' });
   return rig;
 }
@@ -50,8 +50,8 @@ function registeredRig(): Rig {
 test('a node alone leads every partition in a leader epoch above the one in its store', () => {
   const rig = registeredRig();
   const records = rig.ask(
-    (answer: (records: ReadonlyMap<number, { record: PartitionRecord }>) => void) =>
-      rig.coordinator.readAll(answer),
+    (callback: (records: ReadonlyMap<number, { record: PartitionRecord }>) => void) =>
+      rig.coordinator.readAll(callback),
   );
   assert.equal(
     [...records].map(([partition, { record }]) => [partition, record.leader, record.leaderEpoch]),
@@ -85,7 +85,7 @@ test('a leader that resigns is elected again in the next leader epoch', () => {
   const resigned = { ...record, leader: undefined, leaderIncarnation: undefined, nonce: 'resigns' };
   const proposal = { version, record: resigned, alive: [] };
   assert.is(
-    rig.ask((answer) => rig.coordinator.propose(1, proposal, answer)),
+    rig.ask((callback) => rig.coordinator.propose(1, proposal, callback)),
     'done',
   );
   assert.is(rig.record(1).record.leader, 'a');
@@ -98,16 +98,16 @@ test('a proposal with a wrong version, a dead process or a controller epoch is r
   const rig = registeredRig();
   const { version, record } = rig.record(2);
   const outcome = (of: number, alive: readonly string[], controllerEpoch?: number) =>
-    rig.ask((answer) => {
+    rig.ask((callback) => {
       const living = alive.map((incarnation) => ({ node: 'a', incarnation }));
-      rig.coordinator.propose(2, { version: of, record, alive: living }, answer, controllerEpoch);
+      rig.coordinator.propose(2, { version: of, record, alive: living }, callback, controllerEpoch);
     });
   assert.is(outcome(version - 1, []), 'refused');
   assert.is(outcome(version, ['s-2-1']), 'refused');
   assert.is(outcome(version, [], 1), 'refused');
   assert.is(outcome(version, ['s-3-1']), 'done');
   const isCurrent = (of: number) =>
-    rig.ask((answer) => rig.coordinator.checkVersion(2, of, answer));
+    rig.ask((callback) => rig.coordinator.checkVersion(2, of, callback));
   assert.is(isCurrent(version), false);
   assert.is(isCurrent(version + 1), true);
 });

@@ -51,40 +51,40 @@ export class StandaloneCoordinator implements Coordinator {
   register(
     { storageId, bootSequence }: StoreIdentity,
     address: string,
-    answer: (o: RegistrationOutcome) => void,
+    callback: (o: RegistrationOutcome) => void,
   ): void {
     const incarnation = `${storageId}-${bootSequence}-1`;
     this.#self = { incarnation, storageId, address, isDraining: false };
-    this.#answer(() => answer({ type: 'registered', incarnation }));
+    this.#respond(() => callback({ type: 'registered', incarnation }));
     this.#tell({ type: 'placement' });
     this.#tell({ type: 'nodes', nodes: new Map([[this.#options.node, this.#self]]) });
   }
 
   /**
-   * Only calls `answer`. A single node records that its store has failed locally, not at a
+   * Only calls `callback`. A single node records that its store has failed locally, not at a
    * coordinator.
    */
-  poison(_storageId: string, answer: () => void): void {
-    this.#answer(answer);
+  poison(_storageId: string, callback: () => void): void {
+    this.#respond(callback);
   }
 
-  setDraining(_node: string, _isDraining: boolean, answer: OnOutcome): void {
-    this.#answer(() => answer('refused'));
+  setDraining(_node: string, _isDraining: boolean, callback: OnOutcome): void {
+    this.#respond(() => callback('refused'));
   }
 
-  readCluster(answer: (cluster: ClusterRecord | undefined) => void): void {
+  readCluster(callback: (cluster: ClusterRecord | undefined) => void): void {
     const { partitions } = this.#options;
-    this.#answer(() =>
-      answer({ id: 'standalone', partitions: partitions(), copies: 1, minInSync: 1 }),
+    this.#respond(() =>
+      callback({ id: 'standalone', partitions: partitions(), copies: 1, minInSync: 1 }),
     );
   }
 
   createCluster(
     _: ClusterRecord,
     __: ReadonlyMap<number, PartitionRecord>,
-    answer: OnOutcome,
+    callback: OnOutcome,
   ): void {
-    this.#answer(() => answer('refused'));
+    this.#respond(() => callback('refused'));
   }
 
   replaceController(): void {}
@@ -100,29 +100,29 @@ export class StandaloneCoordinator implements Coordinator {
   read(
     partition: number,
     _isCurrent: boolean,
-    answer: (versioned: VersionedRecord | undefined) => void,
+    callback: (versioned: VersionedRecord | undefined) => void,
   ): void {
-    this.#answer(() => answer(this.#recordOf(partition)));
+    this.#respond(() => callback(this.#recordOf(partition)));
   }
 
-  readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
-    this.#answer(() => {
+  readAll(callback: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
+    this.#respond(() => {
       const all = Array.from(
         { length: this.#options.partitions() + 1 },
         (_, partition) => partition,
       );
-      answer(new Map(all.map((partition) => [partition, this.#recordOf(partition)])));
+      callback(new Map(all.map((partition) => [partition, this.#recordOf(partition)])));
     });
   }
 
-  readPlacement(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
-    this.readAll(answer);
+  readPlacement(callback: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
+    this.readAll(callback);
   }
 
   propose(
     partition: number,
     { version, record, alive }: Proposal,
-    answer: OnOutcome,
+    callback: OnOutcome,
     controllerEpoch?: number,
   ): void {
     const isAlive = alive.every(
@@ -134,19 +134,19 @@ export class StandaloneCoordinator implements Coordinator {
       !isAlive ||
       this.#recordOf(partition).version !== version
     ) {
-      this.#answer(() => answer('refused'));
+      this.#respond(() => callback('refused'));
       return;
     }
     this.#change(partition, record);
-    this.#answer(() => answer('done'));
+    this.#respond(() => callback('done'));
     if (record.leader === undefined) {
-      this.#answer(() => this.#electAgain(partition));
+      this.#respond(() => this.#electAgain(partition));
     }
   }
 
-  checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void {
+  checkVersion(partition: number, version: number, callback: (isCurrent: boolean) => void): void {
     const isCurrent = this.#recordOf(partition).version === version;
-    this.#answer(() => answer(isCurrent));
+    this.#respond(() => callback(isCurrent));
   }
 
   /**
@@ -205,16 +205,16 @@ export class StandaloneCoordinator implements Coordinator {
    * never stale.
    */
   #tellRecord(partition: number): void {
-    this.#answer(() =>
+    this.#respond(() =>
       this.#hear?.({ type: 'record', partition, versioned: this.#recordOf(partition) }),
     );
   }
 
   #tell(event: CoordinatorEvent): void {
-    this.#answer(() => this.#hear?.(event));
+    this.#respond(() => this.#hear?.(event));
   }
 
-  #answer(happen: () => void): void {
+  #respond(happen: () => void): void {
     this.#options.later(() => {
       if (this.#hear !== undefined) {
         happen();

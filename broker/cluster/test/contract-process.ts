@@ -35,20 +35,20 @@ export class ContractProcess {
     return this;
   }
 
-  /** Resolves with a call's answer, and checks that it comes once and asynchronously. */
-  async ask<T>(what: string, call: (answer: (value: T) => void) => void): Promise<T> {
-    const answers: T[] = [];
-    call((value) => answers.push(value));
-    assert.is(answers.length, 0, `${what}: answered within the call`);
-    await this.#until(what, () => answers.length > 0);
-    assert.is(answers.length, 1, `${what}: answered twice`);
-    return answers[0]!;
+  /** Resolves with a call's response, and checks that it comes once and asynchronously. */
+  async ask<T>(what: string, call: (callback: (value: T) => void) => void): Promise<T> {
+    const results: T[] = [];
+    call((value) => results.push(value));
+    assert.is(results.length, 0, `${what}: answered within the call`);
+    await this.#until(what, () => results.length > 0);
+    assert.is(results.length, 1, `${what}: answered twice`);
+    return results[0]!;
   }
 
   register(store: StoreIdentity): Promise<RegistrationOutcome> {
     const address = `${this.node}:7000`;
-    return this.ask('the registration is answered', (answer) =>
-      this.coordinator.register(store, address, answer),
+    return this.ask('the registration is answered', (callback) =>
+      this.coordinator.register(store, address, callback),
     );
   }
 
@@ -86,51 +86,55 @@ export class ContractProcess {
   ): Promise<ProposalOutcome> {
     const living = Object.entries(alive).map(([node, incarnation]) => ({ node, incarnation }));
     const proposal = { version, record: sampleRecord(change), alive: living };
-    return this.ask('the proposal is answered', (answer) =>
-      this.coordinator.propose(partition, proposal, answer, controllerEpoch),
+    return this.ask('the proposal is answered', (callback) =>
+      this.coordinator.propose(partition, proposal, callback, controllerEpoch),
     );
   }
 
   read(partition: number): Promise<VersionedRecord | undefined> {
-    return this.ask('the read is answered', (answer) =>
-      this.coordinator.read(partition, true, answer),
+    return this.ask('the read is answered', (callback) =>
+      this.coordinator.read(partition, true, callback),
     );
   }
 
   readAll(): Promise<ReadonlyMap<number, VersionedRecord>> {
-    return this.ask('all are read', (answer) => this.coordinator.readAll(answer));
+    return this.ask('all are read', (callback) => this.coordinator.readAll(callback));
   }
 
   readPlacement(): Promise<ReadonlyMap<number, VersionedRecord>> {
-    return this.ask('the placement is read', (answer) => this.coordinator.readPlacement(answer));
+    return this.ask('the placement is read', (callback) =>
+      this.coordinator.readPlacement(callback),
+    );
   }
 
   inspect(): Promise<CoordinatorView> {
-    return this.ask('the state is read', (answer) => this.coordinator.recovery!.inspect(answer));
+    return this.ask('the state is read', (callback) =>
+      this.coordinator.recovery!.inspect(callback),
+    );
   }
 
   readCluster(): Promise<ClusterRecord | undefined> {
-    return this.ask('the cluster is read', (answer) => this.coordinator.readCluster(answer));
+    return this.ask('the cluster is read', (callback) => this.coordinator.readCluster(callback));
   }
 
   create(
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
   ): Promise<ProposalOutcome> {
-    return this.ask('the cluster is made', (answer) =>
-      this.coordinator.createCluster(cluster, records, answer),
+    return this.ask('the cluster is made', (callback) =>
+      this.coordinator.createCluster(cluster, records, callback),
     );
   }
 
   checkVersion(partition: number, version: number): Promise<boolean> {
-    return this.ask('it is checked', (answer) =>
-      this.coordinator.checkVersion(partition, version, answer),
+    return this.ask('it is checked', (callback) =>
+      this.coordinator.checkVersion(partition, version, callback),
     );
   }
 
   setDraining(node: string, isDraining: boolean): Promise<ProposalOutcome> {
-    return this.ask('it is said', (answer) =>
-      this.coordinator.setDraining(node, isDraining, answer),
+    return this.ask('it is said', (callback) =>
+      this.coordinator.setDraining(node, isDraining, callback),
     );
   }
 

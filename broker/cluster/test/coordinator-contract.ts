@@ -141,8 +141,8 @@ const registration: readonly (readonly [string, Sentence])[] = [
     async ({ start }) => {
       const first = start('a');
       await first.register({ storageId: 's', bootSequence: 1, isNew: false });
-      await first.ask<void>('it is given up', (answer) =>
-        first.coordinator.poison('s', () => answer()),
+      await first.ask<void>('it is given up', (callback) =>
+        first.coordinator.poison('s', () => callback()),
       );
       first.coordinator.close();
       const outcome = await start('a').register({ storageId: 's', bootSequence: 2, isNew: false });
@@ -157,8 +157,8 @@ const registration: readonly (readonly [string, Sentence])[] = [
     async ({ start }) => {
       const first = start('a');
       await first.register({ storageId: 's', bootSequence: 1, isNew: false });
-      await first.ask<void>('it is answered', (answer) =>
-        first.coordinator.poison('another', () => answer()),
+      await first.ask<void>('it is answered', (callback) =>
+        first.coordinator.poison('another', () => callback()),
       );
       first.coordinator.close();
       const outcome = await start('a').register({ storageId: 's', bootSequence: 2, isNew: false });
@@ -285,7 +285,7 @@ const changes: readonly (readonly [string, Sentence])[] = [
       await a.join();
       await b.join();
       const raise = (copies: number) =>
-        a.ask('it is raised', (answer) => a.coordinator.raiseCopies!(copies, answer));
+        a.ask('it is raised', (callback) => a.coordinator.raiseCopies!(copies, callback));
       const hearsOf = (copies: number) =>
         until('b hears of it', () => b.last('cluster')?.cluster.copies === copies);
       assert.is(await raise(2), 'refused');
@@ -533,15 +533,15 @@ const news: readonly (readonly [string, Sentence])[] = [
       await b.join();
       await until('a is seen', () => b.sees('a') !== undefined);
       a.coordinator.watch(1);
-      let answers = 0;
+      let responseCount = 0;
       a.coordinator.read(1, true, () => {
-        answers += 1;
+        responseCount += 1;
       });
       const told = a.events.length;
       a.coordinator.close();
       assert.is(await b.propose(1, 0, {}), 'done');
       await until('a is gone', () => b.sees('a') === undefined);
-      assert.equal([a.events.length, answers], [told, 0]);
+      assert.equal([a.events.length, responseCount], [told, 0]);
     },
   ],
 ];

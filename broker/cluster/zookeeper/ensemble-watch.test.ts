@@ -5,13 +5,16 @@ import * as assert from 'uvu/assert';
 import { EnsembleWatch } from './ensemble-watch.ts';
 
 test('a server is down if it closes the connection, or says that it has no majority', async () => {
-  const answers = [
+  const responses = [
     'Zookeeper version: 3.9.4\nMode: follower\n',
     'This ZooKeeper instance is not currently serving requests\n',
     '',
   ];
-  const servers = answers.map((answer) =>
-    createServer((socket) => socket.once('data', () => socket.end(answer))).listen(0, '127.0.0.1'),
+  const servers = responses.map((response) =>
+    createServer((socket) => socket.once('data', () => socket.end(response))).listen(
+      0,
+      '127.0.0.1',
+    ),
   );
   await Promise.all(servers.map((server) => once(server, 'listening')));
   const ports = servers.map((server) => (server.address() as AddressInfo).port);

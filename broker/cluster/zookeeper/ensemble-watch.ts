@@ -4,7 +4,7 @@ import type { ServerAddress } from './parse-zookeeper-url.ts';
 
 /** The pause between two checks of the servers. */
 const checkEveryMs = 5_000;
-const answerMs = 3_000;
+const responseTimeoutMs = 3_000;
 
 /**
  * Checks every server of a ZooKeeper ensemble. A session uses only one of them, so it does not
@@ -43,11 +43,15 @@ export class EnsembleWatch {
 /** Asks a server with `srvr`, the only command of four letters that ZooKeeper allows by default. */
 function isServing(server: ServerAddress, closing: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ ...server, signal: AbortSignal.any([closing]), timeout: answerMs });
+    const socket = connect({
+      ...server,
+      signal: AbortSignal.any([closing]),
+      timeout: responseTimeoutMs,
+    });
     socket.write('srvr');
-    socket.once('data', (answer) => {
-      // A server without a majority says so. One that forbids the command has at least answered.
-      resolve(!answer.includes('not currently serving'));
+    socket.once('data', (response) => {
+      // A server without a majority says so. One that forbids the command has at least responded.
+      resolve(!response.includes('not currently serving'));
       socket.end();
     });
     socket.on('timeout', () => socket.destroy());

@@ -55,7 +55,7 @@ export class NodeRegistration {
 
   /**
    * Registers this process in ZooKeeper as a live node, for the first time. Safe to repeat after a
-   * lost answer.
+   * lost response.
    */
   async register(
     session: ZooKeeperSession,

@@ -24,12 +24,12 @@ export type ZnodeChange =
     }
   | { readonly type: 'remove'; readonly path: string; readonly version?: number };
 
-/** A request got no answer. A write may have happened, or may still happen. */
+/** A request got no response. A write may have happened, or may still happen. */
 export class ZooKeeperUnreachable extends Error {
   override readonly name = 'ZooKeeperUnreachable';
 }
 
-/** ZooKeeper answered, and trying again does not help. */
+/** ZooKeeper responded, and trying again does not help. */
 export class ZooKeeperRefusal extends Error {
   override readonly name = 'ZooKeeperRefusal';
 }

@@ -80,7 +80,7 @@ const requestsMax = 10_000;
  */
 const changesBytesMax = 768 * 1024;
 /** Size limit of a response from ZooKeeper, well above the server's own limit of 1 MiB. */
-const answerBytesMax = 8 * 1024 * 1024;
+const responseBytesMax = 8 * 1024 * 1024;
 /** How long to wait for ZooKeeper to confirm that a session is closed. */
 const closeMs = 1_000;
 
@@ -96,7 +96,7 @@ const faults: readonly number[] = [MARSHALLING_ERROR, UNIMPLEMENTED, BAD_ARGUMEN
  * defects. The client has no TLS, so the network must be trusted.
  *
  * Each connection gets a new client object, because the client's own reconnect is broken. It keeps
- * half-read answers, sends queued requests much too late, and restores all watches in one packet
+ * half-read responses, sends queued requests much too late, and restores all watches in one packet
  * that can exceed the size limit.
  */
 export class ZooKeeperConnection {
@@ -104,12 +104,15 @@ export class ZooKeeperConnection {
   readonly #client: Client;
   readonly #manager: ConnectionManager;
   readonly #acl: zookeeper.ACL[];
-  /** Unanswered ZooKeeper requests in the order of sending. Answers come in the same order. */
+  /** Pending ZooKeeper requests in the order of sending. Responses come in the same order. */
   readonly #requests = new Set<Request>();
   readonly #openTimer: NodeJS.Timeout;
   #isOpen = false;
   #isLost = false;
-  /** Send time of the newest answered request. The ZooKeeper session was certainly alive then. */
+  /**
+   * Send time of the newest request that got a response. The ZooKeeper session was certainly alive
+   * then.
+   */
   #confirmedAt: number;
 
   constructor(options: ConnectionOptions) {
@@ -148,7 +151,7 @@ export class ZooKeeperConnection {
     return this.#confirmedAt;
   }
 
-  /** Send time of the oldest unanswered ZooKeeper request, to detect a dead connection. */
+  /** Send time of the oldest pending ZooKeeper request, to detect a dead connection. */
   get oldestSentAt(): number | undefined {
     return this.#requests.values().next().value?.sentAt;
   }
@@ -173,7 +176,7 @@ export class ZooKeeperConnection {
    */
   read(path: string, changed?: () => void): Promise<Znode | undefined> {
     return this.#ask(path, (settle, fail) => {
-      const answer = (error: Failure, data: Buffer | undefined, stat: Stat) => {
+      const callback = (error: Failure, data: Buffer | undefined, stat: Stat) => {
         if (error === null) {
           settle({ data: data ?? Buffer.alloc(0), version: stat.version });
         } else if (codeOf(error) === NO_NODE) {
@@ -183,21 +186,21 @@ export class ZooKeeperConnection {
         }
       };
       if (changed === undefined) {
-        this.#client.getData(path, answer);
+        this.#client.getData(path, callback);
       } else {
-        this.#client.getData(path, changed, answer);
+        this.#client.getData(path, changed, callback);
       }
     });
   }
 
   exists(path: string, changed?: () => void): Promise<boolean> {
     return this.#ask(path, (settle, fail) => {
-      const answer = (error: Failure, stat: Stat | null) =>
+      const callback = (error: Failure, stat: Stat | null) =>
         error === null ? settle(stat !== null) : fail(error);
       if (changed === undefined) {
-        this.#client.exists(path, answer);
+        this.#client.exists(path, callback);
       } else {
-        this.#client.exists(path, changed as (event: Event) => void, answer);
+        this.#client.exists(path, changed as (event: Event) => void, callback);
       }
     });
   }
@@ -205,7 +208,7 @@ export class ZooKeeperConnection {
   /** Lists the names of a znode's children; undefined if the znode does not exist. */
   children(path: string, changed?: () => void): Promise<readonly string[] | undefined> {
     return this.#ask(path, (settle, fail) => {
-      const answer = (error: Failure, children: string[]) => {
+      const callback = (error: Failure, children: string[]) => {
         if (error === null) {
           settle(children);
         } else if (codeOf(error) === NO_NODE) {
@@ -215,9 +218,9 @@ export class ZooKeeperConnection {
         }
       };
       if (changed === undefined) {
-        this.#client.getChildren(path, answer);
+        this.#client.getChildren(path, callback);
       } else {
-        this.#client.getChildren(path, changed, answer);
+        this.#client.getChildren(path, changed, callback);
       }
     });
   }
@@ -295,7 +298,7 @@ export class ZooKeeperConnection {
     manager.onSocketData = (bytes) => {
       try {
         parse.call(manager, bytes);
-        if ((manager.pendingBuffer?.length ?? 0) > answerBytesMax) {
+        if ((manager.pendingBuffer?.length ?? 0) > responseBytesMax) {
           this.destroy();
         }
       } catch {
@@ -310,7 +313,7 @@ export class ZooKeeperConnection {
     // Disables the client's own reconnect. `ZooKeeperSession` decides what follows a lost
     // connection.
     manager.connect = () => {};
-    // Must run before the client's listener, which makes up answers for open requests.
+    // Must run before the client's listener, which makes up responses for open requests.
     manager.socket.prependOnceListener('close', () => this.#lose());
   }
 
@@ -335,7 +338,7 @@ export class ZooKeeperConnection {
   }
 
   /**
-   * Sends a ZooKeeper request and tracks it until it is answered. `path` is only for error
+   * Sends a ZooKeeper request and tracks it until it gets a response. `path` is only for error
    * messages.
    */
   #ask<T>(

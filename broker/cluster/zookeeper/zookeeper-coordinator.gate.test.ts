@@ -66,8 +66,8 @@ test('a move whose notification is lost is found when the moves pause', () =>
   withCluster(async (cluster) => {
     cluster.recheckMs = 50;
     const { reader, link, move, versionOf } = await startReader(cluster);
-    link.rewriteOneAnswer((answer) => {
-      const text = answer.toString('latin1');
+    link.rewriteOneResponse((response) => {
+      const text = response.toString('latin1');
       return text.includes('/p/7')
         ? Buffer.from(text.replace('/p/7', '/p/8'), 'latin1')
         : undefined;

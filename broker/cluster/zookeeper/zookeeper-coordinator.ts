@@ -127,24 +127,24 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   readonly recovery: RecoveryCalls = {
-    inspect: (answer) => this.#insist((session) => this.#recovery.inspect(session), answer),
+    inspect: (callback) => this.#insist((session) => this.#recovery.inspect(session), callback),
     guard: (guard) => {
       this.#guard = guard;
     },
-    stamp: (answer) => {
+    stamp: (callback) => {
       const incarnation = this.#isReady ? this.#incarnation : undefined;
       const stamp = async () =>
         incarnation ? this.#recovery.stamp(this.#session, incarnation) : undefined;
-      this.#answer(stamp().catch(this.#failed), (value) => answer(value ?? undefined));
+      this.#respond(stamp().catch(this.#failed), (value) => callback(value ?? undefined));
     },
-    announce: (announcement, report, answer) =>
-      this.#insist((session) => this.#recovery.announce(session, announcement, report), answer),
-    request: (request, answer) =>
-      this.#insist((session) => this.#recovery.request(session, request), answer),
-    readReports: (request, answer) =>
-      this.#insist((session) => this.#recovery.readReports(session, request), answer),
-    recover: (change, answer) =>
-      this.#attempt((session) => this.#recovery.recover(session, change), answer),
+    announce: (announcement, report, callback) =>
+      this.#insist((session) => this.#recovery.announce(session, announcement, report), callback),
+    request: (request, callback) =>
+      this.#insist((session) => this.#recovery.request(session, request), callback),
+    readReports: (request, callback) =>
+      this.#insist((session) => this.#recovery.readReports(session, request), callback),
+    recover: (change, callback) =>
+      this.#attempt((session) => this.#recovery.recover(session, change), callback),
   };
 
   open(hear: (event: CoordinatorEvent) => void): void {
@@ -194,10 +194,10 @@ export class ZooKeeperCoordinator implements Coordinator {
   register(
     store: StoreIdentity,
     address: string,
-    answer: (outcome: RegistrationOutcome) => void,
+    callback: (outcome: RegistrationOutcome) => void,
   ): void {
     const own = { store, address };
-    // An answer always belongs to the current session, because an ended session rejects all its
+    // A response always belongs to the current session, because an ended session rejects all its
     // open requests.
     const registered = this.#retry(async (session) => {
       const outcome = await this.#registration.register(session, own, this.#incarnationOf(own));
@@ -208,24 +208,24 @@ export class ZooKeeperCoordinator implements Coordinator {
       }
       return outcome;
     });
-    this.#answer(registered, answer);
+    this.#respond(registered, callback);
   }
 
-  poison(storageId: string, answer: () => void): void {
-    this.#insist((session) => this.#registration.poison(session, storageId), answer);
+  poison(storageId: string, callback: () => void): void {
+    this.#insist((session) => this.#registration.poison(session, storageId), callback);
   }
 
-  setDraining(node: string, isDraining: boolean, answer: OnOutcome): void {
+  setDraining(node: string, isDraining: boolean, callback: OnOutcome): void {
     this.#attempt(async (session) => {
       if (!isSegment(node)) {
         return 'refused';
       }
       await this.#registration.setDraining(session, node, isDraining);
       return 'done';
-    }, answer);
+    }, callback);
   }
 
-  fenceOlderNodes(level: number, answer: OnOutcome): void {
+  fenceOlderNodes(level: number, callback: OnOutcome): void {
     const path = this.#paths.node(levelFence);
     const data = Buffer.from(String(level));
     this.#attempt(async (session) => {
@@ -240,31 +240,31 @@ export class ZooKeeperCoordinator implements Coordinator {
         }
       }
       return 'refused';
-    }, answer);
+    }, callback);
   }
 
-  readCluster(answer: (cluster: ClusterRecord | undefined) => void): void {
+  readCluster(callback: (cluster: ClusterRecord | undefined) => void): void {
     const path = this.#paths.cluster;
     const read = this.#retry(async (session) => {
       const znode = await this.#readCurrent(session, path);
       return znode && decodeCluster(path, znode.data);
     });
-    this.#answer(read, answer);
+    this.#respond(read, callback);
   }
 
   createCluster(
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
-    answer: OnOutcome,
+    callback: OnOutcome,
     timeline?: Timeline,
   ): void {
     this.#attempt(
       (session) => session.change(clusterChanges(this.#paths, cluster, records, timeline)),
-      answer,
+      callback,
     );
   }
 
-  raiseCopies(copies: number, answer: OnOutcome): void {
+  raiseCopies(copies: number, callback: OnOutcome): void {
     const path = this.#paths.cluster;
     this.#attempt(async (session) => {
       const znode = await this.#readCurrent(session, path);
@@ -273,7 +273,7 @@ export class ZooKeeperCoordinator implements Coordinator {
       }
       const raised = withCopies(decodeCluster(path, znode.data), copies);
       return session.change([writeChange(path, encode(raised), znode.version)]);
-    }, answer);
+    }, callback);
   }
 
   replaceController(controllerEpoch: number): void {
@@ -307,30 +307,30 @@ export class ZooKeeperCoordinator implements Coordinator {
   read(
     partition: number,
     isCurrent: boolean,
-    answer: (versioned: VersionedRecord | undefined) => void,
+    callback: (versioned: VersionedRecord | undefined) => void,
   ): void {
     const path = this.#paths.partition(partition);
     const read = isCurrent ? this.#readCurrent(this.#session, path) : this.#session.read(path);
     const versioned = read.then(
       (znode) => znode && this.#learn(partition, versionedRecord(path, znode)),
     );
-    this.#answer(versioned, answer);
+    this.#respond(versioned, callback);
   }
 
-  readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
+  readAll(callback: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
     const read = (partition: number) => this.#fetch(partition);
-    this.#answer(readRecords(this.#session, this.#paths, read), answer);
+    this.#respond(readRecords(this.#session, this.#paths, read), callback);
   }
 
-  readPlacement(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
+  readPlacement(callback: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
     const read = (partition: number) => this.#cache.get(partition);
-    this.#insist((session) => readRecords(session, this.#paths, read), answer);
+    this.#insist((session) => readRecords(session, this.#paths, read), callback);
   }
 
   propose(
     partition: number,
     proposal: Proposal,
-    answer: OnOutcome,
+    callback: OnOutcome,
     controllerEpoch?: number,
   ): void {
     const { version, record } = proposal;
@@ -343,10 +343,10 @@ export class ZooKeeperCoordinator implements Coordinator {
         this.#learn(partition, { version: version + 1, record });
       }
       return outcome;
-    }, answer);
+    }, callback);
   }
 
-  checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void {
+  checkVersion(partition: number, version: number, callback: (isCurrent: boolean) => void): void {
     const check = {
       type: 'check',
       path: this.#paths.partition(partition),
@@ -356,7 +356,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     const isPossible = version > 0;
     this.#attempt(
       (session) => (isPossible ? session.change([check]) : Promise.resolve('refused')),
-      (outcome) => answer(outcome === 'done'),
+      (outcome) => callback(outcome === 'done'),
     );
   }
 
@@ -379,8 +379,8 @@ export class ZooKeeperCoordinator implements Coordinator {
     }
   }
 
-  #insist<T>(work: (session: ZooKeeperSession) => Promise<T>, answer: (value: T) => void): void {
-    this.#answer(this.#retry(work), answer);
+  #insist<T>(work: (session: ZooKeeperSession) => Promise<T>, callback: (value: T) => void): void {
+    this.#respond(this.#retry(work), callback);
   }
 
   #refreshWatches(): void {
@@ -612,22 +612,24 @@ export class ZooKeeperCoordinator implements Coordinator {
     return znode;
   }
 
-  /** Tries a write once. The outcome is `unknown` if ZooKeeper does not answer. */
+  /** Tries a write once. The outcome is `unknown` if ZooKeeper does not respond. */
   #attempt(
     change: (session: ZooKeeperSession) => Promise<ProposalOutcome>,
-    answer: OnOutcome,
+    callback: OnOutcome,
   ): void {
     const outcome = change(this.#session).catch((error: unknown): ProposalOutcome => {
       this.#failed(error);
       return 'unknown';
     });
-    this.#answer(outcome, answer);
+    this.#respond(outcome, callback);
   }
 
-  /** Passes the result of a ZooKeeper request to `answer`. Never calls it if the request fails. */
-  #answer<T>(result: Promise<T>, answer: (value: T) => void): void {
+  /**
+   * Passes the result of a ZooKeeper request to `callback`. Never calls it if the request fails.
+   */
+  #respond<T>(result: Promise<T>, callback: (value: T) => void): void {
     // After a lost connection, events repeat the cluster's state instead.
-    result.then((value) => this.#later(() => answer(value)), this.#failed);
+    result.then((value) => this.#later(() => callback(value)), this.#failed);
   }
 
   #tell(event: CoordinatorEvent): void {

@@ -93,14 +93,14 @@ test('without a quorum outcomes are unknown; afterwards nodes register again and
     await until('the change is told', () => b.versions(1).at(-1) === 2);
   }));
 
-test('a write with a lost answer has an unknown outcome, and the record is reported again', () =>
+test('a write with a lost response has an unknown outcome, and the record is reported again', () =>
   withCoordinators({}, async ({ start, until, linksOf }) => {
     const a = start('a');
     await a.join();
     await a.propose(1, 0, {});
     a.coordinator.watch(1);
     await until('it is told', () => a.versions(1).length === 1);
-    linksOf(a.coordinator)[0]!.loseAnswerTo((request) =>
+    linksOf(a.coordinator)[0]!.loseResponseTo((request) =>
       request.includes('the nonce of the change'),
     );
     assert.is(await a.propose(1, 1, { nonce: 'the nonce of the change' }), 'unknown');
@@ -109,12 +109,12 @@ test('a write with a lost answer has an unknown outcome, and the record is repor
     assert.equal(states(a), ['reachable', 'suspended', 'reachable']);
   }));
 
-test('a registration with a lost answer is recognised, and not taken for an older copy of the store', () =>
+test('a registration with a lost response is recognised, and not taken for an older copy of the store', () =>
   withCoordinators({}, async ({ start, until, linksOf }) => {
     const a = start('a');
     const b = start('b');
     await b.join();
-    linksOf(a.coordinator)[0]!.loseAnswerTo((request) => request.includes('/nodes/a/s-7-1'));
+    linksOf(a.coordinator)[0]!.loseResponseTo((request) => request.includes('/nodes/a/s-7-1'));
     const outcome = await a.register({
       storageId: 's',
       bootSequence: 7,
@@ -140,7 +140,7 @@ test('a registration that is lost with its session is done again', () =>
     await b.join();
     await until('a is reachable', () => states(a).at(-1) === 'reachable');
     const link = linksOf(a.coordinator)[0]!;
-    link.loseAnswerTo((request) => {
+    link.loseResponseTo((request) => {
       if (!request.includes('/nodes/a/s-7-1')) {
         return false;
       }
@@ -204,14 +204,14 @@ test('a client with a wrong secret can neither read nor write, and gets the reas
     await until('it fails', () => failures.length > 0);
     assert.match(failures[0]!.message, /the secret is not that of the cluster/);
     failures.length = 0;
-    const answer = await withStranger(ensemble.servers[0]!.clientPort, (stranger) =>
+    const response = await withStranger(ensemble.servers[0]!.clientPort, (stranger) =>
       Promise.all([
         refusalOf(stranger.read(`${base}/p/1`)),
         refusalOf(stranger.children(`${base}/p`)),
         refusalOf(stranger.change([{ type: 'set', path: `${base}/p/1`, data: Buffer.from('x') }])),
       ]),
     );
-    assert.equal(answer, ['ZooKeeperRefusal', 'ZooKeeperRefusal', 'ZooKeeperRefusal']);
+    assert.equal(response, ['ZooKeeperRefusal', 'ZooKeeperRefusal', 'ZooKeeperRefusal']);
   }));
 
 test('a znode with invalid content is named in the error', () =>
@@ -276,7 +276,7 @@ test('the fence of a later release stops running nodes and refuses new ones, and
   withCoordinators({}, async ({ start, until, failures }) => {
     const a = start('a');
     const fence = (level: number) =>
-      new Promise((answer) => a.coordinator.fenceOlderNodes!(level, answer));
+      new Promise((resolve) => a.coordinator.fenceOlderNodes!(level, resolve));
     await a.join();
     assert.is(await fence(supportedFeatureLevel), 'done');
     const b = start('b');

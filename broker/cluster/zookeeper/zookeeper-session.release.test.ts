@@ -59,10 +59,10 @@ test('a change of version 0 is refused when the znode has another one', () =>
 test('a stall of the process itself does not suspend its session', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
-    const unanswered = textOf(session);
+    const pending = textOf(session);
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallShare * rig.timeoutMs);
 
-    assert.is(await fate(unanswered), 'answered');
+    assert.is(await fate(pending), 'answered');
     assert.equal(rig.news, ['reachable']);
   }));
 
@@ -97,7 +97,7 @@ test('a session leaves a link that drops all packets for another one', () =>
     assert.is.not(rig.usedLink, swallowing);
   }));
 
-test('a session without answers expires after its timeout, and its requests fail', () =>
+test('a session without responses expires after its timeout, and its requests fail', () =>
   withSessionRig(async (rig) => {
     rig.timeoutMs = shortTimeoutMs;
     const session = await rig.reachable();
@@ -109,7 +109,7 @@ test('a session without answers expires after its timeout, and its requests fail
     assert.is(await fate(session.read(path)), 'unknown');
   }));
 
-test('a server that accepts connections but never answers is skipped', () =>
+test('a server that accepts connections but never responds is skipped', () =>
   withSessionRig(async (rig) => {
     rig.timeoutMs = shortTimeoutMs;
     rig.setLinks('blackHole');
@@ -123,13 +123,13 @@ test('a server that accepts connections but never answers is skipped', () =>
     await rig.until('it is reachable', () => session.isReachable);
   }));
 
-test('an answer that is cut in the middle leaves nothing behind', () =>
+test('a response that is cut in the middle leaves nothing behind', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
     await set(session, 'x'.repeat(50_000));
     for (let round = 0; round < 3; round++) {
       await rig.loseConnection(async () => {
-        rig.usedLink.cutNextAnswerAfter(1_000);
+        rig.usedLink.cutNextResponseAfter(1_000);
         assert.is(await fate(session.read(path)), 'unknown');
       });
       assert.is((await session.read(path))?.data.length, 50_000);
@@ -148,7 +148,7 @@ test('a request without a connection fails at once and is never sent later', () 
     assert.is(await textOf(session), '0');
   }));
 
-test('a change whose answer is lost is sent once', () =>
+test('a change whose response is lost is sent once', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
     const created = {
@@ -158,7 +158,7 @@ test('a change whose answer is lost is sent once', () =>
       isEphemeral: false,
     } as const;
     await rig.loseConnection(async () => {
-      rig.usedLink.cutNextAnswerAfter(1);
+      rig.usedLink.cutNextResponseAfter(1);
       assert.is(await fate(session.change([created])), 'unknown');
     });
     assert.is(await session.exists('/once'), true);
@@ -200,7 +200,9 @@ test('a session that is closed while it connects throws nothing and keeps no con
   withSessionRig(async (rig) => {
     rig.setLinks('hold');
     const session = rig.start();
-    await rig.until('it is answered', () => rig.links.some(({ heldAnswers }) => heldAnswers > 0));
+    await rig.until('it is answered', () =>
+      rig.links.some(({ heldResponses }) => heldResponses > 0),
+    );
     session.close();
     rig.setLinks('pass');
     await rig.until('it is gone', () => rig.links.every(({ openSockets }) => openSockets === 0));
@@ -217,7 +219,7 @@ test('an error code that the client does not know costs the connection and not t
     const session = await rig.reachable();
     for (const code of [-127, -118, -9_999]) {
       await rig.loseConnection(async () => {
-        rig.usedLink.rewriteOneAnswer((answer) => withErrorCode(answer, code));
+        rig.usedLink.rewriteOneResponse((response) => withErrorCode(response, code));
         assert.is(await fate(session.read(path)), 'unknown');
       });
       assert.is(await textOf(session), '0');
@@ -229,7 +231,7 @@ test('an event that the client does not know costs the connection and not the pr
     const session = await rig.reachable();
     await session.read(path, () => {});
     await rig.loseConnection(async () => {
-      rig.usedLink.rewriteOneAnswer((answer) => withEventType(answer, 99));
+      rig.usedLink.rewriteOneResponse((response) => withEventType(response, 99));
       await fate(set(session, 'changed'));
     });
     assert.is(await textOf(session), 'changed');
@@ -252,7 +254,7 @@ test('a connection begins at request 1, sets no old watches, and says what the s
     assert.ok(zxidOfConnect(sent) > 0n);
   }));
 
-test('answers arrive in the order of their requests, of any kind', () =>
+test('responses arrive in the order of their requests, of any kind', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
     const order: number[] = [];

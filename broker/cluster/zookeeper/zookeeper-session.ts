@@ -5,8 +5,8 @@ import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts'
 
 /**
  * A new state of the ZooKeeper session. `reachable` comes after each reconnect: earlier requests
- * may be unanswered, and watched znodes must be read again. `suspended`: no connection, or no
- * answer for a third of the timeout. `expired` is final.
+ * may have got no response, and watched znodes must be read again. `suspended`: no connection, or
+ * no response for a third of the timeout. `expired` is final.
  */
 export type SessionNews = 'reachable' | 'suspended' | 'expired';
 
@@ -17,21 +17,21 @@ export interface SessionOptions {
   readonly secret: string;
   /** A second secret to log in with, while the znodes pass from it to `secret`. */
   readonly oldSecret?: string;
-  /** The znode that is polled to check that ZooKeeper still answers. */
+  /** The znode that is polled to check that ZooKeeper still responds. */
   readonly heartbeatPath: string;
   hear(news: SessionNews): void;
 }
 
 /**
  * Fractions of the ZooKeeper session timeout. `heartbeat`: the ping interval. `suspended`: time
- * without an answer until the session is in doubt. `look`: how often the answers are checked.
+ * without a response until the session is in doubt. `look`: how often the responses are checked.
  * `stall`: a longer time between two checks means that this process stood still.
  */
 const shares = { heartbeat: 1 / 6, suspended: 1 / 3, look: 1 / 24, stall: 1 / 8 };
 /**
- * The time without an answer until a reconnect, as fractions of the session timeout. A server of an
- * ensemble is left early: its machine may be lost, together with a node whose partitions now wait
- * for an election.
+ * The time without a response until a reconnect, as fractions of the session timeout. A server of
+ * an ensemble is left early: its machine may be lost, together with a node whose partitions now
+ * wait for an election.
  */
 const silentShares = { onlyServer: 2 / 3, ensemble: 1 / 4 };
 /**
@@ -42,7 +42,7 @@ const openShares = { first: 1 / 2, again: 1 / 6 };
 
 /**
  * One ZooKeeper session, across any number of connections. It expires when the server says so, or
- * after a whole timeout without an answer. We measure that ourselves, because the client never
+ * after a whole timeout without a response. We measure that ourselves, because the client never
  * notices a link that drops all packets. Requests on a lost connection reject with
  * `ZooKeeperUnreachable` and are not retried.
  */
@@ -114,7 +114,7 @@ export class ZooKeeperSession {
   catchUp(): Promise<void> {
     // Every transaction is ordered with all writes, even one that only checks or fails. The client
     // has no `sync`, which would not help either: it needs no quorum, so a deposed ZooKeeper leader
-    // can answer it.
+    // can respond to it.
     return this.change([{ type: 'check', path: this.#options.heartbeatPath }]).then(
       () => undefined,
     );
@@ -173,8 +173,8 @@ export class ZooKeeperSession {
   }
 
   /**
-   * Marks the ZooKeeper session as reachable, suspended or expired, by the age of the last answered
-   * request.
+   * Marks the ZooKeeper session as reachable, suspended or expired, by the age of the last request
+   * that got a response.
    */
   #look(): void {
     // Time is measured rather than counted in ticks, because timers can be late.

@@ -79,7 +79,7 @@ export class CatalogPartition {
     for (const one of more) {
       this.log.append({ ...one, timestamp: now }, 0);
     }
-    this.#answerAfterCommit(id, offset, offset);
+    this.#respondAfterCommit(id, offset, offset);
   }
 
   #appendClientEntries(id: number, entries: readonly IEntry[], now: number, doubtMs: number): void {
@@ -94,15 +94,15 @@ export class CatalogPartition {
       timestamp: timeOfClientEntry(this.log.fold, entry, now, doubtMs),
     }));
     const offsets = dated.map((entry) => this.log.append(entry, 0));
-    this.#answerAfterCommit(id, offsets[0]!, offsets.at(-1)!);
+    this.#respondAfterCommit(id, offsets[0]!, offsets.at(-1)!);
   }
 
   /**
-   * Answers request `id` with `offset` once the entries from `first` to the end of the log are
+   * Responds to request `id` with `offset` once the entries from `first` to the end of the log are
    * committed.
    */
-  #answerAfterCommit(id: number, first: number, offset: number): void {
-    this.#pending.answer({
+  #respondAfterCommit(id: number, first: number, offset: number): void {
+    this.#pending.respond({
       id,
       first,
       last: this.log.logEnd - 1,

@@ -142,7 +142,8 @@ export class UserRecords extends IndexedRecords<UserRecord> {
 /** The catalog's grants. They can be looked up by user, or by the name whose deletion ends them. */
 export class GrantRecords extends IndexedRecords<GrantRecord> {
   /**
-   * Caches the answers of `of` until a grant changes, because rights are checked for every message.
+   * Caches the responses of `of` until a grant changes, because permissions are checked for every
+   * message.
    */
   readonly #byUser = new Map<string, readonly GrantRecord[]>();
 

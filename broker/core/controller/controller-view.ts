@@ -90,7 +90,7 @@ export interface NodeReport {
   /** Partition → end of the node's log. */
   readonly logs: ReadonlyMap<number, LogReport>;
   /**
-   * Partitions that the node leads but cannot commit in: followers do not answer, and the in-sync
+   * Partitions that the node leads but cannot commit in: followers do not respond, and the in-sync
    * set is at its minimum.
    */
   readonly cannotCommit: ReadonlySet<number>;

@@ -47,7 +47,7 @@ export function peerGroups(self: string, nodes: readonly string[], zones: Zones)
 }
 
 /**
- * The peers whose answers do not show that `self` is in contact with the cluster, because they
+ * The peers whose responses do not show that `self` is in contact with the cluster, because they
  * share its zone.
  */
 export function zoneMatesOf(self: string, nodes: readonly string[], zones: Zones): string[] {

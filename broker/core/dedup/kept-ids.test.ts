@@ -42,7 +42,7 @@ test('a send is a duplicate during and after the commit of the ack, and after a 
   leader.settle(grants, ack);
   leader.send(plain);
   leader.store();
-  assert.is(told(leader.answer), offset);
+  assert.is(told(leader.response), offset);
 
   leader.failOver();
   assert.is(told(leader.send(plain)), offset);

@@ -18,7 +18,7 @@ function copy(leader: OneQueueLeader, ...letters: number[]) {
 }
 
 function told(leader: OneQueueLeader, request: number): string[] {
-  const reply = leader.answers[request];
+  const reply = leader.responses[request];
   assert.ok(reply?.type === 'published');
   const wordOf = (outcome: PublishOutcome) => {
     assert.ok('offset' in outcome);

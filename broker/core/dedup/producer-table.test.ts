@@ -36,13 +36,13 @@ test('packed producers are known and forgotten exactly like unpacked ones, also 
       }
       const id = pickId();
       const asked = random.between(0, plain.nextSequence(id) + 2);
-      const answersOf = (table: ProducerTable) => [
+      const resultsOf = (table: ProducerTable) => [
         table.size,
         table.bytes,
         table.fingerprint(id),
         table.judge(id, asked),
       ];
-      assert.equal(answersOf(packed), answersOf(plain));
+      assert.equal(resultsOf(packed), resultsOf(plain));
       if (offset % 500 !== 499) {
         continue;
       }

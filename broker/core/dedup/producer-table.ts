@@ -20,7 +20,7 @@ const decidedRunsKept = 4;
 /**
  * The producers of a partition's committed messages. The size is limited, and the oldest producer
  * is evicted first. The table is part of the replicated state, so all replicas evict the same. Only
- * the most recent producers take heap. The others are packed, which changes no answer and no
+ * the most recent producers take heap. The others are packed, which changes no response and no
  * checkpoint.
  */
 export class ProducerTable extends KnownProducers {

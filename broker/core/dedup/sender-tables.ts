@@ -13,8 +13,8 @@ interface SendersState extends Record<'producers' | 'oneShots' | 'moveKeys', IPr
 }
 
 /**
- * The tables that recognise a retried publish, and answer it. Each kind of sender has its own, so
- * none evicts another.
+ * The tables that recognise a retried publish, and respond to it. Each kind of sender has its own,
+ * so none evicts another.
  */
 abstract class Senders<Table extends KnownProducers> {
   abstract readonly producers: Table;

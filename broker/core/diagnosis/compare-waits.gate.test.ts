@@ -141,7 +141,7 @@ test('a healthy queue is not accused even if its arrivals and its run time were 
   expectFewFaults(healthyQueues, 0.01, faultOf, Math.ceil(runs / 4));
 });
 
-test('if all jobs get slower, the answer says that they did so alike', () => {
+test('if all jobs get slower, the response says that they did so alike', () => {
   const faultOf = (planner: (random: Random) => Planned, random: Random) => {
     const sentences = diagnose(planner(random)).findings.map(({ sentence }) => sentence);
     return /^All kinds of jobs have slowed down/.test(sentences.join())

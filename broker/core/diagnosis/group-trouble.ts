@@ -73,7 +73,7 @@ export interface Observation {
   /** The group's open records. */
   readonly stored: readonly StoredIncident[];
   readonly leaderSince: number;
-  /** Whether the store did not answer, so that the waits may be longer than they seem. */
+  /** Whether the store did not respond, so that the waits may be longer than they seem. */
   readonly isUnsure: boolean;
 }
 

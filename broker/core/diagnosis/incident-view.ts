@@ -42,7 +42,7 @@ function extentWords({ kind, worst }: StoredIncident): string {
   return worst > 0 ? `Up to ${worst}% of attempts failed` : 'Messages failed';
 }
 
-/** Whether the live answer names an incident's problem alone, without saying what has changed. */
+/** Whether the live response names an incident's problem alone, without saying what has changed. */
 export function standsAlone({ problem }: StoredIncident): boolean {
   return rowOf(problem) !== undefined && !isWait({ cause: problem, facts: {} });
 }

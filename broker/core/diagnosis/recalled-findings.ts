@@ -1,4 +1,4 @@
-// Rewords the findings of a record for a live answer, whose counts they must not contradict.
+// Rewords the findings of a record for a live response, whose counts they must not contradict.
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import { withoutCount } from '../../../proto/diagnosis/share-text.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';

@@ -45,8 +45,8 @@ test('a late extension does not take a key over its limit', () => {
   leader.pass(1_500);
   assert.is(leader.receive(1).length, 1);
   const items = [{ claim: late!.lease, action: { kind: 'extend', leaseMs: 1_000 } as const }];
-  const answer = leader.ask({ type: 'settle', group: 1, items, by: 'u', late: true });
-  assert.equal(answer, {
+  const response = leader.ask({ type: 'settle', group: 1, items, by: 'u', late: true });
+  assert.equal(response, {
     type: 'settled',
     outcomes: [{ refused: 'stale_lease', cancelled: false }],
   });

@@ -53,7 +53,7 @@ interface Settling {
   isStillRunning?: boolean;
 }
 
-/** The memory that a consumer's node gives to the answer of one receive. */
+/** The memory that a consumer's node gives to the response of one receive. */
 export interface Room {
   /** The room cannot grow, because the consumer is at another node. */
   readonly isFixed?: boolean;

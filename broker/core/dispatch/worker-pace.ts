@@ -24,7 +24,7 @@ export class WorkerPace {
   readonly #pauseMs = new RecentMean();
   /** The number of messages that a receive asks for. */
   readonly #asked = new RecentMean();
-  #answeredAt: number | undefined;
+  #respondedAt: number | undefined;
 
   /** The time in which consumers ask for one message. It limits a program that polls seldom. */
   get askMs(): number {
@@ -33,17 +33,17 @@ export class WorkerPace {
 
   /** Notes a receive of up to `max` messages, while `waiting` other receives are open. */
   asked(max: number, waiting: number, now: number): void {
-    if (this.#answeredAt !== undefined) {
-      this.#pauseMs.add(waiting > 0 ? 0 : Math.max(0, now - this.#answeredAt));
+    if (this.#respondedAt !== undefined) {
+      this.#pauseMs.add(waiting > 0 ? 0 : Math.max(0, now - this.#respondedAt));
       this.#asked.add(max);
     }
   }
 
-  answered(now: number): void {
-    this.#answeredAt = now;
+  responded(now: number): void {
+    this.#respondedAt = now;
   }
 
   clockSet(): void {
-    this.#answeredAt = undefined;
+    this.#respondedAt = undefined;
   }
 }

@@ -501,7 +501,7 @@ test('for any log, counts, states, attempts and order match the model', () => {
   );
 });
 
-test('a checkpoint and the entries after it give the same hash and the same answers as the whole log', () => {
+test('a checkpoint and the entries after it give the same hash and the same results as the whole log', () => {
   fc.assert(
     fc.property(operations, (sequence) => {
       const run = new Run();

@@ -266,7 +266,7 @@ export class GroupFold implements Fold {
   /**
    * Whether a log entry older than the retained history is still needed. `stream` is the message's
    * queue or topic id, or 0 for other entries. `address` is empty for a queue. Undefined if the
-   * answer needs an omitted `address`.
+   * response needs an omitted `address`.
    */
   isRetained(offset: number, stream: number, address?: string): boolean | undefined {
     if (stream === 0) {

@@ -14,7 +14,7 @@ const resting = { freshMs: 5_000, forgetMs: 60_000 };
 
 /** The state of a node's store at one moment. */
 export interface StoreState {
-  /** The time for which the store has not answered, or 0. */
+  /** The time for which the store has not responded, or 0. */
   readonly waitedMs: number;
   /** A typical recent write, and the time since the last one. */
   readonly typical: Sync | undefined;

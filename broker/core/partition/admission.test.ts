@@ -25,7 +25,7 @@ function publish(
 }
 
 function outcomesOf(leader: OneQueueLeader): readonly PublishOutcome[] {
-  const value = leader.answer;
+  const value = leader.response;
   return value?.type === 'published' ? value.outcomes : [];
 }
 

@@ -23,7 +23,7 @@ test('a cancel of many jobs does not wait for a job that is being nacked, and dr
   leader.store();
 
   assert.equal(
-    requests.map((id) => leader.answers[id]),
+    requests.map((id) => leader.responses[id]),
     [
       { type: 'cancelled', jobs: [{ offset: running, wasLeased: true }], more: true },
       { type: 'cancelled', jobs: [{ offset: nacked, wasLeased: false }] },

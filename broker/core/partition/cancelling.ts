@@ -96,7 +96,7 @@ function queueOrRefuse(leader: LeaderState, input: Cancel): DeliveryGroup | unde
 }
 
 /**
- * Answers that no job was found. A deposed leader may not know the job, so a commit first proves
+ * Responds that no job was found. A deposed leader may not know the job, so a commit first proves
  * that this one still leads.
  */
 function confirmNone(leader: LeaderState, { id }: Cancel): void {

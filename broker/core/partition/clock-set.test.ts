@@ -40,9 +40,9 @@ for (const [where, byMs] of [
     leader.ask({ type: 'receive', group: 1, ...wish });
     leader.setClock(byMs);
     leader.pass(19_000);
-    assert.is(leader.answer, undefined);
+    assert.is(leader.response, undefined);
     leader.pass(2_000);
-    assert.equal(leader.answer, { type: 'received', grants: [] });
+    assert.equal(leader.response, { type: 'received', grants: [] });
   });
 
   test(`a pause between two attempts lasts as long as before when the clock is set ${where}, also twice`, () => {

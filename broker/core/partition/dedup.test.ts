@@ -7,7 +7,7 @@ const outcomesOf = (value: ReturnType<OneQueueLeader['send']>) => {
   return value.type === 'published' ? value.outcomes : [];
 };
 
-test('a second message with the same dedup id is answered as the first was, in its batch and after it', () => {
+test('a second message with the same dedup id gets the same response as the first, in its batch and after it', () => {
   const leader = new OneQueueLeader();
   const [first, again, other] = outcomesOf(
     leader.send({ dedupId: 'a' }, { dedupId: 'a' }, { dedupId: 'b' }),

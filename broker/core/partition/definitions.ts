@@ -8,8 +8,8 @@ import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
 /**
- * Copies catalog changes into the partition's log, and answers with the number of entries after the
- * commit. Only the last entry records the progress, so a leader that takes over in the middle
+ * Copies catalog changes into the partition's log, and responds with the number of entries after
+ * the commit. Only the last entry records the progress, so a leader that takes over in the middle
  * repeats the whole batch.
  */
 export function applyDefinitions(
@@ -39,7 +39,7 @@ export function applyDefinitions(
   if (count === 0) {
     leader.done(input.id, 0);
   } else {
-    leader.answerWhenCommitted(input.id, last, () => count);
+    leader.respondWhenCommitted(input.id, last, () => count);
   }
 }
 
@@ -124,7 +124,7 @@ export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf
   const queue = leader.liveGroup(group);
   const appended = leader.sealing.get(group);
   const tryLater = (detail: string) => leader.refuse(id, 'partition_unavailable', detail);
-  const answerAt = (offset: number) => leader.answerWhenCommitted(id, offset, () => 0);
+  const respondAt = (offset: number) => leader.respondWhenCommitted(id, offset, () => 0);
   if (queue === undefined && (fold.groups.has(group) || fold.hasRemoved(group))) {
     leader.refuse(id, 'queue_not_found');
   } else if (queue === undefined) {
@@ -134,11 +134,11 @@ export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf
   } else if ((queue.seal?.definedAt ?? -1) >= definedAt) {
     leader.done(id, 0);
   } else if (appended !== undefined && appended.definedAt >= definedAt) {
-    answerAt(appended.offset);
+    respondAt(appended.offset);
   } else if (holdsMessages(leader, group)) {
     leader.refuse(id, 'queue_not_empty');
   } else {
-    answerAt(appendSeal(leader, group, definedAt));
+    respondAt(appendSeal(leader, group, definedAt));
   }
 }
 
@@ -154,7 +154,7 @@ export function sealTopic(leader: LeaderState, { id, group, definedAt }: InputOf
   } else if (hasMessages || log.suffix().some(({ entry }) => entry.message?.stream === group)) {
     leader.refuse(id, 'topic_in_use');
   } else {
-    leader.answerWhenCommitted(id, appendSeal(leader, group, definedAt), () => 0);
+    leader.respondWhenCommitted(id, appendSeal(leader, group, definedAt), () => 0);
   }
 }
 

@@ -52,5 +52,5 @@ export function deleteMessages(
   if (state === 'dead') {
     leader.locks.lockUntil(last, dispatcher);
   }
-  leader.answerWhenCommitted(id, last, () => messages.length);
+  leader.respondWhenCommitted(id, last, () => messages.length);
 }

@@ -97,7 +97,7 @@ export function takeRead(leader: LeaderState, input: InputOf<'scanned' | 'rowsRe
 /** Ends the wait of a consumer that gets no message. */
 export function dismiss(leader: LeaderState, dispatcher: GroupDispatcher, waiter: Waiter): void {
   if (dispatcher.waiters.delete(waiter.id)) {
-    answer(leader, dispatcher, waiter, []);
+    respond(leader, dispatcher, waiter, []);
     watchLimits(leader, dispatcher);
     leader.dropIfIdle(dispatcher);
   }
@@ -131,7 +131,7 @@ function perform(leader: LeaderState, dispatcher: GroupDispatcher, action: Dispa
       leader.rows(id, action.offsets, action.inOrder, 'dispatcher', action.test);
       return;
     case 'answer':
-      answer(leader, dispatcher, action.waiter, action.grants);
+      respond(leader, dispatcher, action.waiter, action.grants);
       return;
     case 'sendAway':
       leader.endReceive(action.waiter, { grants: [], neededBytes: action.neededBytes });
@@ -150,7 +150,7 @@ function perform(leader: LeaderState, dispatcher: GroupDispatcher, action: Dispa
   }
 }
 
-function answer(
+function respond(
   leader: LeaderState,
   dispatcher: GroupDispatcher,
   waiter: Waiter,
@@ -166,7 +166,7 @@ function answer(
   if (grants.length < waiter.max && waiter.deadline <= leader.now && !dispatcher.isReading) {
     leader.limitWatch.turnedAway(dispatcher, leader);
   }
-  leader.gates.get(waiter.group)?.pace.answered(leader.now);
+  leader.gates.get(waiter.group)?.pace.responded(leader.now);
 
   leader.endReceive(waiter, { grants });
 }

@@ -180,7 +180,7 @@ export class DueMessages extends PartitionPart {
   }
 
   /**
-   * Makes one batch of postponed messages ready, and answers with their number. Delivery goes on
+   * Makes one batch of postponed messages ready, and responds with their number. Delivery goes on
    * meanwhile.
    */
   retryPostponed(input: InputOf<'retryPostponed'>, group: DeliveryGroup): void {
@@ -203,7 +203,7 @@ export class DueMessages extends PartitionPart {
     }
 
     const last = this.appendDue({ group: group.id, offsets, by: input.by });
-    leader.answerWhenCommitted(input.id, last, () => offsets.length);
+    leader.respondWhenCommitted(input.id, last, () => offsets.length);
   }
 
   /** Whether a scheduled or staged message has no lease, and no uncommitted entry changes it. */

@@ -25,10 +25,10 @@ function settle(
   late = false,
 ) {
   const items = claims.map((claim) => ({ claim, action }));
-  const answer = leader.ask({ type: 'settle', group: 1, items, by: 'u', late });
-  assert.is(answer.type, 'settled');
-  return answer.type === 'settled'
-    ? answer.outcomes.map((one) => ('refused' in one ? one.refused : one.outcome))
+  const response = leader.ask({ type: 'settle', group: 1, items, by: 'u', late });
+  assert.is(response.type, 'settled');
+  return response.type === 'settled'
+    ? response.outcomes.map((one) => ('refused' in one ? one.refused : one.outcome))
     : [];
 }
 
@@ -148,8 +148,8 @@ test('no message is delivered while its token is checked, and a waiting receive 
     user: 'u',
   });
   leader.read();
-  assert.equal(leader.answers[acking[0]!], { type: 'settled', outcomes: [{ outcome: 'acked' }] });
-  assert.is(leader.answers[acking[1]!]?.type, 'settled');
+  assert.equal(leader.responses[acking[0]!], { type: 'settled', outcomes: [{ outcome: 'acked' }] });
+  assert.is(leader.responses[acking[1]!]?.type, 'settled');
   assert.equal(offsetsOf(leader.leased.slice(2)), offsetsOf([second!]));
 });
 
@@ -160,7 +160,7 @@ test('a leader that steps down during a check sends the request to its successor
   leader.slowReads();
   leader.settle(grants, ack);
   leader.failOver();
-  assert.equal(leader.answer, { type: 'refused', refused: 'partition_unavailable' });
+  assert.equal(leader.response, { type: 'refused', refused: 'partition_unavailable' });
 });
 
 /** The steps of a log: messages, and other entries that shift their offsets. */

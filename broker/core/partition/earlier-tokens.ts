@@ -2,7 +2,7 @@
 //
 // The problem. Leases live only in the leader's memory, because logging them would add a sync to
 // every receive. So after a crash, the new leader knows none of them, while workers still run their
-// jobs. The simple answer refuses every unknown lease. Then each failover repeats all jobs that
+// jobs. The simple solution refuses every unknown lease. Then each failover repeats all jobs that
 // were running, also those that ended well.
 //
 // The worker therefore keeps the lease for the broker. Its token has all that an ack needs: the

@@ -54,7 +54,7 @@ test('only the messages that a present hold names are being removed', () => {
 });
 
 test('a lock, a removal, a hand-over and a seek each stop the work that the table names', () => {
-  const answersAfter = (change: (parts: ReturnType<typeof createLocks>) => void) => {
+  const resultsAfter = (change: (parts: ReturnType<typeof createLocks>) => void) => {
     const parts = createLocks();
     const { locks, group } = parts;
     change(parts);
@@ -71,23 +71,23 @@ test('a lock, a removal, a hand-over and a seek each stop the work that the tabl
   const all = 'locked frozen shifting noSweep';
 
   assert.is(
-    answersAfter(() => {}),
+    resultsAfter(() => {}),
     '',
   );
   assert.is(
-    answersAfter(({ locks, dispatcher }) => locks.lockUntil(5, dispatcher)),
+    resultsAfter(({ locks, dispatcher }) => locks.lockUntil(5, dispatcher)),
     all,
   );
   assert.is(
-    answersAfter(({ locks, group, dispatcher }) => locks.removeAt(5, group.id, dispatcher)),
+    resultsAfter(({ locks, group, dispatcher }) => locks.removeAt(5, group.id, dispatcher)),
     all,
   );
   assert.is(
-    answersAfter(({ locks }) => locks.beginHandOver()),
+    resultsAfter(({ locks }) => locks.beginHandOver()),
     'frozen noSweep',
   );
   assert.is(
-    answersAfter(({ group }) => {
+    resultsAfter(({ group }) => {
       group.seek = { from: 0, time: 0, next: 0, until: 9 };
     }),
     'shifting noSweep',

@@ -59,7 +59,7 @@ export class GroupOperations extends PartitionPart {
   }
 
   override stepDown(): void {
-    this.#seeking.answerUnfinished();
+    this.#seeking.respondUnfinished();
   }
 
   /**
@@ -168,7 +168,7 @@ export class GroupOperations extends PartitionPart {
       dispatcher.purgedBelow = offset;
       this.leader.locks.lockUntil(offset, dispatcher, { dropsBelow: offset });
     }
-    this.leader.answerWhenCommitted(id, offset, () => dispatcher.group.dropped[1]! - before);
+    this.leader.respondWhenCommitted(id, offset, () => dispatcher.group.dropped[1]! - before);
   }
 
   #redrive(input: InputOf<'redrive'>, dispatcher: GroupDispatcher): void {
@@ -323,7 +323,7 @@ export class GroupOperations extends PartitionPart {
       () => {},
     );
     this.leader.locks.lockUntil(last, dispatcher);
-    this.leader.answerWhenCommitted(id, last, () => ended.length);
+    this.leader.respondWhenCommitted(id, last, () => ended.length);
   }
 
   /**
@@ -406,6 +406,6 @@ export class GroupOperations extends PartitionPart {
       this.leader.endLeasesWith([lease], 'delete', last);
     }
     this.leader.locks.lockUntil(last, dispatcher, { deletes: offset });
-    this.leader.answerWhenCommitted(id, last, () => 1);
+    this.leader.respondWhenCommitted(id, last, () => 1);
   }
 }

@@ -98,9 +98,9 @@ test('after a cancelled hand-over the leader grants again, and a later leader ad
     consumer: 'c',
     user: 'u',
   });
-  assert.is(leader.answer, undefined);
+  assert.is(leader.response, undefined);
   leader.pass(10_000);
-  assert.is(leader.answer?.type, 'received');
+  assert.is(leader.response?.type, 'received');
   leader.settle(grants, release);
   const [again] = leader.receive(1);
   assert.is(again?.lease.offset, grants[0]?.lease.offset);
@@ -137,9 +137,9 @@ test('waiting consumers are served when a hand-over without leases times out', (
     user: 'u',
   });
   leader.pass(9_000);
-  assert.is(leader.answer, undefined);
+  assert.is(leader.response, undefined);
   leader.pass(1_000);
-  assert.is(leader.answer?.type, 'received');
+  assert.is(leader.response?.type, 'received');
 });
 
 const ofOperator = { node: 'n2', id: 'a' };
@@ -177,7 +177,7 @@ test('a hand-over that was not stored is cancelled', () => {
   leader.slowDown();
   leader.ask({ type: 'handOver' });
   leader.refuse();
-  assert.is(leader.answer?.type, 'refused');
+  assert.is(leader.response?.type, 'refused');
   leader.pass(2_000);
   assert.is(leader.receive(1).length, 1);
 });

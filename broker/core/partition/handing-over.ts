@@ -41,7 +41,7 @@ export class HandOver extends PartitionPart {
   }
 
   /**
-   * Starts a planned leader change: logs the open leases, and answers with their number after the
+   * Starts a planned leader change: logs the open leases, and responds with their number after the
    * commit. A failed write cancels the change.
    */
   begin({ id, stop, change, max = limits.handedOverMax }: InputOf<'handOver'>): void {

@@ -53,7 +53,7 @@ export class Holding extends PartitionPart {
     this.#searches = new WeakMap();
   }
 
-  /** Ends all holds of a group, and answers with their number. */
+  /** Ends all holds of a group, and responds with their number. */
   resume({ id, group }: InputOf<'endHolds'>): void {
     const holds = this.#holdsOf(group);
     for (const hold of holds) {

@@ -33,7 +33,7 @@ export class InboxOperations extends PartitionPart {
   readonly #polls: { readonly id: number; readonly from: number; deadline: number }[] = [];
   /**
    * The offsets of recent messages, each with the MQTT sessions (inboxes) that got it. Used to
-   * answer long polls.
+   * respond to long polls.
    */
   #arrivals: { readonly offset: number; readonly inboxes: readonly Inbox[] }[] = [];
   #arrivalsFrom: number;
@@ -145,25 +145,25 @@ export class InboxOperations extends PartitionPart {
 
   poll({ id, from }: InputOf<'pollInboxes'>): void {
     if (from < this.#arrivalsFrom || from <= (this.#arrivals.at(-1)?.offset ?? -1)) {
-      this.#answer(id, from);
+      this.#respond(id, from);
     } else {
       this.#polls.push({ id, from, deadline: this.leader.now + pollMs });
     }
   }
 
   /**
-   * Answers the nodes' long polls if MQTT sessions have new messages, or if the polls have timed
-   * out.
+   * Responds to the nodes' long polls if MQTT sessions have new messages, or if the polls have
+   * timed out.
    */
   override tick(): void {
     while (this.#polls.length > 0 && (this.#hasNews || this.next <= this.leader.now)) {
       const { id, from } = this.#polls.shift()!;
-      this.#answer(id, from);
+      this.#respond(id, from);
     }
     this.#hasNews = false;
   }
 
-  #answer(id: number, from: number): void {
+  #respond(id: number, from: number): void {
     const { fold, log } = this.leader;
     const first = this.#arrivals.findLastIndex(({ offset }) => offset < from) + 1;
     const reached =

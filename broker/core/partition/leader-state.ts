@@ -221,9 +221,9 @@ export class LeaderState implements DispatchContext {
     this.#effects.push(test === undefined ? read : { ...read, test });
   }
 
-  endReceive(waiter: Waiter, answer: { grants: readonly Grant[]; neededBytes?: number }): void {
+  endReceive(waiter: Waiter, response: { grants: readonly Grant[]; neededBytes?: number }): void {
     this.waiterDeadlines.remove(waiter, waiter.deadline);
-    this.reply(waiter.id, { type: 'received', ...answer });
+    this.reply(waiter.id, { type: 'received', ...response });
   }
 
   backlogChanged(group: number): void {
@@ -485,7 +485,7 @@ export class LeaderState implements DispatchContext {
     }
   }
 
-  answerWhenCommitted(id: number, offset: number, count: () => number): void {
+  respondWhenCommitted(id: number, offset: number, count: () => number): void {
     this.afterCommit(id, offset, () => this.done(id, count()));
   }
 
@@ -508,7 +508,7 @@ export class LeaderState implements DispatchContext {
     this.#effects.push({ type: 'reply', id, value });
   }
 
-  /** Answers a request whose result is a count. */
+  /** Responds to a request whose result is a count. */
   done(id: number, count: number): void {
     this.reply(id, { type: 'done', count });
   }

@@ -7,13 +7,13 @@ const uniqueQueue = () => new OneQueueLeader({ dedupUntil: 'end', leaseMs: 600_0
 
 /** Sends a job that waits for 10 s, and for 25 s at most. Returns its offset. */
 function debounce(leader: OneQueueLeader, dedupId = 'a'): number {
-  const answer = leader.send({
+  const response = leader.send({
     dedupId,
     replace: 'own',
     dueAt: leader.now + 10_000,
     maxDelayMs: 25_000,
   });
-  return Object(answer).outcomes[0].offset;
+  return Object(response).outcomes[0].offset;
 }
 
 /** Sends the job once a second, and acks it when it is due. Returns the seconds at which it ran. */

@@ -93,8 +93,8 @@ function waitForJob(leader: OneQueueLeader): () => (string | null | undefined)[]
   const poll = { max: 1, waitMs: 20_000, leaseMs: undefined, consumer: 'c', user: 'u' };
   const id = leader.request({ type: 'receive', group: 1, ...poll });
   return () => {
-    const answer = leader.answers[id];
-    return answer?.type === 'received' ? idsOf(answer.grants) : [];
+    const response = leader.responses[id];
+    return response?.type === 'received' ? idsOf(response.grants) : [];
   };
 }
 

@@ -54,7 +54,7 @@ test('uncommitted messages count towards the limit until they are rolled back', 
   leader.send(...some(2));
   leader.send(...some(2));
   leader.store();
-  assert.equal(outcomesOf(leader.answer).slice(1), ['queue_full']);
+  assert.equal(outcomesOf(leader.response).slice(1), ['queue_full']);
   leader.settle(leader.receive(3), ack);
   leader.slowDown();
   leader.send(...some(3));
@@ -73,7 +73,7 @@ test('the oldest messages are dropped with one entry per batch, and no commit ex
   leader.store();
   assert.equal([live(leader), dropped(leader), drops(leader).length], [3, 7, 2]);
   assert.is(leader.group.stateOf(Number(first)), 'dropped');
-  const newest = outcomesOf(leader.answer).slice(-3);
+  const newest = outcomesOf(leader.response).slice(-3);
   assert.equal(offsetsOf(leader.receive(9)), newest);
 });
 

@@ -37,8 +37,8 @@ export interface Producer {
    */
   readonly fingerprint: number;
   /**
-   * The producer has final answers for all lower sequence numbers in this partition. Absent: it has
-   * one open request.
+   * The producer has final responses for all lower sequence numbers in this partition. Absent: it
+   * has one open request.
    */
   readonly decidedBelow?: number;
 }
@@ -76,7 +76,7 @@ export interface PublishMessage {
   readonly isBehind?: boolean;
 }
 
-/** A consumer's answer to a message, stored with its ack. */
+/** A consumer's response to a message, stored with its ack. */
 export interface MessageResult {
   readonly contentType: string;
   readonly payload: Uint8Array;

@@ -39,6 +39,6 @@ export abstract class PartitionPart extends CommitListener {
   /** Reacts to a change of `leader.doubtMs`. */
   doubtChanged(): void {}
 
-  /** Answers the part's open requests when leadership is lost. */
+  /** Responds to the part's open requests when leadership is lost. */
   stepDown(): void {}
 }

@@ -5,14 +5,14 @@ interface Pending {
   readonly offset: number;
   readonly committed: () => void;
   readonly aborted: (code: ErrorCode) => void;
-  readonly answer: PlainAnswer | undefined;
+  readonly response: PlainResponse | undefined;
 }
 
 /**
  * A reply that depends only on whether its entries commit. A node can still give it after it has
  * stepped down.
  */
-export interface PlainAnswer {
+export interface PlainResponse {
   readonly id: number;
   /** The offset of the first log entry whose commit the reply waits for. */
   readonly first: number;
@@ -41,19 +41,19 @@ export class PendingOperations {
     offset: number,
     committed: () => void,
     aborted: Pending['aborted'] = committed,
-    answer?: PlainAnswer,
+    response?: PlainResponse,
   ): void {
     const last = this.#head < this.#pending.length ? this.#pending.at(-1)!.offset : -1;
-    this.#pending.push({ offset: Math.max(offset, last), committed, aborted, answer });
+    this.#pending.push({ offset: Math.max(offset, last), committed, aborted, response });
   }
 
-  answer(answer: PlainAnswer): void {
-    const { id, last, committed, refused } = answer;
+  respond(response: PlainResponse): void {
+    const { id, last, committed, refused } = response;
     this.add(
       last,
       () => this.#reply(id, committed()),
       (code) => this.#reply(id, refused(code)),
-      answer,
+      response,
     );
   }
 
@@ -93,11 +93,11 @@ export class PendingOperations {
   stepDown(leaderEpoch: number): EffectOf<'undecided'>[] {
     const waiting = this.#pending.splice(0).slice(this.#head);
     const undecided: EffectOf<'undecided'>[] = [];
-    for (const { answer, aborted } of waiting) {
-      if (answer === undefined) {
+    for (const { response, aborted } of waiting) {
+      if (response === undefined) {
         aborted('outcome_unknown');
       } else {
-        undecided.push(undecidedEffect(answer, leaderEpoch));
+        undecided.push(undecidedEffect(response, leaderEpoch));
       }
     }
     this.#head = 0;
@@ -106,7 +106,7 @@ export class PendingOperations {
 }
 
 function undecidedEffect(
-  { id, first, last, committed, refused }: PlainAnswer,
+  { id, first, last, committed, refused }: PlainResponse,
   leaderEpoch: number,
 ) {
   return {

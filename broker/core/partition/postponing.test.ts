@@ -209,7 +209,7 @@ test('a postponed job keeps its dedup id, and can be replaced and deleted while 
   });
   leader.store();
   leader.pass(100);
-  assert.equal(leader.answers[deletion], { type: 'done', count: 1 });
+  assert.equal(leader.responses[deletion], { type: 'done', count: 1 });
   assert.equal([work(leader), leader.group.live], [['other'], 0]);
 });
 
@@ -249,7 +249,7 @@ test('two deletions of the same message delete it once, also before the first is
   leader.store();
 
   assert.equal(
-    requests.map((id) => leader.answers[id]),
+    requests.map((id) => leader.responses[id]),
     [1, 0].map((count) => ({ type: 'done', count })),
   );
   assert.equal([leader.group.live, leader.group.miscountedAt], [0, 0]);

@@ -59,20 +59,20 @@ class RunningRule {
  * Postpones the messages that match a group's rule, so that the others go first.
  *
  * The problem. A flood must get out of the others' way, and still use every worker that they leave
- * idle. The simple answer gives each match a due time, at a rate. But a time that is handed out
+ * idle. The simple solution gives each match a due time, at a rate. But a time that is handed out
  * beforehand knows nothing of what happens later: workers idle beside the flood, and after a pause
- * all missed turns come at once.
+ * all missed slots come at once.
  *
  * So a rule has conditions, which are checked when a message is leased. A match passes three steps:
  *
  *     ready ──test──▶ postponed ──next in turn──▶ staged ──conditions met───▶ leased
  *                         └───────────┴──── overdue ────▶ ready
  *
- * 1. The test. The core cannot search a payload in short turns, so it asks the runtime to test the
- *    messages that it reads. Delivery tests each message that it is about to lease, and so no match
- *    gets through. A sweep runs ahead in large batches, so that the counts are true and delivery
- *    seldom meets a match. Neither stores its position: a new leader sweeps again.
- * 2. Staging (`staging.ts`). A postponed message is a scheduled one with a mark, and only an entry
+ * 1. The test. The core cannot search a payload in short time slices, so it asks the runtime to
+ *    test the messages that it reads. Delivery tests each message that it is about to lease, and so
+ *    no match gets through. A sweep runs ahead in large batches, so that the counts are true and
+ *    delivery seldom meets a match. Neither stores its position: a new leader sweeps again.
+ * 2. Staging (`staging.ts`). A postponed message is a scheduled one with a flag, and only an entry
  *    can bring it back. No receive should wait for that, so the next few hundred are staged.
  * 3. The gate (`dispatch/staged-gate.ts`) lets a staged message through if the conditions are met.
  *

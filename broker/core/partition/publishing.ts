@@ -96,7 +96,7 @@ const storageRetryMs = 1_000;
 const dedupSweepMs = 5_000;
 
 /**
- * Handles publish requests: detects duplicates, checks limits, appends, and answers for each
+ * Handles publish requests: detects duplicates, checks limits, appends, and responds for each
  * message after the commit.
  */
 export class Publishing extends PartitionPart {
@@ -265,7 +265,7 @@ export class Publishing extends PartitionPart {
     }
 
     const needsIds = messages.some(({ message }) => message.dedupId || message.replaces);
-    // While the partition takes no entries, the answer is a refusal in any case.
+    // While the partition takes no entries, the response is a refusal in any case.
     if (!needsIds || this.#refusalForNow() !== undefined) {
       return true;
     }
@@ -336,12 +336,12 @@ export class Publishing extends PartitionPart {
     const unconfirmed = new Set<PublishOutcome>();
     const outcomes = this.#appendAll(messages, producer, unconfirmed);
 
-    // A deposed leader may not know that a message has ended. Its answer "duplicate" would lose the
-    // new job.
+    // A deposed leader may not know that a message has ended. Its response "duplicate" would lose
+    // the new job.
     if (unconfirmed.size > 0 && this.leader.log.logEnd === start) {
       this.leader.append({ leaderConfirmed: {} });
     }
-    this.#answer(id, outcomes, unconfirmed);
+    this.#respond(id, outcomes, unconfirmed);
 
     if (producer?.decidedBelow === undefined || messages.length === 0) {
       return;
@@ -386,7 +386,7 @@ export class Publishing extends PartitionPart {
       }
 
       // The dedup id is checked before a stale sequence is refused: the first try may have been
-      // answered as a duplicate. But a send must not overtake a refused replacement of its id.
+      // reported as a duplicate. But a send must not overtake a refused replacement of its id.
       const wouldOvertake = 'refused' in verdict && refusedIds.has(idInStream(item));
       const mayBeDuplicate = isPlainWithId(item) && !wouldOvertake;
       const duplicate = mayBeDuplicate && this.#asDuplicate(item, unconfirmed);
@@ -435,7 +435,7 @@ export class Publishing extends PartitionPart {
     return this.unique.decide(item);
   }
 
-  /** The answer to a message whose dedup id is in use. Undefined if the id is free. */
+  /** The response to a message whose dedup id is in use. Undefined if the id is free. */
   #asDuplicate(item: PublishMessage, unconfirmed: Set<PublishOutcome>): PublishOutcome | undefined {
     const queue = this.unique.queueOf(item.message);
     const { earliest } = this.leader;
@@ -508,7 +508,7 @@ export class Publishing extends PartitionPart {
   }
 
   /** Replies to a publish request as soon as all its messages are committed. */
-  #answer(
+  #respond(
     id: number,
     outcomes: readonly PublishOutcome[],
     unconfirmed: ReadonlySet<PublishOutcome>,
@@ -534,7 +534,7 @@ export class Publishing extends PartitionPart {
 
     const isOpen = (outcome: PublishOutcome) =>
       unconfirmed.has(outcome) || ('offset' in outcome && outcome.offset >= log.highWatermark);
-    this.leader.pending.answer({
+    this.leader.pending.respond({
       id,
       first,
       last,

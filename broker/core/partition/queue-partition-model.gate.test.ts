@@ -276,7 +276,7 @@ class Rig {
     this.#send(stream, items, producer, isDelayed, ttlMs);
   }
 
-  /** Repeats an earlier send, whether or not it was answered. */
+  /** Repeats an earlier send, whether or not it got a response. */
   #repeat(pick: number): void {
     const sent = this.#sent[pick % Math.max(1, this.#sent.length)];
     if (sent) {
@@ -326,7 +326,7 @@ class Rig {
     waitMs: number,
     then?: (grants: readonly Grant[]) => void,
   ): void {
-    const id = this.#leader.answers.length;
+    const id = this.#leader.responses.length;
     const input = {
       type: 'receive',
       group,

@@ -39,11 +39,11 @@ test('after a step-down, replies reflect whether the entries were committed, los
     const grants = leader.receive(1);
     leader.slowDown();
     leader.send({}, {});
-    const sent = leader.answers.length - 1;
+    const sent = leader.responses.length - 1;
     leader.settle(grants, ack);
     leader.failOver(kept);
-    assert.equal(saidBy(leader.answers[sent]), sends);
-    assert.equal(saidBy(leader.answer), acks);
+    assert.equal(saidBy(leader.responses[sent]), sends);
+    assert.equal(saidBy(leader.response), acks);
     assert.equal(
       [leader.group.accepted, leader.group.acked],
       [1 + Math.min(kept, 2), kept === 3 ? 1 : 0],
@@ -56,7 +56,7 @@ test('outcomes decided before a step-down stay valid when other entries are lost
   const [first, second, third] = leader.lease(3);
   leader.slowDown();
   leader.send({});
-  assert.equal(saidBy(leader.answer), ['queue_full']);
+  assert.equal(saidBy(leader.response), ['queue_full']);
   const items = [
     { claim: first!.lease, action: ack },
     { claim: second!.lease, action: extend },
@@ -65,7 +65,7 @@ test('outcomes decided before a step-down stay valid when other entries are lost
   ];
   leader.ask({ type: 'settle', group: leader.group.id, items, by: 'u' });
   leader.failOver();
-  assert.equal(saidBy(leader.answer), [
+  assert.equal(saidBy(leader.response), [
     'partition_unavailable',
     'extended',
     'released',
@@ -90,7 +90,7 @@ test('at a step-down, a request that appended nothing is told to try another lea
   leader.lease(1);
   leader.ask({ type: 'receive', group: leader.group.id, ...waiting });
   leader.failOver();
-  assert.equal(saidBy(leader.answer), ['partition_unavailable']);
+  assert.equal(saidBy(leader.response), ['partition_unavailable']);
 });
 
 test('an operation that waits for its turn behind another one has changed nothing', () => {
@@ -100,7 +100,7 @@ test('an operation that waits for its turn behind another one has changed nothin
   leader.ask({ type: 'purge', group: leader.group.id, scope: 'all', by: 'u' });
   leader.redrive();
   leader.failOver();
-  assert.equal(leader.answers.slice(-2).flatMap(saidBy), [
+  assert.equal(leader.responses.slice(-2).flatMap(saidBy), [
     'outcome_unknown',
     'partition_unavailable',
   ]);
@@ -110,12 +110,12 @@ test('an operation that waits for its turn behind another one has changed nothin
 test('a consumer waits for a group that is not defined yet, but not for a removed one', () => {
   const leader = new OneQueueLeader();
   const early = { type: 'receive', group: 7, ...waiting } as const;
-  const asked = leader.answers.length;
+  const asked = leader.responses.length;
   leader.ask(early);
   leader.ask({ ...early, waitMs: 500 });
   assert.equal(saidBy(leader.ask({ ...early, waitMs: 0 })), ['queue_not_found']);
   leader.pass(600);
-  assert.equal(leader.answers.slice(asked, asked + 2).flatMap(saidBy), ['nothing', 'received']);
+  assert.equal(leader.responses.slice(asked, asked + 2).flatMap(saidBy), ['nothing', 'received']);
   const definition = { ...leader.group.definition, id: 7, catalogOffset: 7 };
   leader.ask(applyOne({ type: 'define', definition }));
   leader.ask({
@@ -123,7 +123,7 @@ test('a consumer waits for a group that is not defined yet, but not for a remove
     messages: [{ message: { stream: 7 }, sequence: 0 }],
     producer: undefined,
   });
-  assert.equal(saidBy(leader.answers[asked]), ['received']);
+  assert.equal(saidBy(leader.responses[asked]), ['received']);
   assert.is(leader.leased.length, 1);
   assert.equal(saidBy(leader.ask({ ...early, group: 6 })), ['queue_not_found']);
 });
@@ -170,7 +170,7 @@ const deeds: readonly Deed[] = [
   (leader) => leader.store(),
 ];
 
-test('a step-down answers every request once, and refuses none that is in the log', () => {
+test('a step-down responds to every request once, and refuses none that is in the log', () => {
   const limited = { maxLength: 6, dropOldest: true };
   const options = fc.constantFrom({}, limited);
   fc.assert(
@@ -185,7 +185,7 @@ test('a step-down answers every request once, and refuses none that is in the lo
         }
         const before = leader.group.accepted;
         leader.failOver(kept);
-        for (const value of leader.answers) {
+        for (const value of leader.responses) {
           assert.is.not(value, undefined);
         }
         assert.ok(leader.group.accepted >= before, 'what was committed stays');

@@ -220,7 +220,7 @@ export class QueuePartition {
   }
 
   /**
-   * Answers all open requests when leadership is lost. This state machine must not be used
+   * Responds to all open requests when leadership is lost. This state machine must not be used
    * afterwards. Requests that appended entries may still commit, and get `undecided` or
    * `outcome_unknown`. The others get `partition_unavailable`.
    */
@@ -329,7 +329,7 @@ export class QueuePartition {
     dropMoved: (input) => this.#parts.operations.operate(input),
     movedAgain: ({ id }) => {
       const offset = this.#leader.append({ movedAgain: {} });
-      this.#leader.answerWhenCommitted(id, offset, () => 0);
+      this.#leader.respondWhenCommitted(id, offset, () => 0);
     },
     recordIncidents: (input) => this.#parts.recording.record(input),
     seek: (input) => this.#parts.operations.operate(input),
@@ -444,7 +444,7 @@ export class QueuePartition {
     }
 
     this.#leader.pending.commit(this.#leader.log.highWatermark);
-    this.#parts.inboxes.tick(); // Answers the long polls that this commit has news for.
+    this.#parts.inboxes.tick(); // Responds to the long polls that this commit has news for.
 
     this.#continue();
     for (const part of this.#backgroundParts) {

@@ -64,7 +64,7 @@ export class Receiving extends PartitionPart {
     dispatcher.rooms.add(waiter);
     pump(this.leader, dispatcher);
 
-    // A request without a wait is answered at once, unless a read is running for it.
+    // A request without a wait gets a response at once, unless a read is running for it.
     if (input.waitMs === 0 && !this.#mayDeliverSoon(dispatcher)) {
       dismiss(this.leader, dispatcher, waiter);
     }
@@ -153,8 +153,8 @@ export class Receiving extends PartitionPart {
   }
 
   /**
-   * Serves the consumers that a rate limit kept waiting, and sends an empty answer to long polls that
-   * timed out.
+   * Serves the consumers that a rate limit kept waiting, and sends an empty response to long polls
+   * that timed out.
    */
   override tick(): void {
     const { rateLimits, dispatchers, now } = this.leader;
@@ -185,8 +185,8 @@ export class Receiving extends PartitionPart {
 }
 
 /**
- * Whether a rule of postponement has extended a wait for too long. A consumer always gets the result
- * of one read, or a node whose reads are slow would answer every receive with nothing.
+ * Whether a rule of postponement has extended a wait for too long. A consumer always gets the
+ * result of one read, or a node whose reads are slow would respond to every receive with nothing.
  */
 function isStuckBehindMatches(
   { deadline }: Waiter,

@@ -16,7 +16,7 @@ export class Recording extends PartitionPart {
     this.#publishing = publishing;
   }
 
-  /** Answers with the number of changes that were stored. */
+  /** Responds with the number of changes that were stored. */
   record({ id, changes: wanted }: InputOf<'recordIncidents'>): void {
     const { leader } = this;
     const changes = this.#mayWrite() ? wanted.filter((change) => this.#isAllowed(change)) : [];
@@ -30,7 +30,7 @@ export class Recording extends PartitionPart {
     leader.pending.add(offset, () => {
       this.#isWriting = false;
     });
-    leader.answerWhenCommitted(id, offset, () => changes.length);
+    leader.respondWhenCommitted(id, offset, () => changes.length);
   }
 
   #mayWrite(): boolean {

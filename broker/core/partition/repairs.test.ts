@@ -52,10 +52,10 @@ for (const [how, repair] of Object.entries(repairs)) {
     const { leader, dead } = withDeadJob();
     leader.slowDown();
     leader.send(job);
-    const send = leader.answers.length - 1;
+    const send = leader.responses.length - 1;
     repair(leader, dead);
     leader.store();
-    assert.equal([cancelAs(leader, 'ann'), leader.group.live], [[told(leader.answers[send])], 1]);
+    assert.equal([cancelAs(leader, 'ann'), leader.group.live], [[told(leader.responses[send])], 1]);
   });
 
   test(`a send is a duplicate of a ${how} job whose entry is uncommitted, and is stored if that entry is lost`, () => {
@@ -69,14 +69,14 @@ for (const [how, repair] of Object.entries(repairs)) {
       } else {
         leader.store();
       }
-      assert.is(told(leader.answer), isLost ? 'storage_full' : 'duplicate');
+      assert.is(told(leader.response), isLost ? 'storage_full' : 'duplicate');
       leader.pass(1_100);
       assert.is(told(leader.send(job)) === 'duplicate', !isLost);
     }
   });
 }
 
-test('of several dead letters with one id, the newest gets it, and the answer counts the others', () => {
+test('of several dead letters with one id, the newest gets it, and the response counts the others', () => {
   const { leader } = withDeadJob();
   const newest = told(leader.send(job));
   leader.reject(leader.receive(1));
@@ -90,12 +90,12 @@ test('below feature level 8, a redrive gives no id back', () => {
   assert.equal(cancelAs(leader, 'ann'), []);
 });
 
-test('a redrive that reads its ids is answered when the leader steps down', () => {
+test('a redrive that reads its ids gets a response when the leader steps down', () => {
   const { leader } = withDeadJob();
   leader.slowReads();
   leader.redrive();
   leader.failOver();
-  assert.equal(leader.answer, { type: 'refused', refused: 'partition_unavailable' });
+  assert.equal(leader.response, { type: 'refused', refused: 'partition_unavailable' });
 });
 
 test('a correction in a full queue drops no other message, and is refused if it needs more room', () => {
@@ -122,7 +122,7 @@ test('a message is corrected once, and not while it is leased', () => {
   leader.correct(waiting);
   leader.store();
   assert.equal(
-    [told(leader.answer), told(leader.correct(leased!)), leader.group.live],
+    [told(leader.response), told(leader.correct(leased!)), leader.group.live],
     ['message_gone', 'message_gone', 2],
   );
 });

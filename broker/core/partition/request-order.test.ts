@@ -5,7 +5,7 @@ import { OneQueueLeader } from './test/one-queue-leader.ts';
 
 /**
  * Sends a request whose messages have these sequence numbers. Returns a function that describes its
- * answer so far.
+ * response so far.
  */
 function send(
   leader: OneQueueLeader,
@@ -21,11 +21,11 @@ function send(
   const producer = { id: 'p', oneShot: false, fingerprint: 0, decidedBelow };
   const id = leader.request({ type: 'publish', messages, producer });
   return () => {
-    const answer = leader.answers[id];
-    if (answer?.type !== 'published') {
-      return answer?.type === 'refused' ? answer.refused : 'open';
+    const response = leader.responses[id];
+    if (response?.type !== 'published') {
+      return response?.type === 'refused' ? response.refused : 'open';
     }
-    return answer.outcomes
+    return response.outcomes
       .map((one) => ('refused' in one ? one.refused : one.duplicate ? 'duplicate' : 'new'))
       .join();
   };
@@ -69,11 +69,11 @@ test('an early request waits no longer and no shorter when the clock is set', ()
 
 test('a producer cannot have more than eight open requests', () => {
   const leader = new OneQueueLeader();
-  const answers = Array.from({ length: limits.openRequestsMax }, (_, index) =>
+  const responses = Array.from({ length: limits.openRequestsMax }, (_, index) =>
     send(leader, [index + 1]),
   );
   assert.equal(
-    answers.map((answer) => answer()),
+    responses.map((response) => response()),
     [...Array(7).fill('open'), 'sequence_early'],
   );
 });

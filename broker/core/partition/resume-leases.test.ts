@@ -26,8 +26,8 @@ function late(
   return outcomesOf(leader.ask({ type: 'settle', group: 1, items, by: 'u', late: true }));
 }
 
-const settlements = ({ answers }: OneQueueLeader) =>
-  answers.filter((one) => one?.type === 'settled').map(outcomesOf);
+const settlements = ({ responses }: OneQueueLeader) =>
+  responses.filter((one) => one?.type === 'settled').map(outcomesOf);
 
 /** Leases a message and lets its lease run out. */
 function expired(options: ConstructorParameters<typeof OneQueueLeader>[0] = {}) {
@@ -157,7 +157,7 @@ test('a late ack that a full disk refused can be repeated', () => {
   leader.slowDown();
   late(leader, grants);
   leader.refuse();
-  assert.is(outcomesOf(leader.answer), 'storage_full');
+  assert.is(outcomesOf(leader.response), 'storage_full');
   assert.is(late(leader, grants), 'acked');
 });
 

@@ -54,7 +54,7 @@ test('a retry skips a message that is becoming due, and waits for a purge', () =
   leader.ask({ type: 'purge', group: 1, scope: 'all', by: 'ann' });
   retry(leader);
   leader.store();
-  assert.equal([leader.answer, leader.group.retrying.count], [{ type: 'done', count: 0 }, 0]);
+  assert.equal([leader.response, leader.group.retrying.count], [{ type: 'done', count: 0 }, 0]);
 });
 
 test('after a retry that was not stored, the messages are due at their old time', () => {

@@ -74,7 +74,7 @@ export class RuleChanges {
       by,
       until: Math.ceil(leader.now + forMs),
     });
-    leader.answerWhenCommitted(id, last, () => 0);
+    leader.respondWhenCommitted(id, last, () => 0);
   }
 
   /**

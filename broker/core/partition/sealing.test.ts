@@ -16,10 +16,10 @@ test('a sealed queue refuses messages, even before the seal is stored', () => {
   const leader = new OneQueueLeader();
   leader.slowDown();
   leader.ask(seal());
-  assert.is(leader.answer, undefined, 'it waits for the store');
+  assert.is(leader.response, undefined, 'it waits for the store');
   assert.is(saidBy(leader.send({})), 'partition_unavailable');
   leader.store();
-  assert.is(saidBy(leader.answers.at(-2)), 'done');
+  assert.is(saidBy(leader.responses.at(-2)), 'done');
   assert.is(saidBy(leader.send({})), 'partition_unavailable');
   assert.is(leader.group.accepted, 0);
 });
@@ -29,7 +29,7 @@ test('a seal that was not stored has no effect', () => {
   leader.slowDown();
   leader.ask(seal());
   leader.refuse();
-  assert.is(saidBy(leader.answer), 'storage_full');
+  assert.is(saidBy(leader.response), 'storage_full');
   leader.pass(2_000);
   assert.ok(isTaken(leader.send({})));
   assert.is(leader.group.accepted, 1);
@@ -64,7 +64,7 @@ test('concurrent deletions share one seal', () => {
   leader.ask(seal());
   leader.ask(seal());
   leader.store();
-  assert.equal(leader.answers.slice(-2).map(saidBy), ['done', 'done']);
+  assert.equal(leader.responses.slice(-2).map(saidBy), ['done', 'done']);
   assert.is(saidBy(leader.ask(seal())), 'done');
   assert.is(sealsIn(leader).length, 1);
 });

@@ -90,14 +90,14 @@ class SeekingLeader extends TestLeader {
       consumer: 'c',
       user: 'u',
     });
-    const value = this.answer;
+    const value = this.response;
     return value?.type === 'received' ? value.grants : [];
   }
 
   settle(grants: readonly Grant[], action: SettleAction): ReplyValue | undefined {
     const items = grants.map(({ lease }) => ({ claim: lease, action }));
     this.request({ type: 'settle', group, items, by: 'u' });
-    return this.answer;
+    return this.response;
   }
 
   seek(from: number, time = 0): number {
@@ -139,7 +139,7 @@ test('a seek to the end skips all messages, including leased ones', () => {
   const leader = withMessages(4);
   const leased = leader.receive(1);
   const id = leader.seek(latest);
-  assert.equal(leader.answers[id], { type: 'sought', dropped: 4, again: 0, seeking: false });
+  assert.equal(leader.responses[id], { type: 'sought', dropped: 4, again: 0, seeking: false });
   assert.equal(counts(leader), { accepted: 4, live: 0, acked: 0, skipped: 4, dead: 0 });
   assert.equal(leader.settle(leased, ack), {
     type: 'settled',
@@ -155,7 +155,7 @@ test('a forward seek skips earlier messages, including returned and scheduled on
   leader.settle(leader.receive(2), { kind: 'nack', delayMs: 0, error: '' });
   leader.settle(leader.receive(1), { kind: 'nack', delayMs: 50_000, error: '' });
   const id = leader.seek(last!);
-  assert.equal(leader.answers[id], { type: 'sought', dropped: 4, again: 0, seeking: false });
+  assert.equal(leader.responses[id], { type: 'sought', dropped: 4, again: 0, seeking: false });
   assert.equal(
     [leader.group.stateOf(first!), leader.group.stateOf(second!)],
     ['dropped', 'dropped'],
@@ -169,7 +169,7 @@ test('a backward seek redelivers ended messages first, in order, and counts them
   const [before, ...own] = leader.published.map(({ offset }) => offset);
   const id = leader.seek(0);
   // The first message predates the subscription. The seek adds it.
-  assert.equal(leader.answers[id], { type: 'sought', dropped: 0, again: 4, seeking: false });
+  assert.equal(leader.responses[id], { type: 'sought', dropped: 0, again: 4, seeking: false });
   assert.equal(counts(leader), { accepted: 9, live: 6, acked: 3, skipped: 0, dead: 0 });
   const grants = leader.receive(4);
   assert.equal(offsetsOf(grants), [before, ...own.slice(0, 3)]);
@@ -187,7 +187,7 @@ test('a seek can go to a time, and leaves dead letters alone', () => {
   leader.publish();
   leader.settle(leader.receive(1), ack);
   const id = leader.seek(0, leader.now);
-  assert.equal(leader.answers[id], { type: 'sought', dropped: 0, again: 1, seeking: false });
+  assert.equal(leader.responses[id], { type: 'sought', dropped: 0, again: 1, seeking: false });
   assert.equal(counts(leader), { accepted: 5, live: 2, acked: 2, skipped: 0, dead: 1 });
   leader.seek(0);
   assert.equal(counts(leader).dead, 1);
@@ -205,7 +205,7 @@ test('a second seek is refused while one runs, and a restart goes on with the fi
   assert.ok(leader.group.seek);
   assert.equal(leader.groupOfCheckpoint.seek, leader.group.seek);
   const second = leader.seek(latest);
-  assert.equal(leader.answers[second], { type: 'refused', refused: 'seek_in_progress' });
+  assert.equal(leader.responses[second], { type: 'refused', refused: 'seek_in_progress' });
   leader.restart();
   leader.speedUp();
   assert.is(leader.group.seek, undefined);
@@ -221,13 +221,13 @@ test('a redrive is refused during a seek', () => {
   const early = redrive();
   leader.storeOne();
   assert.ok(leader.group.seek);
-  assert.equal(leader.answers[early], { type: 'refused', refused: 'seek_in_progress' });
+  assert.equal(leader.responses[early], { type: 'refused', refused: 'seek_in_progress' });
   const later = redrive();
-  assert.equal(leader.answers[later], { type: 'refused', refused: 'seek_in_progress' });
+  assert.equal(leader.responses[later], { type: 'refused', refused: 'seek_in_progress' });
   leader.speedUp();
   assert.is(leader.group.seek, undefined);
   const last = redrive();
-  assert.equal(leader.answers[last], { type: 'done', count: 1 });
+  assert.equal(leader.responses[last], { type: 'done', count: 1 });
   assert.equal(counts(leader).dead, 0);
   assert.is(leader.receive(9).length, 4);
 });
@@ -327,7 +327,7 @@ test('a seek does not count messages that the fill had left out', () => {
     time: 0,
     by: 'u',
   });
-  assert.equal(leader.answer, { type: 'sought', dropped: 3, again: 0, seeking: false });
+  assert.equal(leader.response, { type: 'sought', dropped: 3, again: 0, seeking: false });
 });
 
 test('a publish during a seek hides no message from before the subscription', () => {
@@ -382,7 +382,7 @@ test('a purge ends a seek', () => {
   assert.is(leader.group.live, 0);
 });
 
-test('a purged seek is answered, even if another seek begins during its read', () => {
+test('a purged seek gets a response, even if another seek begins during its read', () => {
   const leader = withMessages(6);
   leader.slowDown();
   const first = leader.seek(0);
@@ -392,10 +392,10 @@ test('a purged seek is answered, even if another seek begins during its read', (
   leader.storeOne();
   leader.speedUp();
   const ended = { type: 'sought', dropped: 0, again: 0, seeking: false };
-  assert.equal([leader.answers[first], leader.answers[second]], [ended, ended]);
+  assert.equal([leader.responses[first], leader.responses[second]], [ended, ended]);
 });
 
-test('a seek whose slice was not stored is answered when a purge ends it', () => {
+test('a seek whose slice was not stored gets a response when a purge ends it', () => {
   const leader = withMessages(6);
   leader.slowDown();
   const waits = leader.seek(0);
@@ -405,7 +405,7 @@ test('a seek whose slice was not stored is answered when a purge ends it', () =>
   leader.request({ type: 'purge', group, scope: 'waiting', by: 'u' });
   leader.speedUp();
   leader.tick(2_000);
-  assert.equal(leader.answers[waits], { type: 'sought', dropped: 0, again: 0, seeking: false });
+  assert.equal(leader.responses[waits], { type: 'sought', dropped: 0, again: 0, seeking: false });
 });
 
 const step = fc.oneof(

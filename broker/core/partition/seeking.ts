@@ -43,7 +43,7 @@ interface Slice {
  */
 export class Seeking extends PartitionPart {
   /**
-   * The unanswered seek request of each subscription, with the numbers of messages skipped and
+   * The pending seek request of each subscription, with the numbers of messages skipped and
    * requeued so far.
    */
   readonly #asked = new Map<number, { readonly id: number; dropped: number; again: number }>();
@@ -63,7 +63,7 @@ export class Seeking extends PartitionPart {
   /** Subscriptions whose seek waits for consumers or for another operation. */
   readonly #waiting = new Set<number>();
 
-  /** Resumes all unfinished seeks, and answers requests whose seek has ended meanwhile. */
+  /** Resumes all unfinished seeks, and responds to requests whose seek has ended meanwhile. */
   override restore(): void {
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const group of this.leader.fold.seeking) {
@@ -87,12 +87,12 @@ export class Seeking extends PartitionPart {
   }
 
   /**
-   * Answers open seek requests as unfinished when leadership is lost. The next leader continues the
-   * seeks.
+   * Responds to open seek requests with "unfinished" when leadership is lost. The next leader
+   * continues the seeks.
    */
-  answerUnfinished(): void {
+  respondUnfinished(): void {
     for (const group of [...this.#asked.keys()]) {
-      this.#answer(group, true);
+      this.#respond(group, true);
     }
   }
 
@@ -114,9 +114,9 @@ export class Seeking extends PartitionPart {
       this.leader.refuse(id, 'seek_in_progress');
       return;
     }
-    // A purge may have ended the previous seek during a read. Its request is answered now, before
-    // it is overwritten.
-    this.#answer(groupId, false);
+    // A purge may have ended the previous seek during a read. Its request gets its response now,
+    // before it is overwritten.
+    this.#respond(groupId, false);
     const at = this.leader.log.logEnd;
     const seekBegun = { group: groupId, from: Math.min(from, at), time, by };
     const offset = this.leader.append({ seekBegun });
@@ -137,7 +137,7 @@ export class Seeking extends PartitionPart {
       return;
     }
     if (group?.seek === undefined) {
-      this.#answer(id, false);
+      this.#respond(id, false);
       return;
     }
     if (this.leader.locks.isLocked(id)) {
@@ -146,7 +146,7 @@ export class Seeking extends PartitionPart {
     }
     if (isSeekStalled(group)) {
       this.#waiting.add(id);
-      this.#answer(id, true);
+      this.#respond(id, true);
       return;
     }
 
@@ -299,7 +299,7 @@ export class Seeking extends PartitionPart {
     this.resume(group.id);
   }
 
-  #answer(id: number, seeking: boolean): void {
+  #respond(id: number, seeking: boolean): void {
     const asked = this.#asked.get(id);
     if (asked === undefined) {
       return;

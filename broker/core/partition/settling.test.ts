@@ -50,9 +50,9 @@ test('a holder who lost the right does not get the released message through a wa
     });
   const calls = [wait('u'), wait('other')];
   leader.tell({ type: 'endLeases', group: 1, user: 'u' });
-  const answers = calls.map((id) => leader.answers[id]);
+  const responses = calls.map((id) => leader.responses[id]);
   assert.equal(
-    answers.map((answer) => answer?.type === 'received' && answer.grants.length),
+    responses.map((response) => response?.type === 'received' && response.grants.length),
     [0, 1],
   );
 });

@@ -112,12 +112,12 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
     outcomes.map((one, index) =>
       'refused' in one || needsNoEntry(items[index]!) ? one : { refused: code },
     );
-  // Waiting answers would pile up, one for each retry. The entries count when the store is back.
+  // Waiting responses would pile up, one for each retry. The entries count when the store is back.
   if (input.isStoreAway) {
     leader.reply(id, { type: 'settled', outcomes: refused('outcome_unknown') });
     return;
   }
-  leader.pending.answer({
+  leader.pending.respond({
     id,
     first,
     last,
@@ -321,16 +321,21 @@ export function takeBack(
     if (leader.liveGroup(groupId) === undefined) {
       leader.refuse(id, 'queue_not_found');
     } else {
-      answerTakeBack(leader, id, group, lease);
+      respondToTakeBack(leader, id, group, lease);
     }
   });
 }
 
 /**
- * Answers a committed take-back with the state of its message, after any entry that ends the
+ * Responds to a committed take-back with the state of its message, after any entry that ends the
  * message at once.
  */
-function answerTakeBack(leader: LeaderState, id: number, group: DeliveryGroup, lease: Lease): void {
+function respondToTakeBack(
+  leader: LeaderState,
+  id: number,
+  group: DeliveryGroup,
+  lease: Lease,
+): void {
   const { offset, consumer, attempt, publishedAt = leader.now } = lease;
   const dispatcher = leader.dispatcherOf(group);
   const isFree =
@@ -341,22 +346,22 @@ function answerTakeBack(leader: LeaderState, id: number, group: DeliveryGroup, l
     leader.expire(dispatcher, [{ offset, from: offset, size: lease.size, isReturned: true }]);
   }
 
-  const answer = () =>
+  const respond = () =>
     leader.reply(id, { type: 'takenBack', consumer, attempt, ...stateAfterFailure(group, offset) });
-  const answerAfterEnd = () => {
+  const respondAfterEnd = () => {
     if (dispatcher.ending.has(offset)) {
-      leader.afterCommit(id, leader.log.logEnd - 1, answer);
+      leader.afterCommit(id, leader.log.logEnd - 1, respond);
     } else {
-      answer();
+      respond();
     }
   };
 
   // A queue that is over its limit drops messages only after this step, and perhaps this one.
   if (leader.limited.get(group.id)?.isOver) {
     const entryOffset = leader.append({ leaderConfirmed: {} });
-    leader.afterCommit(id, entryOffset, answerAfterEnd);
+    leader.afterCommit(id, entryOffset, respondAfterEnd);
   } else {
-    answerAfterEnd();
+    respondAfterEnd();
   }
 }
 

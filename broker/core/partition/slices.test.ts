@@ -48,16 +48,16 @@ const works: readonly Work[] = [
     prepare: (leader) => leader.send(...many({ dueAt: leader.now + 90_000 })),
     begin: purge,
     movedBy: ({ settled }) => settled?.count,
-    isDone: ({ group, answer }) =>
-      group.live === 0 && answer?.type === 'done' && answer.count === count,
+    isDone: ({ group, response }) =>
+      group.live === 0 && response?.type === 'done' && response.count === count,
   },
   {
     what: 'dead letters that are redriven',
     prepare: (leader) => leader.reject(leader.lease(count)),
     begin: (leader) => leader.redrive(),
     movedBy: ({ redriven }) => redriven?.offsets?.length,
-    isDone: ({ group, answer }) =>
-      group.returned.count === count && answer?.type === 'done' && answer.count === count,
+    isDone: ({ group, response }) =>
+      group.returned.count === count && response?.type === 'done' && response.count === count,
   },
 ];
 

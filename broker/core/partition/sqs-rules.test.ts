@@ -115,7 +115,7 @@ test('the ack of an ended lease waits for an uncommitted nack', () => {
   leader.settle(grants, nack);
   assert.is(ackEnded(leader, grants[0]!), undefined);
   leader.store();
-  assert.equal([leader.answer, leader.group.acked], [{ type: 'done', count: 1 }, 1]);
+  assert.equal([leader.response, leader.group.acked], [{ type: 'done', count: 1 }, 1]);
 });
 
 test('an ended lease acks no letter that an earlier leader may have copied', () => {

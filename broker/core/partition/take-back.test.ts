@@ -129,7 +129,7 @@ test('a take-back of an expired message appends nothing after the deletion of it
   });
   leader.request(applyOne({ type: 'remove', group: 1, catalogOffset: 2, by: 'ann' }));
   leader.store();
-  assert.equal(leader.answers[request], { type: 'refused', refused: 'queue_not_found' });
+  assert.equal(leader.responses[request], { type: 'refused', refused: 'queue_not_found' });
   leader.restart();
 });
 

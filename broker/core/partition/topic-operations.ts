@@ -96,7 +96,7 @@ export class TopicOperations extends PartitionPart {
     if (below <= topic.trimmed && !clearsRetained) {
       this.leader.done(id, 0);
     } else {
-      this.leader.answerWhenCommitted(
+      this.leader.respondWhenCommitted(
         id,
         this.#append(topic.id, below, by, clearsRetained),
         () => count,

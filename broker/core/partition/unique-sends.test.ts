@@ -189,12 +189,12 @@ test('a job keeps its id if the time to live was raised before the next send', (
   assert.equal(told(leader.send(plain)), [`duplicate of ${first}`]);
 });
 
-test('a cancel is answered while replacements keep coming, and drops the job that was sent before it', () => {
+test('a cancel gets a response while replacements keep coming, and drops the job that was sent before it', () => {
   const leader = uniqueQueue();
   leader.send(plain);
   leader.slowDown();
   leader.send(replacing);
-  const before = leader.answers.length - 1;
+  const before = leader.responses.length - 1;
   const cancel = leader.request({
     type: 'cancel',
     group: 1,
@@ -207,8 +207,8 @@ test('a cancel is answered while replacements keep coming, and drops the job tha
     leader.storeOne();
     leader.slowDown();
   }
-  const jobs = told(leader.answers[before]).map((offset) => ({ offset, wasLeased: false }));
-  assert.equal(leader.answers[cancel], { type: 'cancelled', jobs });
+  const jobs = told(leader.responses[before]).map((offset) => ({ offset, wasLeased: false }));
+  assert.equal(leader.responses[cancel], { type: 'cancelled', jobs });
   leader.store();
   assert.is(leader.group.live, 1);
 });
@@ -220,7 +220,7 @@ test('a send that follows an uncommitted cancel is stored', () => {
   leader.request({ type: 'cancel', group: 1, dedupId: 'a', by: '', ownFrom: undefined });
   leader.send(plain);
   leader.store();
-  assert.equal(told(leader.answer), offsetsOf(leader.receive(9)));
+  assert.equal(told(leader.response), offsetsOf(leader.receive(9)));
 });
 
 const retries: Record<string, (leader: OneQueueLeader) => void> = {
@@ -296,7 +296,7 @@ test('a leader that cannot commit calls no send a duplicate, because the message
   leader.slowDown();
   assert.is(leader.send(plain), undefined);
   leader.failOver();
-  assert.equal(told(leader.answer), ['partition_unavailable']);
+  assert.equal(told(leader.response), ['partition_unavailable']);
 });
 
 test('a full table refuses a new id, keeps the old ones, and allows their replacement', () => {

@@ -19,7 +19,7 @@ function roomUpTo(bytesMax: number): Room & { bytes: number } {
   };
 }
 
-/** Begins a receive. The result describes its answer so far. */
+/** Begins a receive. The result describes its response so far. */
 function poll(leader: OneQueueLeader, more: Partial<InputOf<'receive'>>): () => string {
   const asked = {
     group: leader.group.id,
@@ -31,24 +31,24 @@ function poll(leader: OneQueueLeader, more: Partial<InputOf<'receive'>>): () => 
   };
   const id = leader.request({ type: 'receive', ...asked, ...more });
   return () => {
-    const answer = leader.answers[id];
-    if (answer?.type !== 'received') {
+    const response = leader.responses[id];
+    if (response?.type !== 'received') {
       return 'waits';
     }
-    return answer.neededBytes ? `needs ${answer.neededBytes}` : `got ${answer.grants.length}`;
+    return response.neededBytes ? `needs ${response.neededBytes}` : `got ${response.grants.length}`;
   };
 }
 
 test('an idle poll reserves nothing, and a large message is reserved before it is read', () => {
   const leader = new OneQueueLeader();
   const room = roomUpTo(1e6);
-  const answer = poll(leader, { room });
+  const response = poll(leader, { room });
   assert.is(room.bytes, 0);
   leader.delaysReads = true;
   leader.send(large);
-  assert.equal([room.bytes, answer()], [200_300, 'waits']);
+  assert.equal([room.bytes, response()], [200_300, 'waits']);
   leader.read();
-  assert.is(answer(), 'got 1');
+  assert.is(response(), 'got 1');
 });
 
 test('a consumer without room causes no read and no lease, and the next one gets the message', () => {
@@ -73,12 +73,12 @@ test('a large message among many small ones gets no lease without room', () => {
 test('the room for a message that is gone after its read is given back', () => {
   const leader = new OneQueueLeader({ ttlMs: 1_000 });
   const room = roomUpTo(1e6);
-  const answer = poll(leader, { room });
+  const response = poll(leader, { room });
   leader.delaysReads = true;
   leader.send(large);
   leader.now += 2_000;
   leader.read();
-  assert.equal([room.bytes, answer()], [0, 'waits']);
+  assert.equal([room.bytes, response()], [0, 'waits']);
 });
 
 test('a consumer of another node gets as many messages as fit, in their order', () => {
@@ -92,12 +92,12 @@ test('a consumer of another node gets as many messages as fit, in their order', 
 
 test('one message sends only one consumer of another node away, and stays for it', () => {
   const leader = new OneQueueLeader();
-  const answers = [1, 2, 3].map(() => poll(leader, { bytesMax: 1_000 }));
+  const responses = [1, 2, 3].map(() => poll(leader, { bytesMax: 1_000 }));
   leader.send(large);
   const back = poll(leader, { bytesMax: 200_300, waitMs: 0, hasReserved: true });
   leader.pass(1_000);
   assert.equal(
-    [...answers, back].map((answer) => answer()),
+    [...responses, back].map((getResponse) => getResponse()),
     ['needs 200300', 'waits', 'waits', 'got 1'],
   );
 });

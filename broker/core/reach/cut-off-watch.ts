@@ -56,8 +56,8 @@ export class CutOffWatch {
   #cutAt: number | undefined = Number.NEGATIVE_INFINITY;
 
   /**
-   * Whether the node is cut off. The answer is also right directly after a freeze, before the next
-   * `look`.
+   * Whether the node is cut off. The result is also correct directly after a freeze, before the
+   * next `check`.
    */
   isCutOff(now: number): boolean {
     return this.#cutAt !== undefined || now - this.#provenAt > cutOffMs;
@@ -76,10 +76,10 @@ export class CutOffWatch {
   }
 
   /**
-   * Takes the answer of the coordinator to a question that was asked at `askedAt`. `around`
-   * includes that answer.
+   * Takes the response of the coordinator to a question that was asked at `askedAt`. `around`
+   * includes that response.
    */
-  coordinatorAnswered(around: Surroundings, askedAt: number): void {
+  coordinatorResponded(around: Surroundings, askedAt: number): void {
     if (around.others.length === 0) {
       this.#prove(askedAt);
     }

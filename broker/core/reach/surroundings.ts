@@ -14,7 +14,7 @@ export interface PeerReach {
 export interface HeardPeer {
   /** The time of its last heartbeat, by the monotonic clock. */
   readonly heardAt: number;
-  /** Whether calls to the peer are answered. They use another connection than the heartbeats. */
+  /** Whether calls to the peer get responses. They use another connection than the heartbeats. */
   readonly isCallable: boolean;
   /** Undefined if the peer runs a release before 0.4.0. */
   readonly reach: PeerReach | undefined;

@@ -32,7 +32,9 @@ export interface Announcement {
   readonly node: string;
   /** Undefined if the node has joined the cluster. */
   readonly reason?: WaitReason | undefined;
-  /** The id of the request that the node's report answers. Undefined while it has not reported. */
+  /**
+   * The id of the request that the node's report responds to. Undefined while it has not reported.
+   */
   readonly answered?: string | undefined;
 }
 

@@ -45,7 +45,7 @@ export interface RecoveryChange {
   readonly records: ReadonlyMap<number, VersionedRecord>;
   /**
    * The nodes that the cluster goes on expecting, also if no new record names them. Those that have
-   * answered are among them, or the first to register would take itself for the whole cluster, and
+   * responded are among them, or the first to register would take itself for the whole cluster, and
    * trust its own clock.
    */
   readonly expected: readonly string[];

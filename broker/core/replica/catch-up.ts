@@ -18,7 +18,7 @@ export class CatchUp {
   #gainedAt: number;
   /** The time at which the leader gives up. Undefined until the follower begins to copy. */
   #keptUntil: number | undefined;
-  /** The last time at which the follower fetched a snapshot or answered. */
+  /** The last time at which the follower fetched a snapshot or responded. */
   #copiedAt = Number.NEGATIVE_INFINITY;
   /** Whether the follower has copied the log since its last snapshot. */
   #hasStreamed = false;

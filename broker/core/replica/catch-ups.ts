@@ -90,7 +90,7 @@ export class CatchUps {
 
   #updateFollower(node: string): void {
     const peer = this.#followers.stateOf(node);
-    if (peer?.acked === undefined || !this.#followers.isAnswering(peer)) {
+    if (peer?.acked === undefined || !this.#followers.isResponsive(peer)) {
       this.#catchUpOf(node).waits();
     } else if (this.#followers.isClose(peer)) {
       // This catch-up is over. An observer or a slow replica stays outside the set, and may need

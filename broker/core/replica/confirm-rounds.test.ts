@@ -26,7 +26,7 @@ test('a leader is confirmed when every other member knows no newer leader', () =
   assert.equal(of(confirmed, 'confirmed'), [{ type: 'confirmed', id: 9, isLeader: true }]);
 });
 
-test('the answer of one member out of two is not enough', () => {
+test('the response of one member out of two is not enough', () => {
   const rig = leadingRig();
   rig.hear('c', helloFrom('c'));
   rig.hear('c', ackFrom('c', 1));
@@ -37,36 +37,36 @@ test('the answer of one member out of two is not enough', () => {
     ['b', 'confirm'],
     ['c', 'confirm'],
   ]);
-  const answer = (node: string) =>
+  const respond = (node: string) =>
     of(
       rig.hear(node, { type: 'confirmed', leaderEpoch: 1, round: 1, storageId: `${node}-store` }),
       'confirmed',
     );
-  assert.equal(answer('b'), []);
-  assert.equal(answer('c'), [{ type: 'confirmed', id: 9, isLeader: true }]);
+  assert.equal(respond('b'), []);
+  assert.equal(respond('c'), [{ type: 'confirmed', id: 9, isLeader: true }]);
 });
 
-test('an answer to an earlier round does not confirm a later request', () => {
+test('a response to an earlier round does not confirm a later request', () => {
   const rig = leadingRig();
   rig.tell({ type: 'confirm', id: 1 });
   rig.tell({ type: 'confirm', id: 2 });
-  const answer = (round: number) =>
+  const respond = (round: number) =>
     of(
       rig.hear('b', { type: 'confirmed', leaderEpoch: 1, round, storageId: 'b-store' }),
       'confirmed',
     );
-  assert.equal(answer(1), [{ type: 'confirmed', id: 1, isLeader: true }]);
-  assert.equal(answer(1), [], 'the same once more');
-  assert.equal(answer(2), [{ type: 'confirmed', id: 2, isLeader: true }]);
+  assert.equal(respond(1), [{ type: 'confirmed', id: 1, isLeader: true }]);
+  assert.equal(respond(1), [], 'the same once more');
+  assert.equal(respond(2), [{ type: 'confirmed', id: 2, isLeader: true }]);
 });
 
-test('when a member does not answer, the coordinator is asked whether the record has changed', () => {
+test('when a member does not respond, the coordinator is asked whether the record has changed', () => {
   const rig = leadingRig();
   rig.tell({ type: 'confirm', id: 9 });
   const [check] = of(rig.pass(500), 'checkVersion');
   assert.is(check!.version, 2);
-  const answered = rig.tell({ type: 'versionChecked', check: check!.check, isCurrent: true });
-  assert.equal(of(answered, 'confirmed'), [{ type: 'confirmed', id: 9, isLeader: true }]);
+  const effects = rig.tell({ type: 'versionChecked', check: check!.check, isCurrent: true });
+  assert.equal(of(effects, 'confirmed'), [{ type: 'confirmed', id: 9, isLeader: true }]);
 });
 
 test('the commit of an entry appended after the request confirms the leader', () => {

@@ -5,13 +5,13 @@ interface Request {
   readonly id: number;
   /** The log's end when the request arrived. Committing any later entry proves leadership. */
   readonly logEnd: number;
-  /** The first round of leadership checks that began after this request, and so can answer it. */
+  /** The first round of leadership checks that began after this request, and so can satisfy it. */
   readonly round: number;
 }
 
 /**
  * Proves that this replica still leads (docs/internals/replication.md, rule 20). A proof must be
- * newer than its request: an answer from every in-sync replica, the commit of a later entry, or an
+ * newer than its request: a response from every in-sync replica, the commit of a later entry, or an
  * unchanged partition record at the coordinator. One round runs at a time. Requests that arrive
  * during a round share the next one.
  */
@@ -22,12 +22,12 @@ export class ConfirmRounds {
   #requests: Request[] = [];
   #round = 0;
   #begunAt: number | undefined;
-  #answered: Member[] = [];
+  #responded: Member[] = [];
   #isChecking = false;
   /** The newest round that `askMembers` has promised. */
   #promisedRound = 0;
-  /** The newest round that every member has answered. */
-  #answeredRound = 0;
+  /** The newest round that every member has responded to. */
+  #confirmedRound = 0;
 
   constructor(context: ReplicaContext, others: () => readonly Member[]) {
     this.#context = context;
@@ -55,27 +55,27 @@ export class ConfirmRounds {
     return this.#promisedRound;
   }
 
-  /** Whether every member has answered this round or a later one. No other proof counts. */
-  haveAllAnswered(round: number): boolean {
-    return this.#answeredRound >= round;
+  /** Whether every member has responded to this round or a later one. No other proof counts. */
+  haveAllResponded(round: number): boolean {
+    return this.#confirmedRound >= round;
   }
 
   confirmed(round: number, member: Member): void {
     if (this.#begunAt === undefined || round !== this.#round) {
       return;
     }
-    this.#answered.push(member);
+    this.#responded.push(member);
     this.#complete();
   }
 
   committed(): void {
     const { committed } = this.#context.log;
-    this.#answer(({ logEnd }) => logEnd < committed);
+    this.#respond(({ logEnd }) => logEnd < committed);
   }
 
   /**
-   * Handles the coordinator's answer to a leadership check. `isCurrent`: the partition's assignment
-   * is unchanged.
+   * Handles the coordinator's response to a leadership check. `isCurrent`: the partition's
+   * assignment is unchanged.
    */
   versionChecked(round: number, isCurrent: boolean): void {
     if (round !== this.#round) {
@@ -118,7 +118,7 @@ export class ConfirmRounds {
   #begin(): void {
     this.#round += 1;
     this.#begunAt = this.#context.now;
-    this.#answered = [];
+    this.#responded = [];
     this.#isChecking = false;
     this.#ask();
     this.#complete();
@@ -132,25 +132,25 @@ export class ConfirmRounds {
   }
 
   #missing(): Member[] {
-    return this.#others().filter((other) => !isMember(this.#answered, other));
+    return this.#others().filter((other) => !isMember(this.#responded, other));
   }
 
   #complete(): void {
     if (this.#missing().length === 0) {
-      this.#answeredRound = this.#round;
+      this.#confirmedRound = this.#round;
       this.#end();
     }
   }
 
   #end(): void {
     this.#begunAt = undefined;
-    this.#answer(({ round }) => round <= this.#round);
+    this.#respond(({ round }) => round <= this.#round);
     if (this.#requests.length > 0 || this.#promisedRound > this.#round) {
       this.#begin();
     }
   }
 
-  #answer(isProven: (request: Request) => boolean): void {
+  #respond(isProven: (request: Request) => boolean): void {
     const proven = this.#requests.filter(isProven);
     if (proven.length === 0) {
       return;

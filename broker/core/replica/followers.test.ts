@@ -22,8 +22,8 @@ test('a member that has less than it acknowledged gives its store up', () => {
   assert.equal(sent(rig.hear('b', helloFrom('b'))), [['b', 'lostData']]);
   const follower = new ReplicaRig('b');
   const { attempt } = helloIn(follower.read());
-  const answer: PeerMessage = { type: 'lostData', attempt, leaderEpoch: 1, storageId: 'b-store' };
-  assert.is(of(follower.hear('a', answer), 'rotateStorage').length, 1);
+  const response: PeerMessage = { type: 'lostData', attempt, leaderEpoch: 1, storageId: 'b-store' };
+  assert.is(of(follower.hear('a', response), 'rotateStorage').length, 1);
 });
 
 test('a follower that lost acknowledged entries is told so, even after it left the in-sync set', () => {
@@ -49,11 +49,11 @@ test('a follower that was told to take a snapshot may come back empty', () => {
 test('a leader tells a follower that needs a snapshot where their logs differ', () => {
   const rig = leadingRig();
   rig.machine.log.floor = 1;
-  const answerTo = (hello: Parameters<typeof helloFrom>[1]) =>
+  const responseTo = (hello: Parameters<typeof helloFrom>[1]) =>
     of(rig.hear('c', helloFrom('c', hello)), 'send')[0]!.message;
   const response = { type: 'tooFarBehind', attempt: 'c-1:1', leaderEpoch: 1, partitionBytes: 0 };
-  assert.equal(answerTo({}), { ...response, differsFrom: 0 });
-  assert.equal(answerTo({ end: 3, starts: [{ leaderEpoch: 0, startOffset: 0 }] }), {
+  assert.equal(responseTo({}), { ...response, differsFrom: 0 });
+  assert.equal(responseTo({ end: 3, starts: [{ leaderEpoch: 0, startOffset: 0 }] }), {
     ...response,
     differsFrom: 1,
   });
@@ -71,7 +71,7 @@ test('after a late hello of a dead process, the live process is made to say hell
   assert.is(beats(), 1);
 });
 
-test('a hello that arrives before the leader knows of its election is answered afterwards', () => {
+test('a hello that arrives before the leader knows of its election gets a response afterwards', () => {
   const rig = new ReplicaRig('a');
   rig.read({ leader: 'b', leaderIncarnation: 'b-1' });
   assert.equal(rig.hear('c', helloFrom('c', { leaderEpoch: 2 })), [{ type: 'readRecord' }]);
@@ -202,7 +202,7 @@ test('a leader sends no entries that are truncated but still on its disk', () =>
   );
 });
 
-test('a leader lacks replicas when a member that it needs does not answer', () => {
+test('a leader lacks replicas when a member that it needs does not respond', () => {
   const rig = leadingRig();
   const lacks = () => rig.machine.leading!.lacksReplicas;
   rig.pass(replicaSettings.suspectMs);

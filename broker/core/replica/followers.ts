@@ -15,8 +15,8 @@ export interface FollowerState extends Member {
    * epoch.
    */
   acked: number | undefined;
-  /** When the leader sent the oldest message that this follower has not answered. */
-  unansweredSince: number | undefined;
+  /** When the leader sent the oldest message that this follower has not responded to. */
+  pendingSince: number | undefined;
   /** The time and the commit position of the last message sent to this follower. */
   told: { readonly at: number; readonly highWatermark: number };
   /** When the follower last had every entry. */
@@ -36,7 +36,7 @@ export interface FollowerState extends Member {
  * The leader's plan for a follower that says hello.
  * - `resume`: it copies the log, or gets a snapshot if its log ends below the floor.
  * - `replace`: it gets a snapshot, wherever its log ends.
- * - `wait`: it gets no answer, and asks again.
+ * - `wait`: it gets no response, and asks again.
  */
 export type HelloPlan = 'resume' | 'replace' | 'wait';
 
@@ -89,8 +89,8 @@ export class Followers {
   }
 
   /**
-   * Answers a follower's handshake: where replication resumes, that it needs a snapshot, or that it
-   * has lost data (docs/internals/replication.md, rule 23). The logs are equal up to `end`.
+   * Responds to a follower's handshake: where replication resumes, that it needs a snapshot, or
+   * that it has lost data (docs/internals/replication.md, rule 23). The logs are equal up to `end`.
    * `isMember` says whether the follower is in the in-sync set.
    */
   hello(from: string, hello: Hello, end: number, isMember: boolean, plan: HelloPlan): void {
@@ -128,7 +128,7 @@ export class Followers {
       incarnation,
       acked: known?.acked,
       caughtUpAt: known?.caughtUpAt ?? this.#startedAt,
-      unansweredSince: now,
+      pendingSince: now,
       told: { at: now, highWatermark: 0 },
       next: end,
       isGone: false,
@@ -198,7 +198,7 @@ export class Followers {
       return undefined;
     }
 
-    peer.unansweredSince = undefined;
+    peer.pendingSince = undefined;
     return peer;
   }
 
@@ -280,8 +280,8 @@ export class Followers {
   }
 
   /**
-   * Whether a follower lags or leaves a message unanswered. Silence on an idle partition does not
-   * count.
+   * Whether a follower lags or leaves a message without a response. Silence on an idle partition
+   * does not count.
    */
   isFailing(member: Member): boolean {
     const { now, settings } = this.#context;
@@ -298,14 +298,14 @@ export class Followers {
     return members.filter((member) => member.node === node || !this.isFailing(member));
   }
 
-  isAnswering({ isGone, unansweredSince }: FollowerState): boolean {
+  isResponsive({ isGone, pendingSince }: FollowerState): boolean {
     const { now, settings } = this.#context;
-    const unansweredMs = now - (unansweredSince ?? now);
-    return !isGone && unansweredMs <= settings.suspectMs;
+    const pendingMs = now - (pendingSince ?? now);
+    return !isGone && pendingMs <= settings.suspectMs;
   }
 
   keepsUp(peer: FollowerState): boolean {
-    return this.isAnswering(peer) && this.#lagMsOf(peer) <= this.#context.settings.lagMaxMs;
+    return this.isResponsive(peer) && this.#lagMsOf(peer) <= this.#context.settings.lagMaxMs;
   }
 
   /** Whether a follower lacks only the entries of the last moment. */
@@ -313,7 +313,7 @@ export class Followers {
     // The lag of a follower starts at 0 in each term, however far behind the follower is.
     const isMeasured = peer.acked !== undefined && peer.acked >= this.#heartbeats[0]!.end;
     return (
-      isMeasured && this.isAnswering(peer) && this.#lagMsOf(peer) <= this.#context.settings.closeMs
+      isMeasured && this.isResponsive(peer) && this.#lagMsOf(peer) <= this.#context.settings.closeMs
     );
   }
 
@@ -345,12 +345,10 @@ export class Followers {
    * Whether a heartbeat can be skipped: the follower has every entry and knows that all are
    * committed.
    */
-  #isResting({ isGone, acked, unansweredSince, told }: FollowerState): boolean {
+  #isResting({ isGone, acked, pendingSince, told }: FollowerState): boolean {
     const { log, now, settings } = this.#context;
     const isDone =
-      acked === log.writeEnd &&
-      told.highWatermark === log.writeEnd &&
-      unansweredSince === undefined;
+      acked === log.writeEnd && told.highWatermark === log.writeEnd && pendingSince === undefined;
     return !isGone && isDone && now - told.at < settings.restingMs;
   }
 
@@ -379,10 +377,10 @@ export class Followers {
       return;
     }
 
-    // All partitions share one connection, so too much in flight would delay the answer to a hello.
-    // A slow node would then repeat its hello, get everything again, and fall further behind.
-    // A slow store delays acknowledgements without filling the connection, and keeps up only with a
-    // large window.
+    // All partitions share one connection, so too much in flight would delay the response to a
+    // hello. A slow node would then repeat its hello, get everything again, and fall further
+    // behind. A slow store delays acknowledgements without filling the connection, and keeps up
+    // only with a large window.
     const timeoutMs = slowNodes.has(peer.node) ? settings.lagMaxMs : settings.helloMs;
     const wasSlow = now - sentAt > timeoutMs / 2;
     const wanted = wasSlow ? peer.windowBytes / 2 : peer.windowBytes * 2;
@@ -420,7 +418,7 @@ export class Followers {
 
     this.sentEnd = Math.max(this.sentEnd, peer.next);
     peer.told = { at: now, highWatermark };
-    peer.unansweredSince ??= now;
+    peer.pendingSince ??= now;
 
     const append = { leaderEpoch, base, previousEpoch, batches, highWatermark };
     this.#context.send(peer.node, { type: 'append', append });

@@ -70,11 +70,11 @@ test('a follower stops rather than truncate committed entries', () => {
 });
 
 /**
- * Restarts a follower with 5 entries, of which its last process knew 4 to be committed, and answers
- * its hello.
+ * Restarts a follower with 5 entries, of which its last process knew 4 to be committed, and
+ * responds to its hello.
  */
 function afterRestart(
-  answer: { type: 'matched'; end: number } | { type: 'tooFarBehind'; differsFrom: number },
+  response: { type: 'matched'; end: number } | { type: 'tooFarBehind'; differsFrom: number },
 ) {
   const rig = new ReplicaRig('b', {
     ...emptyLog,
@@ -85,7 +85,7 @@ function afterRestart(
   rig.machine.log.committedBefore = 4;
   const { attempt } = helloIn(rig.read({ leader: 'c', leaderEpoch: 2 }));
   rig.disk();
-  return rig.hear('c', { ...answer, attempt, leaderEpoch: 2 });
+  return rig.hear('c', { ...response, attempt, leaderEpoch: 2 });
 }
 
 const refusedCut = [
@@ -111,14 +111,14 @@ test('a follower refuses a snapshot only if the leader differs from its committe
 
 test('a diverged follower takes no entries, and resumes under a leader that has its own', () => {
   const rig = followingRig(4);
-  const answer = (from: string, leaderEpoch: number, end: number) => {
+  const respond = (from: string, leaderEpoch: number, end: number) => {
     const { attempt, committed } = helloIn(rig.read({ leader: from, leaderEpoch }));
     assert.is(committed, 4);
     rig.disk();
     return rig.hear(from, { type: 'matched', attempt, leaderEpoch, end });
   };
 
-  answer('c', 2, 3);
+  respond('c', 2, 3);
   const append = { leaderEpoch: 2, base: 3, previousEpoch: 1, highWatermark: 0 };
   assert.equal(
     rig.hear('c', { type: 'append', append: { ...append, batches: [batch(3, 2)] } }),
@@ -126,7 +126,7 @@ test('a diverged follower takes no entries, and resumes under a leader that has 
   );
   assert.ok(rig.machine.hasDiverged);
 
-  assert.equal(sent(answer('a', 3, 4)), [['a', 'acked']]);
+  assert.equal(sent(respond('a', 3, 4)), [['a', 'acked']]);
   assert.not.ok(rig.machine.hasDiverged);
 });
 
@@ -149,7 +149,7 @@ test('a follower with uncommitted entries soon notices that its leader sends not
   assert.equal(sent(resting.pass(1)), [['a', 'hello']]);
 });
 
-test('a follower does not repeat its hello while earlier entries delay the answer', () => {
+test('a follower does not repeat its hello while earlier entries delay the response', () => {
   const rig = followingRig(1);
   const { attempt } = helloIn(rig.pass(replicaSettings.restingMs + replicaSettings.suspectMs + 50));
   const late = (from: number): PeerMessage => {

@@ -4,10 +4,11 @@ import type { PartitionRecord } from './partition-record.ts';
 import type { Append, CancelledSnapshot, Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 
-type HelloAnswer = Extract<PeerMessage, { type: 'matched' | 'tooFarBehind' | 'lostData' }>;
+type HelloResponse = Extract<PeerMessage, { type: 'matched' | 'tooFarBehind' | 'lostData' }>;
 
 /**
- * How long a follower waits for the answer to its handshake while older entries are still arriving.
+ * How long a follower waits for the response to its handshake while older entries are still
+ * arriving.
  */
 const heldUpMsMax = 5_000;
 
@@ -18,21 +19,22 @@ type Stage = 'detached' | 'matching' | 'installing' | 'streaming';
  * 10 to 13).
  */
 export class Following {
-  /** Whether the last leader that answered lacks entries which this replica knows as committed. */
+  /** Whether the last leader that responded lacks entries which this replica knows as committed. */
   hasDiverged = false;
   readonly #context: ReplicaContext;
   #leader: string | undefined;
   #stage: Stage = 'detached';
   #attempts = 0;
   /**
-   * The unique id of this follower's newest handshake with the leader, to recognise late answers to
-   * older ones.
+   * The unique id of this follower's newest handshake with the leader, to recognise late responses
+   * to older ones.
    */
   #attempt = '';
   #helloAt = Number.NEGATIVE_INFINITY;
   #heardAt = Number.NEGATIVE_INFINITY;
   /**
-   * When entries last arrived from the leader. Its answer to a handshake may be queued behind them.
+   * When entries last arrived from the leader. Its response to a handshake may be queued behind
+   * them.
    */
   #heldUpAt = Number.NEGATIVE_INFINITY;
   /**
@@ -117,15 +119,15 @@ export class Following {
 
     const heldUpUntil = Math.min(this.#heldUpAt, this.#helloAt + heldUpMsMax);
     const waitsSince = Math.max(this.#helloAt, heldUpUntil);
-    // A leader of an older release answers each hello of a diverged replica with entries.
+    // A leader of an older release responds to each hello of a diverged replica with entries.
     const waitMs = this.hasDiverged ? settings.restingMs : settings.helloMs;
-    const isUnanswered = this.#stage !== 'streaming' && now - waitsSince > waitMs;
+    const isOverdue = this.#stage !== 'streaming' && now - waitsSince > waitMs;
 
     // This replica may be paused. After a restart, it learns its size only by folding its log.
-    if (isUnanswered && this.#context.freeBytes !== undefined) {
+    if (isOverdue && this.#context.freeBytes !== undefined) {
       this.#context.commit(this.#context.log.knownCommitted);
     }
-    if (isTimedOut || isUnanswered) {
+    if (isTimedOut || isOverdue) {
       this.#sayHello();
     }
   }
@@ -141,36 +143,36 @@ export class Following {
   }
 
   /**
-   * Handles the leader's answer to this follower's handshake, which says whether and where
+   * Handles the leader's response to this follower's handshake, which says whether and where
    * replication can resume.
    */
-  answered(from: string, answer: HelloAnswer): void {
+  handleHelloResponse(from: string, response: HelloResponse): void {
     const isAwaited =
-      this.#stage === 'matching' && from === this.#leader && answer.attempt === this.#attempt;
+      this.#stage === 'matching' && from === this.#leader && response.attempt === this.#attempt;
     if (!isAwaited) {
       return;
     }
 
     const { log, self } = this.#context;
-    if (answer.leaderEpoch > log.leaderEpoch) {
-      this.#raise(answer.leaderEpoch);
+    if (response.leaderEpoch > log.leaderEpoch) {
+      this.#raise(response.leaderEpoch);
       this.#sayHello();
     }
-    if (answer.leaderEpoch < log.leaderEpoch || answer.attempt !== this.#attempt) {
+    if (response.leaderEpoch < log.leaderEpoch || response.attempt !== this.#attempt) {
       return;
     }
 
-    if (answer.type === 'matched') {
-      this.#matched(answer.end);
-    } else if (answer.type === 'tooFarBehind') {
-      if (answer.differsFrom > 0 && this.#refusesCut(answer.differsFrom - 1)) {
+    if (response.type === 'matched') {
+      this.#matched(response.end);
+    } else if (response.type === 'tooFarBehind') {
+      if (response.differsFrom > 0 && this.#refusesCut(response.differsFrom - 1)) {
         return;
       }
       this.hasDiverged = false;
       this.#stage = 'installing';
-      this.#partitionBytes = answer.partitionBytes;
+      this.#partitionBytes = response.partitionBytes;
       this.#context.emit({ type: 'install', from });
-    } else if (answer.storageId === self.storageId) {
+    } else if (response.storageId === self.storageId) {
       this.#context.emit({
         type: 'rotateStorage',
         reason: 'this store has lost entries that it acknowledged',

@@ -10,8 +10,8 @@ import type { Proposal, ProposalOutcome } from './replica-input.ts';
 
 /**
  * The leader's view of the in-sync set: the replicas that the coordinator lists, plus those of
- * every pending change. A commit needs them all, so a lost answer from the coordinator is harmless
- * (docs/internals/replication.md, rule 17).
+ * every pending change. A commit needs them all, so a lost response from the coordinator is
+ * harmless (docs/internals/replication.md, rule 17).
  */
 export class InSyncView {
   version: number;
@@ -59,10 +59,10 @@ export class InSyncView {
   }
 
   /**
-   * Handles the coordinator's answer to a proposed in-sync set. False if that proposal is no longer
-   * in progress.
+   * Handles the coordinator's response to a proposed in-sync set. False if that proposal is no
+   * longer in progress.
    */
-  answered(nonce: string, outcome: ProposalOutcome): boolean {
+  handleOutcome(nonce: string, outcome: ProposalOutcome): boolean {
     if (this.#proposal?.record.nonce !== nonce) {
       return false;
     }

@@ -71,7 +71,7 @@ test('a follower that has caught up is proposed with its incarnation, and commit
   ]);
 });
 
-test('a proposal whose answer was lost is repeated unchanged', () => {
+test('a proposal whose response was lost is repeated unchanged', () => {
   const rig = leadingRig();
   rig.hear('c', helloFrom('c'));
   rig.hear('c', ackFrom('c', 1));
@@ -94,7 +94,7 @@ test('a refused proposal is repeated after a pause, with the newest incarnation'
   assert.equal(alive.at(-1), { node: 'c', incarnation: 'c-2' });
 });
 
-test('a member that does not answer stays in the set only while minInSync needs it', () => {
+test('a member that does not respond stays in the set only while minInSync needs it', () => {
   const rig = leadingRig();
   assert.equal(of(rig.pass(2_000), 'propose'), [], 'two of two are needed');
   rig.hear('c', helloFrom('c'));

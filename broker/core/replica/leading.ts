@@ -59,7 +59,7 @@ export class Leading {
   }
 
   /**
-   * Whether clients may be answered: the first entry of this epoch is committed
+   * Whether clients may get responses: the first entry of this epoch is committed
    * (docs/internals/replication.md, rule 9).
    */
   get isServing(): boolean {
@@ -140,7 +140,7 @@ export class Leading {
     }
 
     if (!this.divergences.compare(from, { starts, committed })) {
-      // The follower refuses this answer, and so learns that it has diverged.
+      // The follower refuses this response, and so learns that it has diverged.
       this.followers.stopSending(from);
       this.#context.send(from, { type: 'matched', attempt, leaderEpoch: log.leaderEpoch, end });
       return;
@@ -216,7 +216,7 @@ export class Leading {
   }
 
   proposed(nonce: string, outcome: ProposalOutcome): void {
-    if (!this.view.answered(nonce, outcome)) {
+    if (!this.view.handleOutcome(nonce, outcome)) {
       return;
     }
 
@@ -282,8 +282,8 @@ export class Leading {
       this.#progressAt = this.#context.now;
     }
 
-    // The first commit is always announced: the previous leader needs it to answer its undecided
-    // requests.
+    // The first commit is always announced: the previous leader needs it to respond to its
+    // undecided requests.
     const mustAnnounce = this.#context.self.announcesCommits || !this.isServing;
     this.#context.commit(committed);
     if (hasRisen && mustAnnounce) {

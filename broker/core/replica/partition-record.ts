@@ -29,8 +29,8 @@ export interface PartitionRecord {
    */
   readonly minInSyncWanted: number;
   /**
-   * The unique id of the last change to a partition's assignment. It ties the coordinator's answer
-   * to the request.
+   * The unique id of the last change to a partition's assignment. It ties the coordinator's
+   * response to the request.
    */
   readonly nonce: string;
 }

@@ -58,7 +58,7 @@ class Leader extends ReplicaRig {
     this.hear('b', ackFrom('b', this.machine.log.writeEnd));
   }
 
-  /** Lets `c` say hello with its first entry, and returns the types of the answers to it. */
+  /** Lets `c` say hello with its first entry, and returns the types of the responses to it. */
   greet(freeMiB: number, storedMiB = 0, changes: Partial<Hello> = {}): string[] {
     const storedBytes = storedMiB * MiB;
     const space = { freeBytes: freeMiB * MiB, storedBytes, freedBytes: storedBytes };
@@ -126,7 +126,7 @@ test('a follower tells every leader of its cancelled snapshot, until it copies t
   assert.is(greet().cancelled, undefined);
 });
 
-test('a restarted follower that gets no answer folds what it knows to be committed', () => {
+test('a restarted follower that gets no response applies what it knows to be committed', () => {
   const rig = new ReplicaRig('b', { floor: 0, end: 5, highWatermark: 0, leaderEpoch: 1, starts });
   rig.machine.log.committedBefore = 4;
   rig.tell({ type: 'space', freeBytes: 0 });
@@ -164,7 +164,7 @@ test('of two members below the minimum, the one with more space stays', () => {
   }
 });
 
-test('a member below the minimum stays, and is answered, if the other one has failed', () => {
+test('a member below the minimum stays, and gets a response, if the other one has failed', () => {
   const rig = new Leader(['a', 'b', 'c']).commit(1, ['b', 'c']);
   rig.hear('c', { ...ackFrom('c', 1), freeBytes: 0 });
   assert.equal(proposedIn(rig.tell({ type: 'disconnected', node: 'b' })), ['a', 'c']);

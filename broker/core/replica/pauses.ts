@@ -1,6 +1,6 @@
 // How a follower gets through a full disk (docs/internals/replication.md, rules 64 to 66).
 //
-// The simple answer is to let the follower write until its disk is full, and to drop it from the
+// The simple solution is to let the follower write until its disk is full, and to drop it from the
 // in-sync set. But the purge that would free its disk comes later in the log, behind a backlog that
 // does not fit. And the last bytes of its disk are those that ZooKeeper and a restart need.
 //
@@ -201,7 +201,7 @@ export class Pauses {
       return false;
     }
 
-    if (!this.#confirms.haveAllAnswered(asked.round)) {
+    if (!this.#confirms.haveAllResponded(asked.round)) {
       return false;
     }
     this.#asked.delete(node);

@@ -64,8 +64,8 @@ export type PeerMessage =
     };
 
 /**
- * A follower's handshake with the leader: its log's end offset and leader epochs. The answer
- * repeats its unique id, so that a late answer is recognised. Releases before 0.8.0 leave out the
+ * A follower's handshake with the leader: its log's end offset and leader epochs. The response
+ * repeats its unique id, so that a late response is recognised. Releases before 0.8.0 leave out the
  * optional fields.
  */
 export interface Hello {

@@ -15,7 +15,7 @@ export interface Proposal {
 }
 
 /**
- * The result of a proposal. `unknown` means that no answer came: the change may have happened, or
+ * The result of a proposal. `unknown` means that no response came: the change may have happened, or
  * may still happen.
  */
 export type ProposalOutcome = 'done' | 'refused' | 'unknown';
@@ -113,7 +113,7 @@ export type ReplicaInput =
   | { readonly type: 'tick' };
 
 /**
- * The actions that the runtime must perform, in order. Each write is answered with `written` or
+ * The actions that the runtime must perform, in order. Each write results in `written` or
  * `notWritten`.
  */
 export type ReplicaEffect =

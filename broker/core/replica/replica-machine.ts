@@ -307,7 +307,7 @@ export class ReplicaMachine {
         return;
       default:
         if (this.leading === undefined) {
-          this.#following.answered(from, message);
+          this.#following.handleHelloResponse(from, message);
         }
         return;
     }

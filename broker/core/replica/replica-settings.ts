@@ -8,7 +8,7 @@ export const replicaSettings = {
    * anyway.
    */
   restingMs: 5_000,
-  /** How long a follower may leave a message unanswered before it counts as failing. */
+  /** How long a follower may leave a message without a response before it counts as failing. */
   suspectMs: 1_500,
   /**
    * How long a responsive follower may lag and stay in sync. This bounds how long a slow one can
@@ -22,7 +22,7 @@ export const replicaSettings = {
   confirmMs: 400,
   /** How long commits may stall before the leader asks to be replaced. */
   stuckMs: 6_000,
-  /** How long a follower waits for the leader's answer before it repeats its handshake. */
+  /** How long a follower waits for the leader's response before it repeats its handshake. */
   helloMs: 500,
   /** The lag from which commits wait for a follower, so that it can join the in-sync set. */
   closeMs: 1_000,
@@ -54,7 +54,7 @@ export function withLongerReplicaTimers(
  * Multiplies those timeouts, and the pauses before a question is repeated. A repeated handshake
  * voids the answer to the last one, so slow nodes would never finish any.
  */
-export function forSlowAnswers(settings: ReplicaSettings, factor: number): ReplicaSettings {
+export function forSlowResponses(settings: ReplicaSettings, factor: number): ReplicaSettings {
   return {
     ...withLongerReplicaTimers(settings, factor),
     helloMs: factor * settings.helloMs,

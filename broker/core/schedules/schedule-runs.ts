@@ -38,7 +38,7 @@ export class ScheduleRuns extends PartitionPart {
     ) {
       leader.refuse(id, 'partition_unavailable');
     } else if (reason) {
-      leader.answerWhenCommitted(
+      leader.respondWhenCommitted(
         id,
         leader.append({ runSkipped: { schedule, dueAt, nextAt, reason } }),
         () => 0,

@@ -30,8 +30,8 @@ test('a named origin may call the API and read its errors, and no other origin m
     }
     assert.is(asked.headers.get('access-control-allow-credentials'), null);
     for (const path of ['/v1/me', '/v1/nothing', '/readyz']) {
-      const answer = await fetch(address + path, { headers: { origin } });
-      assert.equal([allowedBy(answer), answer.headers.get('vary')], [origin, 'origin'], path);
+      const response = await fetch(address + path, { headers: { origin } });
+      assert.equal([allowedBy(response), response.headers.get('vary')], [origin, 'origin'], path);
     }
     assert.is(allowedBy(await fetch(`${address}/metrics`, { headers: { origin } })), null);
     for (const other of [

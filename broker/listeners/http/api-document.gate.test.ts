@@ -53,9 +53,9 @@ const operationsOf = (paths: Paths): [method: string, path: string, Operation][]
 
 const withDocument = (body: (document: Document) => void) =>
   withHttpEdge({}, async ({ call }) => {
-    const answer = await call('GET', '/openapi.json', { token: null });
-    assert.is(answer.status, 200);
-    body(answer.body);
+    const response = await call('GET', '/openapi.json', { token: null });
+    assert.is(response.status, 200);
+    body(response.body);
   });
 
 test('the document is OpenAPI 3.1 and needs no token', () =>
@@ -89,7 +89,7 @@ test('the document begins with sending', () =>
     assert.is(Object.keys(paths)[0], '/v1/queues/{name}/messages');
   }));
 
-test('every route says what it does, who may call it, and what it answers, errors included', () =>
+test('every route says what it does, who may call it, and what it returns, errors included', () =>
   withDocument(({ paths }) => {
     const ids = new Set<string>();
     for (const [
@@ -116,7 +116,7 @@ test('every route says what it does, who may call it, and what it answers, error
     }
   }));
 
-test('every route has an example of what it takes and of each answer, which fits its schema', () =>
+test('every route has an example of what it takes and of each response, which fits its schema', () =>
   withDocument((document) => {
     const check = bodyChecker(document);
     const valuesOf = ({ example, examples = {}, schema }: Content): unknown[] => {

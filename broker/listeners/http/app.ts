@@ -13,7 +13,7 @@ import type { ListenerContext } from '../listener.ts';
 import { datedResponses } from '../server-setup.ts';
 import { allowOrigins } from './allow-origins.ts';
 import { describeApi } from './api-document.ts';
-import { answerBrokenRequest, handleErrors, sendFailure } from './error-responses.ts';
+import { handleErrors, respondToBrokenRequest, sendFailure } from './error-responses.ts';
 import { EventStreams } from './events/event-streams.ts';
 import { FeedViewers } from './events/feed-viewers.ts';
 import { spreadFirstUses } from './first-uses.ts';
@@ -57,7 +57,7 @@ import { topicRoutes } from './routes/topics.ts';
 import { updatePreviewRoutes } from './routes/update-previews.ts';
 import { userRoutes } from './routes/users.ts';
 import { CallSockets } from './socket-upgrade.ts';
-import { limitAnswers } from './unsent-answers.ts';
+import { limitResponses } from './unsent-answers.ts';
 import { WaitingCalls } from './waiting-calls.ts';
 
 type AppContext =
@@ -88,7 +88,7 @@ const paramLengthMax = 16 * 1024;
 const handshakeMs = 10_000;
 
 /**
- * Creates the server of a listener, and counts its requests and answers in the node's memory
+ * Creates the server of a listener, and counts its requests and responses in the node's memory
  * budgets.
  */
 export function createFastify(
@@ -116,7 +116,7 @@ export function createFastify(
     requestIdHeader: false,
     trustProxy: trustedProxies.length > 0 && [...trustedProxies],
     bodyLimit: limits.bodyBytesMax,
-    // Limits only the upload of a request, not the time until its answer.
+    // Limits only the upload of a request, not the time until its response.
     requestTimeout: 30_000,
     connectionTimeout: idleMs,
     keepAliveTimeout: httpKeepAliveMs,
@@ -133,7 +133,7 @@ export function createFastify(
       reply.header('x-request-id', request.id);
       sendFailure(reply, { code: 'invalid_request', detail: 'The path cannot be decoded.' });
     },
-    clientErrorHandler: answerBrokenRequest,
+    clientErrorHandler: respondToBrokenRequest,
     schemaController: {
       // Without a serializer of its own, Fastify would load one that is never used.
       compilersFactory: {
@@ -145,7 +145,7 @@ export function createFastify(
   app.server.maxConnections = limits.connectionsMax;
   pipelined.takeTurns(app, payerOf);
   limitUploads(app, router.memory.uploads, payerOf);
-  limitAnswers(app, router.memory.answers, payerOf);
+  limitResponses(app, router.memory.answers, payerOf);
   return app;
 }
 
@@ -261,8 +261,8 @@ const allMethods: readonly HTTPMethods[] = [
 ];
 
 /**
- * Answers unsupported methods with 405 and an `Allow` header. Call it before the first route, and
- * call its result after the last one. These routes are left out of the OpenAPI document.
+ * Responds to unsupported methods with 405 and an `Allow` header. Call it before the first route,
+ * and call its result after the last one. These routes are left out of the OpenAPI document.
  */
 function refuseOtherMethods(app: FastifyInstance): (app: FastifyInstance) => void {
   const methodsOf = new Map<string, Set<string>>();

@@ -12,9 +12,9 @@ import { withHttpEdge } from '../../test/rig/with-http-edge.ts';
 async function exchange(address: string, ...requests: readonly string[]): Promise<string> {
   const { hostname, port } = new URL(address);
   const socket = connect(Number(port), hostname).setEncoding('utf8');
-  let answers = '';
+  let responses = '';
   socket.on('data', (text: string) => {
-    answers += text;
+    responses += text;
   });
   for (const [index, request] of requests.entries()) {
     if (index > 0) {
@@ -23,7 +23,7 @@ async function exchange(address: string, ...requests: readonly string[]): Promis
     socket.write(request);
   }
   await once(socket, 'close');
-  return answers;
+  return responses;
 }
 
 const good = `GET ${clusterPaths.healthz} HTTP/1.1\r\nhost: x\r\n\r\n`;
@@ -33,17 +33,17 @@ test('an oversized or malformed request gets an error, also on a reused connecti
   withHttpEdge({}, async ({ app }) => {
     const url = await app.listen({ host: '127.0.0.1', port: 0 });
     for (const before of [[], [good], [good, good]]) {
-      const answers = await exchange(url, ...before, tooLong);
-      assert.is(answers.split('HTTP/1.1 200').length - 1, before.length);
+      const responses = await exchange(url, ...before, tooLong);
+      assert.is(responses.split('HTTP/1.1 200').length - 1, before.length);
       assert.match(
-        answers,
+        responses,
         /HTTP\/1\.1 431 Request Header Fields Too Large\r\n[\s\S]*headers_too_large/,
       );
     }
     assert.match(await exchange(url, good, 'what?\r\n\r\n'), 'This is not an HTTP/1.1 request.');
   }));
 
-test('a malformed request does not corrupt an answer that has begun', () =>
+test('a malformed request does not corrupt a response that has begun', () =>
   withHttpEdge({}, async ({ app }) => {
     const url = await app.listen({ host: '127.0.0.1', port: 0 });
     app.server
@@ -66,7 +66,7 @@ test('a request with too many headers is refused before anything is done, and on
     }
   }));
 
-test('a request that does not arrive in full in time is answered with 408, an unused connection is closed without an answer', () =>
+test('a request that does not arrive in full in time gets status 408, an unused connection is closed without a response', () =>
   withHttpEdge({}, async ({ app }) => {
     const url = await app.listen({ host: '127.0.0.1', port: 0 });
     Object.assign(app.server, { headersTimeout: 50, requestTimeout: 50 });
@@ -74,12 +74,12 @@ test('a request that does not arrive in full in time is answered with 408, an un
     const parts = ['', good.slice(0, 20), `${headers}content-length: 100\r\n\r\n{`];
     const [unused, ...slow] = await Promise.all(parts.map((part) => exchange(url, part)));
     assert.is(unused, '');
-    for (const answer of slow) {
-      assert.match(answer, /^HTTP\/1\.1 408 Request Timeout\r\n[\s\S]*"code":"request_timeout"/);
+    for (const response of slow) {
+      assert.match(response, /^HTTP\/1\.1 408 Request Timeout\r\n[\s\S]*"code":"request_timeout"/);
     }
   }));
 
-test('a request that was answered with 408 has no effect when its rest arrives', () =>
+test('a request that got status 408 has no effect when its rest arrives', () =>
   withHttpEdge({}, async ({ app }) => {
     const { port } = new URL(await app.listen({ host: '127.0.0.1', port: 0 }));
     Object.assign(app.server, { headersTimeout: 50, requestTimeout: 50 });

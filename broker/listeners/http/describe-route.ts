@@ -64,7 +64,7 @@ interface RouteFacts extends Pick<RestRoute, 'takesHeartbeats' | 'identifyByUrl'
    * The route's responses by HTTP status. The lowest status is sent unless the handler sets
    * another.
    */
-  readonly answers: Readonly<Record<number, ResponseSpec>>;
+  readonly responses: Readonly<Record<number, ResponseSpec>>;
   /** The error codes to document for this route, besides those common to all routes of its kind. */
   readonly errors?: readonly ErrorCode[];
   /**
@@ -102,8 +102,15 @@ export function routesOf(tag: string) {
   ): RestRoute => {
     const [method, url] = call.split(' ') as [HTTPMethods, string];
     const schema = { operationId, tags: [tag], ...schemaOf(method, url, facts as RouteFacts) };
-    const { token = 'required', answers, options, takesHeartbeats, identifyByUrl, handle } = facts;
-    const status = Number(Object.keys(answers)[0]);
+    const {
+      token = 'required',
+      responses,
+      options,
+      takesHeartbeats,
+      identifyByUrl,
+      handle,
+    } = facts;
+    const status = Number(Object.keys(responses)[0]);
     const { properties = {} } = (facts.body ?? {}) as { readonly properties?: object };
     const config = { bodyFields: Object.keys(properties) };
     return {
@@ -129,7 +136,10 @@ function schemaOf(method: string, url: string, facts: RouteFacts & Inputs): Fast
     ...(headers && { headers }),
     ...(body && { body: reference(body) }),
     ...(token && { security: token === 'none' ? [] : [{}, { token: [] }] }),
-    response: { ...successAnswers(facts.answers), ...errorAnswers(errorsOf(method, url, facts)) },
+    response: {
+      ...successResponses(facts.responses),
+      ...errorResponses(errorsOf(method, url, facts)),
+    },
   };
 }
 
@@ -172,22 +182,22 @@ export const exampleOf = (name = '') =>
 const exampleReference = (name: string) => ({ $ref: `#/components/examples/${name}` });
 
 /** Describes one error response per HTTP status, with the codes that have this status. */
-function errorAnswers(codes: ReadonlySet<ErrorCode>): Record<string, object> {
-  const answers: Record<string, object> = {};
+function errorResponses(codes: ReadonlySet<ErrorCode>): Record<string, object> {
+  const responses: Record<string, object> = {};
   for (const [status, own] of Map.groupBy(codes, (code) => errorCatalogue[code].status)) {
     const examples = Object.fromEntries(own.map((code) => [code, exampleReference(code)]));
-    answers[status] = {
+    responses[status] = {
       description: own.map((code) => `- \`${code}\`: ${errorCatalogue[code].sentence}`).join('\n'),
       content: { 'application/problem+json': { schema: Type.Ref('Problem'), examples } },
       ...((status === 429 || status === 503) && { headers: retryHeader }),
     };
   }
-  return answers;
+  return responses;
 }
 
-function successAnswers(answers: RouteFacts['answers']): Record<string, object> {
+function successResponses(responses: RouteFacts['responses']): Record<string, object> {
   return Object.fromEntries(
-    Object.entries(answers).map(
+    Object.entries(responses).map(
       ([status, { description, schema, others, contentType = 'application/json' }]) => [
         status,
         schema === undefined

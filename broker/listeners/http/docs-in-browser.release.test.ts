@@ -31,8 +31,8 @@ async function withBasePath(
       return void response.writeHead(404).end();
     }
     const path = url.slice(basePath.length);
-    request(address + path, { method, headers }, (answer) => {
-      answer.pipe(response.writeHead(answer.statusCode!, answer.headers));
+    request(address + path, { method, headers }, (upstream) => {
+      upstream.pipe(response.writeHead(upstream.statusCode!, upstream.headers));
     }).end();
   });
   await once(proxy.listen(0, '127.0.0.1'), 'listening');

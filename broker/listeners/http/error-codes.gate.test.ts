@@ -5,7 +5,7 @@ import { limits } from '../../../proto/limits.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Answer, Call } from '../../test/rig/call-app.ts';
+import type { AppResponse, Call } from '../../test/rig/call-app.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type BrokerEdge, password, withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 import { withHttpEdge } from '../../test/rig/with-http-edge.ts';
@@ -15,7 +15,7 @@ interface World {
   /** Owns the queue `orders`. */
   readonly alice: Call;
 }
-type Provoke = (world: World) => Promise<Answer>;
+type Provoke = (world: World) => Promise<AppResponse>;
 
 const producerId = 'producer-of-alice';
 const messagesOf = '/v1/queues/orders/messages';
@@ -68,7 +68,7 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
   queue_full: async ({ alice }) => {
     await alice('PATCH', '/v1/queues/orders', { json: { maxLength: 1 } });
     const { body } = await send(alice, { messages: [{ payload: 1 }, { payload: 2 }] });
-    return asAnswer(body.results[1]);
+    return asResponse(body.results[1]);
   },
   quota_exceeded: async ({ edge, alice }) => {
     await (await edge.as('admin'))('PATCH', '/v1/users/alice', { json: { maxQueues: 1 } });
@@ -144,22 +144,22 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
   },
   sequence_early: async ({ alice, edge }) => {
     const { partition } = (await alice('GET', '/v1/queues/orders')).body;
-    let answer: Answer | undefined;
+    let response: AppResponse | undefined;
     void send(alice, {
       messages: [{ payload: 1, sequence: 1 }],
       producerId,
       decidedBelow: { [partition]: 0 },
     }).then((one) => {
-      answer = one;
+      response = one;
     });
     return waitUntil(
       'the request is refused',
-      () => answer ?? void edge.clock.tick(limits.earlyRequestMs),
+      () => response ?? void edge.clock.tick(limits.earlyRequestMs),
     );
   },
   sequence_gap: async ({ alice }) => {
     const { body } = await numbered(alice, 0, 2);
-    return asAnswer(body.results[1]);
+    return asResponse(body.results[1]);
   },
   sequence_stale: async ({ alice }) => {
     await numbered(alice, 0);
@@ -171,7 +171,7 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
     const { body } = await alice('POST', '/v1/queues/orders/settle', {
       json: { ack: ['nonsense'] },
     });
-    return asAnswer(body.results[0]);
+    return asResponse(body.results[0]);
   },
   payload_too_large: ({ alice }) =>
     send(alice, { messages: [{ payload: 'x'.repeat(limits.payloadBytesMax) }] }),
@@ -187,14 +187,14 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
   too_many_requests: async ({ edge }) => {
     const json = { username: 'mallory', password: 'guess' };
     return waitUntil('guessing is slowed down', async () => {
-      const answer = await edge.call('POST', '/v1/sessions', { json });
-      return answer.status === 429 && answer;
+      const response = await edge.call('POST', '/v1/sessions', { json });
+      return response.status === 429 && response;
     });
   },
 };
 
-/** Presents the error of one batch item as the answer of a whole call. */
-function asAnswer({ error }: { error: { code: ErrorCode } }): Answer {
+/** Presents the error of one batch item as the response of a whole call. */
+function asResponse({ error }: { error: { code: ErrorCode } }): AppResponse {
   return { status: errorCatalogue[error.code].status, body: error, headers: {}, text: '' };
 }
 
@@ -208,9 +208,9 @@ const withWorld = (
     await body({ edge, alice });
   }, options);
 
-function assertCode(answer: Answer, code: ErrorCode): void {
-  assert.is(answer.body.code, code);
-  assert.is(answer.status, errorCatalogue[code].status, code);
+function assertCode(response: AppResponse, code: ErrorCode): void {
+  assert.is(response.body.code, code);
+  assert.is(response.status, errorCatalogue[code].status, code);
 }
 
 const provoked = new Set<ErrorCode>();
@@ -246,8 +246,8 @@ testCode('message_gone', 'of a message that is pruned', () =>
       const gone = await waitUntil('the message is pruned', async () => {
         edge.clock.tick(50);
         await send(alice, { messages: [{ payload: 'more' }] });
-        const answer = await alice('GET', `/v1/messages/${id}`);
-        return answer.status !== 200 && answer;
+        const response = await alice('GET', `/v1/messages/${id}`);
+        return response.status !== 200 && response;
       });
       assertCode(gone, 'message_gone');
     },
@@ -286,9 +286,9 @@ async function withBrokenStorage(
 
 testCode('storage_full', 'of a node whose disk is full, which goes on serving', () =>
   withBrokenStorage(new StorageError('full', 'no space'), async ({ alice }) => {
-    const answer = await send(alice, { messages: [{ payload: 1 }] });
-    assertCode(answer, 'storage_full');
-    assert.ok(answer.headers['retry-after']);
+    const response = await send(alice, { messages: [{ payload: 1 }] });
+    assertCode(response, 'storage_full');
+    assert.ok(response.headers['retry-after']);
     assert.is((await alice('GET', '/v1/queues/orders')).status, 200);
   }),
 );

@@ -87,7 +87,7 @@ export function sendFailure(reply: FastifyReply, failure: CallFailure): FastifyR
 }
 
 /**
- * Throws the failure that REST answers if a part of a request, such as a small `body`, does not fit
+ * Throws the failure that REST returns if a part of a request, such as a small `body`, does not fit
  * its schema.
  */
 export function checkPart(part: string, validate: Validate, value: unknown): void {
@@ -99,7 +99,7 @@ export function checkPart(part: string, validate: Validate, value: unknown): voi
   throw new RefusedCall(toValidationFailure(part, thorough.errors!, value));
 }
 
-/** Converts the error of Fastify's validation to the failure to answer with. */
+/** Converts the error of Fastify's validation to the failure to respond with. */
 function validationFailure(
   { validation = [], validationContext: part = 'body' }: FastifyError,
   request: FastifyRequest,
@@ -146,8 +146,8 @@ function expectedFailure(error: FastifyError | BrokerError): CallFailure | undef
 }
 
 /**
- * Counts an error, and returns the failure to answer with. An unexpected error is logged with the
- * request id and answered as `internal`, without its text or stack.
+ * Counts an error, and returns the failure to respond with. An unexpected error is logged with the
+ * request id and returned as `internal`, without its text or stack.
  */
 export function reportFailure(
   error: FastifyError | BrokerError,
@@ -298,13 +298,13 @@ const socketFailures: Readonly<Record<string, CallFailure>> = {
 };
 
 /**
- * Answers a request that is not HTTP, is too large or never arrives in full, and closes its
+ * Responds to a request that is not HTTP, is too large or never arrives in full, and closes its
  * connection. There is no Fastify reply at this point, so the response is written straight to the
  * socket.
  */
-export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void {
+export function respondToBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void {
   const isClosed = error.code === 'ECONNRESET' || !socket.writable;
-  if (isClosed || isUnused(socket) || isAnswering(socket)) {
+  if (isClosed || isUnused(socket) || isResponding(socket)) {
     socket.destroy();
     return;
   }
@@ -330,8 +330,8 @@ export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket
 
 /**
  * Whether a client has sent nothing on this socket yet. Such a socket must get no error response: a
- * browser or proxy that connected in advance would take it for the answer to its first request. The
- * bytes of a TLS handshake do not count.
+ * browser or proxy that connected in advance would take it for the response to its first request.
+ * The bytes of a TLS handshake do not count.
  */
 const isUnused = ({ bytesRead }: Socket): boolean => bytesRead === 0;
 
@@ -339,7 +339,7 @@ const isUnused = ({ bytesRead }: Socket): boolean => bytesRead === 0;
  * Whether a response has begun, so that a second one would corrupt it. Node checks the same
  * internal field.
  */
-function isAnswering(socket: Socket): boolean {
-  const { _httpMessage: answer } = socket as { readonly _httpMessage?: ServerResponse | null };
-  return answer?.headersSent === true;
+function isResponding(socket: Socket): boolean {
+  const { _httpMessage: response } = socket as { readonly _httpMessage?: ServerResponse | null };
+  return response?.headersSent === true;
 }

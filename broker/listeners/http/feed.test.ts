@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { FeedQuery, FeedView } from '../../router/feed/feed-types.ts';
 import type { Router } from '../../router/router.ts';
-import type { Answer, Call } from '../../test/rig/call-app.ts';
+import type { AppResponse, Call } from '../../test/rig/call-app.ts';
 import { withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 import { alice, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
@@ -26,7 +26,7 @@ function silentRouter() {
   return { router, asked, began: began.promise };
 }
 
-const send = (call: Call, queue: string, ...messages: object[]): Promise<Answer> =>
+const send = (call: Call, queue: string, ...messages: object[]): Promise<AppResponse> =>
   call('POST', `/v1/queues/${queue}/messages`, { json: { messages } });
 
 test('messages of every kind come as they were sent', () =>
@@ -61,7 +61,7 @@ test('messages of every kind come as they were sent', () =>
     assert.is(body.dropped, 0);
   }));
 
-const publish = (call: Call, topic: string, ...messages: object[]): Promise<Answer> =>
+const publish = (call: Call, topic: string, ...messages: object[]): Promise<AppResponse> =>
   call('POST', `/v1/topics/${topic}/messages`, { json: { messages } });
 
 test('a filter shows what is published, in all partitions of a topic, and in topics that are made later', () =>
@@ -182,13 +182,13 @@ test('an invalid feed source is refused with a specific code', () =>
       [`filter=${'%C3%BC'.repeat(600)}`, 400, 'invalid_filter'],
     ];
     for (const [query, status, code] of refused) {
-      const answer = await ann('GET', `/v1/feed?${query}`);
-      assert.equal([answer.status, answer.body.code], [status, code], query);
+      const response = await ann('GET', `/v1/feed?${query}`);
+      assert.equal([response.status, response.body.code], [status, code], query);
     }
     assert.is((await call('GET', '/v1/feed?queue=q')).body.code, 'unauthenticated');
   }));
 
-test('a poll whose token expires ends with an empty answer', () => {
+test('a poll whose token expires ends with an empty response', () => {
   const { router } = silentRouter();
   const auth = { verify: () => ({ ...alice, expiresAt: 1020 }) };
   return withHttpEdge({ router, auth, now: () => 1000 }, async ({ call }) => {
@@ -200,18 +200,18 @@ test('a poll whose token expires ends with an empty answer', () => {
   });
 });
 
-test('a poll whose session ends, or whose node stops, ends with an empty answer', async () => {
+test('a poll whose session ends, or whose node stops, ends with an empty response', async () => {
   for (const how of ['endSession', 'close'] as const) {
     const { router, began } = silentRouter();
     await withHttpEdge({ router }, async ({ call, endSession, app, sessionListeners }) => {
-      const answer = call('GET', '/v1/feed?queue=q&waitMs=60000');
+      const response = call('GET', '/v1/feed?queue=q&waitMs=60000');
       await began;
       if (how === 'close') {
-        await Promise.all([app.close(), answer]);
+        await Promise.all([app.close(), response]);
       } else {
         endSession();
       }
-      assert.is((await answer).status, 200, how);
+      assert.is((await response).status, 200, how);
       assert.is(sessionListeners(), 0, 'nothing is left behind');
     });
   }

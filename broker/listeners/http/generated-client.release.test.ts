@@ -1,5 +1,5 @@
 // Generates a client from a node's OpenAPI document, and uses the node through it. The client
-// checks every answer.
+// checks every response.
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -13,8 +13,8 @@ import { type TestNode, withNode } from '../../test/rig/with-node.ts';
 
 const test = testUnless(missingPackage('@hey-api/openapi-ts@0.99.0'));
 
-/** Calls an operation of the generated client by its id, and returns the body of the answer. */
-type Call = <Answer>(operation: string, request?: object) => Promise<Answer>;
+/** Calls an operation of the generated client by its id, and returns the body of the response. */
+type Call = <Result>(operation: string, request?: object) => Promise<Result>;
 type Row = Record<string, unknown>;
 
 async function generateClient({ address, adminToken, data }: TestNode): Promise<Call> {
@@ -96,7 +96,7 @@ async function useSubscription(call: Call): Promise<void> {
   assert.is(messages[0]!.address, 'sales/eu');
 }
 
-test('a generated client sends, receives, settles and manages, and accepts every answer', () =>
+test('a generated client sends, receives, settles and manages, and accepts every response', () =>
   withNode({}, async (node) => {
     const call = await generateClient(node);
     await useQueue(call);

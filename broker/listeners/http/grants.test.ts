@@ -18,7 +18,7 @@ const withBills = (
     await body({ alice, bob, eve, admin });
   });
 
-const statusOf = async (answer: ReturnType<Call>) => (await answer).status;
+const statusOf = async (response: ReturnType<Call>) => (await response).status;
 
 test('an owner gives rights to exactly the name of a queue, sees who has them, and takes them back', () =>
   withBills(async ({ alice, bob, admin }) => {

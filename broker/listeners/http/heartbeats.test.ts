@@ -13,7 +13,7 @@ import { withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
 const rateLimit = 3;
 
-/** Answers each lease as its text says. */
+/** Returns for each lease the result that its text names. */
 const settle: GroupCalls['settle'] = async (_actor, _queue, request) =>
   leasesOf(request).map((lease): SettleResult => {
     if (lease === 'forbidden' || lease === 'partition_unavailable') {

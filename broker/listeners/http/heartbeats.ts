@@ -35,7 +35,7 @@ export function countIfStale(call: UncountedCall, results: readonly SettleResult
 }
 
 /**
- * Counts a call that has failed, and returns the error to answer with. A failure of the broker is
+ * Counts a call that has failed, and returns the error to respond with. A failure of the broker is
  * not counted, or the heartbeats during a failover would use up the limit.
  */
 export function countFailed<E>(call: UncountedCall | undefined, error: E): E | BrokerError {

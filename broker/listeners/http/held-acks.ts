@@ -6,7 +6,7 @@ const timers = { setTimeout, clearTimeout, setImmediate };
 /**
  * The plain acks of one socket. A worker sends each ack together with its next receive. While those
  * receives get a message at once, nobody waits for the acks, so several of them share one commit
- * and one answering write.
+ * and one write of their responses.
  */
 export class HeldAcks {
   readonly #starts: (() => void)[] = [];

@@ -40,14 +40,14 @@ async function withListener(
   }
 }
 
-test("every answer is dated by the node's time, also a refusal that no route has made", async () => {
+test("every response is dated by the node's time, also a refusal that no route has made", async () => {
   const now = () => Date.UTC(2001, 1, 3, 4, 5, 6);
   const listener = await httpListener.open(new URL('http://127.0.0.1:0'), { ...context({}), now });
   try {
     for (const path of ['/healthz', '/v1/nothing', '/%zz']) {
-      const answer = await fetch(`${listener.address}${path}`);
-      await answer.arrayBuffer();
-      assert.is(answer.headers.get('date'), 'Sat, 03 Feb 2001 04:05:06 GMT', path);
+      const response = await fetch(`${listener.address}${path}`);
+      await response.arrayBuffer();
+      assert.is(response.headers.get('date'), 'Sat, 03 Feb 2001 04:05:06 GMT', path);
     }
   } finally {
     await listener.close(0);
@@ -130,7 +130,7 @@ test('a host that is not this machine gives a clear error', async () => {
   assert.is((error as ListenError).reason, 'address_unavailable');
 });
 
-test('a hundred waiting consumers get an empty answer when the listener closes, long before it would cut them off', async () => {
+test('a hundred waiting consumers get an empty response when the listener closes, long before it would cut them off', async () => {
   let waiting = 0;
   const router: RouterScript = {
     receive: (_actor, _queue, _request, signal) =>
@@ -140,12 +140,12 @@ test('a hundred waiting consumers get an empty answer when the listener closes, 
       }),
   };
   await withListener(router, async (listener, url) => {
-    const answers = Array.from({ length: 100 }, () => receive(url('/v1/queues/q/receive')));
+    const responses = Array.from({ length: 100 }, () => receive(url('/v1/queues/q/receive')));
     await waitUntil('all wait', () => waiting === 100);
     await listener.close(hourMs);
-    for (const answer of await Promise.all(answers)) {
-      assert.is(answer.status, 200);
-      assert.equal(await answer.json(), { messages: [] });
+    for (const response of await Promise.all(responses)) {
+      assert.is(response.status, 200);
+      assert.equal(await response.json(), { messages: [] });
     }
   });
 });
@@ -176,10 +176,10 @@ test('closing does not wait for idle connections', async () => {
 
 test('calls still open at the deadline are cut off', () =>
   withListener({ getQueue: () => new Promise(() => {}) }, async (listener, url) => {
-    const answer = fetch(url('/v1/queues/q'), { headers }).catch((error: unknown) => error);
+    const response = fetch(url('/v1/queues/q'), { headers }).catch((error: unknown) => error);
     await waitUntil('the call is open', async () => (await fetch(url('/healthz'))).ok);
     await listener.close(50);
-    assert.instance(await answer, TypeError);
+    assert.instance(await response, TypeError);
   }));
 
 test('a call that comes while the listener closes is refused, and its connection closed', async () => {
@@ -323,8 +323,8 @@ test('messages of a completely written response stay leased', async () => {
     },
   };
   await withListener(router, async (listener, url) => {
-    const answer = await receive(url('/v1/queues/q/receive'), 0);
-    assert.match(await answer.text(), /"lease":"lease-1"/);
+    const response = await receive(url('/v1/queues/q/receive'), 0);
+    assert.match(await response.text(), /"lease":"lease-1"/);
     await listener.close(1000);
     assert.is(settled, 0);
   });

@@ -50,19 +50,19 @@ export interface GroupCall<Body> extends CallWithBody<Body> {
 export interface ReceiveCall extends GroupCall<schemas.ReceiveRequest> {
   /** The id by which `DELETE /v1/polls/{id}` ends the wait. */
   readonly pollId?: string | undefined;
-  /** Whether the answer is packed, with its payloads after its JSON. */
+  /** Whether the response is packed, with its payloads after its JSON. */
   readonly isPacked?: boolean;
-  /** The memory of the answer. The transport gives it back. */
+  /** The memory of the response. The transport gives it back. */
   readonly room: Reservation;
   /**
    * Set by `receive`, to end the wait and later to release the leased messages. The transport calls
-   * it if the caller leaves without the answer.
+   * it if the caller leaves without the response.
    */
   onLeave?: (() => void) | undefined;
 }
 
 /**
- * The answer to a call that did not fail as a whole. A `Buffer`, or a list of its pieces, is
+ * The response to a call that did not fail as a whole. A `Buffer`, or a list of its pieces, is
  * already serialised.
  */
 export interface CallResult {

@@ -73,8 +73,8 @@ test('JSON sent as bytes is delivered byte for byte', () =>
       payloadBase64: Buffer.from(text).toString('base64'),
       contentType: 'application/json',
     });
-    const { text: answer } = await alice('POST', '/v1/queues/orders/receive');
-    assert.ok(answer.includes(`"payload":${text}`));
+    const { text: response } = await alice('POST', '/v1/queues/orders/receive');
+    assert.ok(response.includes(`"payload":${text}`));
   }));
 
 test('attempts that fail make a dead letter, which is seen with its reason and comes back by redrive', () =>
@@ -264,7 +264,7 @@ test('logging out ends the waits of the session', () =>
     assert.equal((await alice('GET', '/v1/queues/orders/consumers')).body.consumers, []);
   }));
 
-test('closing ends waits with an empty answer', () =>
+test('closing ends waits with an empty response', () =>
   withQueue(async (alice, { app }) => {
     const waiting = alice('POST', '/v1/queues/orders/receive', { json: { waitMs: 60_000 } });
     await waiters(alice);

@@ -85,13 +85,13 @@ test('text comes as text where that is asked for, and as base64 otherwise', () =
     const fieldsOf = (message: object) =>
       Object.entries(message).find(([name]) => name.startsWith('payload'));
     const cursor = encodeURIComponent(opened.body.cursor);
-    const answers = [
+    const responses = [
       await ana('GET', '/v1/queues/q/messages?payloadText=true'),
       await ana('GET', '/v1/topics/t/messages?payloadText=true'),
       await ana('GET', `/v1/feed?queue=q&payloadText=true&cursor=${cursor}`),
       await ana('POST', '/v1/queues/q/receive', { json: { max: 3, payloadText: true } }),
     ];
-    for (const { body } of answers) {
+    for (const { body } of responses) {
       assert.equal(body.messages.map(fieldsOf), expected);
     }
     const status = await ana('GET', `/v1/messages/${sent.results[0].id}?payloadText=true`);

@@ -1,5 +1,5 @@
-// A client may write many requests to a connection without reading an answer. Node starts them all
-// at once, and keeps each answer until the earlier ones are written. So 64 KiB of requests could
+// A client may write many requests to a connection without reading a response. Node starts them all
+// at once, and keeps each response until the earlier ones are written. So 64 KiB of requests could
 // become hundreds of megabytes.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -22,7 +22,7 @@ export type PayerOf = (request: FastifyRequest) => string;
 type HttpSocket = Socket & { readonly _httpMessage?: { readonly payer?: () => string } | null };
 
 /**
- * The requests of one connection that wait for the answers to earlier ones. They count in the
+ * The requests of one connection that wait for the responses to earlier ones. They count in the
  * budget `uploads`.
  */
 class Pipeline {

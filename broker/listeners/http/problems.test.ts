@@ -323,14 +323,14 @@ test('a path tells which methods it takes', () =>
     assert.is((await call('DELETE', '/v1/sessions/refresh')).headers.allow, 'POST');
   }));
 
-test('an unexpected error is answered as internal and logged with the request id', () => {
+test('an unexpected error is returned as internal and logged with the request id', () => {
   const secret = new Error('the password of the database is hunter2');
   const router: EdgeScript['router'] = { getQueue: () => Promise.reject(secret) };
   return withHttpEdge({ router }, async ({ call, logged }) => {
-    const { status, text: answer, body, headers } = await call('GET', '/v1/queues/q');
+    const { status, text: response, body, headers } = await call('GET', '/v1/queues/q');
     assert.is(status, 500);
     assert.is(body.code, 'internal');
-    assert.not.match(answer, /hunter2|with-http-edge|at /);
+    assert.not.match(response, /hunter2|with-http-edge|at /);
     const [[level, fields] = []] = logged;
     assert.is(level, 'error');
     assert.is(fields?.err, secret);

@@ -5,14 +5,14 @@ import { publish, withTopic } from './test/topic-calls.ts';
 test('a day that its month does not have is refused wherever a request has a time', () =>
   withTopic(async (alice) => {
     const statusesOf = async (time: string) => {
-      const answers = [
+      const responses = [
         await alice('GET', `/v1/topics/orders/messages?from=${time}`),
         await alice('GET', `/v1/topics/orders/messages?search=after:${time}`),
         await alice('PUT', '/v1/subscriptions/s', { json: { filter: 'orders', start: { time } } }),
         await alice('POST', '/v1/subscriptions/s/seek', { json: { to: { time } } }),
         await publish(alice, { payload: 1, deliverAt: time }),
       ];
-      return answers.map(({ status }) => status);
+      return responses.map(({ status }) => status);
     };
     assert.equal(await statusesOf('1968-02-29T00:00:00Z'), [200, 200, 201, 200, 201]);
     assert.equal(await statusesOf('1969-02-29T00:00:00Z'), [400, 400, 400, 400, 400]);

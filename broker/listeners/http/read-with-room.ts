@@ -4,26 +4,31 @@ import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { whenClientLeaves } from './client-left.ts';
 import type { HttpEdge } from './request-handling.ts';
-import { countAnswer } from './unsent-answers.ts';
+import { countResponse } from './unsent-answers.ts';
 
 /**
- * The largest answers of reads, whose size is unknown beforehand: a page of messages, and one
+ * The largest responses of reads, whose size is unknown beforehand: a page of messages, and one
  * message in base64.
  */
-export const answerBytesMax = { page: limits.bodyBytesMax, message: limits.payloadBytesMax * 1.5 };
+export const responseBytesMax = {
+  page: limits.bodyBytesMax,
+  message: limits.payloadBytesMax * 1.5,
+};
 
-/** Counts an answer for which room was reserved. Call it before the reservation is given back. */
+/**
+ * Counts a response for which memory was reserved. Call it before the reservation is given back.
+ */
 export function countReserved(
   edge: Pick<HttpEdge, 'router'>,
   user: string,
   reply: FastifyReply,
-  answer: Buffer,
+  response: Buffer,
 ) {
-  countAnswer(edge.router.memory.answers, user, reply, answer.length);
-  return answer;
+  countResponse(edge.router.memory.answers, user, reply, response.length);
+  return response;
 }
 
-/** A request whose answer needs room. */
+/** A request whose response needs a memory reservation. */
 export interface ReadingCall {
   readonly edge: HttpEdge;
   readonly identity: Identity;
@@ -31,8 +36,8 @@ export interface ReadingCall {
 }
 
 /**
- * Reserves `bytes`, and then reads and builds an answer. Waits for room up to `waitMs`, or for the
- * default time.
+ * Reserves `bytes`, and then reads and builds a response. Waits for memory up to `waitMs`, or for
+ * the default time.
  */
 export async function readWithRoom(
   call: ReadingCall,
@@ -52,7 +57,7 @@ export async function readWithRoom(
 }
 
 /**
- * The error for a wait that has ended early. A client that has left gets no answer, so its code
+ * The error for a wait that has ended early. A client that has left gets no response, so its code
  * does not matter.
  */
 function endOfWait({ reason }: AbortSignal): BrokerError {
@@ -70,13 +75,13 @@ interface RepeatablePoll<Found> {
   toJson(found: Found): Buffer;
 }
 
-/** The answer to a poll, or the bytes that it would need if the user has no room for it. */
-type Polled = { readonly answer: Buffer } | { readonly neededBytes: number };
+/** The response to a poll, or the bytes that it would need if the user has no capacity for it. */
+type Polled = { readonly response: Buffer } | { readonly neededBytes: number };
 
 /**
- * Answers a long poll. It reserves nothing while it waits, because the size of its result is
- * unknown. If the result then finds no room, the poll drops it, waits for room of that size, and
- * reads the result again.
+ * Handles a long poll. It reserves nothing while it waits, because the size of its result is
+ * unknown. If the result then does not fit the budget, the poll drops it, waits for a reservation
+ * of that size, and reads the result again.
  */
 export async function pollWithRoom<Found>(
   call: ReadingCall,
@@ -85,8 +90,8 @@ export async function pollWithRoom<Found>(
   const { waitMs, poll, toJson } = repeatable;
   const until = call.edge.clock.steady() + waitMs;
   const polled = await pollOnce(call, repeatable);
-  if ('answer' in polled) {
-    return polled.answer;
+  if ('response' in polled) {
+    return polled.response;
   }
   // A call without a wait of its own waits for the default time.
   const leftMs = waitMs === 0 ? undefined : Math.max(1, until - call.edge.clock.steady());
@@ -95,8 +100,8 @@ export async function pollWithRoom<Found>(
 }
 
 /**
- * Polls, and builds the answer if it has room. It is a function of its own, so that a dropped
- * result leaves memory.
+ * Polls, and builds the response if it fits the budget. It is a function of its own, so that a
+ * dropped result leaves memory.
  */
 async function pollOnce<Found>(
   call: ReadingCall,
@@ -109,5 +114,5 @@ async function pollOnce<Found>(
   if (!hasRoom) {
     return { neededBytes: bytes };
   }
-  return { answer: countReserved(edge, identity.user, reply, repeatable.toJson(found)) };
+  return { response: countReserved(edge, identity.user, reply, repeatable.toJson(found)) };
 }

@@ -31,7 +31,7 @@ export function requestIdOf(given: unknown): string {
 const lingerMs = 250;
 
 /**
- * The routes that a cut-off node still answers: the operator logs in there, and reads its status.
+ * The routes that a cut-off node still serves: the operator logs in there, and reads its status.
  */
 const statusRoutes = new Set([
   '/v1/cluster',
@@ -205,7 +205,7 @@ const recentMs = 10_000;
 const rememberedMax = 10_000;
 
 interface Calls {
-  /** The number of a client's unanswered requests, such as long-polls. */
+  /** The number of a client's pending requests, such as long-polls. */
   open: number;
   endedAt: number;
   sockets: number;

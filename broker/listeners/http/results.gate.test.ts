@@ -57,9 +57,9 @@ class Jobs {
   /** Starts a long-poll, and resolves when the leader has it. */
   async waitFor(ids: readonly string[], fields: object = {}, as = this.ann) {
     const before = this.#waits;
-    const answer = as('POST', '/v1/messages/ends', { json: { ids, waitMs: 60_000, ...fields } });
+    const response = as('POST', '/v1/messages/ends', { json: { ids, waitMs: 60_000, ...fields } });
     await waitUntil('the call waits', () => this.#waits > before);
-    return { answer: answer.then(({ body }) => body) };
+    return { response: response.then(({ body }) => body) };
   }
 
   /** Changes the queue's description until the history begins after the present log. */
@@ -95,10 +95,10 @@ test('a waiting call gets the result when the message is acked, and a later call
     const first = await queue.send();
     const second = await queue.send();
     assert.is((await queue.ann('GET', `/v1/messages/${first}/end`)).status, 204);
-    const { answer } = await queue.waitFor([first, second]);
+    const { response } = await queue.waitFor([first, second]);
     await queue.ack({ result: { sum: 3 } });
     const end = { id: first, state: 'acked', contentType: 'application/json', result: { sum: 3 } };
-    const { digests, ...ended } = await answer;
+    const { digests, ...ended } = await response;
     assert.equal(ended, { ends: [end], refused: [] });
     assert.equal(Object.keys(digests).sort(), [first, second]);
     assert.equal(await queue.end(first), end);
@@ -152,9 +152,9 @@ for (const [name, [end, cause]] of Object.entries(endings)) {
         if (isOld) {
           await queue.outliveHistory(id);
         }
-        const { answer } = await queue.waitFor([id]);
+        const { response } = await queue.waitFor([id]);
         await cause(queue, id);
-        assert.equal((await answer).ends, [{ id, ...end }]);
+        assert.equal((await response).ends, [{ id, ...end }]);
       }, shortHistory));
   }
 }
@@ -162,10 +162,10 @@ for (const [name, [end, cause]] of Object.entries(endings)) {
 test('a nack does not end the wait, and a deleted queue still tells the result', () =>
   withJobs(async (queue) => {
     const id = await queue.send();
-    const { answer } = await queue.waitFor([id]);
+    const { response } = await queue.waitFor([id]);
     await queue.settle({ nack: [{ lease: await queue.lease() }] });
     await queue.ack({ result: 2 });
-    assert.is((await answer).ends[0].result, 2);
+    assert.is((await response).ends[0].result, 2);
     await queue.ann('DELETE', jobs);
     assert.is((await queue.end(id)).result, 2);
   }));
@@ -247,7 +247,7 @@ test('the list of finished messages says how far back the history goes', () =>
     assert.ok(before.messages[0].publishedAt < since && since <= messages[0].publishedAt, since);
   }, shortHistory));
 
-test('results are found far behind their messages, and large ones come in several answers', () =>
+test('results are found far behind their messages, and large ones come in several responses', () =>
   withJobs(async (queue) => {
     const messages = Array.from({ length: 500 }, () => ({ payload: 1 }));
     const send = async () =>
@@ -288,10 +288,10 @@ test('a later call of the same waiter ends the earlier one', () =>
     const second = await queue.send();
     const earlier = await queue.waitFor([first], { waiter: 'w' });
     const later = await queue.waitFor([first, second], { waiter: 'w' });
-    const { ends, refused } = await earlier.answer;
+    const { ends, refused } = await earlier.response;
     assert.equal([ends, refused], [[], []]);
     await queue.ack({ result: 1 });
-    assert.is((await later.answer).ends[0].id, first);
+    assert.is((await later.response).ends[0].id, first);
   }));
 
 test('a result is shown to readers of the queue and to its sender, and a token is the sender only of its own messages', () =>
@@ -336,11 +336,11 @@ test('a result is shown to readers of the queue and to its sender, and a token i
     assert.equal(await readersOf(callers.bob), ['ann', 'reader', 'bob']);
     assert.equal(await readersOf(callers.shop), ['ann', 'reader', 'shop']);
 
-    const { answer } = await queue.waitFor([await queue.send({}, callers.bob)], {}, callers.bob);
+    const { response } = await queue.waitFor([await queue.send({}, callers.bob)], {}, callers.bob);
     await ann('DELETE', '/v1/grants/bob/jobs');
     await queue.ack({ result: 'secret' });
     assert.is(
-      (await answer).refused[0].error.code,
+      (await response).refused[0].error.code,
       'message_not_found',
       'the right ended during the wait',
     );

@@ -33,8 +33,8 @@ function logIn(url: string, localAddress: string, password: string): Promise<num
     const call = request(
       `${url}/v1/sessions`,
       { method: 'POST', localAddress, headers },
-      (answer) => {
-        answer.resume().on('end', () => resolve(answer.statusCode!));
+      (response) => {
+        response.resume().on('end', () => resolve(response.statusCode!));
       },
     );
     call.on('error', reject).end(body);
@@ -114,7 +114,7 @@ test('the socket passes the proxies of the manual and a base path, and REST take
     );
   }));
 
-/** Proxies that wait one second for an answer. */
+/** Proxies that wait one second for a response. */
 const hastyProxies = (node: string) => [
   nginx(`location / { proxy_pass ${node}; proxy_read_timeout 1s; }`),
   haproxy(`

@@ -47,11 +47,11 @@ function noting<K extends keyof RouterScript>(
   value: unknown,
 ): { router: RouterScript; asked: unknown[][] } {
   const asked: unknown[][] = [];
-  const answer = async (...args: unknown[]) => {
+  const respond = async (...args: unknown[]) => {
     asked.push(args);
     return value;
   };
-  return { router: { [method]: answer } as RouterScript, asked };
+  return { router: { [method]: respond } as RouterScript, asked };
 }
 
 test('a queue is created with the options that were given', () => {
@@ -148,7 +148,7 @@ test('consumers are listed with the end of their first lease', () => {
   });
 });
 
-test('settling answers each lease in the order of its kinds', () => {
+test('settling returns a result for each lease in the order of its kinds', () => {
   const asked: SettleRequest[] = [];
   const stale = {
     error: { code: 'stale_lease' as const, detail: undefined, retryAfterMs: undefined },
@@ -433,7 +433,7 @@ test('a node that is not ready says why, and is still healthy', () =>
     },
   ));
 
-test('a head request is answered like its get, without the body', () =>
+test('a head request gets the same response as its get, without the body', () =>
   withHttpEdge({}, async ({ app }) => {
     const { statusCode, body } = await app.inject({ method: 'HEAD', url: '/healthz' });
     assert.is(statusCode, 200);

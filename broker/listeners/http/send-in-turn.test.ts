@@ -21,9 +21,13 @@ const overloaded = lineThat(() => Promise.reject(new BrokerError('too_many_reque
 test('an overloaded node refuses a packed batch unparsed, and keeps its connection', () =>
   withHttpEdge(overloaded, async ({ app }) => {
     const url = await app.listen(loopback);
-    const answer = await fetch(`${url}/v1/messages`, { method: 'POST', headers, body: 'nonsense' });
-    assert.is(answer.status, 429);
-    assert.is.not(answer.headers.get('connection'), 'close');
+    const response = await fetch(`${url}/v1/messages`, {
+      method: 'POST',
+      headers,
+      body: 'nonsense',
+    });
+    assert.is(response.status, 429);
+    assert.is.not(response.headers.get('connection'), 'close');
   }));
 
 test('an overloaded node refuses a send on a socket unparsed', () =>
@@ -79,8 +83,8 @@ for (const size of [10, 900_000]) {
       return withHttpEdge({ router: { lines, send: async () => [receipt] } }, async ({ app }) => {
         const url = await app.listen(loopback);
         const request = { method: 'POST', headers: { ...headers, 'content-type': type }, body };
-        const answer = await fetch(`${url}/v1/messages`, request);
-        assert.equal([answer.status, waits], [201, 1]);
+        const response = await fetch(`${url}/v1/messages`, request);
+        assert.equal([response.status, waits], [201, 1]);
       });
     });
   }

@@ -28,8 +28,8 @@ const refusal = (
 });
 
 /**
- * Answers each message according to its payload: a number is the offset, and a string is an error
- * code.
+ * Returns a result for each message according to its payload: a number is the offset, and a string
+ * is an error code.
  */
 function scriptedSend(
   sent: MessageToSend[][] = [],
@@ -78,7 +78,7 @@ test('207 when some were accepted', () =>
     assert.is(body.results[1].id, '3-2');
   }));
 
-test('when none was accepted the answer is the problem of the first, with all results', () => {
+test('when none was accepted the response is the problem of the first, with all results', () => {
   const results = [
     refusal('too_many_requests', { detail: 'Full.', retryAfterMs: 2500 }),
     refusal('queue_not_found'),

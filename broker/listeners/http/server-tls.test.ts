@@ -48,9 +48,9 @@ function withCertificates(body: (certified: Certified) => Promise<void>): Promis
 
 function statusOf(url: string, ca: string | undefined): Promise<number | string> {
   return new Promise((resolve) => {
-    const request = get(url, { agent: false, ...(ca === undefined ? {} : { ca }) }, (answer) => {
-      answer.resume();
-      resolve(answer.statusCode!);
+    const request = get(url, { agent: false, ...(ca === undefined ? {} : { ca }) }, (response) => {
+      response.resume();
+      resolve(response.statusCode!);
     });
     request.on('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
   });
@@ -119,8 +119,8 @@ test('new connections get a renewed certificate, and open ones stay', () =>
     const after = await nameAt(port, ca);
     assert.is(after.name, 'n2');
     before.socket.write('GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
-    const [answer] = await once(before.socket, 'data');
-    assert.match(String(answer), /^HTTP\/1\.1 200/);
+    const [response] = await once(before.socket, 'data');
+    assert.match(String(response), /^HTTP\/1\.1 200/);
     for (const { socket } of [before, half, after]) {
       socket.destroy();
     }

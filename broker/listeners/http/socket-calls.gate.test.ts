@@ -93,7 +93,7 @@ test('a revoked token ends its waiting receive on the socket, and can neither se
     assert.match(String(await openSocket({ address, token }).catch(String)), '401');
   }));
 
-test('a cancellation that crosses the answer gives the messages back without an attempt', () =>
+test('a cancellation that crosses the response gives the messages back without an attempt', () =>
   withQueue(async (node, client) => {
     const { call, cancelLast } = await openSocket(node);
     const receive = async (body: string) =>
@@ -135,7 +135,7 @@ test('a socket is closed for a malformed or oversized message, a repeated id, an
     }
   }));
 
-test('the socket chooses among several subprotocols, answers a ping, and sends a close frame at a stop', async () => {
+test('the socket chooses among several subprotocols, responds to a ping, and sends a close frame at a stop', async () => {
   let closed: Promise<unknown[]> | undefined;
   await withNode({ store: 'memory:' }, async (node) => {
     const { socket } = await openSocket(node);
@@ -147,7 +147,7 @@ test('the socket chooses among several subprotocols, answers a ping, and sends a
   assert.is((await closed)?.[0], 1001);
 });
 
-test('a request that offers another upgrade, as Java does for HTTP/2, is answered as REST', () =>
+test('a request that offers another upgrade, as Java does for HTTP/2, is handled as REST', () =>
   withQueue(async ({ address, token }) => {
     const headers = { ...headersOf(token), connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c' };
     const call = request(`${address}/v1/queues/q/messages`, {
@@ -155,8 +155,8 @@ test('a request that offers another upgrade, as Java does for HTTP/2, is answere
       headers,
       agent: false,
     });
-    const [answer] = await once(call.end('{"messages":[{"payload":1}]}'), 'response');
-    assert.is(answer.resume().statusCode, 201);
+    const [response] = await once(call.end('{"messages":[{"payload":1}]}'), 'response');
+    assert.is(response.resume().statusCode, 201);
     const plain = await fetch(address + callSocket.path, { headers: headersOf(token) });
     assert.match(await plain.text(), 'A proxy must pass on the header Upgrade');
   }));

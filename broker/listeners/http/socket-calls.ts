@@ -27,10 +27,10 @@ import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-han
 import { SendHeaders } from './routes/send.ts';
 import { startInTurn } from './send-in-turn.ts';
 import { SocketMemory } from './socket-memory.ts';
-import { UnsentAnswers } from './unsent-answers.ts';
+import { UnsentResponses } from './unsent-answers.ts';
 import { WebSocketEnd } from './web-socket.ts';
 
-/** The number of answers with leased messages that a client can still cancel. */
+/** The number of responses with leased messages that a client can still cancel. */
 const cancellableMax = 16;
 /** A settle with at most this many plain acks may wait for others. */
 const heldAcksMax = 32;
@@ -51,7 +51,7 @@ export function compileSchemas(upgrade: FastifyRequest) {
 }
 export type CallSchemas = ReturnType<typeof compileSchemas>;
 
-/** A call whose answer is not written yet. */
+/** A call whose response is not written yet. */
 interface OpenCall {
   readonly id: number;
   readonly requestId: string | undefined;
@@ -73,16 +73,18 @@ interface SocketOptions {
   readonly idleMs: number;
 }
 
-/** Answers the calls of one WebSocket. The token is checked for each call. */
+/** Handles the calls of one WebSocket. The token is checked for each call. */
 export class SocketCalls {
   readonly #webSocket: WebSocketEnd;
   readonly #edge: HttpEdge;
   readonly #schemas: CallSchemas;
   readonly #open = new BusyMap<number, OpenCall>();
-  /** The latest answered calls that leased messages. A cancellation may have crossed the answer. */
+  /**
+   * The latest completed calls that leased messages. A cancellation may have crossed the response.
+   */
   readonly #cancellable = new BusyMap<number, OpenCall>();
-  readonly #unsent: UnsentAnswers;
-  /** The user who opened the socket. The answer to a call without a caller counts for them. */
+  readonly #unsent: UnsentResponses;
+  /** The user who opened the socket. The response to a call without a caller counts for them. */
   readonly #user: string;
   readonly #origin: CallOrigin;
   readonly #acks = new HeldAcks();
@@ -98,7 +100,7 @@ export class SocketCalls {
     this.#token = bearerToken(headers.authorization!);
     this.#user = upgrade.identity!.user;
     this.#origin = { protocol: 'socket', ip: upgrade.ip };
-    this.#unsent = UnsentAnswers.of(edge.router.memory.answers, socket);
+    this.#unsent = UnsentResponses.of(edge.router.memory.answers, socket);
     this.#usage = edge.programs.keep(upgrade, socket);
 
     const onMessage = (message: Buffer) => this.#take(decodeFrame(message));
@@ -123,7 +125,7 @@ export class SocketCalls {
     this.#webSocket.write(encodeFrame('node', frameKinds.retire, 0));
   }
 
-  /** Closes the socket as soon as its open calls are answered. */
+  /** Closes the socket as soon as its open calls have their responses. */
   close(): void {
     this.#isClosing = true;
     if (this.#open.size === 0) {
@@ -148,7 +150,7 @@ export class SocketCalls {
     } else if (this.#open.size >= callSocket.openCallsMax) {
       throw new FrameError('too many calls are open');
     } else if (kind === frameKinds.echo) {
-      this.#answer(this.#addCall(frame), { status: 200, body: frame.body });
+      this.#respond(this.#addCall(frame), { status: 200, body: frame.body });
     } else {
       this.#begin(this.#addCall(frame), frame);
     }
@@ -266,9 +268,9 @@ export class SocketCalls {
     });
   }
 
-  #await(call: OpenCall, answer: Promise<CallResult>): void {
-    answer.then(
-      (known) => this.#answer(call, known),
+  #await(call: OpenCall, response: Promise<CallResult>): void {
+    response.then(
+      (known) => this.#respond(call, known),
       (error) => this.#refuse(call, error),
     );
   }
@@ -281,15 +283,15 @@ export class SocketCalls {
     const problem = toProblem(failure, about.requestId);
 
     call.receive = undefined;
-    this.#answer(call, { status: problem.status, body: problem });
+    this.#respond(call, { status: problem.status, body: problem });
 
     const { route, name, identity } = call;
     const failed = { origin: this.#origin, route, name, token: this.#token, identity };
     noteFailure(this.#edge, failed, failure.code);
   }
 
-  /** Writes an answer, in parts if it is large. */
-  #answer(call: OpenCall, { status, body }: CallResult): void {
+  /** Writes a response, in parts if it is large. */
+  #respond(call: OpenCall, { status, body }: CallResult): void {
     const { partBytes } = callSocket;
     const pieces = piecesOf(body);
     const bytes = sumOf(pieces, ({ length }) => length);
@@ -304,7 +306,7 @@ export class SocketCalls {
       this.#webSocket.gatherWrites();
     }
 
-    // The answer's own frame carries the end of the last piece. All bytes before it go as parts.
+    // The response's own frame carries the end of the last piece. All bytes before it go as parts.
     const last = pieces.pop()!;
     const restFrom = Math.max(0, Math.ceil(last.length / partBytes) - 1) * partBytes;
     for (const piece of pieces) {
@@ -325,7 +327,7 @@ export class SocketCalls {
   }
 
   /**
-   * Writes bytes of an answer as parts. Full parts are not copied: they all have the same header.
+   * Writes bytes of a response as parts. Full parts are not copied: they all have the same header.
    */
   #writeParts(id: number, bytes: Uint8Array): void {
     const { partBytes } = callSocket;
@@ -371,7 +373,7 @@ export class SocketCalls {
   }
 }
 
-/** The bytes of an answer's body, in one or more pieces. */
+/** The bytes of a response's body, in one or more pieces. */
 function piecesOf(body: CallResult['body']): Uint8Array[] {
   if (Array.isArray(body)) {
     return body;

@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { AnswerReader } from '../../../proto/calls/answer-reader.ts';
+import { CallResponseReader } from '../../../proto/calls/answer-reader.ts';
 import { type FrameHead, frameKinds } from '../../../proto/calls/call-frames.ts';
 import { callSocket, frameOf, opcodes } from '../../../proto/calls/call-socket.ts';
 import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
@@ -30,8 +30,8 @@ function withQueue(body: (node: TestNode, client: Chasqui) => Promise<void>): Pr
 }
 
 /**
- * Returns a function that makes a call by REST and as a frame, and asserts that the answers are the
- * same.
+ * Returns a function that makes a call by REST and as a frame, and asserts that the responses are
+ * the same.
  */
 async function comparer(node: TestNode) {
   const { call, useToken } = await openSocket(node);
@@ -96,12 +96,12 @@ const variantsOf = ({ properties }: { properties: object }, valid: object): obje
   );
 
 function unpackDeliveries(body: Buffer) {
-  const reader = new AnswerReader(true);
+  const reader = new CallResponseReader(true);
   reader.add(body);
   return reader.deliveries();
 }
 
-test('each bound of each field gives the same answer by REST and as a frame', () =>
+test('each bound of each field gives the same response by REST and as a frame', () =>
   withQueue(async (node) => {
     const { compare, statuses } = await comparer(node);
     const json = JSON.stringify;
@@ -185,7 +185,7 @@ test('wrong tokens, names, rights and bodies give the same answer by REST and as
     await compare('settle', { queue: 'q' }, `{"ack":[${many('"x"')}]}`);
   }));
 
-test('bodies with random damage give the same answer by REST and as a frame', () =>
+test('bodies with random damage give the same response by REST and as a frame', () =>
   withQueue(async (node) => {
     const { compare } = await comparer(node);
     const valid: [Kind, string][] = [
@@ -203,7 +203,7 @@ test('bodies with random damage give the same answer by REST and as a frame', ()
     }
   }));
 
-test('random messages are answered or close their socket, and the node goes on', () =>
+test('random messages get a response or close their socket, and the node goes on', () =>
   withQueue(async (node) => {
     const valid = messageOf(frameKinds.settle, 9, '{"queue":"q"}', '{"ack":["x"]}');
     const damaged = fc
@@ -225,21 +225,21 @@ test('random messages are answered or close their socket, and the node goes on',
     assert.equal([...outcomes].sort(), [1002, 'hi']);
   }));
 
-test('a close frame with half a status or a reserved one is answered as a protocol error', () =>
+test('a close frame with half a status or a reserved one is treated as a protocol error', () =>
   withQueue(async (node) => {
-    const answers: number[] = [];
+    const responses: number[] = [];
     for (const status of ['', '03e8', '0fa0', '03', '03ed', '03e8ff']) {
       const { socket } = await openSocket(node);
       // The library refuses to send such frames.
       Reflect.get(socket, '_socket').write(
         frameOf('client', opcodes.close, '', Buffer.from(status, 'hex')),
       );
-      answers.push((await once(socket, 'close'))[0]);
+      responses.push((await once(socket, 'close'))[0]);
     }
-    assert.equal(answers, [1000, 1000, 1000, 1002, 1002, 1007]);
+    assert.equal(responses, [1000, 1000, 1000, 1002, 1002, 1007]);
   }));
 
-test('payloads arrive as the bytes that were sent, with the fields of REST, and large answers come in parts', () =>
+test('payloads arrive as the bytes that were sent, with the fields of REST, and large responses come in parts', () =>
   withQueue(async (node, client) => {
     const { socket, call } = await openSocket(node);
     assert.is(socket.protocol, callSocket.framesProtocol);
@@ -273,7 +273,7 @@ test('payloads arrive as the bytes that were sent, with the fields of REST, and 
     assert.equal(byRest!.headers, { traceparent });
   }));
 
-test('an answer with refused messages, and a refusal, name the request', () =>
+test('a response with refused messages, and a refusal, name the request', () =>
   withQueue(async (node) => {
     const { call } = await openSocket(node);
     const mixed = '{"messages":[{"queue":"q","payload":1},{"queue":"none","payload":1}]}';
@@ -286,7 +286,7 @@ test('an answer with refused messages, and a refusal, name the request', () =>
     }
   }));
 
-test('a cancel ends a wait, or gives back the messages of an answer that crossed it', () =>
+test('a cancel ends a wait, or gives back the messages of a response that crossed it', () =>
   withQueue(async (node, client) => {
     const { call, cancelLast } = await openSocket(node);
     const receive = async () =>
@@ -323,7 +323,7 @@ test('each call is checked with the latest token, and its revocation ends a wait
     assert.is(await statusAt('q'), 200);
   }));
 
-test('a node offers its protocol, refuses a wrong handshake, and answers a close frame', () =>
+test('a node offers its protocol, refuses a wrong handshake, and responds to a close frame', () =>
   withQueue(async (node) => {
     const authorization = `Bearer ${node.token}`;
     const { headers } = await fetch(`${node.address}/v1/queues/q/receive`, {

@@ -61,7 +61,7 @@ export class CallSockets {
     edge.waiting.closing.addEventListener('abort', () => this.each('retire'));
   }
 
-  /** Returns the route. If the socket carries it, its answers offer the socket. */
+  /** Returns the route. If the socket carries it, its responses offer the socket. */
   offerAt(route: RestRoute): RestRoute {
     const { method, url } = route.options;
     if (!this.#isOffered || method !== 'POST' || !socketPaths.test(url)) {

@@ -2,27 +2,27 @@ import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { BusyMap } from '../../../proto/busy-map.ts';
-import type { AnswerReader, Reservation, WaitingBudget } from '../../runtime/waiting-budget.ts';
+import type { Reservation, ResponseReader, WaitingBudget } from '../../runtime/waiting-budget.ts';
 import { ReadProgress } from '../read-progress.ts';
 import type { PayerOf } from './pipelined-requests.ts';
 
-/** An answer up to this size is never refused. */
+/** A response up to this size is never refused. */
 const unrefusedBytes = 64 * 1024;
-/** The heap that an answer takes beside its bytes while it waits to be written, roughly. */
-const answerOverheadBytes = 1_000;
+/** The heap that a response takes beside its bytes while it waits to be written, roughly. */
+const responseOverheadBytes = 1_000;
 /** A larger text is turned into bytes, which wait outside the heap. */
 const textLengthMax = 8 * 1024;
 const ownTurnBytes = 1024 * 1024;
 
 /**
- * The answers of one connection that have room in a budget. They lose it when the connection
- * closes.
+ * The responses of one connection that have a reservation in a budget. They lose it when the
+ * connection closes.
  */
-export class UnsentAnswers implements AnswerReader {
-  static readonly #bySocket = new WeakMap<Socket, UnsentAnswers>();
+export class UnsentResponses implements ResponseReader {
+  static readonly #bySocket = new WeakMap<Socket, UnsentResponses>();
   readonly #socket: Socket;
   readonly #progress: ReadProgress;
-  /** The answers that are built and not written yet. */
+  /** The responses that are built and not written yet. */
   readonly #rooms = new BusyMap<Reservation, true>();
 
   private constructor(budget: WaitingBudget, socket: Socket) {
@@ -40,23 +40,23 @@ export class UnsentAnswers implements AnswerReader {
     });
   }
 
-  static of(budget: WaitingBudget, socket: Socket): UnsentAnswers {
-    let answers = UnsentAnswers.#bySocket.get(socket);
-    if (answers === undefined) {
-      answers = new UnsentAnswers(budget, socket);
-      UnsentAnswers.#bySocket.set(socket, answers);
+  static of(budget: WaitingBudget, socket: Socket): UnsentResponses {
+    let responses = UnsentResponses.#bySocket.get(socket);
+    if (responses === undefined) {
+      responses = new UnsentResponses(budget, socket);
+      UnsentResponses.#bySocket.set(socket, responses);
     }
-    return answers;
+    return responses;
   }
 
-  /** Counts an answer with its real size, until it is `written`. */
+  /** Counts a response with its real size, until it is `written`. */
   add(room: Reservation, bytes: number): void {
     if (this.#socket.destroyed) {
       room[Symbol.dispose]();
     } else {
       this.#rooms.set(room, true);
     }
-    room.resize(bytes + answerOverheadBytes);
+    room.resize(bytes + responseOverheadBytes);
   }
 
   written(room: Reservation): void {
@@ -89,8 +89,8 @@ export function turnToBuild({ bytes }: Reservation): Promise<void> | undefined {
 /** The responses that count already. */
 const counted = new WeakSet<object>();
 
-/** Counts the answer to a request until it is written. */
-export function countAnswer(
+/** Counts the response to a request until it is written. */
+export function countResponse(
   budget: WaitingBudget,
   user: string,
   { raw, request }: FastifyReply,
@@ -98,7 +98,7 @@ export function countAnswer(
 ): void {
   counted.add(raw);
   const room = budget.open(user);
-  const unsent = UnsentAnswers.of(budget, request.socket);
+  const unsent = UnsentResponses.of(budget, request.socket);
   unsent.add(room, bytes);
   raw.once('close', () => unsent.written(room));
 }
@@ -107,8 +107,8 @@ export function countAnswer(
 const referenceRoutes = /^\/(docs|openapi\.json)/;
 
 /**
- * Whether an answer is refused. Only a large answer to a GET can be, because other calls have had
- * their effect.
+ * Whether a response is refused. Only a large response to a GET can be, because other calls have
+ * had their effect.
  */
 function isRefused(
   request: FastifyRequest,
@@ -125,8 +125,12 @@ function isRefused(
   return isReference ? !budget.admits(user, bytes) : budget.isOverdrawn(user);
 }
 
-/** Counts every answer until it is written. */
-export function limitAnswers(app: FastifyInstance, budget: WaitingBudget, payerOf: PayerOf): void {
+/** Counts every response until it is written. */
+export function limitResponses(
+  app: FastifyInstance,
+  budget: WaitingBudget,
+  payerOf: PayerOf,
+): void {
   app.addHook('onSend', (request, reply, given: string | Buffer | undefined, done) => {
     const payload =
       typeof given === 'string' && given.length > textLengthMax ? Buffer.from(given) : given;
@@ -138,7 +142,7 @@ export function limitAnswers(app: FastifyInstance, budget: WaitingBudget, payerO
     if (isRefused(request, budget, user, bytes)) {
       throw budget.refuse(user, 1, 'too_many_requests');
     }
-    countAnswer(budget, user, reply, bytes);
+    countResponse(budget, user, reply, bytes);
     done(null, payload);
   });
 }

@@ -30,15 +30,15 @@ const delivery: Delivery = {
 };
 
 /** A router whose receive waits for its abort signal. It signals when the call begins. */
-function waitingRouter(answer: readonly Delivery[] = []) {
+function waitingRouter(deliveries: readonly Delivery[] = []) {
   const began = Promise.withResolvers<void>();
   const released: SettleRequest[] = [];
   const router: RouterScript = {
     receive: (_actor, _queue, _request, signal) =>
       new Promise((resolve) => {
-        signal.addEventListener('abort', () => resolve(answer), { once: true });
+        signal.addEventListener('abort', () => resolve(deliveries), { once: true });
         if (signal.aborted) {
-          resolve(answer);
+          resolve(deliveries);
         }
         began.resolve();
       }),
@@ -104,20 +104,20 @@ test('a receive call gets its defaults and returns the deliveries', () => {
   });
 });
 
-test('a consumer whose session ends gets an empty answer', () => {
+test('a consumer whose session ends gets an empty response', () => {
   const { router, began } = waitingRouter();
   return withHttpEdge({ router }, async ({ call, endSession, sessionListeners }) => {
-    const answer = call('POST', path, { json: { waitMs: 60_000 } });
+    const response = call('POST', path, { json: { waitMs: 60_000 } });
     await began;
     endSession();
-    const { status, body } = await answer;
+    const { status, body } = await response;
     assert.is(status, 200);
     assert.equal(body, { messages: [] });
     assert.is(sessionListeners(), 0, 'nothing is left behind');
   });
 });
 
-test('a consumer whose token expires gets an empty answer', () => {
+test('a consumer whose token expires gets an empty response', () => {
   const { router } = waitingRouter();
   const auth = { verify: () => ({ ...alice, expiresAt: 1020 }) };
   return withHttpEdge({ router, auth, now: () => 1000 }, async ({ call }) => {
@@ -128,10 +128,10 @@ test('a consumer whose token expires gets an empty answer', () => {
 test('messages that arrive after the session ended are released without counting an attempt', () => {
   const { router, began, released } = waitingRouter([delivery]);
   return withHttpEdge({ router }, async ({ call, endSession }) => {
-    const answer = call('POST', path, { json: { waitMs: 60_000 } });
+    const response = call('POST', path, { json: { waitMs: 60_000 } });
     await began;
     endSession();
-    assert.equal((await answer).body, { messages: [] });
+    assert.equal((await response).body, { messages: [] });
     assert.equal(released, [{ ack: [], nack: [], reject: [], extend: [], release: ['lease-1'] }]);
   });
 });
@@ -140,10 +140,10 @@ test('a failed release is logged', () => {
   const { router, began } = waitingRouter([delivery]);
   const settle = () => Promise.reject(new Error('no leader'));
   return withHttpEdge({ router: { ...router, settle } }, async ({ call, endSession, logged }) => {
-    const answer = call('POST', path, { json: { waitMs: 60_000 } });
+    const response = call('POST', path, { json: { waitMs: 60_000 } });
     await began;
     endSession();
-    assert.is((await answer).status, 200);
+    assert.is((await response).status, 200);
     assert.match(logged[0]?.[2] ?? '', /stay leased until their lease expires/);
   });
 });
@@ -156,9 +156,9 @@ test('a listener that closes does not retry a release', () => {
     return [noLeader()];
   };
   return withHttpEdge({ router: { ...router, settle } }, async ({ app, call }) => {
-    const answer = call('POST', path, { json: { waitMs: 60_000 } });
+    const response = call('POST', path, { json: { waitMs: 60_000 } });
     await began;
-    await Promise.all([app.close(), answer]);
+    await Promise.all([app.close(), response]);
     assert.is(tries, 1);
   });
 });
@@ -166,13 +166,13 @@ test('a listener that closes does not retry a release', () => {
 const inject = (app: Edge['app'], url: string) =>
   app.inject({ method: 'POST', url, headers: { authorization: `Bearer ${accessToken}` } });
 
-test('closing ends waiting calls with an empty answer and a closed connection', () => {
+test('closing ends waiting calls with an empty response and a closed connection', () => {
   const { router, began } = waitingRouter();
   return withHttpEdge({ router }, async ({ app }) => {
-    const answer = inject(app, path);
+    const response = inject(app, path);
     await began;
     const closed = app.close();
-    const { statusCode, body, headers } = await answer;
+    const { statusCode, body, headers } = await response;
     assert.is(statusCode, 200);
     assert.is(body, '{"messages":[]}');
     assert.is(headers.connection, 'close');
@@ -205,10 +205,10 @@ test('a wait for stats ends like a wait for messages', () => {
       began.resolve();
     });
   return withHttpEdge({ router: { stats } }, async ({ call, endSession }) => {
-    const answer = call('GET', '/v1/stats?names=a&names=b&cursor=c&waitMs=60000');
+    const response = call('GET', '/v1/stats?names=a&names=b&cursor=c&waitMs=60000');
     await began.promise;
     endSession();
-    assert.is((await answer).body.cursor, 'd');
+    assert.is((await response).body.cursor, 'd');
   });
 });
 

@@ -17,11 +17,11 @@ const earlyTimerMs = 1_000;
 /** The heap that a waiting call takes with its connection, roughly. */
 const callBytes = 16_000;
 
-/** One long-poll request, from its start until its answer is ready. */
+/** One long-poll request, from its start until its response is ready. */
 export interface WaitingCall extends Disposable {
   /**
    * Aborts with an `PollEndReason` when the call must stop waiting. The call then returns an empty
-   * answer.
+   * response.
    */
   readonly signal: AbortSignal;
   /** Ends the wait, because the client has left. */

@@ -12,12 +12,12 @@ import {
   toListenError,
 } from '../server-setup.ts';
 
-/** How long a closed page still answers on its open connections. */
-const lastAnswersMs = 1_000;
+/** How long a closed page still responds on its open connections. */
+const lastResponsesMs = 1_000;
 
 /**
- * Answers at a REST address while a starting node waits for its cluster or its store. The node is
- * alive, so that no supervisor restarts it, and every other answer says why it is not ready.
+ * Responds at a REST address while a starting node waits for its cluster or its store. The node is
+ * alive, so that no supervisor restarts it, and every other response says why it is not ready.
  * Resolves with a function that frees the address.
  */
 export async function openWaitingPage(
@@ -26,7 +26,7 @@ export async function openWaitingPage(
   reason: () => string,
 ): Promise<() => void> {
   const at = toListenAddress(url, context);
-  const answer: RequestListener = ({ url: target = '' }, response) => {
+  const respond: RequestListener = ({ url: target = '' }, response) => {
     const [path] = target.split('?');
     // Without this header, clients would take the node for one of an older release.
     response.setHeader(identityHeader, identityText({ cluster: '' }));
@@ -53,12 +53,12 @@ export async function openWaitingPage(
   };
   const options = { ServerResponse: datedResponses(context.now) };
   const tls = url.protocol === 'https:' && readServerTls(requireTls(url, context));
-  // An answer before the end of a large body would reach its sender as a broken connection.
-  const answerAtEnd: RequestListener = (request, response) =>
-    request.resume().on('end', () => answer(request, response));
+  // A response before the end of a large body would reach its sender as a broken connection.
+  const respondAtEnd: RequestListener = (request, response) =>
+    request.resume().on('end', () => respond(request, response));
   const server = tls
-    ? createSecureServer({ ...options, ...tls }, answerAtEnd)
-    : createServer(options, answerAtEnd);
+    ? createSecureServer({ ...options, ...tls }, respondAtEnd)
+    : createServer(options, respondAtEnd);
   const sockets = new Set<{ destroy(): void }>();
   server.on('connection', (socket) =>
     sockets.add(socket.once('close', () => sockets.delete(socket))),
@@ -73,6 +73,6 @@ export async function openWaitingPage(
   };
   return () => {
     server.close();
-    setTimeout(dropSockets, lastAnswersMs).unref();
+    setTimeout(dropSockets, lastResponsesMs).unref();
   };
 }

@@ -12,7 +12,7 @@ import {
   opcodes,
 } from '../../../proto/calls/call-socket.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { answerPings } from '../answer-pings.ts';
+import { createPingResponder } from '../answer-pings.ts';
 
 /**
  * How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it.
@@ -21,7 +21,7 @@ const heartbeatMs = 3_000;
 const closeStatus = { normal: 1000, goingAway: 1001, protocolError: 1002, notText: 1007 };
 
 /**
- * Answers an upgrade request with status 101, and takes its socket from Fastify. Throws
+ * Responds to an upgrade request with status 101, and takes its socket from Fastify. Throws
  * `invalid_request`.
  */
 export function acceptWebSocket(reply: FastifyReply, protocol: string): void {
@@ -48,10 +48,10 @@ export function acceptWebSocket(reply: FastifyReply, protocol: string): void {
 }
 
 /**
- * The status with which a close frame is answered. RFC 6455 reserves some numbers, which no frame
+ * The status of the response to a close frame. RFC 6455 reserves some numbers, which no frame
  * may carry.
  */
-function answerToClose(payload: Buffer): number {
+function closeResponseStatus(payload: Buffer): number {
   if (payload.length === 0) {
     return closeStatus.normal;
   }
@@ -74,18 +74,18 @@ interface WebSocketOptions {
    * Called after each chunk of input, with the bytes that the node keeps of an unfinished message.
    */
   onRead(heldBytes: number): void;
-  /** Whether the client waits for an answer, and so needs heartbeats. */
+  /** Whether the client waits for a response, and so needs heartbeats. */
   isAwaited(): boolean;
 }
 
 /**
- * The node's end of a WebSocket. It answers control frames, sends heartbeats and closes a silent
- * socket.
+ * The node's end of a WebSocket. It responds to control frames, sends heartbeats and closes a
+ * silent socket.
  */
 export class WebSocketEnd {
   readonly #socket: Socket;
   readonly #options: WebSocketOptions;
-  readonly #answerPing = answerPings((data, done) =>
+  readonly #respondToPing = createPingResponder((data, done) =>
     this.write(frameOf('node', opcodes.pong, '', data), done),
   );
 
@@ -151,9 +151,9 @@ export class WebSocketEnd {
     }
 
     if (opcode === opcodes.close) {
-      this.#break(answerToClose(payload), '');
+      this.#break(closeResponseStatus(payload), '');
     } else if (opcode === opcodes.ping) {
-      this.#answerPing(payload);
+      this.#respondToPing(payload);
     } else {
       this.#options.onMessage(payload);
     }

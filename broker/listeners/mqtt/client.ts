@@ -276,7 +276,7 @@ export class Client implements ClientState, ConnectionHandler {
 
   /**
    * Resumes the filters of a persistent session. Refuses the client if their partitions do not
-   * answer in time.
+   * respond in time.
    */
   async #restore(): Promise<void> {
     const refuse = () => this.connection.close(new BrokerError('partition_unavailable'));
@@ -335,7 +335,7 @@ export class Client implements ClientState, ConnectionHandler {
    */
   #changeFilters(change: () => Promise<void>): void {
     const run = async () => {
-      await this.incoming?.answered;
+      await this.incoming?.allResponded;
       if (!this.connection.isClosed) {
         await change();
       }
@@ -362,8 +362,8 @@ export class Client implements ClientState, ConnectionHandler {
 
   #onDisconnect({ reasonCode, properties: { sessionExpiry } }: Disconnect): void {
     if (!disconnectCodes.includes(reasonCode)) {
-      // The packet counts as a broken connection. It gets no answer, because its sender has stopped
-      // reading (§3.14.4).
+      // The packet counts as a broken connection. It gets no response, because its sender has
+      // stopped reading (§3.14.4).
       this.counts.noteProblem(`DISCONNECT has the invalid reason code ${reasonCode}.`);
       this.connection.close();
       return;
@@ -409,7 +409,7 @@ export class Client implements ClientState, ConnectionHandler {
     if (error?.reason === 'sessionTakenOver') {
       incoming.giveUp();
     } else {
-      void withinTime(systemAfter, retryMs, incoming.answered).then(() => incoming.giveUp());
+      void withinTime(systemAfter, retryMs, incoming.allResponded).then(() => incoming.giveUp());
     }
   }
 
@@ -422,7 +422,10 @@ export class Client implements ClientState, ConnectionHandler {
     }
     const session = await this.#attaching?.catch(() => undefined);
     // The will must not overtake the client's last messages.
-    const lastWrites = Promise.all([this.#subscriptions?.stop(), sendWill && incoming?.answered]);
+    const lastWrites = Promise.all([
+      this.#subscriptions?.stop(),
+      sendWill && incoming?.allResponded,
+    ]);
     await withinTime(systemAfter, lastWritesMs, lastWrites);
     if (sendWill) {
       incoming?.giveUp();

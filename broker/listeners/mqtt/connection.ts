@@ -338,10 +338,10 @@ export class MqttConnection {
   }
 
   /**
-   * Calls `listener` if the client answers a `close` by closing its own end. A device that sleeps
-   * or has restarted does not.
+   * Calls `listener` if the client responds to a `close` by closing its own end. A device that
+   * sleeps or has restarted does not.
    */
-  onceAnswered(listener: () => void): void {
+  onceClientCloses(listener: () => void): void {
     this.#socket.once('end', listener);
   }
 

@@ -52,9 +52,10 @@ export class Incoming {
   #batchBytes = 0;
   #uncommittedBytes = 0;
   /**
-   * Resolves when every PUBLISH so far has been answered, or waits for a quota. It never rejects.
+   * Resolves when every PUBLISH so far has got its response, or waits for a quota. It never
+   * rejects.
    */
-  answered: Promise<unknown> = Promise.resolve();
+  allResponded: Promise<unknown> = Promise.resolve();
   /** The number of messages that wait for room in a quota. */
   waitingForQuota = 0;
 
@@ -74,10 +75,12 @@ export class Incoming {
     }
     context.counts.messages.in += 1;
     if (this.#batch.push(received) === 1) {
-      this.answered = this.#storeBatch(this.answered).catch((error) => connection.close(error));
+      this.allResponded = this.#storeBatch(this.allResponded).catch((error) =>
+        connection.close(error),
+      );
     }
     this.#batchBytes += packet.size + messageOverheadBytes;
-    this.#waitFor(this.answered, packet.size + messageOverheadBytes);
+    this.#waitFor(this.allResponded, packet.size + messageOverheadBytes);
   }
 
   onRelease(packetId: number): void {
@@ -85,7 +88,7 @@ export class Incoming {
     const complete = () => connection.reply(encodeAck('pubcomp', packetId));
     const partition = this.#unreleased.get(packetId);
     if (partition === 'storing' || partition instanceof Promise) {
-      const stored = partition === 'storing' ? this.answered : partition;
+      const stored = partition === 'storing' ? this.allResponded : partition;
       connection.holdUntil(stored.then(() => connection.isClosed || this.onRelease(packetId)));
       return;
     }
@@ -200,8 +203,8 @@ export class Incoming {
   }
 
   /**
-   * Stores the packets of one read from the socket. Answers them once the `earlier` batches are
-   * answered.
+   * Stores the packets of one read from the socket. Responds to them once the `earlier` batches
+   * have their responses.
    */
   async #storeBatch(earlier: Promise<unknown>): Promise<void> {
     const { context, actor, login, connection } = this.#client;
@@ -231,11 +234,11 @@ export class Incoming {
     for (const { packet, message, refusal } of batch) {
       const result = message && results[next++]!;
       if (result?.later) {
-        this.#answerLater(packet, result, result.later);
+        this.#respondLater(packet, result, result.later);
       } else if (result) {
-        this.#answer(packet, this.#takeResult(packet, result));
+        this.#respond(packet, this.#takeResult(packet, result));
       } else if (!this.#repeatsWaiting(packet)) {
-        this.#answer(packet, refusal);
+        this.#respond(packet, refusal);
       }
     }
   }
@@ -248,24 +251,24 @@ export class Incoming {
     return qos === 2 && this.#unreleased.get(packetId) instanceof Promise;
   }
 
-  /** Answers a message that waits for room in a quota, when it has its final result. */
-  #answerLater(packet: Publish, first: SendResult, later: Promise<SendResult>): void {
+  /** Responds to a message that waits for capacity in a quota, when it has its final result. */
+  #respondLater(packet: Publish, first: SendResult, later: Promise<SendResult>): void {
     const { connection, counts } = this.#client;
     const bytes = packet.size + messageOverheadBytes;
     if ('error' in first) {
       counts.noteProblem(`A message to ${packet.topic} waits: ${first.error.detail}`);
     }
     this.waitingForQuota += 1;
-    const answer = (result: SendResult) => {
+    const respond = (result: SendResult) => {
       this.waitingForQuota -= 1;
       this.#count(-bytes);
-      this.#answer(packet, this.#takeResult(packet, result));
+      this.#respond(packet, this.#takeResult(packet, result));
     };
-    const answered = later.then(answer).catch((error) => connection.close(error));
+    const responded = later.then(respond).catch((error) => connection.close(error));
     if (packet.qos === 2) {
-      this.#unreleased.set(packet.packetId, answered);
+      this.#unreleased.set(packet.packetId, responded);
     }
-    this.#waitFor(answered, bytes);
+    this.#waitFor(responded, bytes);
   }
 
   /** Notes where a QoS 2 message was stored. Returns the refusal if the message was not stored. */
@@ -280,7 +283,7 @@ export class Incoming {
     return toMqttError(new BrokerError(code, { detail }), this.#client.context.log);
   }
 
-  #answer({ topic, qos, packetId }: Publish, refusal: MqttError | undefined): void {
+  #respond({ topic, qos, packetId }: Publish, refusal: MqttError | undefined): void {
     const { connection, wantsReasons } = this.#client;
     if (refusal !== undefined) {
       if (!finalReasons.has(refusal.reason)) {

@@ -6,7 +6,7 @@ import * as net from 'node:net';
 import * as tls from 'node:tls';
 import { createWebSocketStream, WebSocketServer } from 'ws';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
-import { answerPings } from '../answer-pings.ts';
+import { createPingResponder } from '../answer-pings.ts';
 import type { ListenerContext, OpenListener } from '../listener.ts';
 import {
   addressOf,
@@ -183,7 +183,7 @@ function createWebServer(
       );
       webSocket.on(
         'ping',
-        answerPings((data, done) => webSocket.pong(data, false, done)),
+        createPingResponder((data, done) => webSocket.pong(data, false, done)),
       );
       const peer = peerOf(socket, secure ? 'wss' : 'ws');
       const hops = [

@@ -118,7 +118,7 @@ export class MqttService implements ClientHost, LocalConnections {
   takeOver({ connection, actor, id }: Client, by: string, waitMs: number): void {
     connection.finishInput(waitMs, () => {
       this.context.counts.takeovers += 1;
-      connection.onceAnswered(() => {
+      connection.onceClientCloses(() => {
         const problem = `The devices at ${connection.from} and ${by} use the same client id, and replace each other.`;
         this.context.router.sessions.devices.takeovers.note(actor.user, id, problem);
       });
@@ -166,8 +166,8 @@ export class MqttService implements ClientHost, LocalConnections {
     for (const connection of this.#connections) {
       connection.holdUntil(forever);
     }
-    const answered = Array.from(this.#clients.values(), ({ incoming }) => incoming?.answered);
-    await withinTime(systemAfter, deadlineMs / 4, Promise.all(answered));
+    const responded = Array.from(this.#clients.values(), ({ incoming }) => incoming?.allResponded);
+    await withinTime(systemAfter, deadlineMs / 4, Promise.all(responded));
     const stopping = new MqttError('serverShuttingDown', 'The node is stopping.');
     for (const connection of this.#connections) {
       connection.close(stopping);

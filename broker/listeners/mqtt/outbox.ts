@@ -9,7 +9,7 @@ import { type Ack, protocolError, reasons } from './packets/packet.ts';
 import type { Publication, Sending } from './publication.ts';
 
 /**
- * A client's answer to a message. `refused` is a PUBREC with a failure code, which ends the
+ * A client's response to a message. `refused` is a PUBREC with a failure code, which ends the
  * exchange.
  */
 export type AckStep = 'puback' | 'pubrec' | 'pubcomp' | 'refused';
@@ -21,7 +21,7 @@ export type AckStep = 'puback' | 'pubrec' | 'pubcomp' | 'refused';
 export interface MessageSupplier {
   /** Called when the outbox has room again. */
   pump(): void;
-  /** Called with the client's answer. The packet id stays in use until the source frees it. */
+  /** Called with the client's response. The packet id stays in use until the source frees it. */
   acknowledged(packetId: number, step: AckStep): void;
 }
 

@@ -28,7 +28,7 @@ export interface SqsCall extends Pick<ListenerContext, 'router' | 'log'> {
   readonly invocationId: string | undefined;
   /** The request's `X-Amzn-Trace-Id`, if it is fit to be an `AWSTraceHeader`. */
   readonly trace: string | undefined;
-  /** The memory of the messages that the call receives, until its answer is built. */
+  /** The memory of the messages that the call receives, until its response is built. */
   readonly room: Reservation;
   now(): number;
   /**

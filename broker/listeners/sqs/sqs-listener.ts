@@ -13,7 +13,7 @@ import { auditedFields } from '../audited-fields.ts';
 import { createFastify } from '../http/app.ts';
 import { open } from '../http/http-listener.ts';
 import { addLifecycle } from '../http/request-handling.ts';
-import { countAnswer } from '../http/unsent-answers.ts';
+import { countResponse } from '../http/unsent-answers.ts';
 import { WaitingCalls } from '../http/waiting-calls.ts';
 import type { OpenListener } from '../listener.ts';
 import { requireTls } from '../server-setup.ts';
@@ -80,12 +80,12 @@ function buildApp(context: NodeContext, tls: SecureContextOptions | undefined): 
       .get(request)!
       .admit();
   app.all('*', { bodyLimit: bodyBytesMax, onRequest }, (request) =>
-    exchanges.get(request)!.answer(),
+    exchanges.get(request)!.respond(),
   );
   return app;
 }
 
-/** One request, from its headers to its answer. */
+/** One request, from its headers to its response. */
 class Exchange {
   /** The user in whose share of memory the request counts. It is known once the key is found. */
   payer = '';
@@ -162,7 +162,7 @@ class Exchange {
     }
   }
 
-  async answer(): Promise<string> {
+  async respond(): Promise<string> {
     const body = (this.#request.body as Buffer | undefined) ?? Buffer.alloc(0);
     const identity = this.#identify(body);
     const { operation: name, fields } = decodeRequest(body, this.#target);
@@ -186,9 +186,9 @@ class Exchange {
       name in sendOperations ? call.invocationId !== undefined : !/^(Purge|Delete)Queue/.test(name);
     const result: Result = await this.#holding(() => operation(call), isRepeatable);
     this.#finish(200);
-    const answer = encodeResult(this.#target !== undefined, name, result, this.#request.id);
-    countAnswer(this.#context.router.memory.answers, identity.user, this.#reply, answer.length);
-    return answer;
+    const response = encodeResult(this.#target !== undefined, name, result, this.#request.id);
+    countResponse(this.#context.router.memory.answers, identity.user, this.#reply, response.length);
+    return response;
   }
 
   fail(cause: unknown): void {

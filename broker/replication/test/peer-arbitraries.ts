@@ -38,9 +38,9 @@ const rowBatch: fc.Arbitrary<RowBatch> = fc
   );
 
 const starts = fc.array(record({ leaderEpoch: natural, startOffset: natural }), { maxLength: 4 });
-const answering = { attempt: text, leaderEpoch: natural };
+const responseFields = { attempt: text, leaderEpoch: natural };
 const follower = { storageId: text, incarnation: text, end: natural };
-const hello = { type: of('hello'), ...answering, ...follower, starts };
+const hello = { type: of('hello'), ...responseFields, ...follower, starts };
 const acked = { type: of('acked'), leaderEpoch: natural, ...follower };
 
 export const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
@@ -51,10 +51,15 @@ export const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
     freedBytes: natural,
     cancelled: record({ freeBytes: natural, partitionBytes: natural }),
   }),
-  record({ type: of('matched'), ...answering, end: natural }),
-  record({ type: of('tooFarBehind'), ...answering, differsFrom: natural }),
-  record({ type: of('tooFarBehind'), ...answering, differsFrom: natural, partitionBytes: natural }),
-  record({ type: of('lostData'), ...answering, storageId: text }),
+  record({ type: of('matched'), ...responseFields, end: natural }),
+  record({ type: of('tooFarBehind'), ...responseFields, differsFrom: natural }),
+  record({
+    type: of('tooFarBehind'),
+    ...responseFields,
+    differsFrom: natural,
+    partitionBytes: natural,
+  }),
+  record({ type: of('lostData'), ...responseFields, storageId: text }),
   record({
     type: of('append'),
     append: record({

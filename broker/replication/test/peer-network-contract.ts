@@ -13,7 +13,7 @@ import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 export interface ContractNode {
   readonly network: PeerNetwork;
   readonly heard: string[];
-  answer: PeerEnd['answer'];
+  handleCall: PeerEnd['answer'];
   snapshot: PeerEnd['snapshot'];
 }
 
@@ -106,7 +106,7 @@ export function testPeerNetwork({ name, with: withCluster }: PeerNetworkUnderTes
 
   testStream(promise);
   testCalls(promise);
-  testCallsWithoutAnswer(promise);
+  testCallsWithoutResponse(promise);
   testSnapshots(promise);
 }
 
@@ -165,28 +165,28 @@ function testCalls(promise: PromiseTest): void {
     };
     let seen: PeerCall | undefined;
     const given = { type: 'done', count: 3 } as const;
-    b.answer = (from, call) => {
+    b.handleCall = (from, call) => {
       assert.is(from, 'a');
       seen = call;
       return Promise.resolve(given);
     };
-    const answer = await settled(cluster, a.network.call('b', { type: 'report', report }));
-    assert.equal(answer, given);
-    assert.is.not(answer, given);
+    const response = await settled(cluster, a.network.call('b', { type: 'report', report }));
+    assert.equal(response, given);
+    assert.is.not(response, given);
     assert.equal(seen, { type: 'report', report });
   });
 
   promise('an answer may be nothing at all, or a number', async (cluster) => {
     const { a, b } = cluster;
     for (const given of [undefined, 0, 12]) {
-      b.answer = () => Promise.resolve(given);
+      b.handleCall = () => Promise.resolve(given);
       assert.is(await settled(cluster, a.network.call('b', question)), given);
     }
   });
 
   promise('a refusal of the other node reaches the caller as what it is', async (cluster) => {
     const { a, b } = cluster;
-    b.answer = () =>
+    b.handleCall = () =>
       Promise.reject(new BrokerError('queue_full', { detail: 'Voll.', retryAfterMs: 5 }));
     const { code, detail, retryAfterMs } = (await settled(
       cluster,
@@ -200,7 +200,7 @@ function testCalls(promise: PromiseTest): void {
 
   promise('a failure of the other node is an internal error of it', async (cluster) => {
     const { a, b } = cluster;
-    b.answer = () => Promise.reject(new RangeError('oops'));
+    b.handleCall = () => Promise.reject(new RangeError('oops'));
     assert.is(
       ((await settled(cluster, a.network.call('b', question))) as BrokerError).code,
       'internal',
@@ -210,7 +210,7 @@ function testCalls(promise: PromiseTest): void {
   promise('messages of clients arrive as they are encoded', async (cluster) => {
     const { a, b } = cluster;
     const seen: PeerCall[] = [];
-    b.answer = (_from, call) => {
+    b.handleCall = (_from, call) => {
       seen.push(call);
       return Promise.resolve({
         type: 'published',
@@ -223,11 +223,11 @@ function testCalls(promise: PromiseTest): void {
       messages: [{ message: messageOf('hello'), sequence: 1 }],
       producer: undefined,
     } as const;
-    const answer = await settled(
+    const response = await settled(
       cluster,
       a.network.call('b', { type: 'request', partition: 3, input }),
     );
-    assert.equal(answer, {
+    assert.equal(response, {
       type: 'published',
       outcomes: [{ offset: 4, duplicate: false, mark: 2 ** 47 }],
       copies: 2,
@@ -240,7 +240,7 @@ function testCalls(promise: PromiseTest): void {
   });
 }
 
-function testCallsWithoutAnswer(promise: PromiseTest): void {
+function testCallsWithoutResponse(promise: PromiseTest): void {
   promise('a call to a node that nobody knows was not heard', async (cluster) => {
     assertUnreachable(await settled(cluster, cluster.a.network.call('z', question)), false);
   });
@@ -258,7 +258,7 @@ function testCallsWithoutAnswer(promise: PromiseTest): void {
       const { a, b } = cluster;
       await connected(cluster);
       let isAsked = false;
-      b.answer = () => {
+      b.handleCall = () => {
         isAsked = true;
         return never();
       };
@@ -275,7 +275,7 @@ function testCallsWithoutAnswer(promise: PromiseTest): void {
     async (cluster) => {
       const { a, b } = cluster;
       const signals: AbortSignal[] = [];
-      b.answer = (_from, _call, signal) => {
+      b.handleCall = (_from, _call, signal) => {
         signals.push(signal);
         return new Promise((resolve) =>
           signal.addEventListener('abort', () => resolve(signals.length)),

@@ -4,7 +4,7 @@ import { startPeer } from './with-peers.ts';
 
 const [address = ''] = process.argv.slice(2);
 const peer = await startPeer('b', { settings: { heartbeatMs: 60_000 } });
-peer.answer = (_from, call) =>
+peer.handleCall = (_from, call) =>
   call.type === 'catalogEnd' ? new Promise(() => {}) : Promise.resolve(1);
 peer.network.know(new Map([['a', address]]));
 process.stdout.write(`${peer.network.address}\n`);

@@ -68,15 +68,15 @@ export async function withRawPeer(
       ask: (bytes, said = introduction) =>
         new Promise((resolve, reject) => {
           const { ask } = peerService;
-          const answered = (error: ServiceError | null, answer?: Buffer) =>
-            error === null ? resolve(answer!) : reject(error);
+          const onResponse = (error: ServiceError | null, response?: Buffer) =>
+            error === null ? resolve(response!) : reject(error);
           client.makeUnaryRequest(
             ask.path,
             ask.requestSerialize,
             ask.responseDeserialize,
             asBuffer(bytes),
             said,
-            answered,
+            onResponse,
           );
         }),
     });

@@ -17,7 +17,7 @@ export interface TestPeer {
   /** The proxy through which other nodes reach this one. */
   readonly proxy: FaultProxy;
   receive: PeerEnd['receive'];
-  answer: PeerEnd['answer'];
+  handleCall: PeerEnd['answer'];
   snapshot: PeerEnd['snapshot'];
 }
 
@@ -59,14 +59,14 @@ export async function startPeer(
     logged,
     proxy,
     receive: (from, partition, { type }) => void heard.push(`${from} ${partition} ${type}`),
-    answer: () => Promise.resolve(0),
+    handleCall: () => Promise.resolve(0),
     snapshot: async function* () {},
   };
   network.open({
     receive: (...message) => peer.receive(...message),
     connected: (other) => heard.push(`connected ${other}`),
     disconnected: (other) => heard.push(`disconnected ${other}`),
-    answer: (...asked) => peer.answer(...asked),
+    answer: (...asked) => peer.handleCall(...asked),
     snapshot: (partition, follower) => peer.snapshot(partition, follower),
   });
   return peer;

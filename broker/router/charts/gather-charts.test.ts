@@ -126,7 +126,7 @@ scenario(
     await send(1);
     await leases(1);
     clock.tick(2_000);
-    // The send is answered after the expiry is committed.
+    // The send gets its response after the expiry is committed.
     await send(1);
     assert.is(
       (await router.overview.why(ann, 'queue', 'q'))[0]!.sentence,

@@ -106,7 +106,7 @@ const seesAll = (actor: Actor, record: RecordOf<Kind>): boolean =>
 
 /**
  * Asks the leaders for their parts. This node's own replica stands in for a leader that does not
- * answer.
+ * respond.
  */
 async function askPartitions(
   catalog: CatalogService,
@@ -122,17 +122,17 @@ async function askPartitions(
     : hiddenFrom(catalog, actor, (one) => isShown(one) && seesAll(actor, one));
   const asked = (record ? ports.ofRecord(record) : ports.all).map(async (port) => {
     const request = { ...period, id: record?.id, hidden: hidden?.get(port) };
-    const answer = await survey.ask(port, chartQuery(request));
+    const response = await survey.ask(port, chartQuery(request));
     const fold = runtime.runner(port.partition)?.log.fold;
-    if (answer?.history || fold === undefined) {
-      return answer?.history;
+    if (response?.history || fold === undefined) {
+      return response?.history;
     }
     // An older leader keeps no chart data. Without any leader, nothing is known after the newest
     // entry on this node.
     const newest = Math.max(
       ...runtime.queueRunners.map(({ log }) => chartsOf(log.fold)?.total.second ?? 0),
     );
-    return chartPart(fold, request, answer ? runtime.now : newest * 1000);
+    return chartPart(fold, request, response ? runtime.now : newest * 1000);
   });
   return { parts: await Promise.all(asked), missingPartitions: survey.missing.size };
 }

@@ -80,7 +80,7 @@ export interface ClusterView {
   /** The nodes that this node cannot reach, although its peers can. */
   readonly bridged?: readonly string[];
   readonly partitions: readonly PartitionView[];
-  /** The store of the node that answered. */
+  /** The store of the node that responded. */
   readonly storage: Omit<StorageStats, 'disk'> & {
     readonly kind: string;
     /**
@@ -103,7 +103,7 @@ export interface PartitionView extends Omit<LedPartition, 'behind' | 'lacksRepli
   readonly catchUps?: readonly ReplicaCatchUp[] | undefined;
   /** The partition has no leader, too few live replicas or too little disk space. */
   readonly refusesSends: boolean;
-  /** The partition has a leader, but too few of its replicas answer to confirm a message. */
+  /** The partition has a leader, but too few of its replicas respond to confirm a message. */
   readonly tooFewCopies?: boolean;
 }
 
@@ -208,16 +208,16 @@ function withRefusal(
   const { partition, leader, inSync, minInSync } = placement;
   const live = new Map(nodes.flatMap((node) => (node.live ? [[node.name, node]] : [])));
   // A replica that only this node cannot reach may still respond to its leader.
-  const answering = inSync.filter((node) => live.has(node) || bridged.includes(node));
+  const responsive = inSync.filter((node) => live.has(node) || bridged.includes(node));
   // Without the coordinator, a leader cannot drop a replica from the in-sync set. An older leader
   // does not report that.
-  const isWaiting = lacksReplicas ?? (!isCoordinatorReachable && answering.length < inSync.length);
-  const tooFewCopies = live.has(leader) && (isWaiting || answering.length < minInSync);
+  const isWaiting = lacksReplicas ?? (!isCoordinatorReachable && responsive.length < inSync.length);
+  const tooFewCopies = live.has(leader) && (isWaiting || responsive.length < minInSync);
   const freeOf = (node: string) => live.get(node)?.freeBytes ?? Number.POSITIVE_INFINITY;
   // A leader without the coordinator cannot remove a full member either (rule 26).
-  const needed = live.get(leader)?.lacksCoordinator ? answering.length : minInSync;
+  const needed = live.get(leader)?.lacksCoordinator ? responsive.length : minInSync;
   const isFull = lacksDiskSpace(
-    roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync: needed }, freeOf),
+    roomForEntries(freeOf(leader), leader, { inSync: responsive, minInSync: needed }, freeOf),
   );
   // The catalog takes no messages.
   const refusesSends =

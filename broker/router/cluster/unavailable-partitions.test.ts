@@ -57,7 +57,7 @@ test('a deletion while partitions are unavailable is not reported as refused', (
     assert.is(await refusalOf(rig.router.topics.get(ann, 'shop')), 'topic_not_found');
   }));
 
-test('while no leader answers, a plain list fails and an overview still has every name', () =>
+test('while no leader responds, a plain list fails and an overview still has every name', () =>
   withRuntime(async ({ router, runtime }) => {
     await router.createQueue(ann, 'orders', {});
     await router.topics.create(ann, 'shop', {});
@@ -86,7 +86,7 @@ test('while no leader answers, a plain list fails and an overview still has ever
     );
   }));
 
-test('while no leader answers, a definition is readable, and counts are not', () =>
+test('while no leader responds, a definition is readable, and counts are not', () =>
   withRuntime(async ({ router, runtime }) => {
     await router.topics.create(ann, 'shop', { partitions: 2 });
     const { view } = await router.subscriptions.put(ann, 'all', { filter }, { leaseMs: 7_000 });

@@ -48,8 +48,8 @@ function tools(rig: RuntimeRig) {
     return all.map((one) => [wholeText(one), ...(one.repair?.command ?? [])].join(' ')).join('\n');
   }
 
-  const answer = async (query = {}) => JSON.stringify(await builds.why(query));
-  return { ...builds, queues, take, ack, wait, run, advice, answer };
+  const whyText = async (query = {}) => JSON.stringify(await builds.why(query));
+  return { ...builds, queues, take, ack, wait, run, advice, whyText };
 }
 
 type Queue = ReturnType<typeof tools>;
@@ -113,20 +113,20 @@ scenario('a recorded finding names no other number of dead letters', {}, async (
     await q.run(3, 'acme', acked);
   }
   await q.wait(10);
-  assert.match(await q.answer({ recorded: true }), /12 dead letters.*All 12 have project wonka/);
+  assert.match(await q.whyText({ recorded: true }), /12 dead letters.*All 12 have project wonka/);
 
   await q.run(3, 'wonka', rejected('no licence'));
-  const answer = await q.answer({ recorded: true });
-  assert.match(answer, /15 dead letters.*All sampled failures have project wonka, but none of /);
-  assert.not.match(answer, 'All 12');
+  const text = await q.whyText({ recorded: true });
+  assert.match(text, /15 dead letters.*All sampled failures have project wonka, but none of /);
+  assert.not.match(text, 'All 12');
 });
 
 scenario('a recorded flood has a share instead of a count', { lateAfterMs: 5_000 }, async (q) => {
   await q.work(30);
   await q.send(200, 'wonka');
   await q.work(15);
-  assert.match(await q.answer(), /\d+ of \d+ waiting messages have project wonka/);
-  assert.match(await q.answer({ recorded: true }), /"\d+% of the waiting messages have project w/);
+  assert.match(await q.whyText(), /\d+ of \d+ waiting messages have project wonka/);
+  assert.match(await q.whyText({ recorded: true }), /"\d+% of the waiting messages have project w/);
 });
 
 scenario('workers that rest between their polls have not left', {}, async (q) => {
@@ -135,15 +135,15 @@ scenario('workers that rest between their polls have not left', {}, async (q) =>
     await q.send(40);
     await q.wait(10);
     if (round > 0) {
-      assert.not.match(await q.answer(), 'Workers fell');
+      assert.not.match(await q.whyText(), 'Workers fell');
     }
     await q.work(1);
   }
-  assert.match(await q.answer(), /workers are as before/i);
+  assert.match(await q.whyText(), /workers are as before/i);
 
   q.workers.length = 1;
   await q.work(90);
-  assert.match(await q.answer(), 'Workers fell from 4 to');
+  assert.match(await q.whyText(), 'Workers fell from 4 to');
 });
 
 scenario('a stall of the node is no fall of the workers', { lateAfterMs: 5_000 }, async (q) => {
@@ -151,8 +151,8 @@ scenario('a stall of the node is no fall of the workers', { lateAfterMs: 5_000 }
   await q.pass(50_000);
   await q.send(200);
   await q.work(10);
-  assert.match(await q.answer(), /Late: /);
-  assert.not.match(await q.answer(), /Workers (fell|went)/);
+  assert.match(await q.whyText(), /Late: /);
+  assert.not.match(await q.whyText(), /Workers (fell|went)/);
 });
 
 scenario('a stall of the node does not call for a longer lease', { leaseMs: 5_000 }, async (q) => {
@@ -208,16 +208,16 @@ scenario('the record of hung workers asks for no restart after their end', {}, a
   await q.wait(12);
   q.workers.push('web-5');
   await q.work(3);
-  assert.match(await q.answer({ recorded: true }), 'Late: ');
+  assert.match(await q.whyText({ recorded: true }), 'Late: ');
   assert.not.match(await q.advice({ recorded: true }), 'restart');
-  assert.not.match(await q.answer({ recorded: true }), /"web-1[^"]* run 8 jobs/);
+  assert.not.match(await q.whyText({ recorded: true }), /"web-1[^"]* run 8 jobs/);
 });
 
 // A new leader knows only the user of a lease that it takes over.
 scenario("a user's name is not given as the name of a worker", {}, async (q) => {
   await hangAll(q, { consumer: ann.user });
-  assert.match(await q.answer(), 'A worker of user ann has held');
-  assert.match(await q.answer(), 'Unidentified workers of user ann run 8 jobs, and have');
+  assert.match(await q.whyText(), 'A worker of user ann has held');
+  assert.match(await q.whyText(), 'Unidentified workers of user ann run 8 jobs, and have');
 });
 
 scenario("the advice never shortens the queue's lease", { leaseMs: 60_000 }, async (q) => {

@@ -140,7 +140,7 @@ test('a look that knows less keeps the finding, and a fresh comparison falls bac
     assert.is(late!.facts.ready, (await router.getQueue(ann, 'q')).counts.ready);
   }));
 
-test('an answer from the record reads no sample, and has its age in the list of causes too', () =>
+test('a response from the record reads no sample, and has its age in the list of causes too', () =>
   withQueue(async (q, rig) => {
     await flood(q);
     const [{ examinedAt } = {}] = await q.incidents();
@@ -159,7 +159,7 @@ test('a record from before a rule is compared afresh, because the rule may uncov
     assert.ok((await queriesOf(rig, () => q.why({ recorded: true }))).includes('waitSample'));
   }));
 
-test('failures are recorded with their value, and answered with live counts', () =>
+test('failures are recorded with their value, and returned with live counts', () =>
   withQueue(async (q, rig) => {
     await q.work(30, (project) => (project < 'p13' ? { error: 'no licence' } : 'ack'));
     await q.work(0);
@@ -221,7 +221,7 @@ test('a caller who may only see the queue gets no value and no error', () =>
   withQueue(async (q, { router }) => {
     await flood(q);
     await q.work(20, () => ({ error: 'no licence' }));
-    const answersFor = async (actor: typeof watcher) =>
+    const responsesFor = async (actor: typeof watcher) =>
       JSON.stringify([
         await q.why({ recorded: true }, actor),
         await q.incidents(actor),
@@ -230,11 +230,11 @@ test('a caller who may only see the queue gets no value and no error', () =>
         await router.causes(actor, {}),
       ]);
 
-    assert.match(await answersFor(ann), /wonka/);
-    assert.not.match(await answersFor(watcher), /wonka|licence/);
+    assert.match(await responsesFor(ann), /wonka/);
+    assert.not.match(await responsesFor(watcher), /wonka|licence/);
     assert.is((await q.incidents(watcher)).length, 2);
     await drain(q);
-    assert.not.match(await answersFor(watcher), /wonka|licence/);
+    assert.not.match(await responsesFor(watcher), /wonka|licence/);
     assert.not.match(JSON.stringify(await router.events(admin, undefined)), /wonka|licence/);
   }));
 
@@ -309,11 +309,11 @@ test('a purge that commits during a look keeps its values out of the log', () =>
     const { runtime, router } = rig;
     const { query } = runtime;
     runtime.query = async (runner, asked, signal) => {
-      const answer = await query.call(runtime, runner, asked, signal);
+      const response = await query.call(runtime, runner, asked, signal);
       if (asked.type === 'waitSample') {
         await router.queues.purge(ann, 'q', 'dead');
       }
-      return answer as never;
+      return response as never;
     };
     await flood(q);
 

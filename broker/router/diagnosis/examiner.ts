@@ -5,26 +5,27 @@
 // people look in the morning. And while the trouble lasts, every open screen asks a busy node for
 // the same comparison.
 //
-// The simple answer stores the evidence: readings, samples and attempts. That would write all the
-// time for healthy queues, and keep payloads beyond their history. A cache of the last answer fails
-// too: it needs somebody to ask in time, and a later look that knows less would replace it.
+// The simple solution stores the evidence: readings, samples and attempts. That would write all the
+// time for healthy queues, and keep payloads beyond their history. A cache of the last result fails
+// too: it needs somebody to ask in time, and a later inspection that knows less would replace it.
 //
-// So the node that leads a group's first partition looks by itself, and stores only the conclusion:
+// So the node that leads a group's first partition inspects it by itself, and stores only the
+// conclusion:
 //
 //     every 5 s      survey:  suspects → verdicts → open trouble ─┬→ metrics
 //                                                                 └→ begin, cause, end ─┐
-//     10 s, 20 s, …  look:    today's comparison → merge with the record ───────────────┴→ log
+//     10 s, 20 s, …  inspect: today's comparison → merge with the record ───────────────┴→ log
 //
 // 1. A survey (`survey-groups.ts`) follows each group's live verdict, and keeps its trouble in
-//    memory. Alerts rest on that, so a survey waits for no write and no look. The records follow
-//    when they can be written. That step also drops old records, and erases findings.
-// 2. A look compares the messages of one incident. It keeps each culprit that it cannot see any
-//    more (`known-findings.ts`).
-// 3. The records are part of the fold (`incident-records.ts`), so replicas and checkpoints have
-//    them. A new leader continues each lasting incident, and `recalled-figures.ts` gives it the
-//    figures that it never saw. `explain-group.ts` answers from the records.
+//    memory. Alerts rest on that, so a survey waits for no write and no inspection. The records
+//    follow when they can be written. That step also drops old records, and erases findings.
+// 2. An inspection compares the messages of one incident. It keeps each culprit that it cannot see
+//    any more (`known-findings.ts`).
+// 3. The records are part of the partition's state (`incident-records.ts`), so replicas and
+//    checkpoints have them. A new leader continues each lasting incident, and `recalled-figures.ts`
+//    gives it the stats that it never saw. `explain-group.ts` responds from the records.
 //
-// No write is repeated. After a refusal or an error, the next survey or look finds the same
+// No write is repeated. After a refusal or an error, the next survey or inspection finds the same
 // difference between the group and its record.
 
 import { changesIn } from '../../../proto/diagnosis/changes.ts';

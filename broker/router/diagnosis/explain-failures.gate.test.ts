@@ -147,7 +147,7 @@ test('one bad message that is retried 100 times is one failure, and no finding',
     );
   }));
 
-test('many dead letters are sampled, and the answer says so', () =>
+test('many dead letters are sampled, and the response says so', () =>
   withRuntime(async (rig) => {
     const { send, work, causes } = tools(rig);
     await rig.router.createQueue(ann, 'q', {});

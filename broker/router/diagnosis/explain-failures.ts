@@ -32,7 +32,7 @@ export const mayCompare = (
 
 /**
  * Adds the causes and their comparisons to the reasons `failing` and `dead_letters`. The reasons
- * stay as they are if a partition does not answer, because the counts would be too low.
+ * stay as they are if a partition does not respond, because the counts would be too low.
  */
 export async function explainFailures(
   survey: LeaderSurvey,

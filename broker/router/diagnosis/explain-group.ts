@@ -55,12 +55,12 @@ export async function explainGroup(
   prefersRecord = false,
 ): Promise<readonly Reason[]> {
   const { record, parts } = judged;
-  const isAnswered = (kind: StoredIncident['kind']) =>
+  const usesRecord = (kind: StoredIncident['kind']) =>
     prefersRecord && Boolean(openIncident(incidents, kind)?.findings);
   let { reasons } = judged;
   survey.waitForSlowLeaders();
 
-  if (!isAnswered('failing')) {
+  if (!usesRecord('failing')) {
     reasons = await explainFailures(survey, record, reasons);
   }
   const failure = incidents.find(({ kind }) => kind === 'failing');
@@ -71,7 +71,7 @@ export async function explainGroup(
   reasons = reasons.map((reason) => recounted(reason, figures));
 
   const late = openIncident(incidents, 'late');
-  if (!isAnswered('late') || predatesRule(late!, reasons)) {
+  if (!usesRecord('late') || predatesRule(late!, reasons)) {
     reasons = await compareWaitsOf(survey, { ...judged, reasons });
   }
   reasons = withRecordedFindings(reasons, late, figures.counts.leased ?? 0);
@@ -210,7 +210,7 @@ export async function askForErrors(
 ): Promise<GroupPart[]> {
   const ports = survey.catalog.ports.ofRecord(record);
   const asked = ports.map((port) => survey.ask(port, troubledGroupsQuery([record.id])));
-  return (await Promise.all(asked)).flatMap((answer) => answer ?? []);
+  return (await Promise.all(asked)).flatMap((response) => response ?? []);
 }
 
 /** Returns a function that gives a reason's causes with live counts, but without a comparison. */

@@ -232,7 +232,7 @@ test('workers that hold jobs and finish none are named, and the others are not',
     );
   }));
 
-test('if all workers are stuck, the answer also says what their jobs share', () =>
+test('if all workers are stuck, the response also says what their jobs share', () =>
   withQueue(async (q) => {
     await hangThree(q, () => q.send(6, 88213));
     q.workers.length = 0;

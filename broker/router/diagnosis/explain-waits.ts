@@ -19,7 +19,7 @@ import { askIfDefined } from './explain-failures.ts';
 
 /**
  * Adds the findings about the waiting and running messages to the worst reason for a wait. The
- * reasons stay as they are if a partition does not answer, because its messages may be the
+ * reasons stay as they are if a partition does not respond, because its messages may be the
  * culprits.
  */
 export async function explainWaits(

@@ -45,7 +45,7 @@ interface Suspect extends Judged {
 }
 
 /**
- * Lists the causes of all problems that the actor may see, the worst first. It also answers while
+ * Lists the causes of all problems that the actor may see, the worst first. It also responds while
  * nodes are down.
  */
 export async function listCauses(
@@ -98,7 +98,7 @@ export async function listCauses(
 
 /**
  * Lists only what the view of the cluster shows. This needs no catalog, so a cut-off node can
- * answer too.
+ * respond too.
  */
 function listNodeCauses(
   { runtime, ports }: CatalogService,
@@ -151,7 +151,7 @@ async function gatherParts(survey: LeaderSurvey, records: readonly GroupRecord[]
   return new Map([...parts, ...(await askLeaders(survey, partial, { withCalm: true }))]);
 }
 
-/** Asks each partition about its queues and subscriptions. Returns the answers by id. */
+/** Asks each partition about its queues and subscriptions. Returns the responses by id. */
 async function askLeaders(
   survey: LeaderSurvey,
   records: readonly GroupRecord[],
@@ -164,15 +164,15 @@ async function askLeaders(
       ids.get(port)!.push(record.id);
     }
   }
-  const answers: Promise<readonly GroupPart[] | undefined>[] = [];
+  const responses: Promise<readonly GroupPart[] | undefined>[] = [];
   for (const [port, own] of ids) {
-    const answer = survey.ask(port, { ...troubledGroupsQuery(own), ...wanted });
+    const response = survey.ask(port, { ...troubledGroupsQuery(own), ...wanted });
     // A rejection is handled below, after the other partitions were asked.
-    answer.catch(() => {});
-    answers.push(answer);
+    response.catch(() => {});
+    responses.push(response);
     await survey.pace.giveWay();
   }
-  const parts = (await Promise.all(answers)).flatMap((answer) => answer ?? []);
+  const parts = (await Promise.all(responses)).flatMap((response) => response ?? []);
   return Map.groupBy(parts, ({ id }) => id);
 }
 

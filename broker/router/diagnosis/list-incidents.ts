@@ -21,7 +21,7 @@ export const keepingOf = ({ runtime }: CatalogService): Keeping => ({
 });
 
 /**
- * The records that an answer may use, the newest first. The leader drops and erases the others a
+ * The records that a response may use, the newest first. The leader drops and erases the others a
  * little later, when it can write.
  */
 export function keptOf(
@@ -38,7 +38,7 @@ export function keptOf(
     .map((incident) => (mustBeErased(incident, keeping) ? erased(incident) : incident));
 }
 
-/** The records of a group. Empty below their feature level, or if their leader does not answer. */
+/** The records of a group. Empty below their feature level, or if their leader does not respond. */
 export async function askForRecords(
   survey: LeaderSurvey,
   record: GroupRecord,
@@ -52,7 +52,7 @@ export async function askForRecords(
   return keptOf(catalog, part?.incidents ?? []);
 }
 
-/** Lists the incidents of one group. Rejects if their leader does not answer. */
+/** Lists the incidents of one group. Rejects if their leader does not respond. */
 export function listIncidents(
   catalog: CatalogService,
   actor: Actor,
@@ -79,7 +79,7 @@ export async function listBrokerIncidents(
   await catalog.runtime.featureLevel.ensure(incidentsFeatureLevel);
   const survey = new LeaderSurvey(catalog, undefined, signal);
   const asked = catalog.ports.all.map((port) => survey.ask(port, { type: 'incidents' }));
-  const parts = (await Promise.all(asked)).flatMap((answer) => answer ?? []);
+  const parts = (await Promise.all(asked)).flatMap((response) => response ?? []);
 
   const { state } = catalog;
   const isShown = isShownTo(state, actor);

@@ -13,7 +13,7 @@ import type { CatalogService } from '../directory.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, diagnosedHealth } from '../lists/views.ts';
 
-/** The examiner reads everything. The answers decide who sees the values. */
+/** The examiner reads everything. The responses decide who sees the values. */
 export const examinerActor = { user: '$examiner', admin: true };
 
 export const ledRunners = ({ runtime }: CatalogService): QueueRunner[] =>
@@ -73,8 +73,8 @@ async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, Op
     const query = { type: 'suspects', onlySubscriptions: !port.isLedHere } as const;
     return port.isLedHere || asksOthers ? survey.ask(port, query) : undefined;
   });
-  const answers = await Promise.all(asked);
-  const suspected = answers.flatMap((ids = []) => ids.flatMap((id) => state.groupById(id) ?? []));
+  const responses = await Promise.all(asked);
+  const suspected = responses.flatMap((ids = []) => ids.flatMap((id) => state.groupById(id) ?? []));
 
   for (const [runner, { groups }] of led) {
     for (const id of groups.keys()) {
@@ -91,7 +91,7 @@ async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, Op
   const isQuotaFull = fullQuotas.users.size > 0;
   const queues = isQuotaFull ? state.queues.values() : [];
   const subscriptions =
-    isQuotaFull || answers.includes(undefined) ? state.subscriptions.values() : [];
+    isQuotaFull || responses.includes(undefined) ? state.subscriptions.values() : [];
   return [...new Set([...suspected, ...queues, ...subscriptions])];
 }
 
@@ -135,7 +135,7 @@ function judge(
   const { ports, runtime } = survey.catalog;
   const { id } = record;
 
-  // A partition that does not answer may be the one in trouble.
+  // A partition that does not respond may be the one in trouble.
   if (parts.length < ports.ofRecord(record).length) {
     open.setUnsure(id, ...(survey.missingOf(record) ? ['no_leader'] : []));
     return [];

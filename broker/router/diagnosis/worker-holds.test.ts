@@ -53,7 +53,7 @@ for (const [hold, options, says] of [
     }));
 }
 
-/** Lets `web-1` answer builds with a hold, again and again. Each call takes a second. */
+/** Lets `web-1` respond to builds with a hold, again and again. Each call takes a second. */
 function throttled(rig: RuntimeRig, max: number, hold: HoldScope, delayMs: number) {
   const { queues } = rig.router;
   const builds = buildsOf(rig, 'queue', 'q', { queue: 'q', key: 'acme' });

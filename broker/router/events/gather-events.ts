@@ -12,8 +12,8 @@ export interface EventSources {
   /** The names of the live nodes. */
   readonly nodes: readonly string[];
   /**
-   * Fetches a page of a node's event log. Undefined if the node does not answer, or its release has
-   * no event log.
+   * Fetches a page of a node's event log. Undefined if the node does not respond, or its release
+   * has no event log.
    */
   readonly ask: (node: string, after: EventPosition) => Promise<EventPage | undefined>;
 }

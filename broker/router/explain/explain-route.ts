@@ -149,7 +149,7 @@ function missingTopic({ state }: CatalogService, actor: Actor, name: string): Re
 }
 
 /**
- * Says why a partition would refuse a publish. `parts` is undefined if its leader did not answer.
+ * Says why a partition would refuse a publish. `parts` is undefined if its leader did not respond.
  */
 function partitionRefusal(partition: number, parts: readonly TopicPart[] | undefined): Refusal {
   const { lacksCopies, diskFull } = parts?.[0]?.symptoms ?? {};

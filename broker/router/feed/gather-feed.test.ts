@@ -15,7 +15,7 @@ class FakeNode {
   /** Increases with each restart. */
   life = 1;
   isAway = false;
-  /** The node accepts calls but never answers. */
+  /** The node accepts calls but never responds. */
   isSilent = false;
   readonly asked: FeedQuery[] = [];
 

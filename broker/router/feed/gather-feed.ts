@@ -24,7 +24,9 @@ const roundMs = 20_000;
  * the node that has joined or was unreachable.
  */
 const checkMs = 2_000;
-/** How long the first poll waits for a slow node. The feed misses its messages until it answers. */
+/**
+ * How long the first poll waits for a slow node. The feed misses its messages until it responds.
+ */
 const openingMs = 4_000;
 /**
  * The most nodes whose read positions fit in the cursor of a live message feed, enough for the
@@ -64,24 +66,24 @@ export async function gatherFeed(
       waitsEverywhere = false;
     });
     return node === own
-      ? answerOf(asking, round)
-      : answerOf(round.unlessLate(asking), round).catch(ignoreUnavailable);
+      ? responseOf(asking, round)
+      : responseOf(round.unlessLate(asking), round).catch(ignoreUnavailable);
   });
-  const answers = await Promise.all(asked);
-  const views = answers.filter(isView);
-  const gone = answers.find((answer) => answer instanceof BrokerError);
+  const responses = await Promise.all(asked);
+  const views = responses.filter(isView);
+  const gone = responses.find((response) => response instanceof BrokerError);
   // Report a deletion only when no node has messages left.
   if (gone !== undefined && views.every(({ messages }) => messages.length === 0)) {
     throw gone;
   }
   const left = [...positions.keys()].filter((node) => !all.includes(node));
   const hasJoined =
-    !isOpening && all.some((node, at) => !positions.has(node) && isView(answers[at]));
+    !isOpening && all.some((node, at) => !positions.has(node) && isView(responses[at]));
   for (const node of left) {
     positions.delete(node);
   }
   for (const [index, node] of all.entries()) {
-    advance(positions, node, answers[index]);
+    advance(positions, node, responses[index]);
   }
   const view = merged(views, positions);
   return left.length > 0 || hasJoined ? { ...view, gap: true } : view;
@@ -89,21 +91,21 @@ export async function gatherFeed(
 
 /**
  * A node's page of newly published messages, its "not found" error, or undefined if it did not
- * answer in time.
+ * respond in time.
  */
-type NodeFeedAnswer = FeedView | BrokerError | undefined;
+type NodeFeedResponse = FeedView | BrokerError | undefined;
 
-const isView = (answer: NodeFeedAnswer): answer is FeedView =>
-  answer !== undefined && !(answer instanceof BrokerError);
+const isView = (response: NodeFeedResponse): response is FeedView =>
+  response !== undefined && !(response instanceof BrokerError);
 
 /**
  * Awaits one node's new messages. Ends the poll of all nodes if it reports messages, a gap or "not
  * found".
  */
-async function answerOf(
+async function responseOf(
   asking: Promise<FeedView | undefined>,
   round: FeedRound,
-): Promise<NodeFeedAnswer> {
+): Promise<NodeFeedResponse> {
   try {
     const view = await asking;
     if (view !== undefined && (view.messages.length > 0 || view.dropped > 0 || view.gap)) {
@@ -134,11 +136,12 @@ function ignoreUnavailable(error: unknown): undefined {
 }
 
 /**
- * Saves in `positions` how far a node's live message feed has been read, according to its `answer`.
+ * Saves in `positions` how far a node's live message feed has been read, according to its
+ * `response`.
  */
-function advance(positions: Map<string, string>, node: string, answer: NodeFeedAnswer): void {
+function advance(positions: Map<string, string>, node: string, response: NodeFeedResponse): void {
   // The entry moves to the end of the map, so that a full cursor drops live nodes last.
-  const position = isView(answer) ? answer.cursor : positions.get(node);
+  const position = isView(response) ? response.cursor : positions.get(node);
   if (position === undefined) {
     return;
   }
@@ -218,10 +221,10 @@ class FeedRound implements Disposable {
   }
 
   /**
-   * Resolves with a node's answer, or with undefined once the poll and its grace period are over.
+   * Resolves with a node's response, or with undefined once the poll and its grace period are over.
    */
-  unlessLate<T>(answer: Promise<T>): Promise<T | undefined> {
-    return Promise.race([answer, this.#late.promise]);
+  unlessLate<T>(response: Promise<T>): Promise<T | undefined> {
+    return Promise.race([response, this.#late.promise]);
   }
 
   #endAfter(leftMs: number, mayGoOn: () => boolean): () => void {

@@ -150,7 +150,7 @@ test('a queue that is deleted while it is watched ends its feed, when the rest w
     assert.equal(texts(await poll(rig, {})), []);
   }));
 
-test('a node that stops ends waiting polls with an empty answer', () =>
+test('a node that stops ends waiting polls with an empty response', () =>
   withQueue(async (rig) => {
     const { cursor } = await poll(rig, {});
     const waiting = poll(rig, { cursor, waitMs: 60_000 });

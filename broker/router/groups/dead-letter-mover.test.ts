@@ -182,7 +182,7 @@ for (const [what, maxFeatureLevel] of Object.entries({ 'a restart': 6, 'an upgra
   });
 }
 
-test('why answers if the hour of the moved letters ends at any moment of the call', () =>
+test('why responds if the hour of the moved letters ends at any moment of the call', () =>
   withRuntime(async (rig) => {
     const { router, clock } = rig;
     await createQueues(rig);
@@ -259,11 +259,11 @@ test('a letter that is purged after it was read is not moved', () =>
     await kill(rig);
     const query = runtime.query.bind(runtime);
     runtime.query = async (runner, asked, signal) => {
-      const answer = await query(runner, asked, signal);
+      const response = await query(runner, asked, signal);
       if (asked.type === 'browse' && asked.state === 'dead') {
         await router.queues.purge(ana, 'q', 'dead');
       }
-      return answer;
+      return response;
     };
     await new Promise<void>((resolve) => {
       interceptDeletion(rig, async () => void resolve());

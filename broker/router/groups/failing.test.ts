@@ -155,8 +155,8 @@ test('below feature level 5, a retry and the list of retrying messages ask for a
     const headers = { authorization: `Bearer ${adminToken}`, 'content-type': 'application/json' };
     const codeOf = async (path: string, body?: object) => {
       const post = body && { method: 'POST', body: JSON.stringify(body) };
-      const answer = await fetch(`${address}/v1/queues${path}`, { headers, ...post });
-      return ((await answer.json()) as { code?: string }).code;
+      const response = await fetch(`${address}/v1/queues${path}`, { headers, ...post });
+      return ((await response.json()) as { code?: string }).code;
     };
     await codeOf('', { name: 'q' });
     assert.is(await codeOf('/q/retry', {}), 'upgrade_needed');

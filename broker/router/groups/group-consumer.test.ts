@@ -10,11 +10,11 @@ const done: SettleResult = { outcome: 'acked' };
 const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
 /**
- * A consumer whose leader answers each lease by `answer`. Its pauses move a manual clock, and end
- * at once.
+ * A consumer whose leader settles each lease with `respond`. Its delays move a manual clock, and
+ * end at once.
  */
 function consumerWith(
-  answer: (lease: string, tries: number) => SettleResult,
+  respond: (lease: string, tries: number) => SettleResult,
   tools: Partial<ConsumerTools> = {},
 ) {
   const seen = { requests: [] as SettleRequest[], logged: [] as string[], now: 0 };
@@ -23,7 +23,7 @@ function consumerWith(
       receive: async () => [{ lease: 'a' } as Delivery],
       settle: async (_actor, _group, request) => {
         const tries = seen.requests.push(request);
-        return leasesOf(request).map((lease) => answer(lease, tries));
+        return leasesOf(request).map((lease) => respond(lease, tries));
       },
     },
     log: { warn: () => seen.logged.push('warn'), error: () => seen.logged.push('error') },

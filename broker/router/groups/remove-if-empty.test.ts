@@ -160,7 +160,7 @@ test('a removal with an unknown outcome seals the queue for ten seconds, and has
     assert.is(await readyIn(rig), 1);
   }));
 
-test('repeating an unanswered deletion does not wait for the seal to end', () =>
+test('repeating a deletion that got no response does not wait for the seal to end', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     assert.is(await remove(withRemovals(rig, refusedWith('outcome_unknown'))), 'outcome_unknown');

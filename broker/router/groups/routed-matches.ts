@@ -28,7 +28,7 @@ import { pageOfGroup } from '../messages/read-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { ruleOf } from './shared-rule.ts';
 
-/** A call that undoes a postponement answers after about this time, also if messages are left. */
+/** A call that undoes a postponement responds after about this time, also if messages are left. */
 const retryForMs = 1_000;
 
 const instant = (ms: number) => new Date(ms).toISOString();

@@ -4,9 +4,9 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { Pace } from '../../runtime/queries/paced-reader.ts';
 import type {
-  AnswerOf,
   GroupPart,
   PartitionQuery,
+  QueryResultOf,
   TrafficPart,
   TrafficSpan,
 } from '../../runtime/queries/partition-query.ts';
@@ -14,13 +14,13 @@ import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
-/** A leader that does not answer within this time counts as missing. */
-const answerMs = 3_000;
+/** A leader that does not respond within this time counts as missing. */
+const timeoutMs = 3_000;
 /**
- * For `forMs` after a partition failed to answer, its timeout is only `answerMs`, so lists stay
+ * For `forMs` after a partition failed to respond, its timeout is only `timeoutMs`, so lists stay
  * quick in an outage.
  */
-const afterFailure = { forMs: 3_000, answerMs: 25 };
+const afterFailure = { forMs: 3_000, timeoutMs: 25 };
 const failedAt = new WeakMap<PartitionPort, number>();
 const unavailableCodes = [
   'partition_unavailable',
@@ -31,10 +31,10 @@ const unavailableCodes = [
 
 /**
  * Collects statistics from partition leaders for one request, and tolerates partitions that do not
- * answer.
+ * respond.
  */
 export class LeaderSurvey {
-  /** The partitions that did not answer. They are not asked again. */
+  /** The partitions that did not respond. They are not asked again. */
   readonly missing = new Set<PartitionPort>();
   /** The time range for which the request wants per-second message counts, if any. */
   readonly span: TrafficSpan | undefined;
@@ -64,7 +64,7 @@ export class LeaderSurvey {
   async ask<Q extends PartitionQuery>(
     port: PartitionPort,
     query: Q,
-  ): Promise<AnswerOf<Q> | undefined> {
+  ): Promise<QueryResultOf<Q> | undefined> {
     const { runtime } = this.catalog;
     if (runtime.membership.isAlone) {
       return port.query(query, this.signal);
@@ -74,11 +74,11 @@ export class LeaderSurvey {
     }
     const hasJustFailed =
       runtime.steadyNow - (failedAt.get(port) ?? Number.NEGATIVE_INFINITY) < afterFailure.forMs;
-    // The query goes on after a timeout, so a late answer still shows that the leader is back.
+    // The query goes on after a timeout, so a late response still shows that the leader is back.
     const asked = port.query(query, this.signal).then(
-      (answer) => {
+      (response) => {
         failedAt.delete(port);
-        return answer;
+        return response;
       },
       (error: unknown) => {
         // A read that was stopped says nothing about its leader.
@@ -92,15 +92,15 @@ export class LeaderSurvey {
         return undefined;
       },
     );
-    const limitMs = hasJustFailed ? afterFailure.answerMs : answerMs;
-    const answer = await (this.#isPatient ? asked : withinTime(runtime.after, limitMs, asked));
-    if (answer === undefined) {
+    const limitMs = hasJustFailed ? afterFailure.timeoutMs : timeoutMs;
+    const response = await (this.#isPatient ? asked : withinTime(runtime.after, limitMs, asked));
+    if (response === undefined) {
       this.missing.add(port);
     }
-    return answer;
+    return response;
   }
 
-  /** The first partition of a queue or subscription that did not answer. */
+  /** The first partition of a queue or subscription that did not respond. */
   missingOf(record: GroupRecord): PartitionPort | undefined {
     if (this.missing.size === 0) {
       return undefined;
@@ -142,14 +142,14 @@ export class LeaderSurvey {
    * observed it.
    */
   traffic(
-    answers: readonly { readonly traffic?: TrafficPart | undefined }[],
+    responses: readonly { readonly traffic?: TrafficPart | undefined }[],
     partitionCount: number,
   ): Traffic | undefined {
     if (this.span === undefined) {
       return undefined;
     }
     const { from, until } = this.span;
-    const parts = answers.flatMap(({ traffic }) => traffic ?? []);
+    const parts = responses.flatMap(({ traffic }) => traffic ?? []);
     const first =
       parts.length < partitionCount ? until : Math.max(...parts.map(({ known }) => known.from));
     const end = Math.min(...parts.map(({ known }) => known.until));

@@ -11,7 +11,7 @@ import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
 import type { ListSort } from '../../../proto/text/list-search.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import type { Answers } from '../../runtime/queries/partition-query.ts';
+import type { QueryResults } from '../../runtime/queries/partition-query.ts';
 import type { QueueView, ViewsByKind } from './view-types.ts';
 
 export interface Page<T> {
@@ -62,7 +62,7 @@ export interface ListNames {
 
 /**
  * Selects a page of queues, subscriptions or topics. `search`, `why`, `seconds` and `sort` make the
- * list an overview: it has verdicts, and also answers while partitions have no leader. For queues,
+ * list an overview: it has verdicts, and also responds while partitions have no leader. For queues,
  * only the sorts `trouble` and `oldest` do.
  */
 export interface ListRequest extends ListNames {
@@ -102,7 +102,7 @@ export interface StatsQuery {
 export interface StatsView {
   readonly cursor: string;
   readonly at: number;
-  readonly node: Omit<Answers['totals'], 'traffic' | 'history' | 'copy'> & {
+  readonly node: Omit<QueryResults['totals'], 'traffic' | 'history' | 'copy'> & {
     /** The number of queues that the caller may see. */
     readonly queues: number;
     readonly rssBytes: number;

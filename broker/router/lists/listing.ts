@@ -32,7 +32,7 @@ import { askGroups, diagnosedViews, groupView, groupViews, topicViews } from './
 
 /**
  * Lists a page of queues, subscriptions or topics. A plain list has the counts, and fails if a
- * partition that it needs is unavailable. An overview adds verdicts and traffic, and answers
+ * partition that it needs is unavailable. An overview adds verdicts and traffic, and responds
  * without the unavailable partitions.
  */
 export async function listPage<K extends Kind>(

@@ -79,11 +79,11 @@ async function nodeTotals(
   const { ports } = catalog;
   const survey = new LeaderSurvey(catalog, seconds);
   const { hidden, queues, topics, subscriptions } = hiddenFrom(catalog, actor);
-  const answers = ports.all.map((port) => {
+  const responses = ports.all.map((port) => {
     const query = { type: 'totals', hidden: hidden.get(port)!, span: survey.span } as const;
     return seconds === undefined ? port.query(query) : survey.ask(port, query);
   });
-  const totals = (await Promise.all(answers)).filter((answer) => answer !== undefined);
+  const totals = (await Promise.all(responses)).filter((response) => response !== undefined);
   const traffic = survey.traffic(totals, ports.all.length);
   const fullQuotas = fullQuotasFor(catalog, actor);
   return {

@@ -21,10 +21,10 @@ import { ackPercentiles } from '../../core/dispatch/ack-times.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
 import { meanRunMsOf } from '../../runtime/lists/partition-counts.ts';
 import type {
-  Answers,
   GroupPart,
   OldestMessage,
   QueryOf,
+  QueryResults,
   TopicPart,
   TrafficSpan,
 } from '../../runtime/queries/partition-query.ts';
@@ -175,7 +175,7 @@ export function askGroups(
 }
 
 /**
- * Asks each partition once about the given records in it, and groups the answers by id. Without a
+ * Asks each partition once about the given records in it, and groups the responses by id. Without a
  * survey, it rejects if a partition is unavailable.
  */
 async function queryById<T extends 'groups' | 'topics' | 'oldest'>(
@@ -183,7 +183,7 @@ async function queryById<T extends 'groups' | 'topics' | 'oldest'>(
   records: readonly (GroupRecord | TopicRecord)[],
   query: { readonly type: T; readonly span?: TrafficSpan | undefined },
   survey: LeaderSurvey | undefined,
-): Promise<ReadonlyMap<number, readonly Answers[T][number][]>> {
+): Promise<ReadonlyMap<number, readonly QueryResults[T][number][]>> {
   const pairs = records.flatMap((record) =>
     ports.ofRecord(record).map((port) => ({ port, id: record.id })),
   );
@@ -193,7 +193,7 @@ async function queryById<T extends 'groups' | 'topics' | 'oldest'>(
     const whole = { ...query, ids: own.map(idOf) } as QueryOf<'groups' | 'topics' | 'oldest'>;
     return (await (survey ? survey.ask(port, whole) : port.query(whole))) ?? [];
   });
-  return Map.groupBy((await Promise.all(asked)).flat() as Answers[T][number][], idOf);
+  return Map.groupBy((await Promise.all(asked)).flat() as QueryResults[T][number][], idOf);
 }
 
 export function topicView(

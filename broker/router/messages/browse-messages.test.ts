@@ -22,9 +22,9 @@ async function browseAll({ router }: RuntimeRig, limit: number): Promise<string[
   let cursor: string | undefined;
   for (let page = 0; page < 20; page++) {
     const query = { state: 'ready', limit, ...(cursor === undefined ? {} : { cursor }) } as const;
-    const answer = await router.queues.browse(ann, 'orders', query);
-    seen.push(...answer.items.map(({ payload }) => Buffer.from(payload).toString()));
-    cursor = answer.cursor;
+    const response = await router.queues.browse(ann, 'orders', query);
+    seen.push(...response.items.map(({ payload }) => Buffer.from(payload).toString()));
+    cursor = response.cursor;
     if (cursor === undefined) {
       return seen;
     }

@@ -61,7 +61,7 @@ export interface SendIdentity {
   readonly producerId?: string | undefined;
   readonly idempotencyKey?: string | undefined;
   /**
-   * By partition: the producer has final answers for all lower sequence numbers. Allows several
+   * By partition: the producer has final results for all lower sequence numbers. Allows several
    * open requests.
    */
   readonly decidedBelow?: Readonly<Record<number, number>> | undefined;

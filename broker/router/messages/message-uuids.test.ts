@@ -52,7 +52,7 @@ test('two brokers from one disk image give one id different UUIDs, and each find
   );
 });
 
-test('a message keeps its UUID over an upgrade and restarts, also in the answer to a duplicate', async () => {
+test('a message keeps its UUID over an upgrade and restarts, also in the response to a duplicate', async () => {
   const storage = new MemoryStorageAdapter();
   const uuids: string[] = [];
   for (const [run, maxFeatureLevel] of [5, 6, 6, 6].entries()) {

@@ -36,7 +36,7 @@ async function freeLeo({ clock }: BrokerEdge, boss: Caller): Promise<number> {
   await boss('DELETE', '/v1/users/leo');
   const deletedAt = clock.now();
   let status: number | undefined;
-  void boss('DELETE', '/v1/users/leo/reservation').then((answer) => (status = answer.status));
+  void boss('DELETE', '/v1/users/leo/reservation').then((response) => (status = response.status));
   await waitUntil('the name is free', () => {
     if (status === undefined) {
       clock.tick(250);

@@ -13,7 +13,7 @@ interface SentMessage {
   /** The id of its queue or topic. */
   readonly stream: number;
   readonly sender: string;
-  /** Undefined if a leader before release 0.4.0 has answered. */
+  /** Undefined if a leader before release 0.4.0 has responded. */
   readonly sentAt: number | undefined;
 }
 

@@ -205,7 +205,7 @@ export async function readTopic(
 
 /**
  * Reads the newest messages of a topic, newest first. Partitions are asked one at a time, because
- * answers may be large.
+ * responses may be large.
  */
 async function readNewest(
   target: Target,

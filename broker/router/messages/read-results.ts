@@ -77,7 +77,7 @@ export async function readEndOfJob(
 }
 
 /**
- * Turns a leader's reports into the caller's answer, without the results that the caller may not
+ * Turns a leader's reports into the caller's response, without the results that the caller may not
  * read.
  */
 async function shownTo(

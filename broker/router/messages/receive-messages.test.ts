@@ -16,30 +16,30 @@ const never = new AbortController().signal;
 const backlogOf = () => undefined;
 const request = { max: 5, leaseMs: undefined, consumer: 'c', user: 'u' };
 
-/** A fake partition that answers at once with a message, a refusal or nothing. */
+/** A fake partition that responds at once with a message, a refusal or nothing. */
 function portTo(
   partition: number,
-  answer: 'message' | 'refusal' | 'nothing',
+  outcome: 'message' | 'refusal' | 'nothing',
   isReady = true,
 ): PartitionPort {
-  const values: Record<typeof answer, ReplyValue> = {
+  const values: Record<typeof outcome, ReplyValue> = {
     message: { type: 'received', grants: [{ lease: { offset: partition } }] as never },
     refusal: { type: 'refused', refused: 'queue_not_found' },
     nothing: { type: 'received', grants: [] },
   };
   const port = {
     partition,
-    request: async () => values[answer],
+    request: async () => values[outcome],
     isEmpty: () => !isReady,
     backlogOf,
   };
   return port as never;
 }
 
-/** A fake partition that answers only when the test calls `answer`. */
+/** A fake partition that responds only when the test calls `answer`. */
 function silentPort(partition: number, isReady: boolean) {
   const { promise, resolve } = Promise.withResolvers<ReplyValue>();
-  const answer = () =>
+  const respond = () =>
     resolve({ type: 'received', grants: [{ lease: { offset: partition } }] as never });
   return {
     port: {
@@ -48,7 +48,7 @@ function silentPort(partition: number, isReady: boolean) {
       isEmpty: () => !isReady,
       backlogOf,
     } as never as PartitionPort,
-    answer,
+    respond,
   };
 }
 
@@ -146,7 +146,7 @@ test('ready messages do not wait for a slow partition, and its late messages are
   await settled();
   clock.tick(250);
   assert.equal(await receiving, [1, 3]);
-  silent.answer();
+  silent.respond();
   await settled();
   assert.equal(givenBack.splice(0), [2]);
 });
@@ -177,7 +177,7 @@ test('a waiting consumer does not wait for a slow partition once another has del
   await settled();
   clock.tick(250);
   assert.equal(await receiving, [1]);
-  silent.answer();
+  silent.respond();
   await settled();
   assert.equal(givenBack.splice(0), [2]);
 });

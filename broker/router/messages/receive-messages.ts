@@ -44,8 +44,8 @@ interface RunningReceive {
 }
 
 /**
- * A partition's answer that it has messages, which need room first. It is no `Error`, because it
- * needs no stack.
+ * A partition's response that it has messages, which need a reservation first. It is no `Error`,
+ * because it needs no stack.
  */
 class NeededRoom {
   readonly port: PartitionPort;
@@ -159,7 +159,7 @@ async function receiveInAny(
   const line = lineOf();
   const ready = await takeReady(target, consumer, { ...call, line });
   if (ready.length > 0 || call.signal.aborted) {
-    // The answers may have shown more messages than the last notice.
+    // The responses may have shown more messages than the last notice.
     line.offerAll();
     return ready;
   }
@@ -185,8 +185,8 @@ async function takeReady(
 
     const max = consumer.max - granted.length;
     try {
-      const answer = target.skipUnknown(ask(port, max));
-      const more = await (granted.length === 0 ? answer : withinGrace(answer, call));
+      const response = target.skipUnknown(ask(port, max));
+      const more = await (granted.length === 0 ? response : withinGrace(response, call));
       isKnown ||= more !== undefined;
       granted.push(...(more ?? []));
     } catch (error) {
@@ -251,9 +251,9 @@ class LongPoll implements WaitingReceive {
   readonly #call: RunningReceive;
   readonly #line: WaitingLine;
   readonly #until: number;
-  /** The unanswered waits by partition. */
+  /** The pending waits by partition. */
   readonly #open = new Map<number, Promise<void>>();
-  readonly #answered = new Set<number>();
+  readonly #responded = new Set<number>();
   // `AbortSignal.any` would leak: a combined signal keeps its listeners and their closures in
   // memory.
   readonly #enough = new AbortController();
@@ -300,7 +300,7 @@ class LongPoll implements WaitingReceive {
 
   waitIn(partition: number, share: number): boolean {
     const port = this.#target.port(partition);
-    if (port === undefined || this.#answered.has(partition)) {
+    if (port === undefined || this.#responded.has(partition)) {
       return false;
     }
     this.#open.set(partition, this.#wait(port, Math.min(share, this.#consumer.max)));
@@ -313,8 +313,8 @@ class LongPoll implements WaitingReceive {
     const waitMs = Math.max(0, Math.ceil(this.#until - steady()));
     const untilEnough = { signal: this.#enough.signal, room, line: this.#line };
     try {
-      const answer = receiveIn(target, port, { ...this.#consumer, max, waitMs }, untilEnough);
-      const more = (await target.skipUnknown(answer)) ?? [];
+      const response = receiveIn(target, port, { ...this.#consumer, max, waitMs }, untilEnough);
+      const more = (await target.skipUnknown(response)) ?? [];
       if (this.#isOver) {
         giveBack(more);
       } else {
@@ -325,9 +325,9 @@ class LongPoll implements WaitingReceive {
     }
 
     this.#open.delete(port.partition);
-    this.#answered.add(port.partition);
+    this.#responded.add(port.partition);
     const hasResult = this.#granted.length > 0 || this.#refusals.length > 0;
-    if (hasResult || this.#answered.size === target.ports.length) {
+    if (hasResult || this.#responded.size === target.ports.length) {
       this.#end();
     } else {
       this.#line.offer(port.partition);
@@ -354,13 +354,13 @@ class LongPoll implements WaitingReceive {
  * them on arrival.
  */
 async function withinGrace(
-  answer: Promise<Granted[] | undefined>,
+  response: Promise<Granted[] | undefined>,
   { after, giveBack }: RunningReceive,
 ) {
-  if (await withinTime(after, graceMs, Promise.allSettled([answer]))) {
-    return answer;
+  if (await withinTime(after, graceMs, Promise.allSettled([response]))) {
+    return response;
   }
-  answer.then((granted) => granted && giveBack(granted)).catch(() => undefined);
+  response.then((granted) => granted && giveBack(granted)).catch(() => undefined);
   return undefined;
 }
 

@@ -11,7 +11,7 @@ export interface EndsQuery {
 
 export type EndedMessage = MessageEnd & { readonly id: string };
 
-/** Messages that are in neither list have not ended, or did not fit into the answer. */
+/** Messages that are in neither list have not ended, or did not fit into the response. */
 export interface Ends {
   readonly ends: readonly EndedMessage[];
   readonly refused: readonly {

@@ -157,7 +157,7 @@ function whyForbidden(
   { queue, topic }: MessageToSend,
 ): string | undefined {
   // Such a message is routed as if its destination did not exist, so it uses up its sequence
-  // number. Only the answer differs.
+  // number. Only the response differs.
   const record = topic === undefined ? state.queues.get(queue) : state.topics.get(topic.name);
   const address = topic && addressOf(topic);
   return record === undefined || may(actor, 'send', record, address)

@@ -178,8 +178,8 @@ export class ClientSession {
     const recorded = retrying(log.runtime, () => true, record).finally(() =>
       this.#host.forget(this),
     );
-    await withinTime(log.runtime.after, detachMs, (answer) =>
-      recorded.catch(ignoreRefusal).then(answer),
+    await withinTime(log.runtime.after, detachMs, (resolve) =>
+      recorded.catch(ignoreRefusal).then(resolve),
     );
   }
 

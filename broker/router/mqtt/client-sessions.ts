@@ -321,7 +321,7 @@ export class ClientSessions implements SessionHost {
     const others = [...membership.nodes.keys()].filter((node) => node !== name);
     const accepted = connections.map(() => true);
     const calls = others.map(async (node) => {
-      // Older releases answer with nothing.
+      // Older releases respond with nothing.
       const refused = await membership.calls.ask(node, { type: 'takeOver', connections });
       for (const index of (refused ?? []) as number[]) {
         accepted[index] = false;

@@ -90,7 +90,7 @@ export interface ListClients extends Pick<ListNames, 'limit' | 'cursor' | 'part'
 
 export interface ClientPage extends ListPage<ClientView> {
   /**
-   * The nodes that did not answer. The MQTT clients connected to them are listed only if they have
+   * The nodes that did not respond. The MQTT clients connected to them are listed only if they have
    * a stored session.
    */
   readonly downNodes: readonly string[];

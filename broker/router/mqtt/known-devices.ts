@@ -27,7 +27,7 @@ function remember(map: Map<string, string>, key: string, value: string): void {
 
 /**
  * Tells the devices that have logged in before from strangers. Only a successful login adds to its
- * memory. Its answers are for diagnosis, and must give no access.
+ * memory. Its results are for diagnosis, and must give no access.
  */
 export class KnownDevices {
   readonly #source: { readonly state: CatalogFold };

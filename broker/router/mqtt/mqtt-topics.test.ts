@@ -12,7 +12,7 @@ import {
   ann,
   ben,
   forever,
-  holdAnswers,
+  holdResponses,
   lineOf,
   openReader,
   passUntil,
@@ -79,7 +79,7 @@ test('a refused message affects no other, and creates no topic', () =>
     assert.is(rig.runtime.catalog.log.fold.topics.size, 2);
   }));
 
-test('a batch whose answer is lost is stored once', () =>
+test('a batch whose response is lost is stored once', () =>
   withRuntime(async (rig) => {
     await publish(rig, ['home=1']);
     const runner = await runnerOf(rig, 'home');
@@ -245,7 +245,7 @@ test('a reader that falls behind the retention and the log reports the loss, and
       await rig.router.topics.create(ann, 'home', { retentionMs: 1_000 });
       const runner = await runnerOf(rig, 'home');
       await reader.watch('home', forever);
-      const release = holdAnswers(rig, 'live');
+      const release = holdResponses(rig, 'live');
       for (let index = 0; index < 60; index++) {
         await publish(rig, [`home=${index}`]);
       }
@@ -267,8 +267,8 @@ test('a reader withholds the messages of a private topic that is deleted while t
     await reader.watch('#', forever);
     await sendToHome(rig, 'late', rig.clock.now() + 1_000);
     await reader.watch('#', forever);
-    const release = holdAnswers(rig, 'live');
-    // This message answers the poll that began before the answers were held.
+    const release = holdResponses(rig, 'live');
+    // This message completes the poll that began before the responses were held.
     await sendToHome(rig, 'early');
     await waitUntil('it has come', () => lines.length > 0);
     await sendToHome(rig, 'travelling');

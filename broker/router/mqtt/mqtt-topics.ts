@@ -61,7 +61,7 @@ export interface MqttMessage {
 export type MqttResult = SendResult & { readonly later?: Promise<SendResult> };
 
 /** A published message that has no result yet. */
-interface Unanswered {
+interface PendingPublish {
   readonly actor: Actor;
   readonly message: MqttMessage;
   readonly signal: AbortSignal | undefined;
@@ -89,7 +89,7 @@ export class MqttTopics {
    * The messages that wait for their topic to be created or deleted, in order, by topic name or
    * `quotaLineOf`.
    */
-  readonly #held = new Map<string, Unanswered[]>();
+  readonly #held = new Map<string, PendingPublish[]>();
 
   constructor(catalog: CatalogService, automatic: AutomaticTopics) {
     this.#catalog = catalog;
@@ -133,7 +133,7 @@ export class MqttTopics {
       if (left === 0) {
         resolve(results);
       }
-      const answer = (
+      const respond = (
         index: number,
         result: SendResult,
         later: Promise<SendResult> | undefined,
@@ -145,12 +145,12 @@ export class MqttTopics {
       };
       for (const [index, message] of messages.entries()) {
         let later: PromiseWithResolvers<SendResult> | undefined;
-        const finish: Unanswered['finish'] = (result, isWaiting) => {
+        const finish: PendingPublish['finish'] = (result, isWaiting) => {
           if (later) {
             return isWaiting ? undefined : later.resolve(result);
           }
           later = isWaiting && Promise.withResolvers();
-          answer(index, result, later?.promise);
+          respond(index, result, later?.promise);
         };
         this.#route({ actor, message, signal, sender, finish });
       }
@@ -250,12 +250,12 @@ export class MqttTopics {
   }
 
   /** Refuses a message, queues it for its partition, or holds it until its topic exists. */
-  #route(unanswered: Unanswered, isCaughtUp = false): void {
-    const { actor, message, finish } = unanswered;
+  #route(pending: PendingPublish, isCaughtUp = false): void {
+    const { actor, message, finish } = pending;
     const address = addressOfName(message.name);
     const name = firstLevel(address);
     const topic = this.#catalog.state.topics.get(name);
-    const refused = refusalOf(unanswered, address);
+    const refused = refusalOf(pending, address);
     if (refused !== undefined) {
       finish(refused);
     } else if (!may(actor, 'send', topic ?? this.#automatic.thingOf(name, actor), address)) {
@@ -267,23 +267,23 @@ export class MqttTopics {
       );
     } else if (
       this.#held.size > 0 &&
-      waitsForRoom(unanswered) &&
+      waitsForRoom(pending) &&
       this.#held.has(quotaLineOf(name, actor))
     ) {
-      this.#holdForQuota(name, unanswered);
+      this.#holdForQuota(name, pending);
     } else if (this.#held.has(name)) {
-      this.#held.get(name)!.push(unanswered);
+      this.#held.get(name)!.push(pending);
     } else if (topic !== undefined && (isCaughtUp || !topic.awaitsPublisher)) {
-      this.#enqueue(unanswered, topic, address);
+      this.#enqueue(pending, topic, address);
     } else if (isCaughtUp) {
       finish(refusal('topic_not_found', `Create the topic ${name} first.`));
     } else {
-      this.#holdForCreation(name, unanswered);
+      this.#holdForCreation(name, pending);
     }
   }
 
-  #enqueue(unanswered: Unanswered, topic: TopicRecord, address: string): void {
-    const { actor, message: given, signal, sender } = unanswered;
+  #enqueue(pending: PendingPublish, topic: TopicRecord, address: string): void {
+    const { actor, message: given, signal, sender } = pending;
     const message = {
       stream: topic.id,
       address: topic.options.private ? markPrivate(address) : address,
@@ -297,17 +297,17 @@ export class MqttTopics {
       qos: given.qos + 1,
       ...given.exactlyOnce,
     };
-    const finish: Unanswered['finish'] = (result, isWaiting) => {
+    const finish: PendingPublish['finish'] = (result, isWaiting) => {
       const code = 'error' in result ? result.error.code : undefined;
       // The topic was deleted while the message waited.
       if (code === 'topic_not_found') {
-        this.#route(unanswered);
+        this.#route(pending);
       }
       // The topic is being deleted. The partition's other topics must not wait for that.
       else if (code === 'partition_unavailable') {
-        this.#hold(topic.name, unanswered, deletionRetryMs);
+        this.#hold(topic.name, pending, deletionRetryMs);
       } else {
-        unanswered.finish(result, isWaiting);
+        pending.finish(result, isWaiting);
       }
     };
     const passesQuota =
@@ -344,21 +344,21 @@ export class MqttTopics {
   }
 
   /** Sets a message aside until its user's quota allows another topic. */
-  #holdForQuota(name: string, unanswered: Unanswered, detail?: string): void {
-    unanswered.finish(refusal('quota_exceeded', detail), true);
-    this.#hold(quotaLineOf(name, unanswered.actor), unanswered, quotaRetryMs);
+  #holdForQuota(name: string, pending: PendingPublish, detail?: string): void {
+    pending.finish(refusal('quota_exceeded', detail), true);
+    this.#hold(quotaLineOf(name, pending.actor), pending, quotaRetryMs);
   }
 
   /**
    * Sets a message aside under a key of `#held`, and routes all messages of that key again after
    * `ms`.
    */
-  #hold(name: string, unanswered: Unanswered, ms: number): void {
+  #hold(name: string, pending: PendingPublish, ms: number): void {
     if (this.#held.has(name)) {
-      this.#held.get(name)!.push(unanswered);
+      this.#held.get(name)!.push(pending);
       return;
     }
-    this.#held.set(name, [unanswered]);
+    this.#held.set(name, [pending]);
     this.#catalog.runtime.after(ms, () => {
       this.#dropAbandoned(name);
       const held = this.#held.get(name)!;
@@ -369,7 +369,7 @@ export class MqttTopics {
     });
   }
 
-  async #holdForCreation(name: string, first: Unanswered): Promise<void> {
+  async #holdForCreation(name: string, first: PendingPublish): Promise<void> {
     this.#held.set(name, [first]);
     const create = () => this.#automatic.ensure(first.actor, name, 'send');
     const error = await retrying(
@@ -380,17 +380,17 @@ export class MqttTopics {
     const held = this.#held.get(name)!;
     this.#held.delete(name);
     const isFull = error instanceof BrokerError && error.code === 'quota_exceeded';
-    for (const unanswered of held) {
-      if (isFull && unanswered.actor.user !== first.actor.user) {
-        this.#route(unanswered);
-      } else if (isFull && waitsForRoom(unanswered)) {
-        this.#holdForQuota(name, unanswered, error.detail);
+    for (const pending of held) {
+      if (isFull && pending.actor.user !== first.actor.user) {
+        this.#route(pending);
+      } else if (isFull && waitsForRoom(pending)) {
+        this.#holdForQuota(name, pending, error.detail);
       } else if (error instanceof BrokerError && !isTemporary(error.code)) {
-        unanswered.finish(refusal(error.code, error.detail));
+        pending.finish(refusal(error.code, error.detail));
       } else if (this.#catalog.runtime.notServing !== undefined) {
-        unanswered.finish(refusal('shutting_down'));
+        pending.finish(refusal('shutting_down'));
       } else {
-        this.#route(unanswered, error === undefined);
+        this.#route(pending, error === undefined);
       }
     }
   }
@@ -400,7 +400,7 @@ export class MqttTopics {
    * remain.
    */
   #dropAbandoned(name: string): boolean {
-    const byState = ({ signal }: Unanswered) => (signal?.aborted ? 'abandoned' : 'wanted');
+    const byState = ({ signal }: PendingPublish) => (signal?.aborted ? 'abandoned' : 'wanted');
     const { abandoned = [], wanted = [] } = Object.groupBy(this.#held.get(name)!, byState);
     for (const { finish } of abandoned) {
       finish(refusal('outcome_unknown'));
@@ -414,14 +414,14 @@ export class MqttTopics {
  * Whether a message must wait at a full quota. MQTT 3 cannot refuse it, and an ack would confirm
  * it.
  */
-const waitsForRoom = ({ sender, message }: Unanswered): boolean =>
+const waitsForRoom = ({ sender, message }: PendingPublish): boolean =>
   sender === 'mqtt3' && message.qos > 0;
 
 /** The key of a user's messages that wait for the creation of a topic. No topic has such a name. */
 const quotaLineOf = (name: string, { user }: Actor): string => `${name}/${user}`;
 
 /** Returns the refusal of an invalid message, or undefined if it is valid. */
-function refusalOf({ message, sender }: Unanswered, address: string): Refusal | undefined {
+function refusalOf({ message, sender }: PendingPublish, address: string): Refusal | undefined {
   const { payload, contentType = defaultContentType, headers = [], dedupId } = message;
   if (!isAddress(address)) {
     return refusal('invalid_address');

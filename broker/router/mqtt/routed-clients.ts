@@ -72,8 +72,8 @@ class DeliveryMeter extends RateMeter {
   }
 }
 
-/** The time for a node's answer to each question. A node that takes longer counts as down. */
-const answerMs = {
+/** The time for a node's response to each question. A node that takes longer counts as down. */
+const timeoutMs = {
   names: 3_000,
   facts: 3_000,
   disconnect: 3_000,
@@ -122,11 +122,11 @@ export class RoutedClients implements ClientCalls {
       ...paging
     } = this.#catalog.resolveOwner(given);
     this.#mustManage(actor, owner);
-    const [{ answers, downNodes }, hidden] = await Promise.all([
+    const [{ responses, downNodes }, hidden] = await Promise.all([
       this.#askNodes<string>({ what: 'names', user: owner, receives }),
       paging.part && this.countHidden(actor, { connected, receives }),
     ]);
-    const online = new Set([...answers.values()].flat());
+    const online = new Set([...responses.values()].flat());
     const stored = this.#catalog.state.clients
       .sorted()
       .filter((one) => this.#isWanted(one, owner, receives));
@@ -144,7 +144,7 @@ export class RoutedClients implements ClientCalls {
     const page = pageOfNames(names, paging, ({ name }) => matches(name));
     const { views } = await this.#viewsOf(
       page.items.map(({ name }) => name),
-      [...answers.keys()],
+      [...responses.keys()],
     );
     return {
       ...page,
@@ -165,8 +165,12 @@ export class RoutedClients implements ClientCalls {
       return undefined;
     }
 
-    const { answers } = await this.#askNodes<string>({ what: 'names', user: undefined, receives });
-    const online = new Set([...answers.values()].flat());
+    const { responses } = await this.#askNodes<string>({
+      what: 'names',
+      user: undefined,
+      receives,
+    });
+    const online = new Set([...responses.values()].flat());
     const stored = this.#catalog.state.clients.sorted().filter(({ user, client, filters }) => {
       // Without a connection, only a filter with routes collects messages.
       const collecting = filters.filter(({ routes }) => routes.length > 0);
@@ -205,8 +209,8 @@ export class RoutedClients implements ClientCalls {
 
   async disconnect(actor: Actor, user: string, client: string): Promise<boolean> {
     const name = this.#nameOf(actor, user, client);
-    const { answers, downNodes } = await this.#askNodes({ what: 'disconnect', names: [name] });
-    if ([...answers.values()].flat().length > 0) {
+    const { responses, downNodes } = await this.#askNodes({ what: 'disconnect', names: [name] });
+    if ([...responses.values()].flat().length > 0) {
       return true;
     }
     const record = this.#catalog.state.clients.get(name);
@@ -253,12 +257,12 @@ export class RoutedClients implements ClientCalls {
     const { kind, name } = record;
     const user = isAllowed(this.#catalog.state, actor, 'share', record) ? undefined : actor.user;
     const question: ClientsQuestion = { what: 'refusals', user, target: { kind, name }, names: [] };
-    const { answers } = await this.#askNodes<ClientSymptom>(question);
+    const { responses } = await this.#askNodes<ClientSymptom>(question);
 
     // An earlier group of this name may have had another owner.
     const groupAgeMs = this.#catalog.runtime.now - record.createdAt;
     const isCurrent = (one: ClientSymptom) => !one.program!.target || one.ageMs <= groupAgeMs;
-    return [...answers.values()].flat().filter(isCurrent);
+    return [...responses.values()].flat().filter(isCurrent);
   }
 
   /** Lists the symptoms in this node's memory: of all clients, of one user's, or of one client. */
@@ -273,9 +277,11 @@ export class RoutedClients implements ClientCalls {
     );
   }
 
-  /** Lists the names of the connected clients of one user or of all, for each node that answers. */
+  /**
+   * Lists the names of the connected clients of one user or of all, for each node that responds.
+   */
   async connectedByNode(user: string | undefined): Promise<string[][]> {
-    return [...(await this.#askNodes<string>({ what: 'names', user })).answers.values()];
+    return [...(await this.#askNodes<string>({ what: 'names', user })).responses.values()];
   }
 
   /** The meter of this node's deliveries to the clients of a user. */
@@ -298,14 +304,14 @@ export class RoutedClients implements ClientCalls {
     const until = traffic ? Date.parse(traffic.until) / 1000 : 0;
     const span: TrafficSpan = { from: until - (traffic?.out.length ?? 0), until };
     const user = may(actor, 'manageClients') ? undefined : actor.user;
-    const { answers } = await this.#askNodes<Deliveries>({
+    const { responses } = await this.#askNodes<Deliveries>({
       what: 'deliveries',
       user,
       names: [],
       span,
     });
     let { outPerSecond } = stats.node;
-    const items = [...answers.values()].flat();
+    const items = [...responses.values()].flat();
     for (const { perSecond, counts } of items) {
       outPerSecond += perSecond;
       for (const [at, count] of counts.entries()) {
@@ -329,7 +335,7 @@ export class RoutedClients implements ClientCalls {
    * Lists, describes or closes this node's MQTT connections for a cluster-wide call. The caller
    * checks the rights.
    */
-  answer(
+  respond(
     question: ClientsQuestion,
   ): readonly (string | ConnectionFacts | Deliveries | ClientSymptom)[] {
     if (question.what === 'symptoms') {
@@ -373,8 +379,8 @@ export class RoutedClients implements ClientCalls {
 
   async #findCauses(user: string | undefined, client?: string): Promise<ClientFinding[]> {
     const question: ClientsQuestion = { what: 'symptoms', user, client, names: [] };
-    const { answers } = await this.#askNodes<ClientSymptom>(question);
-    return findClientCauses([...answers.values()].flat());
+    const { responses } = await this.#askNodes<ClientSymptom>(question);
+    return findClientCauses([...responses.values()].flat());
   }
 
   #isWanted(
@@ -408,13 +414,13 @@ export class RoutedClients implements ClientCalls {
     const all = nodes ?? [...new Set([name, ...(asksPeers ? membership.nodes.keys() : [])])];
     const asking = all.map((node) => {
       const call = membership.calls.ask(node, { type: 'clients', question }).catch(() => undefined);
-      return withinTime<unknown>(after, answerMs[question.what], call) as Promise<T[] | undefined>;
+      return withinTime<unknown>(after, timeoutMs[question.what], call) as Promise<T[] | undefined>;
     });
     const results = await Promise.all(asking);
-    const answers = new Map(
+    const responses = new Map(
       results.flatMap((result, index) => (result ? [[all[index]!, result]] : [])),
     );
-    return { answers, downNodes: all.filter((node) => !answers.has(node)) };
+    return { responses, downNodes: all.filter((node) => !responses.has(node)) };
   }
 
   /**
@@ -423,11 +429,11 @@ export class RoutedClients implements ClientCalls {
    */
   async #viewsOf(names: readonly string[], nodes?: readonly string[]) {
     const { state } = this.#catalog;
-    const { answers, downNodes } = await this.#askNodes<ConnectionFacts>(
+    const { responses, downNodes } = await this.#askNodes<ConnectionFacts>(
       { what: 'facts', names },
       nodes,
     );
-    const all = [...answers].flatMap(([node, own]) =>
+    const all = [...responses].flatMap(([node, own]) =>
       own.map((facts) => ({ ...facts, node, connected: true })),
     );
     // During a takeover two nodes have the client. The later connection counts.
@@ -452,7 +458,7 @@ export class RoutedClients implements ClientCalls {
         waiting: facts.waiting + unsent,
         dropped: facts.dropped + (stored?.dropped ?? 0),
       };
-      const isNodeDown = record?.isConnected === true && !answers.has(view.node);
+      const isNodeDown = record?.isConnected === true && !responses.has(view.node);
       const isUncounted = record !== undefined && !stored;
       const hasLiveFilter =
         record?.filters.some(({ qos, routes }) => qos === 0 && routes.length === 0) ?? false;

@@ -119,7 +119,7 @@ export class SessionInbox {
   }
 
   async #call<T extends { readonly isFenced: boolean }>(work: () => Promise<T>): Promise<T> {
-    const answer = await this.#connection.retrying(work).catch((error) => {
+    const response = await this.#connection.retrying(work).catch((error) => {
       // The connection's packet ids and offsets belong to the lost log. Its successor starts from
       // the revived one.
       if (this.#port.isOutdated) {
@@ -127,8 +127,8 @@ export class SessionInbox {
       }
       throw error;
     });
-    if (!answer.isFenced) {
-      return answer;
+    if (!response.isFenced) {
+      return response;
     }
     this.#connection.end('takenOver');
     throw new BrokerError('stale_lease', {

@@ -257,7 +257,7 @@ test('racing creations of queues, topics, subscriptions and schedules stay withi
   withTeams(async (teams) => {
     const { ana } = teams;
     await teams.limit({ maxQueues: 2, maxSchedules: 1, maxWebhookRequests: 2 });
-    const answers = await Promise.all([
+    const responses = await Promise.all([
       ana('POST', '/v1/queues', { json: { name: 'a' } }),
       ana('POST', '/v1/topics', { json: { name: 'b' } }),
       ana('PUT', '/v1/subscriptions/c', { json: { filter: '#' } }),
@@ -265,7 +265,7 @@ test('racing creations of queues, topics, subscriptions and schedules stay withi
         ana('POST', '/v1/schedules', { json: { name, queue: 'jobs', cron: '@daily', message } }),
       ),
     ]);
-    assert.is(answers.filter(({ body }) => body.code === 'quota_exceeded').length, 3);
+    assert.is(responses.filter(({ body }) => body.code === 'quota_exceeded').length, 3);
     const hook = { webhook: 'https://a.example/', webhookSecret: `whsec_${'a'.repeat(32)}` };
     const setHook = (webhookConcurrency: number) =>
       ana('PATCH', '/v1/queues/jobs', { json: { ...hook, webhookConcurrency } });

@@ -39,7 +39,7 @@ export class UserQuotas {
   readonly #catalog: CatalogService;
   readonly #clients: RoutedClients;
   readonly #shares: ShareGroups;
-  /** The last answer of each partition. It stands in for a partition that does not answer. */
+  /** The last response of each partition. It stands in for a partition that does not respond. */
   readonly #sums = new Map<PartitionPort, readonly StoredPart[]>();
   readonly #counting = new CoalescedTask(() => this.#count());
   /** The number of each user's MQTT connections on this node. */

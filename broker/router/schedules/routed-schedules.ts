@@ -218,11 +218,14 @@ export class RoutedSchedules implements api.ScheduleCalls {
 
   async #views(actor: Actor, records: readonly ScheduleRecord[]): Promise<api.ScheduleView[]> {
     const survey = new LeaderSurvey(this.#catalog);
-    const answers = [...Map.groupBy(records, (record) => this.#portOf(record))].map(([port, own]) =>
-      survey.ask(port, { type: 'schedules', ids: own.map(({ id }) => id) }).catch(ignoreRefusal),
+    const responses = [...Map.groupBy(records, (record) => this.#portOf(record))].map(
+      ([port, own]) =>
+        survey.ask(port, { type: 'schedules', ids: own.map(({ id }) => id) }).catch(ignoreRefusal),
     );
     const parts = new Map(
-      (await Promise.all(answers)).flatMap((answer) => answer ?? []).map((part) => [part.id, part]),
+      (await Promise.all(responses))
+        .flatMap((response) => response ?? [])
+        .map((part) => [part.id, part]),
     );
     const { state, runtime } = this.#catalog;
     return records.map((record) => {
@@ -241,7 +244,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
   }
 }
 
-/** Replaces the message in the answer to a caller who may pause a schedule, but not read it. */
+/** Replaces the message in the response to a caller who may pause a schedule, but not read it. */
 const hidden = {
   message: {
     payload: Buffer.alloc(0),

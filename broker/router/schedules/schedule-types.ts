@@ -40,7 +40,7 @@ export interface ScheduleView extends ResourceView, OptionValues<typeof schedule
   readonly sent: number;
   readonly skipped: number;
   /**
-   * `true` if the partition does not answer or lacks the newest definition. Times and counts may
+   * `true` if the partition does not respond or lacks the newest definition. Times and counts may
    * then be missing.
    */
   readonly pending: boolean;

@@ -60,17 +60,21 @@ export async function withLimits(
   await use().finally(() => Object.assign(limits, before));
 }
 
-/** Holds back the answers to one type of query until the returned function is called. */
-export function holdAnswers({ runtime }: RuntimeRig, type: string, onHeld = () => {}): () => void {
+/** Holds back the responses to one type of query until the returned function is called. */
+export function holdResponses(
+  { runtime }: RuntimeRig,
+  type: string,
+  onHeld = () => {},
+): () => void {
   const { promise, resolve } = Promise.withResolvers<void>();
   const query = runtime.query.bind(runtime);
   runtime.query = async (runner, asked, signal) => {
-    const answer = await query(runner, asked, signal);
+    const response = await query(runner, asked, signal);
     if (asked.type !== type) {
-      return answer;
+      return response;
     }
     onHeld();
-    return promise.then(() => answer);
+    return promise.then(() => response);
   };
   return resolve;
 }

@@ -275,7 +275,7 @@ function placeOf(all: readonly IndexedAddress[], key: string): number {
 }
 
 /**
- * Chooses the addresses that the actor may read and asks for. Everything else in an answer is
+ * Chooses the addresses that the actor may read and asks for. Everything else in a response is
  * computed from them.
  */
 function select(

@@ -13,7 +13,7 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
-import type { Answers } from '../../runtime/queries/partition-query.ts';
+import type { QueryResults } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../directory.ts';
 import type { StoredMessage } from '../messages/message-types.ts';
 import { storedMessage } from '../messages/read-messages.ts';
@@ -48,7 +48,7 @@ export interface LiveListener {
 }
 
 /** A page of the log, with the decoded message of each row. */
-type LivePage = Answers['live'] & {
+type LivePage = QueryResults['live'] & {
   readonly messages: readonly LiveMessage[];
   /** The partition was revived since the previous page. */
   readonly isRevived: boolean;
@@ -260,7 +260,7 @@ export class LiveReader {
     partition: number,
     from: number,
     user = '',
-  ): Promise<{ messages: LiveMessage[]; next: number; missed: Answers['live']['missed'] }> {
+  ): Promise<{ messages: LiveMessage[]; next: number; missed: QueryResults['live']['missed'] }> {
     const { runtime, ports } = this.#catalog;
     const read = () =>
       ports.of(partition)!.query({ type: 'live', topics: this.#topics, from, waitMs: 0 });
@@ -460,7 +460,9 @@ class PartitionTail {
   readonly #port: PartitionPort;
   readonly #topics: () => ReadonlySet<string> | undefined;
   readonly #onPage: (page: LivePage) => number | undefined;
-  /** The next offset to read. Undefined before the first answer, and while no topic is watched. */
+  /**
+   * The next offset to read. Undefined before the first response, and while no topic is watched.
+   */
   position: number | undefined;
   /** The epoch of the leader that gave `position`. Release 0.2.0 does not tell it. */
   #leaderEpoch: number | undefined;
@@ -552,7 +554,7 @@ class PartitionTail {
     return { ...page, messages, isRevived };
   }
 
-  #ask(): Promise<Answers['live']> {
+  #ask(): Promise<QueryResults['live']> {
     if (this.#newWaiters !== undefined) {
       this.#waiters.push({ resolve: this.#newWaiters.resolve });
     }

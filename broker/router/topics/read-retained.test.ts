@@ -14,7 +14,7 @@ import {
   ann,
   ben,
   forever,
-  holdAnswers,
+  holdResponses,
   lineOf,
   openReader,
   passUntil,
@@ -153,7 +153,7 @@ test('a retained message that is replaced while its page travels does not arrive
   withRuntime(async (rig) => {
     await retain(rig, 'home/a=old', 'home/b=old');
     const { reader, lines } = openReader(rig);
-    const release = holdAnswers(rig, 'retained', () => retain(rig, 'home/a=new'));
+    const release = holdResponses(rig, 'retained', () => retain(rig, 'home/a=new'));
     const reading = reader.retained(
       ann,
       'home/#',

@@ -11,7 +11,7 @@ import { TestClock } from '../test/with-runtime.ts';
 import { Definitions } from './definitions.ts';
 
 /**
- * A led partition and a local catalog. The test decides when the partition answers and the catalog
+ * A led partition and a local catalog. The test decides when the partition responds and the catalog
  * advances.
  */
 class Rig {
@@ -24,13 +24,13 @@ class Rig {
     machine: {} as object | undefined,
     log: { fold: new GroupFold() },
   };
-  readonly #answers: ((value: ReplyValue) => void)[] = [];
+  readonly #callbacks: ((value: ReplyValue) => void)[] = [];
   #offset = 0;
 
   constructor() {
     const request = (input: Omit<InputOf<'applyDefinitions'>, 'id'>) => {
       this.asked.push(input);
-      return new Promise<ReplyValue>((resolve) => this.#answers.push(resolve));
+      return new Promise<ReplyValue>((resolve) => this.#callbacks.push(resolve));
     };
     Object.assign(this.#runner, { request, isServing: true });
     const hosted = { catalog: { log: this.#catalog }, data: [this.runner] };
@@ -57,8 +57,8 @@ class Rig {
     this.definitions.catalogMoved();
   }
 
-  /** Answers the oldest call, and folds what it wrote. */
-  async answer(refused?: 'storage_full'): Promise<void> {
+  /** Responds to the oldest call, and applies what it wrote. */
+  async respond(refused?: 'storage_full'): Promise<void> {
     const input = this.asked.shift()!;
     const { fold } = this.#runner.log;
     for (const [index, change] of refused ? [] : input.changes.entries()) {
@@ -76,7 +76,7 @@ class Rig {
         },
       });
     }
-    this.#answers.shift()!(refused ? { type: 'refused', refused } : { type: 'done', count: 1 });
+    this.#callbacks.shift()!(refused ? { type: 'refused', refused } : { type: 'done', count: 1 });
     await settled();
   }
 
@@ -107,13 +107,13 @@ test('callers during a running copy share the next one, which includes all chang
     rig.asked.map(({ changes, upTo }) => [changes.length, upTo]),
     [[1, 1]],
   );
-  await rig.answer();
+  await rig.respond();
   assert.is(first.said, 'done');
   assert.equal(
     rig.asked.map(({ changes, upTo }) => [changes.length, upTo]),
     [[2, 3]],
   );
-  await rig.answer();
+  await rig.respond();
   assert.equal(others, [{ said: 'done' }, { said: 'done' }]);
   await rig.definitions.applyCatalog(rig.runner, 3);
 });
@@ -124,7 +124,7 @@ test('a call waits for a lagging local catalog, up to a timeout', async () => {
   rig.create();
   await settled();
   assert.is(rig.asked.length, 1);
-  await rig.answer();
+  await rig.respond();
   assert.is(early.said, 'done');
   const never = refusalOf(rig.definitions.applyCatalog(rig.runner, 9));
   rig.clock.tick(5_001);
@@ -147,11 +147,11 @@ test('a refused copy is retried automatically', async () => {
   const rig = new Rig();
   rig.create();
   const refused = refusalOf(rig.definitions.applyCatalog(rig.runner, 1));
-  await rig.answer('storage_full');
+  await rig.respond('storage_full');
   assert.is(await refused, 'storage_full');
   rig.definitions.tick(rig.clock.now());
   assert.is(rig.asked.length, 1);
-  await rig.answer();
+  await rig.respond();
   await rig.definitions.applyCatalog(rig.runner, 1);
 });
 

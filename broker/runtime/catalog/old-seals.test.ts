@@ -12,14 +12,14 @@ const sealedAt = 1_000_000;
 const options = { ...defaultGroupOptions, leaseMs: 7_000 };
 
 /**
- * A led partition with a sealed queue, and a local catalog. Appends wait until the test answers
+ * A led partition with a sealed queue, and a local catalog. Appends wait until the test responds to
  * them.
  */
 class Rig {
   readonly appended: IEntry[] = [];
   readonly catalog = new CatalogFold();
   readonly runner = { isServing: true, log: { fold: new GroupFold() } };
-  readonly #answers: PromiseWithResolvers<number>[] = [];
+  readonly #pendingAppends: PromiseWithResolvers<number>[] = [];
   readonly #seals: OldSeals;
   #offset = 0;
 
@@ -27,9 +27,9 @@ class Rig {
     const hosted = { catalog: { log: { fold: this.catalog } }, data: [this.runner] };
     this.#seals = new OldSeals(hosted as unknown as HostedPartitions, (entry) => {
       this.appended.push(entry);
-      const answer = Promise.withResolvers<number>();
-      this.#answers.push(answer);
-      return answer.promise;
+      const response = Promise.withResolvers<number>();
+      this.#pendingAppends.push(response);
+      return response.promise;
     });
     this.inCatalog({ epochStart: {} });
     this.inCatalog({ groupDefined: { name: 'orders', owner: 'ann', options, createdAt: 5 } });
@@ -48,8 +48,8 @@ class Rig {
     return this.appended.length;
   }
 
-  async answer(refused?: Error): Promise<void> {
-    const { resolve, reject } = this.#answers.shift()!;
+  async respond(refused?: Error): Promise<void> {
+    const { resolve, reject } = this.#pendingAppends.shift()!;
     if (refused) {
       reject(refused);
     } else {
@@ -82,10 +82,10 @@ test('a running append is not repeated, but a refused one is', async () => {
   const rig = new Rig();
   assert.is(rig.after(10_000), 1);
   assert.is(rig.after(20_000), 1);
-  await rig.answer(new Error('refused'));
+  await rig.respond(new Error('refused'));
   assert.is(rig.after(20_500), 1, 'not at once');
   assert.is(rig.after(21_000), 2);
-  await rig.answer();
+  await rig.respond();
   assert.is(rig.after(22_000), 3, 'the partition has not applied it yet, and a second one is void');
 });
 

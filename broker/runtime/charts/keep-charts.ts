@@ -4,7 +4,7 @@ import { deserialize, serialize } from 'node:v8';
 import { sumOf } from '../../../proto/sum.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
 import { chartCopyQuery } from '../queries/carried-queries.ts';
-import type { Answers } from '../queries/partition-query.ts';
+import type { QueryResults } from '../queries/partition-query.ts';
 import { type Clock, pause, withinTime } from '../time/clock.ts';
 import {
   decodeCharts,
@@ -141,17 +141,17 @@ export function chartsFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes =
       return false;
     }
     const call = { type: 'query', partition, query: chartCopyQuery } as const;
-    let answer: Answers['totals'] | undefined;
+    let result: QueryResults['totals'] | undefined;
     await fold.adopt(runner.log.highWatermark, async () => {
       const asked = runtime.membership.calls.askLeader(partition, call) as Promise<
-        Answers['totals']
+        QueryResults['totals']
       >;
-      answer = await withinTime(runtime.after, asking.timeoutMs, asked, signal).catch(
+      result = await withinTime(runtime.after, asking.timeoutMs, asked, signal).catch(
         () => undefined,
       );
-      return answer?.copy;
+      return result?.copy;
     });
-    return answer !== undefined;
+    return result !== undefined;
   };
   return async (partition: number, fold: RecordingFold): Promise<void> => {
     for (let times = 0; times < asking.times; times++) {

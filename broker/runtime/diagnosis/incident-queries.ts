@@ -1,5 +1,6 @@
-// A leader's answers about incidents: which groups may have one now, and which ones are stored.
-import type { Answers, QueryOf } from '../queries/partition-query.ts';
+// A leader's query results about incidents: which groups may have one now, and which ones are
+// stored.
+import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { isSuspect } from './troubled-groups.ts';
 
@@ -29,7 +30,7 @@ export async function suspectGroups(
 export function storedIncidents(
   { log: { fold } }: QuerySource,
   { group }: QueryOf<'incidents'>,
-): Answers['incidents'] {
+): QueryResults['incidents'] {
   const groups =
     group === undefined ? [...fold.incidents.groups] : [fold.groups.get(group) ?? []].flat();
   return groups.map(({ id, incidents }) => ({ id, incidents }));

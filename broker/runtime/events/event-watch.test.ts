@@ -193,7 +193,7 @@ test('a node that has lost its partitions does not say that they accept sends', 
   ]);
 });
 
-test('a node that does not answer for a moment, or has a new session with ZooKeeper, is no news', () => {
+test('a node that does not respond for a moment, or has a new session with ZooKeeper, is no news', () => {
   const story = new Story();
   const { nodes, connected } = story.state;
   story.state = { ...story.state, connected: new Set(['n2']) };

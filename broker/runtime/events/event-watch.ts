@@ -251,7 +251,7 @@ class PlacementWatch {
 
   /**
    * Reports changes of the partitions' leaders and replicas as events. `isUp` tells whether a node
-   * answers.
+   * responds.
    */
   look(
     records: Records,

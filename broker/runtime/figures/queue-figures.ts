@@ -26,7 +26,7 @@ export interface QueueFigures {
   readonly consumers: number;
   /**
    * The age of the oldest message. Undefined for a sum over hidden queues, or if the store did not
-   * answer in time.
+   * respond in time.
    */
   readonly oldestAgeSeconds?: number | undefined;
   /** The wait of the oldest ready message. It is undefined when `oldestAgeSeconds` is. */
@@ -86,16 +86,16 @@ export async function queueFigures(
 }
 
 /**
- * Queries the partitions in parallel, and groups their answers by the id of the queue or
+ * Queries the partitions in parallel, and groups their responses by the id of the queue or
  * subscription.
  */
 async function askAll<P extends { readonly id: number }>(
   runners: readonly QueueRunner[],
   ask: (runner: QueueRunner) => Promise<readonly P[] | undefined>,
 ): Promise<ReadonlyMap<number, readonly P[]>> {
-  const answers = await Promise.all(runners.map(ask));
+  const results = await Promise.all(runners.map(ask));
   return Map.groupBy(
-    answers.flatMap((answer) => answer ?? []),
+    results.flatMap((result) => result ?? []),
     ({ id }) => id,
   );
 }

@@ -20,12 +20,12 @@ import { isCalm, loadHealth, partitionSymptoms, symptomsOf } from '../diagnosis/
 import { cachedOldest, loadOldest } from '../diagnosis/oldest-messages.ts';
 import { areHoldersSilent, workOf } from '../diagnosis/waiting-times.ts';
 import type {
-  Answers,
   ConsumerPart,
   DuplicatesPart,
   GroupCounts,
   GroupPart,
   QueryOf,
+  QueryResults,
   TopicPart,
 } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
@@ -123,7 +123,7 @@ function withoutSearches(rule: PostponeRule) {
 export function postponementOf(
   source: QuerySource,
   { group: id }: QueryOf<'postponement'>,
-): Answers['postponement'] {
+): QueryResults['postponement'] {
   const group = groupIn(source, id);
   const leases = source.leader?.dispatcher(id)?.leases;
   const progress = source.leader?.postponeProgress(id);
@@ -189,7 +189,10 @@ export function topicParts(
   });
 }
 
-export function partitionTotals(source: QuerySource, query: QueryOf<'totals'>): Answers['totals'] {
+export function partitionTotals(
+  source: QuerySource,
+  query: QueryOf<'totals'>,
+): QueryResults['totals'] {
   const { hidden = [], span, history, copy } = query;
   const { log, leader, now, redelivered } = source;
   let messages = log.fold.liveTotal;
@@ -276,7 +279,7 @@ export function consumersOf(
 export const workersOf = (
   source: QuerySource,
   { group, share = 0 }: QueryOf<'workers'>,
-): Answers['workers'] =>
+): QueryResults['workers'] =>
   source.leader?.workers(groupIn(source, group).id, source.now, share) ?? {
     workers: [],
     rounds: [],

@@ -69,12 +69,12 @@ test('a ranking lists the visible queues around a position, sorted', () => {
           ? 0
           : all.filter((queue) => from === 'last' || compare(queue, from) < 0).length;
       const shownTo = { user: 'ann', admin };
-      const answer = rankQueues(source as unknown as QuerySource, {
+      const result = rankQueues(source as unknown as QuerySource, {
         type: 'ranking',
         ...wish,
         shownTo,
       });
-      assert.equal(answer, {
+      assert.equal(result, {
         before: all.slice(0, preceding).reverse().slice(0, wish.before),
         after: all.slice(preceding, preceding + wish.after),
         preceding,

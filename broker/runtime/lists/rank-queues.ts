@@ -10,8 +10,8 @@ import { readyCount, scheduledCount } from '../../core/groups/postponed-messages
 import { isCalm, loadHealth } from '../diagnosis/group-health.ts';
 import { cachedOldest, loadOldest } from '../diagnosis/oldest-messages.ts';
 import type {
-  Answers,
   QueryOf,
+  QueryResults,
   QueueMeasure,
   RankedPart,
   RankedQueue,
@@ -134,7 +134,7 @@ function wantedByName(
  * Returns a page of a partition's sorted queues. Sorting by health or message age first reads from
  * the store.
  */
-export async function answerRanking(
+export async function handleRankingQuery(
   source: QuerySource,
   query: QueryOf<'ranking'>,
 ): Promise<RankedPart> {
@@ -184,7 +184,7 @@ export function rankAround(
 export function measureQueue(
   source: QuerySource,
   { group, by }: QueryOf<'measure'>,
-): Answers['measure'] {
+): QueryResults['measure'] {
   const measured = source.log.fold.groups.get(group);
   return measured && measureOf(source, by)(measured);
 }

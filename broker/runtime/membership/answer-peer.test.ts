@@ -4,7 +4,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { PeerCall } from '../../cluster/peer-network.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
-import { answerPeer } from './answer-peer.ts';
+import { handlePeerCall } from './answer-peer.ts';
 
 const done = { type: 'done', count: 1 } as const;
 
@@ -16,7 +16,7 @@ const leader = (inFlightBytes: number) =>
   }) as unknown as NodeRuntime;
 
 const ask = (runtime: NodeRuntime, input: object) =>
-  answerPeer(
+  handlePeerCall(
     runtime,
     'n2',
     { type: 'request', partition: 1, input } as PeerCall,
@@ -35,10 +35,10 @@ test('forwarded sends are refused while too much waits for the disk, but settlem
 
 test('a node whose router has not started refuses to read a feed, and has no MQTT connections', async () => {
   const starting = { hooks: {} } as NodeRuntime;
-  const answer = (type: string) =>
-    answerPeer(starting, 'n2', { type } as PeerCall, new AbortController().signal);
-  assert.is(await refusalOf(answer('feed')), 'shutting_down');
-  assert.equal([await answer('clients'), await answer('takeOver')], [undefined, undefined]);
+  const handle = (type: string) =>
+    handlePeerCall(starting, 'n2', { type } as PeerCall, new AbortController().signal);
+  assert.is(await refusalOf(handle('feed')), 'shutting_down');
+  assert.equal([await handle('clients'), await handle('takeOver')], [undefined, undefined]);
 });
 
 test.run();

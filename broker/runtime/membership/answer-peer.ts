@@ -1,4 +1,4 @@
-import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
+import type { PeerCall, PeerResponse } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { areAscending } from '../../core/log/epoch-starts.ts';
 import type { CommittedLog } from '../../core/replica/divergences.ts';
@@ -18,7 +18,7 @@ import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';
 import { type PeerReply, packReply } from './peer-reply.ts';
 
-interface AnsweringNode extends LeadingNode {
+interface CalledNode extends LeadingNode {
   readonly hooks: NodeHooks;
   readonly catalog: CatalogRunner;
   readonly sharedCatalog: SharedCatalog;
@@ -29,19 +29,19 @@ interface AnsweringNode extends LeadingNode {
   readonly description: NodeDescription;
   readonly inFlightBytes: number;
   runner(partition: number): QueueRunner | undefined;
-  query(runner: QueueRunner, query: PartitionQuery, signal: AbortSignal): Promise<PeerAnswer>;
+  query(runner: QueueRunner, query: PartitionQuery, signal: AbortSignal): Promise<PeerResponse>;
 }
 
 /**
- * Answers the call of another node, or rejects with `BrokerError`. `signal` aborts when the caller
+ * Handles the call of another node, or rejects with `BrokerError`. `signal` aborts when the caller
  * stops waiting.
  */
-export async function answerPeer(
-  runtime: AnsweringNode,
+export async function handlePeerCall(
+  runtime: CalledNode,
   from: string,
   call: PeerCall,
   signal: AbortSignal,
-): Promise<PeerAnswer> {
+): Promise<PeerResponse> {
   switch (call.type) {
     case 'request':
       // The forwarding node has only checked its own journal.
@@ -56,7 +56,7 @@ export async function answerPeer(
     case 'appendClientEntries':
       return runtime.sharedCatalog.appendAsLeader(call.entries);
     case 'clients':
-      return runtime.hooks.answerClients?.(call.question);
+      return runtime.hooks.handleClients?.(call.question);
     case 'takeOver':
       return runtime.hooks.takeOver?.(call.connections);
     case 'catalogEnd':
@@ -64,7 +64,7 @@ export async function answerPeer(
     case 'releaseReplica':
       return releaseReplica(ledHere(runtime, call.partition), from, call);
     case 'watch':
-      return runtime.notices.answer(from, call.request, signal);
+      return runtime.notices.handle(from, call.request, signal);
     case 'emptyPartitions':
       return runtime.notices.emptyPartitions(call.group);
     case 'ping':
@@ -85,17 +85,17 @@ export async function answerPeer(
       return undefined;
     case 'feed':
       return (
-        runtime.hooks.answerFeed?.(call, signal) ?? Promise.reject(new BrokerError('shutting_down'))
+        runtime.hooks.handleFeed?.(call, signal) ?? Promise.reject(new BrokerError('shutting_down'))
       );
     case 'handOver':
     case 'cancelHandOver':
-      return answerHandOver(runtime, from, call);
+      return handleHandOver(runtime, from, call);
   }
 }
 
 /** Begins or cancels a hand-over. Resolves with the number of leases that it has logged. */
-async function answerHandOver(
-  runtime: AnsweringNode,
+async function handleHandOver(
+  runtime: CalledNode,
   from: string,
   call: Extract<PeerCall, { type: 'handOver' | 'cancelHandOver' }>,
 ): Promise<number> {
@@ -145,7 +145,7 @@ async function releaseReplica(
   return version;
 }
 
-function ledHere(runtime: AnsweringNode, partition: number): QueueRunner {
+function ledHere(runtime: CalledNode, partition: number): QueueRunner {
   const runner = runtime.runner(partition);
   if (runner?.isServing !== true) {
     throw new BrokerError('partition_unavailable');
@@ -154,7 +154,7 @@ function ledHere(runtime: AnsweringNode, partition: number): QueueRunner {
 }
 
 async function request(
-  { notices }: AnsweringNode,
+  { notices }: CalledNode,
   runner: QueueRunner,
   input: Extract<PeerCall, { type: 'request' }>['input'],
   signal: AbortSignal,

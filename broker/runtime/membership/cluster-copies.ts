@@ -30,8 +30,8 @@ export class ClusterCopies {
 
   /** Stores a higher number of copies at the coordinator. Rejects with `BrokerError`. */
   async raise(copies: number, coordinator: Coordinator): Promise<void> {
-    const outcome = await new Promise<ProposalOutcome>((answer) =>
-      coordinator.raiseCopies!(copies, answer),
+    const outcome = await new Promise<ProposalOutcome>((resolve) =>
+      coordinator.raiseCopies!(copies, resolve),
     );
     if (outcome !== 'done') {
       const detail =

@@ -8,7 +8,7 @@ export interface DrainTools {
   readonly nodes: RegisteredNodes;
   readonly absent: AbsentNodes;
   readonly coordinator: Pick<Coordinator, 'setDraining' | 'propose'>;
-  /** Reads the record of every partition; undefined if the coordinator does not answer. */
+  /** Reads the record of every partition; undefined if the coordinator does not respond. */
   readonly readAll: () => Promise<ReadonlyMap<number, VersionedRecord> | undefined>;
   /** Returns a new unique id for a proposal. */
   readonly nonce: () => string;
@@ -34,8 +34,8 @@ export async function setDraining(
   if (isDraining && !isDown && nodes.size === 1) {
     throw new BrokerError('node_alone');
   }
-  const outcome = await new Promise<ProposalOutcome>((answer) =>
-    coordinator.setDraining(node, isDraining, answer),
+  const outcome = await new Promise<ProposalOutcome>((resolve) =>
+    coordinator.setDraining(node, isDraining, resolve),
   );
   if (outcome === 'refused') {
     throw new BrokerError('node_not_found');
@@ -64,8 +64,8 @@ async function dropReplicas(
   const drop = ([partition, { version, record }]: [number, VersionedRecord]) => {
     const replicas = record.replicas.filter((other) => other !== node);
     const proposal = { version, record: { ...record, replicas, nonce: nonce() }, alive: [] };
-    return new Promise<ProposalOutcome>((answer) =>
-      coordinator.propose(partition, proposal, answer),
+    return new Promise<ProposalOutcome>((resolve) =>
+      coordinator.propose(partition, proposal, resolve),
     );
   };
   for (let tries = 0; tries < triesMax; tries++) {

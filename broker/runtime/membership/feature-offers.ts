@@ -5,7 +5,7 @@ import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { PeerCalls } from './peer-calls.ts';
 
 /**
- * Asks every node for the feature level that it offers; undefined for a node that does not answer.
+ * Asks every node for the feature level that it offers; undefined for a node that does not respond.
  * A node that is down counts as long as a partition lists it as a replica: it must be able to come
  * back with its data.
  */
@@ -30,7 +30,7 @@ export async function fenceOlderNodes(coordinator: Coordinator, level: number): 
   if (coordinator.fenceOlderNodes === undefined) {
     return;
   }
-  const outcome = await new Promise((answer) => coordinator.fenceOlderNodes!(level, answer));
+  const outcome = await new Promise((resolve) => coordinator.fenceOlderNodes!(level, resolve));
   if (outcome !== 'done') {
     throw coordinatorAway();
   }

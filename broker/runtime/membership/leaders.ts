@@ -4,7 +4,7 @@ import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 
 /**
  * Minimum time between two lookups of a partition's leader at the coordinator. Callers in between
- * share the answer.
+ * share the response.
  */
 const refreshMs = 100;
 

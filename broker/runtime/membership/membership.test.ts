@@ -67,13 +67,13 @@ class RememberingCoordinator extends StandaloneCoordinator {
   override register(
     store: StoreIdentity,
     address: string,
-    answer: (outcome: RegistrationOutcome) => void,
+    callback: (outcome: RegistrationOutcome) => void,
   ): void {
     const reason = this.#registry.register(store);
     if (reason === undefined) {
-      super.register(store, address, answer);
+      super.register(store, address, callback);
     } else {
-      queueMicrotask(() => answer({ type: 'newStorageId', reason }));
+      queueMicrotask(() => callback({ type: 'newStorageId', reason }));
     }
   }
 }
@@ -109,7 +109,7 @@ test('an older copy of a store gets a new id, however often it was opened', () =
     assert.is((await openOnly(storage)).storageId, registry.registered!.storageId);
   }));
 
-test('a store keeps its id if its process died before the answer to its registration', async () => {
+test('a store keeps its id if its process died before the response to its registration', async () => {
   const storage = new MemoryStorageAdapter();
   const registry = new Registry();
   await register(storage, registry);
@@ -169,10 +169,13 @@ test('a replica is opened once, even for concurrent callers', async () => {
   const runner = { tellReplica: () => {} };
   const coordinator = {
     open: () => {},
-    register: (_store: object, _address: string, answer: (outcome: RegistrationOutcome) => void) =>
-      answer({ type: 'registered', incarnation: 'a-1' }),
-    read: (_partition: number, _isCurrent: boolean, answer: (record: undefined) => void) =>
-      answer(undefined),
+    register: (
+      _store: object,
+      _address: string,
+      callback: (outcome: RegistrationOutcome) => void,
+    ) => callback({ type: 'registered', incarnation: 'a-1' }),
+    read: (_partition: number, _isCurrent: boolean, callback: (record: undefined) => void) =>
+      callback(undefined),
     watch: () => {},
   };
   const membership = new Membership({

@@ -10,7 +10,7 @@ import type {
   CoordinatorEvent,
   RegisteredNodes,
 } from '../../cluster/coordinator.ts';
-import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
+import type { PeerCall, PeerResponse } from '../../cluster/peer-network.ts';
 import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Decision, NodeReport } from '../../core/controller/controller-view.ts';
@@ -57,8 +57,8 @@ export interface MembershipOptions extends NodeBasics {
   readonly hosted: HostedPartitions;
   readonly syncs: SyncTimer;
   readonly cpuMs?: (() => number) | undefined;
-  /** Answers a call that this node makes to itself. */
-  answer(call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
+  /** Handles a call that this node makes to itself. */
+  handleCall(call: PeerCall, signal: AbortSignal): Promise<PeerResponse>;
   readonly after: After;
   readonly events: EventLog;
   /** Number of data partitions. Available once the catalog has been read. */
@@ -100,7 +100,7 @@ export class Membership {
   readonly copies = new ClusterCopies();
   /** The random id of this run of the node. */
   process = '';
-  /** Whether the coordinator answers. */
+  /** Whether the coordinator responds. */
   isReachable = true;
   /** Whether the session with the coordinator has expired, and no new one has begun. */
   isSessionOver = false;
@@ -137,12 +137,12 @@ export class Membership {
   readonly #waiting = new Set<() => void>();
   /** Gets every partition's record, one read at a time (docs/internals/replication.md, rule 55). */
   readonly #placement = new CoalescedTask<ReadonlyMap<number, VersionedRecord>>(
-    () => new Promise((answer) => this.coordinator.readPlacement(answer)),
+    () => new Promise((resolve) => this.coordinator.readPlacement(resolve)),
   );
 
   constructor(options: MembershipOptions) {
     this.#options = options;
-    const { name, clock, cluster, after, hosted, answer } = options;
+    const { name, clock, cluster, after, hosted, handleCall } = options;
     this.leaders = new Leaders({ read: (...call) => this.coordinator.read(...call) }, () =>
       clock.steady(),
     );
@@ -153,7 +153,7 @@ export class Membership {
       network: cluster?.network,
       after,
       isServing,
-      answer,
+      answer: handleCall,
     });
     this.peerNotes = new PeerNotes(this.calls);
     this.reach = new Reach({ ...options, membership: this });
@@ -405,7 +405,7 @@ export class Membership {
 
   /**
    * Asks every node for the feature level that it offers; undefined for a node that does not
-   * answer.
+   * respond.
    */
   async featureLevels(): Promise<ReadonlyMap<string, number | undefined>> {
     const records = await this.#readAll();
@@ -447,8 +447,8 @@ export class Membership {
       nodes: () => this.#nodes,
       read: () => this.#read(partition),
       handOver: (leader, proposal) =>
-        this.calls.handOver(leader, partition, proposal, (answer) =>
-          coordinator.propose(partition, proposal, answer),
+        this.calls.handOver(leader, partition, proposal, (callback) =>
+          coordinator.propose(partition, proposal, callback),
         ),
       nonce: this.#nonce,
     });
@@ -581,13 +581,13 @@ export class Membership {
   async poison(): Promise<void> {
     const coordinator = this.#coordinator;
     if (coordinator !== undefined) {
-      await withinTime<void>(this.#options.after, poisonMs, (answer) =>
-        coordinator.poison(this.#storageId, answer),
+      await withinTime<void>(this.#options.after, poisonMs, (resolve) =>
+        coordinator.poison(this.#storageId, resolve),
       );
     }
   }
 
-  /** Leaves the cluster at once. Resolves when finished answers have been sent to the peers. */
+  /** Leaves the cluster at once. Resolves when finished responses have been sent to the peers. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.admission?.close();
@@ -636,8 +636,8 @@ export class Membership {
   }
 
   #read(partition: number): Promise<VersionedRecord | undefined> {
-    return withinTime<VersionedRecord | undefined>(this.#options.after, readMs, (answer) =>
-      this.coordinator.read(partition, true, answer),
+    return withinTime<VersionedRecord | undefined>(this.#options.after, readMs, (resolve) =>
+      this.coordinator.read(partition, true, resolve),
     );
   }
 

@@ -131,7 +131,7 @@ test('a refused proposal is retried a limited number of times', async () => {
   assert.is(await refusalOf(moveLeader('b', unlucky)), 'partition_unavailable');
 });
 
-test('without an answer of the coordinator nothing is begun, or its outcome is not known', async () => {
+test('without a response of the coordinator nothing is begun, or its outcome is not known', async () => {
   const silent = new World();
   silent.versioned = undefined;
   assert.is(await refusalOf(moveLeader('b', silent)), 'partition_unavailable');

@@ -9,7 +9,7 @@ export interface LeaderChange {
   readonly nodes: () => RegisteredNodes;
   /**
    * Reads the partition's current leader and replicas; undefined if the coordinator does not
-   * answer.
+   * respond.
    */
   readonly read: () => Promise<VersionedRecord | undefined>;
   /** Lets the leader write its leases to the log, and then proposes its successor. */

@@ -36,11 +36,11 @@ export interface LedPartition {
   readonly minInSync: number;
   readonly highWatermark: number;
   readonly logEnd: number;
-  /** Follower → entries that it lags behind. A follower that has not answered yet is absent. */
+  /** Follower → entries that it lags behind. A follower that has not responded yet is absent. */
   readonly behind: ReadonlyMap<string, number>;
   /**
-   * The leader refuses sends, because too few replicas answer it. Releases before 0.4.0 leave it
-   * out.
+   * The leader refuses sends, because too few replicas respond to it. Releases before 0.4.0 leave
+   * it out.
    */
   readonly lacksReplicas?: boolean;
 }
@@ -107,7 +107,7 @@ export interface ClusterDescription {
   readonly copies: number;
   readonly absent: AbsentNodes;
   readonly featureLevel?: number;
-  /** Registered nodes. A node that does not answer has no description. */
+  /** Registered nodes. A node that does not respond has no description. */
   readonly nodes: readonly {
     readonly name: string;
     readonly isDraining: boolean;

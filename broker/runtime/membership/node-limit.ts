@@ -44,7 +44,7 @@ export async function withinNodeLimit(
 
 /** Throws unless the cluster exists. An existing cluster ignores `--expect-nodes`. */
 async function refuseFounding(coordinator: Coordinator, expectNodes: number): Promise<void> {
-  const cluster = await new Promise((answer) => coordinator.readCluster(answer));
+  const cluster = await new Promise((resolve) => coordinator.readCluster(resolve));
   if (cluster === undefined) {
     const advice = 'Give a lower number, and start a second cluster for the other nodes';
     throw new StorageError('invalid', `--expect-nodes ${expectNodes}: ${limitText}. ${advice}.`);

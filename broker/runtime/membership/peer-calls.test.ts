@@ -7,7 +7,7 @@ import { PeerCalls } from './peer-calls.ts';
 
 const call: PeerCall = { type: 'catalogEnd' };
 
-/** The calls of the single node `a`, which answers its own calls with 7. */
+/** The calls of the single node `a`, which responds to its own calls with 7. */
 function callsOfOneNode() {
   const leaders = new Leaders({ read: () => {} }, () => 0);
   const node = { isServing: false, looks: 0, giveUp: () => {} };
@@ -31,45 +31,45 @@ function callsOfOneNode() {
   return { calls, leaders, node, elect, isServing };
 }
 
-test('a node that was just elected answers as soon as it serves', async () => {
+test('a node that was just elected responds as soon as it serves', async () => {
   const { calls, leaders, node, elect, isServing } = callsOfOneNode();
-  const answer = calls.askLeader(1, call);
+  const response = calls.askLeader(1, call);
   elect('a');
   node.isServing = true;
   leaders.stirred(isServing);
-  assert.is(await answer, 7);
+  assert.is(await response, 7);
 });
 
 test('a change costs one check, even while a thousand calls wait for a leader', async () => {
   const { calls, leaders, node, elect, isServing } = callsOfOneNode();
-  const answers = Array.from({ length: 1_000 }, () => calls.askLeader(1, call));
+  const responses = Array.from({ length: 1_000 }, () => calls.askLeader(1, call));
   elect('a');
   node.looks = 0;
   leaders.stirred(isServing);
   assert.is(node.looks, 1);
   node.isServing = true;
   leaders.stirred(isServing);
-  assert.equal(await Promise.all(answers), Array(1_000).fill(7));
+  assert.equal(await Promise.all(responses), Array(1_000).fill(7));
 });
 
 test('a partition that nobody leads in time is not available', async () => {
   const { calls, node, elect } = callsOfOneNode();
-  const answer = calls.askLeader(1, call).catch(({ code }) => code);
+  const response = calls.askLeader(1, call).catch(({ code }) => code);
   elect('a');
   node.giveUp();
-  assert.is(await answer, 'partition_unavailable');
+  assert.is(await response, 'partition_unavailable');
 });
 
 test('a call that has waited across a revival does not reach the revived partition', async () => {
   const { calls, leaders, node } = callsOfOneNode();
   node.isServing = true;
   leaders.heard(1, { version: 1, record: { leaderEpoch: 3 } as PartitionRecord });
-  const answer = calls.askLeader(1, call).catch(({ code }) => code);
+  const response = calls.askLeader(1, call).catch(({ code }) => code);
   leaders.heard(1, {
     version: 2,
     record: { leader: 'a', leaderEpoch: 1_000_001 } as PartitionRecord,
   });
-  assert.is(await answer, 'partition_unavailable');
+  assert.is(await response, 'partition_unavailable');
   assert.is(await calls.askLeader(1, call), 7);
 });
 

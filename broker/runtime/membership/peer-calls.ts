@@ -1,8 +1,8 @@
 import type { Propose } from '../../cluster/controller-driver.ts';
 import {
-  type PeerAnswer,
   type PeerCall,
   type PeerNetwork,
+  type PeerResponse,
   PeerUnreachable,
 } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -34,8 +34,8 @@ export interface PeerCallTools {
   readonly after: After;
   /** Whether this node leads the partition, and has begun to serve it. */
   isServing(partition: number): boolean;
-  /** Answers a call that this node makes to itself. */
-  answer(call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
+  /** Handles a call that this node makes to itself. */
+  answer(call: PeerCall, signal: AbortSignal): Promise<PeerResponse>;
 }
 
 /** Sends calls to a named node or to a partition's leader, which may be this node. */
@@ -50,7 +50,7 @@ export class PeerCalls {
    * Calls the named node, which may be this one. Rejects with `PeerUnreachable`, or with that
    * node's `BrokerError`.
    */
-  ask(node: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
+  ask(node: string, call: PeerCall, signal?: AbortSignal): Promise<PeerResponse> {
     const { name, network, answer } = this.#tools;
     if (node === name) {
       return answer(call, signal ?? neverAborted);
@@ -66,7 +66,7 @@ export class PeerCalls {
    * `partition_unavailable` if the call was not received, or with `outcome_unknown` if it may have
    * taken effect.
    */
-  async askLeader(partition: number, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
+  async askLeader(partition: number, call: PeerCall, signal?: AbortSignal): Promise<PeerResponse> {
     const { leaders } = this.#tools;
     const revivals = leaders.revivals(partition);
     const leader = await this.#leaderOf(partition);
@@ -130,12 +130,12 @@ export class PeerCalls {
   }
 
   /** Calls the named node. Resolves with undefined after an error or a timeout. */
-  async askWithin(timeoutMs: number, node: string, call: PeerCall): Promise<PeerAnswer> {
+  async askWithin(timeoutMs: number, node: string, call: PeerCall): Promise<PeerResponse> {
     const gone = new AbortController();
     const asked = this.ask(node, call, gone.signal).catch(() => undefined);
-    const answer = await withinTime(this.#tools.after, timeoutMs, asked);
+    const response = await withinTime(this.#tools.after, timeoutMs, asked);
     gone.abort();
-    return answer;
+    return response;
   }
 
   /**

@@ -238,7 +238,7 @@ export class Reach {
       if (versioned !== undefined) {
         leaders.heard(catalogPartition, versioned);
       }
-      this.#watch.coordinatorAnswered(this.#around, now);
+      this.#watch.coordinatorResponded(this.#around, now);
     });
   }
 

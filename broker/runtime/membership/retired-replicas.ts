@@ -1,6 +1,7 @@
-// How a node gives up a replica that has moved away (docs/internals/replication.md, rules 57 to 59).
+// How a node gives up a replica that has moved away (docs/internals/replication.md, rules 57 to
+// 59).
 //
-// The simple answer is to delete a replica when its record no longer names the node. But that
+// The simple solution is to delete a replica when its record no longer names the node. But that
 // record may be outdated, or come from a ZooKeeper that was restored. The new replicas may have
 // failed since. And a backup of the new nodes may be older than the move.
 //
@@ -13,10 +14,10 @@
 //        ▲                     │                                    │
 //        └─────────────────────┴────────────named again─────────────┘
 //
-// The steps of one partition take turns, so a replica is never opened while it is deleted.
+// The steps of one partition run one at a time, so a replica is never opened while it is deleted.
 import { comparedDeletionFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import type { PeerAnswer } from '../../cluster/peer-network.ts';
+import type { PeerResponse } from '../../cluster/peer-network.ts';
 import { mayDelete, type StoredReplica } from '../../core/recovery/may-delete.ts';
 import type { CommittedLog } from '../../core/replica/divergences.ts';
 import { namesNode, type VersionedRecord } from '../../core/replica/partition-record.ts';
@@ -209,7 +210,7 @@ export class RetiredReplicas {
   }
 
   /** Shows a retired replica to its leader. Resolves with the record's version if it may go. */
-  #askLeader(partition: number, leader: string): Promise<PeerAnswer> {
+  #askLeader(partition: number, leader: string): Promise<PeerResponse> {
     const call = { type: 'releaseReplica', partition, ...this.#committedLogOf(partition) } as const;
     return this.#tools.membership.calls.askWithin(confirmMs, leader, call);
   }

@@ -4,7 +4,7 @@ import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isScheduled, isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { pacedSearch } from '../queries/paced-search.ts';
-import type { Answers, BrowsedRow, KeyOrder, QueryOf } from '../queries/partition-query.ts';
+import type { BrowsedRow, KeyOrder, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import {
   buildPage,
   type DeadLetterCause,
@@ -24,7 +24,7 @@ import { idHolderOf } from './id-holder.ts';
 export async function browseGroup(
   source: QuerySource,
   { group: id, state, from: start, until, search, withErrors }: QueryOf<'browse'>,
-): Promise<Answers['browse']> {
+): Promise<QueryResults['browse']> {
   const group = groupIn(source, id);
   const isFound = pacedSearch(source, search);
   const sliceSize = ({ rows, looks }: PartialPage<BrowsedRow>) =>

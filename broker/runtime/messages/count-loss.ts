@@ -15,7 +15,7 @@ import { messageSize } from '../../core/groups/group-fold.ts';
 import { followsTtl } from '../../core/groups/postpone-rule.ts';
 import { readyCount, ruleById, scheduledCount } from '../../core/groups/postponed-messages.ts';
 import { PacedReader } from '../queries/paced-reader.ts';
-import type { Answers, QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, topicIn } from '../queries/query-source.ts';
 import { offsetsInState } from './browse-group.ts';
 
@@ -38,7 +38,7 @@ const largestOf = (ranges: readonly CountRange[]): CountRange => ({
 export function topicLoss(
   source: QuerySource,
   { topic, retention }: QueryOf<'topicLoss'>,
-): Answers['topicLoss'] {
+): QueryResults['topicLoss'] {
   const count = topicIn(source, topic).countBeyond(retention, source.now + soonMs);
   return { messages: exactly(count), deadLetters: exactly(0) };
 }
@@ -46,7 +46,7 @@ export function topicLoss(
 export async function groupLoss(
   source: QuerySource,
   { group: id, options }: QueryOf<'groupLoss'>,
-): Promise<Answers['groupLoss']> {
+): Promise<QueryResults['groupLoss']> {
   const group = groupIn(source, id);
   const { expiry, deadExpiry, size } = tighteningOf(
     group.definition,

@@ -1,6 +1,6 @@
 import { BrokerError } from '../../core/broker-error.ts';
 import { firstKept } from '../../core/log/first-kept.ts';
-import type { Answers, QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { HistoryIdSearch } from './history-ids.ts';
 import { findOldDeadJob } from './old-dead-jobs.ts';
@@ -11,7 +11,10 @@ import { polledJobsOf } from './polled-jobs.ts';
  * that id in the history, or among the older dead letters. A page may poll an id, so the leader
  * remembers how much of the log it has searched.
  */
-export async function findJob(source: QuerySource, query: QueryOf<'job'>): Promise<Answers['job']> {
+export async function findJob(
+  source: QuerySource,
+  query: QueryOf<'job'>,
+): Promise<QueryResults['job']> {
   const { group, dedupId } = query;
   const polled = polledJobsOf(source);
   const at = query.at ?? source.log.highWatermark;
@@ -51,7 +54,7 @@ async function searchLog(
   source: QuerySource,
   query: QueryOf<'job'>,
   from: number,
-): Promise<Answers['job']> {
+): Promise<QueryResults['job']> {
   const { group, dedupId } = query;
   const below = query.below ?? groupIn(source, group).nextMatchFrom;
   const found = await new HistoryIdSearch(source, group, dedupId).findIn({ from, below });

@@ -3,7 +3,7 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { firstKept } from '../../core/log/first-kept.ts';
 import { pacedSearch, type RowSearch } from '../queries/paced-search.ts';
-import type { Answers, FinishedRow, QueryOf } from '../queries/partition-query.ts';
+import type { FinishedRow, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { buildPage, groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
 import { readLast } from '../topics/topic-pages.ts';
 import { endOfOutcome } from './end-search.ts';
@@ -17,7 +17,7 @@ import { endSearchOf } from './message-ends.ts';
 export async function finishedMessages(
   source: QuerySource,
   query: QueryOf<'finished'>,
-): Promise<Answers['finished']> {
+): Promise<QueryResults['finished']> {
   const { from, until, search } = query;
   const isFound = pacedSearch(source, search);
   const start = from || groupIn(source, query.group).nextMatchFrom;

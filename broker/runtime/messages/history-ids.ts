@@ -63,8 +63,8 @@ function hashesOf({ leader, log }: QuerySource): BlockHashes {
 }
 
 /**
- * One search ends after it has read this much, so that it answers another node within that node's
- * deadline.
+ * One search ends after it has read this much, so that it responds to another node within that
+ * node's deadline.
  */
 const readMax = { blocks: 8, bytes: 64 * 1024 * 1024 };
 

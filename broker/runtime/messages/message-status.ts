@@ -8,10 +8,10 @@ import { isStaged, scheduledAt } from '../../core/groups/postponed-messages.ts';
 import { firstKept } from '../../core/log/first-kept.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
 import type {
-  Answers,
   MessageEvent,
   MessageState,
   QueryOf,
+  QueryResults,
   StatusInGroup,
 } from '../queries/partition-query.ts';
 import {
@@ -33,7 +33,7 @@ import { polledJobsOf } from './polled-jobs.ts';
 export async function messageStatus(
   source: QuerySource,
   { offset, history }: QueryOf<'status'>,
-): Promise<Answers['status']> {
+): Promise<QueryResults['status']> {
   const polled = polledJobsOf(source);
   const { bytes, message, publishedAt } = await readMessage(source, offset, polled?.entry(offset));
   const { fold } = source.log;
@@ -198,7 +198,7 @@ function stateOf({ leader }: QuerySource, group: DeliveryGroup, offset: number):
 export async function locateMessage(
   source: QuerySource,
   { group: id, offset }: QueryOf<'locate'>,
-): Promise<Answers['locate']> {
+): Promise<QueryResults['locate']> {
   const group = groupIn(source, id);
   const { message } = await readMessage(source, offset);
   if (!(await isMatch(source, group, offset, message))) {

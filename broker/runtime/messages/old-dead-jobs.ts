@@ -4,13 +4,14 @@
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { firstKept } from '../../core/log/first-kept.ts';
 import { PacedReader } from '../queries/paced-reader.ts';
-import type { Answers, QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 
 /** The most hashes that a leader remembers. Further dead letters are read at each search. */
 const hashesMax = 50_000;
 /**
- * One search reads about this much, so that it answers another node within that node's deadline.
+ * One search reads about this much, so that it responds to another node within that node's
+ * deadline.
  */
 const readMax = { letters: 2_000, bytes: 64 * 1024 * 1024 };
 
@@ -40,7 +41,7 @@ function hashesOf({ leader, log }: QuerySource): Map<number, number> {
 export async function findOldDeadJob(
   source: QuerySource,
   query: QueryOf<'job'>,
-): Promise<Answers['job']> {
+): Promise<QueryResults['job']> {
   const { group, dedupId, below = Number.POSITIVE_INFINITY } = query;
   const { dead } = groupIn(source, group);
   let index = dead.indexFrom(Math.min(below, firstKept(source.log)));

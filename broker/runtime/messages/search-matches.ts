@@ -6,7 +6,7 @@ import { isInState } from '../../core/partition/delete-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
 import { batchSize, PacedReader } from '../queries/paced-reader.ts';
-import type { Answers, FoundMessage, QueryOf } from '../queries/partition-query.ts';
+import type { FoundMessage, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import {
   buildPage,
   groupIn,
@@ -22,7 +22,7 @@ type Selection = Pick<QueryOf<'matches'>, 'group' | 'state' | 'search'>;
 export function matchesPage(
   source: QuerySource,
   query: QueryOf<'matches'>,
-): Promise<Answers['matches']> {
+): Promise<QueryResults['matches']> {
   const { state, until } = query;
   const group = groupIn(source, query.group);
   return buildPage<FoundMessage>(query.from, until, async (from, page) => {

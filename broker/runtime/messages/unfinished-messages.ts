@@ -1,14 +1,14 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { PacedReader } from '../queries/paced-reader.ts';
-import type { Answers, QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
 
 /** Reads the messages at some offsets that belong to a queue, and have not ended. */
 export async function readUnfinished(
   source: QuerySource,
   { group, offsets }: QueryOf<'unfinished'>,
-): Promise<Answers['unfinished']> {
+): Promise<QueryResults['unfinished']> {
   const queue = groupIn(source, group);
   const { highWatermark } = source.log;
   const retained = offsets.filter((offset) => offset < highWatermark && queue.isRetained(offset));

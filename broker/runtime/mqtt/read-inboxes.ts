@@ -1,6 +1,6 @@
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { InboxMessage } from '../../core/mqtt/inbox.ts';
-import type { Answers, QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { type QuerySource, readAtOnce } from '../queries/query-source.ts';
 
 /**
@@ -20,7 +20,7 @@ const entryBytes = 1024;
 export async function readInboxes(
   source: QuerySource,
   { reads }: QueryOf<'inboxes'>,
-): Promise<Answers['inboxes']> {
+): Promise<QueryResults['inboxes']> {
   const { fold, highWatermark: end } = source.log;
   const wanted = new Set<number>();
   let room = readAtOnce.bytes;
@@ -83,7 +83,7 @@ async function readRows(
 export function inboxCounts(
   { log }: QuerySource,
   { ids }: QueryOf<'inboxCounts'>,
-): Answers['inboxCounts'] {
+): QueryResults['inboxCounts'] {
   const inboxes = ids.flatMap((id) => log.fold.inboxes.bySession.get(id) ?? []);
   return inboxes.map(({ session: id, counts }) => ({ id, counts }));
 }

@@ -4,7 +4,7 @@ import type { Retained, RetainedIndex } from '../../core/mqtt/retained-addresses
 import { addressTest } from '../../core/routing/address-test.ts';
 import { anyLevels, formatLevels, oneLevel } from '../../core/routing/filter.ts';
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
-import type { Answers, QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { largeRowBytes } from '../store/large-rows.ts';
 
@@ -14,7 +14,7 @@ const examinedMax = 10_000;
 const searchedPerAddress = 256;
 const pageBytesMax = 2 * 1024 * 1024;
 
-type Page = Answers['retained'];
+type Page = QueryResults['retained'];
 type Found = Retained & { readonly topic: number };
 
 /**

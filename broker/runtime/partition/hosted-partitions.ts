@@ -24,7 +24,7 @@ import { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { MayShrink } from '../../core/reach/link-watch.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
-import { forSlowAnswers } from '../../core/replica/replica-settings.ts';
+import { forSlowResponses } from '../../core/replica/replica-settings.ts';
 import { RecordingFold } from '../charts/partition-charts.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
@@ -176,7 +176,7 @@ export class HostedPartitions {
 
   /** Makes all replicas wait `factor` times as long as usual for each other. */
   setTimerFactor(factor: number): void {
-    const settings = forSlowAnswers(this.#tools.replicaSettings, factor);
+    const settings = forSlowResponses(this.#tools.replicaSettings, factor);
     this.#settings = { type: 'settings', settings };
     this.tell(this.#settings);
   }

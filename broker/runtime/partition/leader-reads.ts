@@ -29,7 +29,7 @@ const lineOfDeliveries = new PacedLine();
 const lineOfSweeps = new PacedLine();
 
 /**
- * Answers a partition leader's read of log entries from the cache. Undefined if the read cannot end
+ * Serves a partition leader's read of log entries from the cache. Undefined if the read cannot end
  * at once.
  */
 export function readCached(

@@ -10,7 +10,7 @@ const lost = said(2);
 const unknown = said(3);
 
 /**
- * The answer to a request with entries 10 and 11 of epoch 3, given the commit position and the
+ * The response to a request with entries 10 and 11 of epoch 3, given the commit position and the
  * start of each epoch.
  */
 function decide(
@@ -19,9 +19,9 @@ function decide(
   now = 0,
 ): ReplyValue | undefined {
   const requests = new OpenRequests();
-  let answer: ReplyValue | undefined;
+  let response: ReplyValue | undefined;
   const id = requests.add({ type: 'publish' }, 0, 10, (value) => {
-    answer = value;
+    response = value;
   });
   requests.addUndecided(
     { type: 'undecided', id, leaderEpoch: 3, first: 10, last: 11, committed, lost, unknown },
@@ -34,8 +34,8 @@ function decide(
     })),
   );
   requests.decide({ epochs, highWatermark }, now);
-  assert.is(requests.owesAnswers, answer === undefined);
-  return answer;
+  assert.is(requests.owesResponses, response === undefined);
+  return response;
 }
 
 test('an undecided request succeeds as soon as its entries are committed, and not before', () => {

@@ -18,7 +18,7 @@ type Undecided = EffectOf<'undecided'>;
 type CommittedLog = Pick<PartitionLog, 'epochs' | 'highWatermark'>;
 
 /**
- * The unanswered requests of one partition. A request is undecided if its leader stepped down after
+ * The pending requests of one partition. A request is undecided if its leader stepped down after
  * appending its entries. The node then learns as a follower whether they were committed
  * (docs/internals/replication.md, rule 16).
  */
@@ -27,14 +27,14 @@ export class OpenRequests {
   readonly #undecided = new Set<Undecided & { readonly until: number }>();
   #nextId = 1;
 
-  /**
-   * Whether a client request is unanswered, not counting long polls and others that may take long.
-   */
-  get owesAnswers(): boolean {
+  /** Whether a client request is pending, not counting long polls and others that may take long. */
+  get owesResponses(): boolean {
     return [...this.#requests.values()].some(({ mayWait }) => !mayWait);
   }
 
-  /** Tracks a client request until it is answered through `resolve`. Returns the request's id. */
+  /**
+   * Tracks a client request until it gets a response through `resolve`. Returns the request's id.
+   */
   add(
     { type }: { readonly type?: unknown },
     now: number,
@@ -56,8 +56,8 @@ export class OpenRequests {
     return this.#requests.get(id)?.logEnd;
   }
 
-  /** Answers a request, unless it is answered already. */
-  answer(id: number, value: ReplyValue): void {
+  /** Responds to a request, unless it has a response already. */
+  respond(id: number, value: ReplyValue): void {
     this.#requests.get(id)?.resolve(value);
     this.#requests.delete(id);
   }
@@ -65,19 +65,19 @@ export class OpenRequests {
   refuseAll(refused: ErrorCode, except?: ReadonlySet<number>): void {
     for (const id of this.#requests.keys()) {
       if (!except?.has(id)) {
-        this.answer(id, { type: 'refused', refused });
+        this.respond(id, { type: 'refused', refused });
       }
     }
   }
 
   /**
-   * Answers `outcome_unknown` to the requests that arrived by `time`, when commits have stalled.
-   * Long polls go on.
+   * Responds with `outcome_unknown` to the requests that arrived by `time`, when commits have
+   * stalled. Long polls go on.
    */
   timeOut(time: number): void {
     for (const [id, { at, mayWait }] of this.#requests) {
       if (!mayWait && at <= time) {
-        this.answer(id, { type: 'refused', refused: 'outcome_unknown' });
+        this.respond(id, { type: 'refused', refused: 'outcome_unknown' });
       }
     }
   }
@@ -87,8 +87,8 @@ export class OpenRequests {
   }
 
   /**
-   * Answers requests left open when this leader stepped down, once the log shows their outcome or
-   * their time is up.
+   * Responds to requests left open when this leader stepped down, once the log shows their outcome
+   * or their time is up.
    */
   decide(log: CommittedLog, now: number): void {
     for (const request of this.#undecided) {
@@ -98,20 +98,20 @@ export class OpenRequests {
       }
 
       this.#undecided.delete(request);
-      this.answer(request.id, outcome ?? request.unknown);
+      this.respond(request.id, outcome ?? request.unknown);
     }
   }
 
   giveUpUndecided(): void {
     for (const { id, unknown } of this.#undecided) {
-      this.answer(id, unknown);
+      this.respond(id, unknown);
     }
     this.#undecided.clear();
   }
 }
 
 /**
- * The answer to a request left open by a leader change, if the log shows whether it committed.
+ * The response to a request left open by a leader change, if the log shows whether it committed.
  * Offset and epoch identify an entry (docs/internals/replication.md, rule 25).
  */
 function outcomeOf(

@@ -15,16 +15,16 @@ const extended: ReplyValue = {
 };
 
 /**
- * Makes a request that the machine answers with `value` at once. The returned array collects the
- * reply.
+ * Makes a request to which the machine responds with `value` at once. The returned array collects
+ * the reply.
  */
 function ask({ runner, machine }: RunnerRig, value: ReplyValue): ReplyValue[] {
-  const answers: ReplyValue[] = [];
+  const responses: ReplyValue[] = [];
   const reply = (id: number): PartitionEffect => ({ type: 'reply', id, value });
   runner
     .request({ type: 'ask' } as never, (id) => machine.effects.push(reply(id)))
-    .then((answer) => answers.push(answer));
-  return answers;
+    .then((response) => responses.push(response));
+  return responses;
 }
 
 async function leading(): Promise<RunnerRig> {
@@ -40,11 +40,11 @@ for (const [what, value] of [
 ] as const) {
   test(`${what} is given when every other member has said that it knows no newer leader`, async () => {
     const rig = await leading();
-    const answers = ask(rig, value);
+    const responses = ask(rig, value);
     await settled();
-    assert.equal(answers, []);
+    assert.equal(responses, []);
     await rig.confirm(1);
-    assert.equal(answers, [value]);
+    assert.equal(responses, [value]);
   });
 }
 
@@ -55,9 +55,9 @@ test('a reply without a lease needs no confirm round', async () => {
     { type: 'settled', outcomes: [{ outcome: 'acked' }] },
   ];
   for (const value of values) {
-    const answers = ask(rig, value);
+    const responses = ask(rig, value);
     await settled();
-    assert.equal(answers, [value]);
+    assert.equal(responses, [value]);
   }
   assert.is(rig.lastSent('confirm'), undefined);
 });
@@ -108,10 +108,10 @@ test('a large send or another request does not overtake the small sends that wai
 
 test('sends that wait for a write are refused when the leader steps down, and never reach its next term', async () => {
   const rig = await leading();
-  const answers = sendDuringWrite(rig);
+  const responses = sendDuringWrite(rig);
   await rig.record({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 });
-  for (const answer of answers) {
-    assert.equal(await answer, { type: 'refused', refused: 'partition_unavailable' });
+  for (const response of responses) {
+    assert.equal(await response, { type: 'refused', refused: 'partition_unavailable' });
   }
   await rig.lead(3);
   void rig.runner.request({ type: 'ask' } as never);
@@ -121,13 +121,13 @@ test('sends that wait for a write are refused when the leader steps down, and ne
 test('a stopping node refuses new requests, and waits for open ones except long polls', async () => {
   const { runner, machine } = await leading();
   const waiting = runner.request({ type: 'receive' } as never);
-  assert.not(runner.owesAnswers);
+  assert.not(runner.owesResponses);
   let settle = 0;
   const asked = runner.request({ type: 'settle' } as never, (id) => {
     settle = id;
   });
   runner.refuseMore();
-  assert.ok(runner.owesAnswers);
+  assert.ok(runner.owesResponses);
   assert.equal(await runner.request({ type: 'settle' } as never), {
     type: 'refused',
     refused: 'partition_unavailable',
@@ -135,12 +135,12 @@ test('a stopping node refuses new requests, and waits for open ones except long 
   machine.effects.push({ type: 'reply', id: settle, value: { type: 'settled', outcomes: [] } });
   runner.tell({ type: 'committed', end: runner.log.highWatermark });
   assert.equal(await asked, { type: 'settled', outcomes: [] });
-  assert.not(runner.owesAnswers);
+  assert.not(runner.owesResponses);
   runner.retire('shutting_down');
   assert.equal(await waiting, { type: 'refused', refused: 'shutting_down' });
 });
 
-test('a stopping node answers an appended but uncommitted request as unknown, not as refused', async () => {
+test('a stopping node reports an appended but uncommitted request as unknown, not as refused', async () => {
   const { log, runner, machine } = await leading();
   const [committed, lost, unknown] = [1, 2, 3].map((count) => ({ type: 'done', count }) as const);
   const asked = runner.request({ type: 'publish' } as never, (id) => {
@@ -157,13 +157,13 @@ test('a stopping node answers an appended but uncommitted request as unknown, no
   assert.equal(await asked, unknown);
 });
 
-test('a deposed leader answers an open request once it learns the outcome as a follower, or after a timeout', async () => {
+test('a deposed leader responds to an open request once it learns the outcome as a follower, or after a timeout', async () => {
   for (const isKept of [true, false, undefined]) {
     const rig = await leading();
     const { log, runner, machine } = rig;
     const [committed, lost, unknown] = [1, 2, 3].map((count) => ({ type: 'done', count }) as const);
     const first = log.logEnd;
-    let isAnswered = false;
+    let hasResponse = false;
     const asked = runner.request({ type: 'publish' } as never, (id) => {
       machine.effects.push({ type: 'append', batch: rig.entryAtEnd() });
       const what = { id, leaderEpoch: 1, first, last: first };
@@ -176,20 +176,20 @@ test('a deposed leader answers an open request once it learns the outcome as a f
       });
     });
     asked.then(() => {
-      isAnswered = true;
+      hasResponse = true;
     });
     const inTheQueue = runner.request({ type: 'receive' } as never);
     await rig.record({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 });
     assert.equal(await inTheQueue, { type: 'refused', refused: 'partition_unavailable' });
-    assert.not(isAnswered);
-    assert.ok(runner.owesAnswers);
+    assert.not(hasResponse);
+    assert.ok(runner.owesResponses);
     if (isKept === undefined) {
       rig.pass(2_000);
     } else {
       await rig.follow(2, isKept ? first + 1 : first);
     }
     assert.equal(await asked, isKept === undefined ? unknown : isKept ? committed : lost);
-    assert.not(runner.owesAnswers);
+    assert.not(runner.owesResponses);
   }
 });
 

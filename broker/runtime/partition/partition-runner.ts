@@ -73,7 +73,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   readonly #toMachine = this.#oneAtATime((input: I | CommonInput) => this.#stepMachine(input));
   readonly #toReplica = this.#oneAtATime((input: ReplicaInput) => this.#stepReplica(input));
   #replica: ReplicaMachine | undefined;
-  /** The answer to new requests once the node is stopping or has failed. */
+  /** The response to new requests once the node is stopping or has failed. */
   #refusal: ErrorCode | undefined;
   #isClosed = false;
   #isReplaying = false;
@@ -124,7 +124,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     return this.#replica?.hasDiverged === true;
   }
 
-  /** Whether this leader refuses sends because too few replicas answer. */
+  /** Whether this leader refuses sends because too few replicas respond. */
   get lacksReplicas(): boolean {
     return this.isServing && !this.#hasEnoughReplicas;
   }
@@ -136,13 +136,13 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     );
   }
 
-  get owesAnswers(): boolean {
-    return this.#requests.owesAnswers;
+  get owesResponses(): boolean {
+    return this.#requests.owesResponses;
   }
 
   /** Whether this is a follower that no write and no client waits for, so that it can be closed. */
   get isAtRest(): boolean {
-    return this.leading === undefined && this.#store.isIdle && !this.owesAnswers;
+    return this.leading === undefined && this.#store.isIdle && !this.owesResponses;
   }
 
   /** The encoded entry at this offset, if the cache of recent entries has it. */
@@ -352,7 +352,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
     for (const effect of machine?.stepDown() ?? []) {
       if (effect.type === 'undecided') {
-        this.#requests.answer(effect.id, effect.unknown);
+        this.#requests.respond(effect.id, effect.unknown);
       }
       if (effect.type !== 'reply') {
         continue;
@@ -362,7 +362,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       // `partition_unavailable` would make the caller look for another leader, and there is none
       // yet.
       const isUnavailable = value.type === 'refused' && value.refused === 'partition_unavailable';
-      this.#requests.answer(id, isUnavailable ? { ...value, refused: code } : value);
+      this.#requests.respond(id, isUnavailable ? { ...value, refused: code } : value);
     }
 
     this.#requests.giveUpUndecided();
@@ -434,7 +434,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     const { type } = input as CommonInput;
     this.#tools.onInput?.(type);
     const effects = machine.step(input, clock.now(), clock.doubtMs);
-    // A commit that answers nobody, such as that of an expiry, is a change too.
+    // A commit that responds to no request, such as that of an expiry, is a change too.
     if (effects.length === 0 && type === 'committed') {
       this.#tools.onChange(this.partition);
     }
@@ -483,8 +483,8 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   }
 
   /**
-   * Answers a request. A reply that grants or extends a lease first waits for proof that this node
-   * still leads.
+   * Responds to a request. A reply that grants or extends a lease first waits for proof that this
+   * node still leads.
    */
   #reply(id: number, value: ReplyValue): void {
     if (value.type === 'received') {
@@ -496,7 +496,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     }
 
     if (!grantsLease(value)) {
-      this.#requests.answer(id, value);
+      this.#requests.respond(id, value);
       return;
     }
 
@@ -504,7 +504,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     // long poll.
     const logEnd = this.#isCommitting ? this.#requests.logEndOf(id) : undefined;
     this.confirm(
-      (isLeader) => this.#requests.answer(id, isLeader ? value : withoutLeases(value)),
+      (isLeader) => this.#requests.respond(id, isLeader ? value : withoutLeases(value)),
       logEnd,
     );
   }
@@ -644,8 +644,8 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
    */
   #fold(): void {
     const { log, leading } = this;
-    // Set before serving begins: a retry of a send that an earlier leader committed is answered at
-    // once.
+    // Set before serving begins: a retry of a send that an earlier leader committed gets a response
+    // at once.
     if (leading !== undefined) {
       log.copies = leading.view.maximal.length;
     }

@@ -9,14 +9,15 @@ const messages = Array.from({ length: 8 }, (_, sequence): PublishMessage => {
 });
 
 /**
- * Publishes to a partition that gives these answers, one per part. Returns the parts and the reply.
+ * Publishes to a partition that gives these responses, one per part. Returns the parts and the
+ * reply.
  */
-async function publish(...answers: ((part: readonly PublishMessage[]) => ReplyValue)[]) {
+async function publish(...responses: ((part: readonly PublishMessage[]) => ReplyValue)[]) {
   const asked: number[][] = [];
   const request = async (input: object) => {
     const part = (input as { messages: readonly PublishMessage[] }).messages;
     asked.push(part.map(({ sequence }) => sequence));
-    return answers[asked.length - 1]!(part);
+    return responses[asked.length - 1]!(part);
   };
   const value = await publishInParts(
     { request },
@@ -63,10 +64,10 @@ async function publishTo(
   afterPart = () => {},
 ) {
   const request = async (input: object) => {
-    const answer = leader.answers[leader.request(input as never)];
-    assert.ok(answer, 'the part waits');
+    const response = leader.responses[leader.request(input as never)];
+    assert.ok(response, 'the part waits');
     afterPart();
-    return answer;
+    return response;
   };
   const value = await publishInParts(
     { request },

@@ -26,8 +26,8 @@ export type CommonInput =
   | { readonly type: 'tick' };
 
 /**
- * The state machine that answers clients on a partition's leader. It takes inputs of type `I` and
- * wall-clock times.
+ * The state machine that responds to clients on a partition's leader. It takes inputs of type `I`
+ * and wall-clock times.
  */
 export interface LeaderMachine<I> {
   readonly nextDeadline: number;
@@ -38,8 +38,8 @@ export interface LeaderMachine<I> {
   /** Handles an input. `now` may be ahead of the true time by up to `doubtMs`. */
   step(input: I, now: number, doubtMs: number): PartitionEffect[];
   /**
-   * Ends a leader's term: answers the waiting requests and appends nothing. Called once, after the
-   * last input.
+   * Ends a leader's term: responds to the waiting requests and appends nothing. Called once, after
+   * the last input.
    */
   stepDown(): PartitionEffect[];
 }

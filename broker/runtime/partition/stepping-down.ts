@@ -111,7 +111,7 @@ export async function stepDownEverywhere(
   for (const runner of all) {
     runner.refuseMore();
   }
-  await waitWhile(node, () => all.some((runner) => runner.owesAnswers), finishRequestsMs);
+  await waitWhile(node, () => all.some((runner) => runner.owesResponses), finishRequestsMs);
 }
 
 /** Resolves when `isPending` turns false, the node fails, or the timeout passes. */

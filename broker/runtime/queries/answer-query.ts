@@ -11,7 +11,7 @@ import {
   topicParts,
   workersOf,
 } from '../lists/partition-counts.ts';
-import { answerRanking, measureQueue } from '../lists/rank-queues.ts';
+import { handleRankingQuery, measureQueue } from '../lists/rank-queues.ts';
 import { browseGroup } from '../messages/browse-group.ts';
 import { groupLoss, topicLoss } from '../messages/count-loss.ts';
 import { findJob } from '../messages/find-job.ts';
@@ -27,25 +27,25 @@ import { inboxCounts, readInboxes } from '../mqtt/read-inboxes.ts';
 import { readRetained } from '../mqtt/retained-pages.ts';
 import { storedBytes } from '../quotas/stored-bytes.ts';
 import { scheduleParts } from '../schedules/schedule-parts.ts';
-import { addressAnswers } from '../topics/address-pages.ts';
+import { addressQueryHandlers } from '../topics/address-pages.ts';
 import { readLive } from '../topics/live-pages.ts';
 import { readNewest, readTopicPage } from '../topics/topic-pages.ts';
-import type { AnswerOf, PartitionQuery, QueryOf } from './partition-query.ts';
+import type { PartitionQuery, QueryOf, QueryResultOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
-type Answering<Q extends PartitionQuery> = (
+type QueryHandler<Q extends PartitionQuery> = (
   source: QuerySource,
   query: Q,
-) => AnswerOf<Q> | Promise<AnswerOf<Q>>;
+) => QueryResultOf<Q> | Promise<QueryResultOf<Q>>;
 
-const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>> } = {
+const handlers: { readonly [T in PartitionQuery['type']]: QueryHandler<QueryOf<T>> } = {
   groups: (source, query) =>
     query.errors ? troubledGroups(source, query) : groupParts(source, query),
   topics: topicParts,
   inboxes: readInboxes,
   inboxCounts,
   schedules: scheduleParts,
-  ranking: answerRanking,
+  ranking: handleRankingQuery,
   measure: measureQueue,
   totals: partitionTotals,
   storedBytes,
@@ -75,17 +75,17 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   newest: readNewest,
   latest: readLatest,
   retained: readRetained,
-  ...addressAnswers,
+  ...addressQueryHandlers,
   live: readLive,
 };
 
 /**
- * Answers a read-only query about a partition, such as counts or a page of messages. Rejects with
+ * Runs a read-only query about a partition, such as counts or a page of messages. Rejects with
  * `BrokerError`.
  */
-export async function answerQuery<Q extends PartitionQuery>(
+export async function runQuery<Q extends PartitionQuery>(
   source: QuerySource,
   query: Q,
-): Promise<AnswerOf<Q>> {
-  return (answering[query.type] as unknown as Answering<Q>)(source, query);
+): Promise<QueryResultOf<Q>> {
+  return (handlers[query.type] as unknown as QueryHandler<Q>)(source, query);
 }

@@ -1,17 +1,17 @@
-// Three questions that travel inside another query. An older leader fails on a type of query that
-// it does not know, but ignores an unknown field. So it answers these as plain `totals` or
-// `groups`, and the asker does without the rest.
+// Three queries that travel inside another query. An older leader fails on a type of query that
+// it does not know, but ignores an unknown field. So it runs these as plain `totals` or
+// `groups`, and the caller does without the rest.
 import type { QueryOf } from './partition-query.ts';
 
 type Totals = QueryOf<'totals'>;
 
-/** Asks for the data of one chart. It is in the answer's `history`. */
+/** Asks for the data of one chart. It is in the result's `history`. */
 export const chartQuery = (read: NonNullable<Totals['history']>): Totals => ({
   type: 'totals',
   history: read,
 });
 
-/** Asks for all chart data of a partition, for another replica. It is in the answer's `copy`. */
+/** Asks for all chart data of a partition, for another replica. It is in the result's `copy`. */
 export const chartCopyQuery: Totals = { type: 'totals', copy: true };
 
 /** Asks for the health and the errors of those groups that may be in trouble. */

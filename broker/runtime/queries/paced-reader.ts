@@ -4,23 +4,23 @@
 // also handles sends, acks and heartbeats. While it computes, nothing else happens, and a node that
 // misses its heartbeats is taken for dead.
 //
-// The simple answer is a pause after every few hundred messages. But one message may cost a million
-// times as much as another: a search in a JSON list of 4 MB is a long job by itself. A time limit
-// for each read is not enough either, because a hundred reads would each take their time, one after
-// the other.
+// The simple solution is a pause after every few hundred messages. But one message may cost a
+// million times as much as another: a search in a JSON list of 4 MB is a long job by itself. A time
+// limit for each read is not enough either, because a hundred reads would each take their time, one
+// after the other.
 //
 // So a read asks the clock after each small step (`giveWay`), and all reads share one allowance of
-// 4 ms in each turn of the event loop. When that is used up, they wait in one line, and each later
-// turn wakes only one of them:
+// 4 ms in each tick of the event loop. When that is used up, they wait in one queue, and each later
+// tick wakes only one of them:
 //
-//     turn 1: [ I/O ][ read A, read B: 4 ms ]
-//     turn 2: [ I/O ][ B: 4 ms ]
-//     turn 3: [ I/O ][ A: 4 ms ]
+//     tick 1: [ I/O ][ read A, read B: 4 ms ]
+//     tick 2: [ I/O ][ B: 4 ms ]
+//     tick 3: [ I/O ][ A: 4 ms ]
 //
 // More reads therefore make each other slower, but hardly delay a send. The core may not wait, so
 // long work there is a generator of `Steps`, which `finish` runs. A `PacedReader` gives way before
 // each row, and fetches rows in batches of limited size. A read whose client has left ends at its
-// next step. Testing messages against the rules of `chasqui queue postpone` has lines of its own,
+// next step. Testing messages against the rules of `chasqui queue postpone` has queues of its own,
 // because deliveries wait for the result.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';

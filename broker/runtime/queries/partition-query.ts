@@ -24,7 +24,7 @@ import type { LeftAlone } from '../../core/partition/postponing.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-counts.ts';
 import type { SchedulePart } from '../schedules/schedule-parts.ts';
-import type { AddressAnswers, AddressQuery } from '../topics/address-queries.ts';
+import type { AddressQuery, AddressQueryResults } from '../topics/address-queries.ts';
 import type { PrefixedJobs, PrefixedJobsQuery } from './prefix-query.ts';
 
 export type BrowseState = 'ready' | 'leased' | 'scheduled' | 'dead';
@@ -98,7 +98,7 @@ export interface TrafficPart {
 }
 
 /**
- * A read-only question to one partition. Queries and answers are plain data, because they travel
+ * A read-only query to one partition. Queries and results are plain data, because they travel
  * between nodes. An older release ignores the fields that it does not know.
  */
 export type PartitionQuery =
@@ -591,8 +591,8 @@ export interface MessageOrigin {
 }
 
 /**
- * The answer about one message's end. `pending` also stands for a result that did not fit into the
- * answer.
+ * The report on one message's end. `pending` also stands for a result that did not fit into the
+ * response.
  */
 export interface EndReport {
   readonly offset: number;
@@ -619,13 +619,13 @@ export interface PageOf<Row> {
 /** The messages and dead letters that a change of options deletes. */
 export type Loss = Readonly<Record<'messages' | 'deadLetters', CountRange>>;
 
-export interface Answers extends AddressAnswers {
+export interface QueryResults extends AddressQueryResults {
   /** The statistics of the requested groups that exist in this partition. */
   readonly groups: readonly GroupPart[];
   readonly topics: readonly TopicPart[];
   /**
-   * The answer to a read for MQTT sessions: each one's next message offsets, the messages, and the
-   * high watermark.
+   * The response to a read for MQTT sessions: each one's next message offsets, the messages, and
+   * the high watermark.
    */
   readonly inboxes: {
     readonly pages: readonly {
@@ -714,7 +714,7 @@ export interface Answers extends AddressAnswers {
   };
 }
 
-export type AnswerOf<Q extends PartitionQuery> = Answers[Q['type']];
+export type QueryResultOf<Q extends PartitionQuery> = QueryResults[Q['type']];
 
 /** The bytes of one kind that count for one payer in a partition. */
 export interface StoredPart {

@@ -78,7 +78,7 @@ export interface QuerySource {
    */
   onChange(callback: () => void): () => void;
   /**
-   * Runs reads that an answer can do without. Resolves with undefined if the store hangs, so that
+   * Runs reads that a response can do without. Resolves with undefined if the store hangs, so that
    * `why` can say that.
    */
   unlessStoreHangs<T>(read: () => Promise<T>): Promise<T | undefined>;

@@ -5,7 +5,7 @@ import type { DefinitionIdentity } from '../../core/groups/group-definition.ts';
 import { messageSize } from '../../core/groups/group-fold.ts';
 import { type Payer, payerKey, payingPublisher } from '../../core/partition/over-quota.ts';
 import { activeGroups } from '../lists/partition-counts.ts';
-import type { Answers, QueryOf, StoredPart } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults, StoredPart } from '../queries/partition-query.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 
 /**
@@ -43,7 +43,7 @@ const knownSizes = new WeakMap<IRetainedBlock, KnownSizes>();
 export async function storedBytes(
   source: QuerySource,
   query: QueryOf<'storedBytes'>,
-): Promise<Answers['storedBytes']> {
+): Promise<QueryResults['storedBytes']> {
   const parts = await storedParts(source);
   if (query.inParts) {
     return parts;

@@ -614,8 +614,8 @@ export class Admission {
    */
   async #stamp(): Promise<boolean> {
     const { calls, after } = this.#tools;
-    const stamp = await withinTime<number | undefined>(after, stampMs, (answer) =>
-      calls.stamp(answer),
+    const stamp = await withinTime<number | undefined>(after, stampMs, (response) =>
+      calls.stamp(response),
     );
     if (this.#stage !== 'joined') {
       return false;

@@ -86,8 +86,8 @@ test('a node on a full disk keeps waiting when a recovery asks for its report', 
   storage.append = () => Promise.reject(new StorageError('full', 'The disk is full.'));
   const waits = Promise.withResolvers<string>();
   const calls = {
-    inspect: (answer: (view: unknown) => void) => answer(viewOf({ request: { id: 'r' } })),
-    announce: (_: unknown, __: unknown, answer: (outcome: string) => void) => answer('done'),
+    inspect: (callback: (view: unknown) => void) => callback(viewOf({ request: { id: 'r' } })),
+    announce: (_: unknown, __: unknown, callback: (outcome: string) => void) => callback('done'),
   };
   const tools = {
     name: 'a',

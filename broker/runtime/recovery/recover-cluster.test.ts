@@ -30,17 +30,17 @@ const records = (leaderEpoch: number) => ({
 function prepare(meanwhile: Partial<CoordinatorView>, partitions: number[] = []) {
   let view = viewOf({ cluster, records: recordMap(records(1)), nodes: running('a') });
   const calls: Pick<RecoveryCalls, 'inspect' | 'request' | 'readReports'> = {
-    inspect: (answer) => answer(view),
-    request(request, answer) {
+    inspect: (callback) => callback(view),
+    request(request, callback) {
       view = {
         ...view,
         request,
         announcements: [{ node: 'a', answered: request.id }],
         ...meanwhile,
       };
-      answer('done');
+      callback('done');
     },
-    readReports: (_request, answer) => answer([reportOf('a', [], { records: records(1) })]),
+    readReports: (_request, callback) => callback([reportOf('a', [], { records: records(1) })]),
   };
   return prepareRecovery({
     ...noFacts,

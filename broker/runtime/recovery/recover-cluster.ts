@@ -28,7 +28,7 @@ export interface RecoveryOptions extends OperatorFacts {
   /** How long to wait for a node that gives no sign of life. */
   readonly waitMs: number;
   readonly after: After;
-  /** Reads the coordinator at another URL. Undefined if it does not answer. */
+  /** Reads the coordinator at another URL. Undefined if it does not respond. */
   inspectAt(place: string): Promise<CoordinatorView | undefined>;
   /** Tells the operator of the progress. */
   say(sentence: string): void;

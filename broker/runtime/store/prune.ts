@@ -1,10 +1,10 @@
 // How a log shrinks although some of its oldest messages are still needed.
 //
-// The problem. Many queues share one log, and their messages end in any order. The simple answer
+// The problem. Many queues share one log, and their messages end in any order. The simple solution
 // cuts the log at its oldest live message. Then one forgotten dead letter, or one message that is
 // delayed for a month, would keep everything behind it. Deleting each message at its ack is no
-// answer either: a restart replays the log since its checkpoint, followers read it to catch up, and
-// users look at finished messages.
+// solution either: a restart replays the log since its checkpoint, followers read it to catch up,
+// and users look at finished messages.
 //
 // So the log has two parts, and only the newer one is complete:
 //
@@ -16,16 +16,16 @@
 // raises its own floor, up to the trim but never beyond its checkpoint. An entry is deleted in one
 // of three ways:
 //
-// 1. The floor passes it, and the fold does not need it (`raiseFloor`). Acks go this way, and so do
-//    nearly all messages.
-// 2. A queue's message ends when it is already below the floor. The fold notes that in
+// 1. The floor passes it, and the partition's state does not need it (`raiseFloor`). Acks go this
+//    way, and so do nearly all messages.
+// 2. A queue's message ends when it is already below the floor. The state records that in
 //    `garbage.ts`, and the next checkpoint deletes it (`deleteGarbage`).
 // 3. A topic's message is stored once for the topic, its subscriptions and the MQTT sessions, so
-//    one reader's ack proves nothing. There are no reference counts. The fold notes the released
+//    one reader's ack proves nothing. There are no reference counts. The state records the released
 //    ranges, and a sweep later asks for each message in them whether anybody still needs it
 //    (`sweepSharedRows`).
 //
-// The notes are only in memory, so the order of the steps makes a crash harmless
+// These records are only in memory, so the order of the steps makes a crash harmless
 // (`maintenance.ts`). Garbage is deleted *before* its checkpoint is written: after a crash in
 // between, replay finds the same garbage again. The floor rises *after* the checkpoint, because
 // until then replay needs those entries. The released ranges are lost in a restart, so the first

@@ -117,7 +117,7 @@ test('rows that nobody wants any more are passed over, the others stay for the n
   assert.equal(found(await backlog.ahead.take(1, 1, [14, 15, 16])), [14, 15, 16]);
 });
 
-test('an answer has at least the first half of the rows, and no gap', async () => {
+test('a response has at least the first half of the rows, and no gap', async () => {
   const { ahead } = await new Backlog().open();
   await ahead.readOn(1, 1, servedRows(0, 4));
   assert.equal(found(await ahead.take(1, 1, offsetsFrom(4, 8))), [4, 5, 6, 7]);

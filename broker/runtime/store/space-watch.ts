@@ -16,8 +16,8 @@ const resting = { checkMs: 5_000, freeBytes: 1024 ** 3 };
 export const remeasureFraction = 1 / 64;
 
 /**
- * A store that takes longer than this to answer counts as unavailable. An overloaded node reads
- * each answer late, and a transaction in a database server needs several.
+ * A store that takes longer than this to respond counts as unavailable. An overloaded node reads
+ * each response late, and a transaction in a database server needs several.
  */
 const awayMs = { usual: 2_000, overloaded: 5_000 };
 
@@ -81,8 +81,8 @@ export class SpaceWatch {
   }
 
   /**
-   * The time for which the store has not answered. For a local store only writes count, because its
-   * readers may be busy.
+   * The time for which the store has not responded. For a local store only writes count, because
+   * its readers may be busy.
    */
   waitedMs(now: number): number {
     return Math.max(

@@ -189,7 +189,7 @@ export class RunnerRig {
     return { baseOffset: logEnd, leaderEpoch, entries: [entry!], streams: [0] };
   }
 
-  /** Lets `b` answer the newest confirm round. */
+  /** Lets `b` respond to the newest confirm round. */
   async confirm(leaderEpoch: number): Promise<void> {
     const { round } = this.lastSent('confirm');
     await this.hear('b', { type: 'confirmed', leaderEpoch, round, storageId: memberB.storageId });

@@ -24,7 +24,10 @@ const caught = (error: unknown) => error;
 test('a result that comes in time is returned, and the timer stops', async () => {
   const { after, delays } = manualTimers();
   assert.is(await withinTime(after, 50, Promise.resolve(1)), 1);
-  assert.is(await withinTime<number>(after, 50, (answer) => queueMicrotask(() => answer(2))), 2);
+  assert.is(
+    await withinTime<number>(after, 50, (callback) => queueMicrotask(() => callback(2))),
+    2,
+  );
   assert.equal(delays(), []);
 });
 
@@ -60,10 +63,10 @@ for (const end of [
     const abort = new AbortController();
     let unsubscribed = 0;
     let notify = (_value: number) => {};
-    const subscribe = (answer: (value: number) => void) => {
-      notify = answer;
+    const subscribe = (callback: (value: number) => void) => {
+      notify = callback;
       if (end === 'an immediate answer') {
-        answer(1);
+        callback(1);
       }
       return () => unsubscribed++;
     };

@@ -71,7 +71,7 @@ export const systemAfter: After = (delayMs, callback) => {
 export function withinTime<T>(
   after: After,
   timeoutMs: number,
-  work: Promise<T> | ((answer: (value: T) => void) => unknown),
+  work: Promise<T> | ((callback: (value: T) => void) => unknown),
   signal?: AbortSignal,
 ): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
@@ -88,7 +88,7 @@ export function withinTime<T>(
         unsubscribe();
       }
     };
-    const answer = (value: T | undefined) => {
+    const finish = (value: T | undefined) => {
       cleanUp();
       resolve(value);
     };
@@ -96,15 +96,15 @@ export function withinTime<T>(
       cleanUp();
       reject(error);
     };
-    const giveUp = () => answer(undefined);
+    const giveUp = () => finish(undefined);
     const stopTimer = after(timeoutMs, giveUp);
     signal?.addEventListener('abort', giveUp);
     try {
-      unsubscribe = typeof work === 'function' ? work(answer) : work.then(answer, fail);
+      unsubscribe = typeof work === 'function' ? work(finish) : work.then(finish, fail);
     } catch (error) {
       fail(error);
     }
-    // The work may have answered before it returned its function.
+    // The work may have called back before it returned its function.
     if (isOver && typeof unsubscribe === 'function') {
       unsubscribe();
     }

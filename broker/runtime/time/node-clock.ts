@@ -57,19 +57,19 @@ export interface ClockSurroundings {
  * Messages expire and come due by dates, and neither can be undone. A node takes its first time
  * from its machine, so one machine that starts an hour ahead could expire an hour of messages.
  *
- * The simple answer is to refuse a node whose clock differs from the running nodes. It fails after
- * an outage, because the wrong node may be the first to start, and would then keep the right ones
- * out. Waiting for a majority fails too: a cluster can serve with one node of three, or with two
- * nodes that disagree.
+ * The simple solution is to refuse a node whose clock differs from the running nodes. It fails
+ * after an outage, because the wrong node may be the first to start, and would then keep the right
+ * ones out. Waiting for a majority fails too: a cluster can serve with one node of three, or with
+ * two nodes that disagree.
  *
  * So no node is refused, and none waits. A node knows instead how uncertain its time is:
  *
  * - Its time is confirmed once most nodes have it, and until most contradict it. Then `now` and
  *   `earliest` are equal.
- * - Before that, the true time lies between the earliest and the latest clock that the node hears,
+ * - Before that, the true time lies between the earliest and the latest clock that the node sees,
  *   because only one of them is wrong. `now` is the latest, and dates everything. `earliest`
  *   decides whether a date has passed. A date can then be too late, and can pass too late, but
- *   never too early. While the node has heard nobody, no date has passed.
+ *   never too early. While the node has seen nobody, no date has passed.
  * - An unconfirmed node takes the time of the majority, or of a confirmed peer. From then on it is
  *   as good as any other node: it may lead, and its machine's clock is only a warning.
  * - Two confirmed times can differ, for example after a machine was frozen with its clocks. Without
@@ -78,7 +78,7 @@ export interface ClockSurroundings {
  *   takes the other's time, or the node that noticed first would lose.
  *
  * Between these decisions the time advances with the monotonic clock. `follow` moves it to the
- * machine's clock, but after a jump only if the other machines agree. Leases and retry pauses are
+ * machine's clock, but after a jump only if the other machines agree. Leases and retry delays are
  * durations, and must not wait for any of this. A leader measures them by `now`, and shifts them
  * whenever `setBy` changes.
  */

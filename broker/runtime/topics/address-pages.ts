@@ -1,21 +1,24 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { withoutMark } from '../../core/routing/filter.ts';
 import { lastOffsets } from '../messages/find-offsets.ts';
-import type { Answers, QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { type QuerySource, readAtOnce, readEntries, topicIn } from '../queries/query-source.ts';
 import type { Sighting } from './address-queries.ts';
 
 /** The most messages of one slice, and their usual size at most. */
 const slice = { rows: 2_000, bytes: 4 * 1024 * 1024 };
-/** The payload bytes of one answer. Each message gets an equal part. */
+/** The payload bytes of one result. Each message gets an equal part. */
 const valueBytesMax = 1024 * 1024;
 
-/** The answers of a partition's leader for the address tree. The leader keeps no state for them. */
-export const addressAnswers = {
+/**
+ * The query handlers of a partition's leader for the address tree. The leader keeps no state for
+ * them.
+ */
+export const addressQueryHandlers = {
   topicSpans(
     { log: { fold } }: QuerySource,
     { ids }: QueryOf<'topicSpans'>,
-  ): Answers['topicSpans'] {
+  ): QueryResults['topicSpans'] {
     return ids.flatMap((id) => {
       const { trimmed = 0, nextMatchFrom: end = 0 } = fold.topics.get(id) ?? {};
       return end > 0 ? [{ id, trimmed, end, retained: fold.retained.count(id) }] : [];
@@ -25,7 +28,7 @@ export const addressAnswers = {
   async addressSlice(
     source: QuerySource,
     query: QueryOf<'addressSlice'>,
-  ): Promise<Answers['addressSlice']> {
+  ): Promise<QueryResults['addressSlice']> {
     const { kept, keptBytes } = topicIn(source, query.topic);
     const count = Math.min(slice.rows, Math.ceil((slice.bytes * (kept + 1)) / (keptBytes + 1)));
     const offsets = await lastOffsets(source, query.topic, query, count);
@@ -48,7 +51,7 @@ export const addressAnswers = {
   oldRetained(
     source: QuerySource,
     { topic, from }: QueryOf<'oldRetained'>,
-  ): Answers['oldRetained'] {
+  ): QueryResults['oldRetained'] {
     const { trimmed } = topicIn(source, topic);
     const sightings: Sighting[] = [];
     let examined = 0;
@@ -66,7 +69,7 @@ export const addressAnswers = {
   async addressValues(
     source: QuerySource,
     { offsets }: QueryOf<'addressValues'>,
-  ): Promise<Answers['addressValues']> {
+  ): Promise<QueryResults['addressValues']> {
     const ascending = offsets.toSorted((a, b) => a - b);
     const rows = await source.storage.readOffsets(source.partition, ascending, readAtOnce);
     const { retained, topics } = source.log.fold;

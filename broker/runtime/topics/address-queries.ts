@@ -38,7 +38,7 @@ interface ValueRow extends Readonly<Record<'offset' | 'topic' | 'publishedAt' | 
   readonly isRetained: boolean;
 }
 
-export interface AddressAnswers {
+export interface AddressQueryResults {
   readonly topicSpans: readonly TopicSpan[];
   /** The messages, newest first. Those before `below` are left to read. */
   readonly addressSlice: { readonly sightings: readonly Sighting[]; readonly below: number };

@@ -2,7 +2,7 @@ import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
-import type { Answers, QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
 const pageLimit = { rows: 2_000, bytes: 1024 * 1024 };
@@ -14,7 +14,7 @@ const pageLimit = { rows: 2_000, bytes: 1024 * 1024 };
 export async function readLive(
   source: QuerySource,
   query: QueryOf<'live'>,
-): Promise<Answers['live']> {
+): Promise<QueryResults['live']> {
   const { leaderEpoch } = source.log;
   let from = startOf(source.log, query);
   /**
@@ -76,7 +76,7 @@ async function readPage(
   source: QuerySource,
   topics: readonly TopicStream[],
   from: number,
-): Promise<Answers['live']> {
+): Promise<QueryResults['live']> {
   const end = source.log.highWatermark;
   const cached = cachedRows(source, from, end);
   const read =

@@ -6,7 +6,7 @@ import { addressTest } from '../../core/routing/address-test.ts';
 import { lastOffsets } from '../messages/find-offsets.ts';
 import { lastCandidates } from '../messages/history-offsets.ts';
 import { pacedSearch, type RowSearch } from '../queries/paced-search.ts';
-import type { Answers, QueryOf, TopicSelection } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults, TopicSelection } from '../queries/partition-query.ts';
 import {
   buildPage,
   isFull,
@@ -24,7 +24,7 @@ import { skipOlder } from './skip-older.ts';
 export async function readTopicPage(
   source: QuerySource,
   query: QueryOf<'topicPage'>,
-): Promise<Answers['topicPage']> {
+): Promise<QueryResults['topicPage']> {
   const { topic, until } = query;
   const isWanted = wantedBy(query, source);
   const { timeOrder } = topicIn(source, topic);

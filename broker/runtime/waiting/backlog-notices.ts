@@ -8,9 +8,9 @@ import {
   type Notice,
   repeatMs,
   unknownBacklog,
-  type WatchAnswer,
   type WatchedGroup,
   type WatchRequest,
+  type WatchResponse,
 } from './watch-calls.ts';
 
 /** How long the nodes whose turn it is can take a backlog before the others hear of it. */
@@ -33,10 +33,10 @@ interface Watcher {
   readonly node: string;
   /** The unsent notices, at most one for each subscription and partition. */
   notices: Map<string, Notice>;
-  /** Whether the open or next call is answered at once. */
+  /** Whether the open or next call gets a response at once. */
   hasNews: boolean;
   serial: number;
-  answeredAt: number;
+  respondedAt: number;
   /** Ends the open call. */
   wake: (() => void) | undefined;
 }
@@ -83,8 +83,8 @@ export class BacklogNotices implements Watchers {
     return [...watchers].flatMap((watcher) => this.#workersAt(watcher, group));
   }
 
-  /** Answers a watch call when there is news, or when its caller withdraws it. */
-  async answer(from: string, request: WatchRequest, signal: AbortSignal): Promise<WatchAnswer> {
+  /** Responds to a watch call when there is news, or when its caller withdraws it. */
+  async handle(from: string, request: WatchRequest, signal: AbortSignal): Promise<WatchResponse> {
     const watcher = this.#watcherOf(from, request);
     watcher.serial = request.serial;
     for (const watched of request.groups) {
@@ -110,7 +110,7 @@ export class BacklogNotices implements Watchers {
     watcher.notices = new Map();
     watcher.hasNews = false;
     watcher.wake = undefined;
-    watcher.answeredAt = this.#node.steadyNow;
+    watcher.respondedAt = this.#node.steadyNow;
     return { led: [...this.#led.keys()], notices };
   }
 
@@ -138,7 +138,7 @@ export class BacklogNotices implements Watchers {
 
   tick(now: number): void {
     for (const watcher of this.#watchers.values()) {
-      if (watcher.wake === undefined && now - watcher.answeredAt > absentMs) {
+      if (watcher.wake === undefined && now - watcher.respondedAt > absentMs) {
         this.#forget(watcher);
       }
     }
@@ -183,7 +183,7 @@ export class BacklogNotices implements Watchers {
     this.#repeatIfDue(this.#node.steadyNow);
 
     const notices = new Map<string, Notice>();
-    const watcher = { node, notices, hasNews: true, serial: 0, answeredAt: 0, wake: undefined };
+    const watcher = { node, notices, hasNews: true, serial: 0, respondedAt: 0, wake: undefined };
     this.#watchers.set(node, watcher);
     return watcher;
   }
@@ -241,7 +241,7 @@ export class BacklogNotices implements Watchers {
       }
     }
     for (const watcher of this.#watchers.values()) {
-      answerSoon(watcher);
+      respondSoon(watcher);
     }
   }
 
@@ -299,11 +299,11 @@ export class BacklogNotices implements Watchers {
     const others = [...watchers.keys()].filter((other) => other !== watcher);
     const rivals = sumOf(others, (other) => this.#workersAt(other, group).length);
     watcher.notices.set(`${group} ${partition}`, { group, partition, backlog, rivals });
-    answerSoon(watcher);
+    respondSoon(watcher);
   }
 }
 
-function answerSoon(watcher: Watcher): void {
+function respondSoon(watcher: Watcher): void {
   watcher.hasNews = true;
   watcher.wake?.();
 }

@@ -5,18 +5,18 @@
 // due messages without a lease. A backlog may be undeliverable, so pauses, rates and order remain
 // the partition's decisions. To learn of backlogs, a node keeps one call open at each leading node,
 // itself included, for all its subscriptions (`watch-link.ts`). That call also names the waiting
-// workers, for `why` and the lists. The leader answers with a *notice* when a backlog begins, first
-// to the node whose worker is next (`backlog-notices.ts`). The node believes the notice until the
-// answer to a receive reports an empty partition. No message is stranded: a leader repeats all
-// notices after a failed call, in a new term and every ten seconds, and a partition that no call
-// covers is always asked. A receive that has no time for a notice asks each leading node once.
+// workers, for `why` and the lists. The leader responds with a *notice* when a backlog begins,
+// first to the node whose worker is next (`backlog-notices.ts`). The node believes the notice until
+// the response to a receive reports an empty partition. No message is stranded: a leader repeats
+// all notices after a failed call, in a new term and every ten seconds, and a partition that no
+// call covers is always asked. A receive that has no time for a notice asks each leading node once.
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import { noticesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Leaders } from '../membership/leaders.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { After } from '../time/clock.ts';
 import { WaitingLine } from './waiting-line.ts';
-import type { Notice, WatchAnswer, WatchedGroup } from './watch-calls.ts';
+import type { Notice, WatchedGroup, WatchResponse } from './watch-calls.ts';
 import { WatchLink } from './watch-link.ts';
 
 /** The interval at which leaders hear of changes among the waiting workers. */
@@ -76,7 +76,7 @@ export class BacklogWatch {
    */
   survey(group: number): (partition: number) => Promise<boolean> {
     const { name, membership } = this.#node;
-    const answers = new Map<string, Promise<unknown>>();
+    const responses = new Map<string, Promise<unknown>>();
 
     return async (partition) => {
       const leader = this.#notifierOf(partition);
@@ -84,10 +84,10 @@ export class BacklogWatch {
         return false;
       }
 
-      if (!answers.has(leader)) {
-        answers.set(leader, membership.calls.ask(leader, { type: 'emptyPartitions', group }));
+      if (!responses.has(leader)) {
+        responses.set(leader, membership.calls.ask(leader, { type: 'emptyPartitions', group }));
       }
-      const empty = await answers.get(leader)!.catch(() => []);
+      const empty = await responses.get(leader)!.catch(() => []);
       return (empty as number[]).includes(partition);
     };
   }
@@ -197,7 +197,7 @@ export class BacklogWatch {
       after,
       nextSerial: () => ++this.#serial,
       ask: (request, signal) =>
-        membership.calls.ask(leader, { type: 'watch', request }, signal) as Promise<WatchAnswer>,
+        membership.calls.ask(leader, { type: 'watch', request }, signal) as Promise<WatchResponse>,
       groups: () => this.#lines.keys(),
       describe: (group) => this.#describe(group),
       isAwaited: (group) => this.#lines.get(group)?.hasReceives === true,

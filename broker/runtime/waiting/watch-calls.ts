@@ -20,11 +20,11 @@ export interface WatchedGroup {
 /** A node's long poll for the notices of all partitions that another node leads. */
 export interface WatchRequest {
   readonly serial: number;
-  /** The serial of the last answered call. With 0, the watch starts anew. */
+  /** The serial of the last call that got a response. With 0, the watch starts anew. */
   readonly follows: number;
   /** The subscriptions that have changed since that call. */
   readonly groups: readonly WatchedGroup[];
-  /** The subscriptions whose notices in that call's answer found no waiting receive. */
+  /** The subscriptions whose notices in that call's response found no waiting receive. */
   readonly declined: readonly number[];
 }
 
@@ -37,7 +37,7 @@ export interface Notice {
   readonly rivals: number;
 }
 
-export interface WatchAnswer {
+export interface WatchResponse {
   /** The partitions for which the node sends notices. */
   readonly led: readonly number[];
   readonly notices: readonly Notice[];

@@ -2,9 +2,9 @@ import { type After, pause, withinTime } from '../time/clock.ts';
 import {
   type Notice,
   repeatMs,
-  type WatchAnswer,
   type WatchedGroup,
   type WatchRequest,
+  type WatchResponse,
 } from './watch-calls.ts';
 
 const timeoutMs = 2 * repeatMs;
@@ -14,12 +14,12 @@ const retryMs = 500;
 export interface LinkOwner {
   readonly after: After;
   nextSerial(): number;
-  ask(request: WatchRequest, signal: AbortSignal): Promise<WatchAnswer>;
+  ask(request: WatchRequest, signal: AbortSignal): Promise<WatchResponse>;
   groups(): Iterable<number>;
   describe(group: number): WatchedGroup;
   /** Whether a receive waits for the subscription at this node. */
   isAwaited(group: number): boolean;
-  /** Called after each answer, and when the watch could not be started. */
+  /** Called after each response, and when the watch could not be started. */
   heard(notices: readonly Notice[]): void;
 }
 
@@ -48,7 +48,7 @@ export class WatchLink {
     this.#changed.add(group);
   }
 
-  /** Makes the node answer the open call, so that the next one carries the changes. */
+  /** Makes the node respond to the open call, so that the next one carries the changes. */
   flush(): void {
     if (this.#changed.size > 0) {
       this.#withdrawal.abort();
@@ -67,13 +67,13 @@ export class WatchLink {
 
     while (!closed.aborted) {
       const serial = owner.nextSerial();
-      const answer = await this.#ask(serial, follows);
-      if (answer !== undefined) {
+      const response = await this.#ask(serial, follows);
+      if (response !== undefined) {
         follows = serial;
-        this.#led = answer.led;
-        const noticed = answer.notices.map(({ group }) => group);
+        this.#led = response.led;
+        const noticed = response.notices.map(({ group }) => group);
         this.#declined = noticed.filter((group) => !owner.isAwaited(group));
-        owner.heard(answer.notices);
+        owner.heard(response.notices);
       } else if (follows !== 0) {
         follows = 0; // Notices may be lost, and a new watch gets them all.
       } else {
@@ -85,7 +85,7 @@ export class WatchLink {
   }
 
   /** Makes one call. Resolves with undefined after an error or a timeout. */
-  #ask(serial: number, follows: number): Promise<WatchAnswer | undefined> {
+  #ask(serial: number, follows: number): Promise<WatchResponse | undefined> {
     const owner = this.#owner;
     const ids = follows === 0 ? owner.groups() : this.#changed;
     const groups = Array.from(ids, (group) => owner.describe(group));

@@ -3,10 +3,10 @@
 import { isMainThread } from 'node:worker_threads';
 import { machineClock } from '../../runtime/time/clock.ts';
 
-/** A request of the test. The node answers each with its `Memory`. */
+/** A request of the test. The node responds to each with its `Memory`. */
 export interface Step {
   readonly byMs: number;
-  /** Whether the garbage is collected before the answer. */
+  /** Whether the garbage is collected before the response. */
   readonly collects?: boolean;
 }
 

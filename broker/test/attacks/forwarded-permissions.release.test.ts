@@ -16,13 +16,13 @@ function asking(address: string, token: string | null): Ask {
   return async (method, path, { json } = {}) => {
     const sent = json === undefined ? {} : { body: JSON.stringify(json) };
     const type = json === undefined ? {} : { 'content-type': 'application/json' };
-    const answer = await fetch(`${address}${path}`, {
+    const response = await fetch(`${address}${path}`, {
       method,
       headers: { ...authorization, ...type },
       ...sent,
     });
-    const text = await answer.text();
-    return { status: answer.status, body: text.startsWith('{') ? JSON.parse(text) : undefined };
+    const text = await response.text();
+    return { status: response.status, body: text.startsWith('{') ? JSON.parse(text) : undefined };
   };
 }
 

@@ -74,7 +74,7 @@ test('a failed log-in has the same status, headers and text for known and unknow
       await logIn(edge, user);
     }
     await admin('PATCH', '/v1/users/bob', { json: { disabled: true } });
-    const answerTo = async (username: string) => {
+    const responseTo = async (username: string) => {
       const json = { username, password: 'guessed wrong' };
       const { status, headers, text } = await edge.call('POST', '/v1/sessions', {
         json,
@@ -82,14 +82,14 @@ test('a failed log-in has the same status, headers and text for known and unknow
       });
       return JSON.stringify([status, { ...headers, date: '' }, text]);
     };
-    const unknown = await answerTo('nobody');
+    const unknown = await responseTo('nobody');
     assert.match(unknown, /invalid_credentials/);
     await noneAccepted(
       'names that a log-in gives away',
       ['ann', 'bob', 'admin'].flatMap((name) =>
         Array.from({ length: 5 }, () => ({
           name,
-          isAccepted: async () => (await answerTo(name)) !== unknown,
+          isAccepted: async () => (await responseTo(name)) !== unknown,
         })),
       ),
     );

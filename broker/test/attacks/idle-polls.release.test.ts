@@ -19,13 +19,13 @@ const test = testUnless(
 /** The memory that a node may use for each waiting consumer. */
 const bytesEach = 48 * 1024;
 
-/** A consumer that long-polls repeatedly. Its last answer is empty when the node stops. */
+/** A consumer that long-polls repeatedly. Its last response is empty when the node stops. */
 class IdlePoll {
-  lastAnswer = '';
+  lastResponse = '';
   #socket!: Socket;
   readonly #request: string;
   readonly #port: number;
-  #isAnswered = false;
+  #hasResponse = false;
 
   constructor({ address, token }: NodeProcess) {
     const body = JSON.stringify({ waitMs: limits.waitMsMax });
@@ -41,20 +41,20 @@ class IdlePoll {
   }
 
   #begin(): void {
-    this.#isAnswered = false;
+    this.#hasResponse = false;
     this.#socket = connect({ host: '127.0.0.1', port: this.#port }).setEncoding('latin1');
     this.#socket.write(this.#request);
     this.#socket.on('data', (text: unknown) => {
-      this.lastAnswer = text as string;
-      this.#isAnswered = true;
-      if (!/^connection: close/im.test(this.lastAnswer)) {
+      this.lastResponse = text as string;
+      this.#hasResponse = true;
+      if (!/^connection: close/im.test(this.lastResponse)) {
         this.#socket.write(this.#request);
       }
     });
     // Some systems refuse so many connections at once, so a refused consumer retries.
     this.#socket.on('error', () => {});
     this.#socket.on('close', () => {
-      if (!this.#isAnswered) {
+      if (!this.#hasResponse) {
         this.#begin();
       }
     });
@@ -77,8 +77,8 @@ async function call(
 }
 
 async function waiting(node: NodeProcess): Promise<number> {
-  const answer = await call(node, node.token, queuePaths.consumers('orders'));
-  const { consumers } = (await answer.json()) as { consumers: { waiting: number }[] };
+  const response = await call(node, node.token, queuePaths.consumers('orders'));
+  const { consumers } = (await response.json()) as { consumers: { waiting: number }[] };
   return consumers.reduce((sum, consumer) => sum + consumer.waiting, 0);
 }
 
@@ -132,8 +132,8 @@ test(`${count} receivers that wait keep nobody else from working, one more is re
     const began = performance.now();
     assert.equal(await node.kill('SIGTERM'), { code: 0, signal: null });
     console.log(`the node stopped within ${(performance.now() - began).toFixed()} ms`);
-    const isToldEmpty = ({ lastAnswer }: IdlePoll) =>
-      /^HTTP\/1.1 200 .*\{"messages":\[\]\}$/s.test(lastAnswer);
+    const isToldEmpty = ({ lastResponse }: IdlePoll) =>
+      /^HTTP\/1.1 200 .*\{"messages":\[\]\}$/s.test(lastResponse);
     await waitUntil('all have heard that there is nothing', () => polls.every(isToldEmpty));
   }));
 

@@ -18,7 +18,7 @@ test('the log has a line for each thing that happened, none that somebody wrote 
           ...headers,
         },
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-      }).then((answer) => answer.text());
+      }).then((response) => response.text());
     for (const end of lineEnds) {
       const text = `x${end}${forged}${end}`;
       const escaped = encodeURIComponent(text);

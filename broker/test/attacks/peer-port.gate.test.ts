@@ -35,15 +35,15 @@ function certificates(directory: string, nodes: readonly string[]): (node: strin
   };
 }
 
-test('a peer outside the cluster can neither depose a leader nor get an answer', () =>
+test('a peer outside the cluster can neither depose a leader nor get a response', () =>
   withTemporaryDirectory((ours) =>
     withTemporaryDirectory(async (theirs) => {
       const tlsOf = certificates(ours, ['a', 'b', 'c']);
       const foreign = certificates(theirs, ['a'])('a');
       const b = await startPeer('b', { tls: tlsOf('b') });
       b.network.know(new Map([['a', claimed.address]]));
-      let answered = 0;
-      b.answer = async () => ++answered;
+      let handled = 0;
+      b.handleCall = async () => ++handled;
       const alter =
         (key: string, value: string) => (said: { set(key: string, value: string): void }) =>
           said.set(`chasqui-${key}`, value);
@@ -85,7 +85,7 @@ test('a peer outside the cluster can neither depose a leader nor get an answer',
             },
           })),
         );
-        assert.is(answered, 0);
+        assert.is(handled, 0);
         await withRawPeer({ node: 'b', address: b.network.address }, good, async (peer) => {
           assert.ok(await isHeard(peer), 'the node itself is heard');
           await waitUntil('so is its epoch', () => b.heard.includes('a 1 fenced'));
@@ -253,7 +253,7 @@ test('floods and malformed frames do not disturb other peers', () =>
           name,
           isAccepted: async () => {
             await attack();
-            b.answer = async () => 7;
+            b.handleCall = async () => 7;
             return (await a.network.call('b', { type: 'catalogEnd' })) !== 7;
           },
         })),

@@ -48,10 +48,10 @@ interface Row {
   readonly query?: (things: Things) => string;
   readonly json?: (things: Things) => unknown;
   /** The error code that a permitted caller gets. A list allows another code in a cluster. */
-  readonly answer?: string | readonly string[];
+  readonly errorCode?: string | readonly string[];
   /** The error code for a refused caller, if it reveals less than `forbidden`. */
   readonly refusal?: string;
-  /** The answer is an endless stream. */
+  /** The response is an endless stream. */
   readonly isEndless?: true;
   /** A permitted call would end the sessions of all callers. */
   readonly logsAllOut?: true;
@@ -79,7 +79,7 @@ const groupRows = (noun: 'Queue' | 'Subscription'): Record<string, Row> => ({
   [`get${noun}Definition`]: { needs: 'see' },
   [`update${noun}`]: { needs: 'admin', json: () => ({ leaseMs: 2_000 }) },
   [`preview${noun}Update`]: { needs: 'admin' },
-  [`takeBack${noun}Message`]: { needs: 'admin', json: () => ({}), answer: 'not_leased' },
+  [`takeBack${noun}Message`]: { needs: 'admin', json: () => ({}), errorCode: 'not_leased' },
   [`delete${noun}Message`]: { needs: 'admin' },
   [`list${noun}Matches`]: { needs: 'consume' },
   [`get${noun}Postponement`]: { needs: 'consume' },
@@ -119,8 +119,8 @@ const scheduleOf = ({ queue }: Pick<Things, 'queue'>) => ({
 /** The rights to a schedule are those to its queue. */
 const scheduleRows: Record<string, Row> = {
   listSchedules: { needs: 'an account' },
-  scheduleTimes: { needs: 'an account', answer: 'invalid_options' },
-  createSchedule: { ...withBoth(has('publish')), json: scheduleOf, answer: 'schedule_exists' },
+  scheduleTimes: { needs: 'an account', errorCode: 'invalid_options' },
+  createSchedule: { ...withBoth(has('publish')), json: scheduleOf, errorCode: 'schedule_exists' },
   getSchedule: {
     needs: 'its rule',
     rule: (caller, isPrivate) =>
@@ -143,18 +143,18 @@ const table: Readonly<Record<string, Row>> = {
   register: {
     needs: 'nothing',
     json: () => ({ ...credentials, username: 'admin' }),
-    answer: 'user_exists',
+    errorCode: 'user_exists',
   },
   importUser: {
     needs: 'to be an admin',
     json: () => ({ username: 'admin', passwordHash: `$6$${'A'.repeat(16)}$${'A'.repeat(86)}==` }),
-    answer: 'user_exists',
+    errorCode: 'user_exists',
   },
-  logIn: { needs: 'nothing', json: () => credentials, answer: 'invalid_credentials' },
+  logIn: { needs: 'nothing', json: () => credentials, errorCode: 'invalid_credentials' },
   refresh: {
     needs: 'nothing',
     json: () => ({ refreshToken: 'x' }),
-    answer: 'invalid_refresh_token',
+    errorCode: 'invalid_refresh_token',
   },
   me: { needs: 'an account' },
   brokerCauses: { needs: 'an account' },
@@ -164,59 +164,63 @@ const table: Readonly<Record<string, Row>> = {
   changePassword: {
     needs: 'a session',
     json: () => ({ currentPassword: 'guessed wrong', newPassword: 'guessed wrong' }),
-    answer: 'invalid_credentials',
+    errorCode: 'invalid_credentials',
   },
   myRights: { needs: 'an account' },
   listUsers: { needs: 'to be an admin' },
-  getUser: { needs: 'to be an admin', answer: 'user_not_found' },
+  getUser: { needs: 'to be an admin', errorCode: 'user_not_found' },
   updateUser: {
     needs: 'to be an admin',
     json: () => ({ disabled: true }),
-    answer: 'user_not_found',
+    errorCode: 'user_not_found',
   },
-  deleteUser: { needs: 'to be an admin', answer: 'user_not_found' },
-  freeUserName: { needs: 'to be an admin', answer: 'user_not_found' },
-  handOver: { needs: 'to be an admin', json: () => ({ to: 'admin' }), answer: 'user_not_found' },
+  deleteUser: { needs: 'to be an admin', errorCode: 'user_not_found' },
+  freeUserName: { needs: 'to be an admin', errorCode: 'user_not_found' },
+  handOver: { needs: 'to be an admin', json: () => ({ to: 'admin' }), errorCode: 'user_not_found' },
   explainAccess: {
     needs: 'to be an admin',
     query: () => '?username=nobody&action=send&name=x',
-    answer: 'user_not_found',
+    errorCode: 'user_not_found',
   },
   listGrants: { needs: 'to be an admin' },
-  grant: { needs: 'to be an admin', json: () => ({ rights: ['admin'] }), answer: 'user_not_found' },
+  grant: {
+    needs: 'to be an admin',
+    json: () => ({ rights: ['admin'] }),
+    errorCode: 'user_not_found',
+  },
   revoke: { needs: 'to be an admin' },
   clusterEvents: { needs: 'to be an admin' },
   partitionContents: { needs: 'an account' },
   clusterSettings: { needs: 'an account' },
   history: { needs: 'an account' },
   updateClusterSettings: { needs: 'to be an admin', json: () => ({ closed: false, copies: 1 }) },
-  drainNode: { needs: 'to be an admin', answer: noSuchNode },
-  undrainNode: { needs: 'to be an admin', answer: noSuchNode },
-  moveLeader: { needs: 'to be an admin', json: () => ({ node: 'nowhere' }), answer: noSuchNode },
+  drainNode: { needs: 'to be an admin', errorCode: noSuchNode },
+  undrainNode: { needs: 'to be an admin', errorCode: noSuchNode },
+  moveLeader: { needs: 'to be an admin', json: () => ({ node: 'nowhere' }), errorCode: noSuchNode },
   replaceSigningKey: { needs: 'to be an admin', logsAllOut: true },
   listClients: { needs: 'a session' },
-  getClient: { needs: 'to be an admin', answer: 'client_not_found' },
-  disconnectClient: { needs: 'to be an admin', answer: 'client_not_found' },
-  deleteClient: { needs: 'to be an admin', answer: 'client_not_found' },
-  listUserTokens: { needs: 'to be an admin', answer: 'user_not_found' },
+  getClient: { needs: 'to be an admin', errorCode: 'client_not_found' },
+  disconnectClient: { needs: 'to be an admin', errorCode: 'client_not_found' },
+  deleteClient: { needs: 'to be an admin', errorCode: 'client_not_found' },
+  listUserTokens: { needs: 'to be an admin', errorCode: 'user_not_found' },
   listServiceTokens: { needs: 'a session' },
   createServiceToken: {
     needs: 'a session',
     json: () => ({ name: 'mine', pattern: '*', rights: ['admin'] }),
   },
-  deleteServiceToken: { needs: 'a session', answer: 'token_not_found' },
+  deleteServiceToken: { needs: 'a session', errorCode: 'token_not_found' },
   listQueues: { needs: 'an account' },
   listTopics: { needs: 'an account' },
   listSubscriptions: { needs: 'an account' },
   createQueue: {
     needs: 'to create',
     json: ({ queue }) => ({ name: queue }),
-    answer: 'queue_exists',
+    errorCode: 'queue_exists',
   },
   createTopic: {
     needs: 'to create',
     json: ({ topic }) => ({ name: topic }),
-    answer: 'topic_exists',
+    errorCode: 'topic_exists',
   },
   sendMessages: { needs: 'publish', json: ({ queue }) => ({ messages: [{ queue, payload: 1 }] }) },
   sendToQueue: { needs: 'publish', json: () => messages },
@@ -238,23 +242,23 @@ const table: Readonly<Record<string, Row>> = {
     rule: (caller, isPrivate) =>
       has('admin')(caller, isPrivate) || has('publish')(caller, isPrivate),
     json: () => ({ dedupId: 'a' }),
-    answer: 'invalid_options',
+    errorCode: 'invalid_options',
   },
   countPrefix: {
     ...withBoth(mayManageAnd('consume')),
     query: () => '?prefix=a',
-    answer: 'invalid_options',
+    errorCode: 'invalid_options',
   },
   cancelPrefix: {
     ...withBoth(mayManageAnd('consume')),
     json: () => ({ prefix: 'a' }),
-    answer: 'invalid_options',
+    errorCode: 'invalid_options',
   },
   sendCopies: {
     needs: 'its rule',
     rule: has('consume'),
     json: ({ queue, queued }) => ({ to: `${queue}-missing`, ids: [queued] }),
-    answer: 'queue_not_found',
+    errorCode: 'queue_not_found',
   },
   correctQueueMessage: { ...withBoth(mayManageAnd('publish')), json: () => messages },
   endPoll: { needs: 'an account' },
@@ -286,7 +290,7 @@ const table: Readonly<Record<string, Row>> = {
   ...groupRows('Queue'),
   ...groupRows('Subscription'),
   // Comes last, because a subscription needs the topic.
-  deleteTopic: { needs: 'admin', answer: 'topic_in_use' },
+  deleteTopic: { needs: 'admin', errorCode: 'topic_in_use' },
   logOut: { needs: 'a session' },
 };
 
@@ -300,8 +304,12 @@ export interface Caller {
   readonly isToken?: boolean;
 }
 
-export type Ask = (method: string, path: string, options?: { json?: unknown }) => Promise<Answer>;
-interface Answer {
+export type Ask = (
+  method: string,
+  path: string,
+  options?: { json?: unknown },
+) => Promise<RestResponse>;
+interface RestResponse {
   readonly status: number;
   // biome-ignore lint/suspicious/noExplicitAny: of every operation
   readonly body: any;
@@ -369,7 +377,7 @@ export function permissionCases(document: object): PermissionCase[] {
           code !== undefined && ['unauthenticated', 'forbidden', row.refusal].includes(code);
         return {
           refused,
-          isGood: status < 300 || [row.answer].flat().includes(code),
+          isGood: status < 300 || [row.errorCode].flat().includes(code),
           code: `${status} ${code}`,
         };
       },
@@ -444,7 +452,11 @@ export async function makeThings(owner: Ask, name: string, isPrivate: boolean): 
   const queue = `thing-${name}`;
   const topic = `thing-${name}`;
   const subscription = `thing-${name}`;
-  const made = async (method: string, path: string, json: unknown): Promise<Answer['body']> => {
+  const made = async (
+    method: string,
+    path: string,
+    json: unknown,
+  ): Promise<RestResponse['body']> => {
     const { status, body } = await owner(method, path, { json });
     if (status !== 201) {
       throw new Error(`${method} ${path}: ${JSON.stringify(body)}`);

@@ -1,6 +1,8 @@
 import { connect } from 'node:net';
 
-/** Sends raw bytes to a node. Returns its answer once it closes the connection or stops sending. */
+/**
+ * Sends raw bytes to a node. Returns its response once it closes the connection or stops sending.
+ */
 export function rawExchange(
   address: string,
   bytes: string | Buffer,

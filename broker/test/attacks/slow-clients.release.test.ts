@@ -44,7 +44,7 @@ const requestHead = ({ token }: NodeProcess): string[] => [
   'Content-Type: application/json',
 ];
 
-/** Sends chunks until the node refuses more. Returns the status of the answer. */
+/** Sends chunks until the node refuses more. Returns the status of the response. */
 function pour(node: NodeProcess, chunk: string): Promise<number> {
   const head = [...requestHead(node), 'Transfer-Encoding: chunked', '', ''].join('\r\n');
   const { hostname, port } = new URL(node.address);

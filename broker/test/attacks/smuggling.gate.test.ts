@@ -90,7 +90,7 @@ test('a request that is hidden in the body of another is never carried out', () 
     assert.not(await lives(), 'the same request works when it stands alone');
   }));
 
-test('nothing of a request becomes a header of its answer', () =>
+test('nothing of a request becomes a header of its response', () =>
   withNode({}, async ({ address }) => {
     const values = [
       'a\r\n\tSet-Cookie: x=1',

@@ -53,7 +53,7 @@ class Scene {
   }
 
   /**
-   * Opens connections that write `first`, and read at most the first few kilobytes of the answer.
+   * Opens connections that write `first`, and read at most the first few kilobytes of the response.
    */
   open(count: number, scheme: string, first: string | Buffer): Socket[] {
     const port = Number(new URL(this.addressOf(scheme)).port);
@@ -74,7 +74,7 @@ class Scene {
     const key = 'sec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r\nsec-websocket-version: 13\r\n';
     const upgrade = `connection: upgrade\r\nupgrade: websocket\r\nsec-websocket-protocol: ${protocol}\r\n${key}`;
     const sockets = this.open(count, scheme, this.request(`GET ${path}`, upgrade));
-    await answered(sockets);
+    await untilResponded(sockets);
     return sockets;
   }
 
@@ -122,7 +122,7 @@ class Scene {
   }
 }
 
-const answered = (sockets: readonly Socket[]) =>
+const untilResponded = (sockets: readonly Socket[]) =>
   waitUntil(
     'the node has answered',
     () => sockets.every((socket) => socket.readableLength > 0),
@@ -206,7 +206,7 @@ const loads: Record<string, (scene: Scene) => Promise<unknown>> = {
     const follow = (path: string) =>
       scene.open(4, 'http', scene.request(`GET ${path}`, 'accept: text/event-stream\r\n'));
     for (const _ of numbers(20)) {
-      await answered(follow('/v1/feed?topic=large'));
+      await untilResponded(follow('/v1/feed?topic=large'));
       follow('/v1/queues/backlog/events');
       await scene.sendLarge('topics', 4);
       await scene.sendLarge('queues', 4);
@@ -227,7 +227,7 @@ const loads: Record<string, (scene: Scene) => Promise<unknown>> = {
   },
   async 'subscribe, ping and publish over MQTT'(scene) {
     const sockets = scene.open(40, 'mqtt', scene.subscriber);
-    await answered(sockets);
+    await untilResponded(sockets);
     await scene.sendLarge('topics', 8);
     const ping = codec.generate({ cmd: 'pingreq' });
     // Each ping that arrives alone gets a write of its own.
@@ -315,9 +315,9 @@ test('clients that read 50 kB/s stay connected while others wait for memory, and
     await scene.sendLarge('queues', 10);
     const browse = scene.request('GET /v1/queues/backlog/messages');
     const [deaf, ...browsers] = scene.open(3, 'http', browse);
-    await answered([deaf!, ...browsers]);
+    await untilResponded([deaf!, ...browsers]);
     const devices = scene.open(20, 'mqtt', scene.subscriber);
-    await answered(devices);
+    await untilResponded(devices);
     const large = { payloadBase64: Buffer.alloc(4_000_000).toString('base64') };
     for (const _ of numbers(2)) {
       await scene.call('/v1/topics/large/messages', { messages: [large] });
@@ -336,7 +336,7 @@ test('clients that read 50 kB/s stay connected while others wait for memory, and
     assert.not(hasAll(deaf!));
   }));
 
-test('a client that reads its answers may pipeline any number of requests, and they keep their order', () =>
+test('a client that reads its responses may pipeline any number of requests, and they keep their order', () =>
   withScene(async (scene) => {
     const send = scene.request('POST /v1/queues/work/messages', '', '{"messages":[{"payload":1}]}');
     const last = scene.request('GET /v1/queues/work', 'connection: close\r\n');
@@ -345,9 +345,9 @@ test('a client that reads its answers may pipeline any number of requests, and t
       'http',
       anonymous('/healthz').repeat(10_000) + send.repeat(300) + last,
     );
-    const answers = await text(socket!);
-    assert.is(answers.match(/HTTP\/1.1 20[01] /g)!.length, 10_301);
-    assert.match(answers, '"ready":300');
+    const responses = await text(socket!);
+    assert.is(responses.match(/HTTP\/1.1 20[01] /g)!.length, 10_301);
+    assert.match(responses, '"ready":300');
   }));
 
 test.run();

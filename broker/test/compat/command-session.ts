@@ -4,7 +4,7 @@ type Row = Record<string, unknown>;
 
 /**
  * One command a line, as a script would run them on a new node. `$lease` and `$id` are fields of
- * the last answer that had them; text after `<<` goes to stdin.
+ * the last response that had them; text after `<<` goes to stdin.
  */
 const script = `
 register eve --password-stdin << long password
@@ -138,15 +138,15 @@ logout
 `;
 
 /** `exitCode`, and the fields of each kind of row that the command printed, with their types. */
-export interface CommandAnswer {
+export interface CommandResult {
   readonly command: string;
   readonly exitCode: number;
   readonly rows: readonly unknown[];
 }
 
-/** Runs the script and describes what each command answers. */
-export async function runSession({ run, url, directory }: CommandRig): Promise<CommandAnswer[]> {
-  const answers: CommandAnswer[] = [];
+/** Runs the script and describes the result of each command. */
+export async function runSession({ run, url, directory }: CommandRig): Promise<CommandResult[]> {
+  const results: CommandResult[] = [];
   const known: Row = { url, folder: directory };
   for (const command of script.trim().split('\n')) {
     const [typed = '', stdin = ''] = command.split(' << ');
@@ -156,9 +156,9 @@ export async function runSession({ run, url, directory }: CommandRig): Promise<C
     const ran = await run(words, { stdin: stdin.replaceAll('\\n', '\n') });
     const rows = readRows(ran.out);
     Object.assign(known, ...rows.filter((row) => typeof row === 'object'));
-    answers.push({ command, exitCode: ran.exitCode, rows: distinct(rows.map(shapeOf)) });
+    results.push({ command, exitCode: ran.exitCode, rows: distinct(rows.map(shapeOf)) });
   }
-  return answers;
+  return results;
 }
 
 /** JSON lines; anything else that is printed counts as text. */

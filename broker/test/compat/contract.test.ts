@@ -5,9 +5,9 @@ import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { runSession } from './command-session.ts';
-import { missingAnswers } from './frozen-answers.ts';
+import { missingResults } from './frozen-answers.ts';
 import { missingEntries } from './missing-entries.ts';
-import { readMqttAnswers } from './mqtt-session.ts';
+import { readMqttResponses } from './mqtt-session.ts';
 import { readContract } from './read-contract.ts';
 
 const readFrozen = (name: string): unknown =>
@@ -19,17 +19,17 @@ test('everything that a program, a script or an operator could name is still the
 
 test('commands end with the same exit codes, and their JSON has the same fields', () =>
   withCommands(async (rig) => {
-    assert.equal(missingAnswers(readFrozen('command-answers.json'), await runSession(rig)), []);
+    assert.equal(missingResults(readFrozen('command-answers.json'), await runSession(rig)), []);
   }));
 
 test('MQTT clients get the same packets, and REST shows their messages in the same way', async () => {
-  assert.equal(missingEntries(readFrozen('mqtt-answers.json'), await readMqttAnswers()), []);
+  assert.equal(missingEntries(readFrozen('mqtt-answers.json'), await readMqttResponses()), []);
 });
 
 test('at the newest feature level, MQTT differs only by its larger size limit', async () => {
   const changes = missingEntries(
     readFrozen('mqtt-answers.json'),
-    await readMqttAnswers(supportedFeatureLevel),
+    await readMqttResponses(supportedFeatureLevel),
   );
   assert.equal(
     changes.filter((change) => !change.endsWith('/maximumPacketSize: 1064960 is now 4210688')),

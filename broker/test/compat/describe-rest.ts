@@ -27,9 +27,9 @@ export interface OpenApiDocument {
 }
 
 /**
- * The fields that callers may send, and those that they can count on in an answer. Each is written
+ * The fields that callers may send, and those that they can count on in a response. Each is written
  * so that a change breaks callers only if it takes an entry away: requests list what may be left
- * out, answers what is always there.
+ * out, responses what is always there.
  */
 export function describeRest({ paths, components }: OpenApiDocument): Record<string, unknown> {
   const resolve = (schema: Schema): Schema =>

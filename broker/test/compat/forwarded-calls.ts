@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import type { Answer, Ask } from '../faults/cluster/cluster-client.ts';
+import type { Ask, RestResponse } from '../faults/cluster/cluster-client.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 
 /** Makes a REST call at one node and resolves with the body. Rejects unless the call succeeds. */
@@ -7,7 +7,7 @@ export type Call = (
   method: Ask['method'] | 'PATCH',
   path: string,
   body?: object,
-) => Promise<Answer['body']>;
+) => Promise<RestResponse['body']>;
 
 /** The questions about trouble that some releases lack. A low feature level may refuse them. */
 const laterQuestions = [

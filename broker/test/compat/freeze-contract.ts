@@ -3,25 +3,25 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { runSession } from './command-session.ts';
-import { answersWithAdditions, missingAnswers } from './frozen-answers.ts';
+import { missingResults, resultsWithAdditions } from './frozen-answers.ts';
 import { missingEntries } from './missing-entries.ts';
-import { readMqttAnswers } from './mqtt-session.ts';
+import { readMqttResponses } from './mqtt-session.ts';
 import { readContract } from './read-contract.ts';
 import { readExports } from './read-exports.ts';
 import { readProperties } from './read-properties.ts';
 import { withAdditions } from './with-additions.ts';
 
 const byEntry = { findMissing: missingEntries, extend: withAdditions };
-const byRun = { findMissing: missingAnswers, extend: answersWithAdditions };
+const byRun = { findMissing: missingResults, extend: resultsWithAdditions };
 
 const pathOf = (name: string) => `broker/test/compat/${name}`;
 const readFrozen = (name: string): unknown => JSON.parse(readFileSync(pathOf(name), 'utf8'));
 
 const files = [
   { name: 'contract.json', current: await readContract(), ...byEntry },
-  { name: 'command-answers.json', current: await readAnswers(), ...byRun },
+  { name: 'command-answers.json', current: await readCommandResults(), ...byRun },
   { name: 'exports.json', current: await readExports(), ...byEntry },
-  { name: 'mqtt-answers.json', current: await readMqttAnswers(), ...byEntry },
+  { name: 'mqtt-answers.json', current: await readMqttResponses(), ...byEntry },
   { name: 'properties.json', current: readProperties(readFrozen('properties.json')), ...byEntry },
 ];
 
@@ -41,7 +41,7 @@ for (const { path, content } of updates) {
   writeFileSync(path, `${JSON.stringify(content, undefined, 1)}\n`);
 }
 
-async function readAnswers(): Promise<unknown> {
+async function readCommandResults(): Promise<unknown> {
   let found: unknown;
   await withCommands(async (rig) => {
     found = await runSession(rig);

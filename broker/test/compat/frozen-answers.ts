@@ -3,18 +3,18 @@ import { missingEntries } from './missing-entries.ts';
 import { withAdditions } from './with-additions.ts';
 
 /** The responses by command and run, so that one run of a command cannot stand in for another. */
-function byRun(answers: unknown): Record<string, unknown> {
+function byRun(results: unknown): Record<string, unknown> {
   const runCounts = new Map<string, number>();
-  const named = (answers as { command: string }[]).map((answer) => {
-    const run = (runCounts.get(answer.command) ?? 0) + 1;
-    runCounts.set(answer.command, run);
-    return [`${answer.command}, run ${run}`, answer];
+  const named = (results as { command: string }[]).map((result) => {
+    const run = (runCounts.get(result.command) ?? 0) + 1;
+    runCounts.set(result.command, run);
+    return [`${result.command}, run ${run}`, result];
   });
   return Object.fromEntries(named);
 }
 
 /** Lists the frozen entries that the current responses lack, as paths. */
-export function missingAnswers(frozen: unknown, current: unknown): string[] {
+export function missingResults(frozen: unknown, current: unknown): string[] {
   const promised = byRun(structuredClone(frozen));
   // `queue resend` adds no dedup id of its own since 0.5.0, as docs/upgrading.md says.
   const resent = promised['queue receive failed, run 2'] as { rows: { dedupId?: string }[] };
@@ -24,5 +24,5 @@ export function missingAnswers(frozen: unknown, current: unknown): string[] {
 }
 
 /** Returns the frozen responses with the new fields of each run, and then the new runs. */
-export const answersWithAdditions = (frozen: unknown, current: unknown): unknown[] =>
+export const resultsWithAdditions = (frozen: unknown, current: unknown): unknown[] =>
   Object.values(withAdditions(byRun(frozen), byRun(current)) as object);

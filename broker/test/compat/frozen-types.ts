@@ -26,18 +26,18 @@ import type { PartitionCharts } from '../../runtime/charts/partition-charts.ts';
 import type { NodeEvent } from '../../runtime/events/event-log.ts';
 import type { NodeDescription } from '../../runtime/membership/node-description.ts';
 import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
-import type { Answers, PartitionQuery } from '../../runtime/queries/partition-query.ts';
+import type { PartitionQuery, QueryResults } from '../../runtime/queries/partition-query.ts';
 import type { Written } from '../../runtime/store/store-file.ts';
-import type { WatchAnswer } from '../../runtime/waiting/watch-calls.ts';
+import type { WatchResponse } from '../../runtime/waiting/watch-calls.ts';
 
 /** Data that nodes send to each other with its keys. A cluster may run two releases at once. */
 export interface PeerTypes {
   query: PartitionQuery;
-  queryResult: Answers;
+  queryResult: QueryResults;
   call: PeerCall;
   requestResponse: PeerReply;
   describeResponse: NodeDescription;
-  watchResponse: WatchAnswer;
+  watchResponse: WatchResponse;
   feedResponse: FeedView;
   clientFactsResponse: ConnectionFacts;
   clientDeliveriesResponse: Deliveries;

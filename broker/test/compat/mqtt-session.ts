@@ -15,12 +15,12 @@ const varying = new Set([
   'messageExpiryInterval',
 ]);
 
-/** The feature level whose size limit the frozen answers have. */
+/** The feature level whose size limit the frozen responses have. */
 const frozenLevel = 5;
 
-/** The clients of one protocol version, and the answers that they got. */
+/** The clients of one protocol version, and the responses that they got. */
 class Session {
-  readonly answers: Record<string, unknown> = {};
+  readonly responses: Record<string, unknown> = {};
   readonly version: 4 | 5;
   readonly rest: Chasqui;
   readonly #url: string;
@@ -58,7 +58,7 @@ class Session {
       }
       return field?.type === 'Buffer' ? Buffer.from(field.data!).toString() : field;
     };
-    this.answers[step] = JSON.parse(JSON.stringify(value ?? 'nothing', replace));
+    this.responses[step] = JSON.parse(JSON.stringify(value ?? 'nothing', replace));
   }
 
   close(): void {
@@ -69,10 +69,10 @@ class Session {
 }
 
 /**
- * Speaks MQTT 3.1.1 and 5 with a new node, and returns its answers by step: the form of
+ * Speaks MQTT 3.1.1 and 5 with a new node, and returns its responses by step: the form of
  * `mqtt-answers.json`.
  */
-export function readMqttAnswers(maxFeatureLevel = frozenLevel): Promise<Record<string, unknown>> {
+export function readMqttResponses(maxFeatureLevel = frozenLevel): Promise<Record<string, unknown>> {
   const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
   return withNode({ listen, maxFeatureLevel }, ({ running, token }) =>
     runMqttSession(running.addresses, token),
@@ -84,7 +84,7 @@ async function runMqttSession(
   token: string,
 ): Promise<Record<string, unknown>> {
   await using rest = await connect({ nodes: nodes!, token });
-  const answers: Record<string, unknown> = {};
+  const responses: Record<string, unknown> = {};
   for (const version of [4, 5] as const) {
     const session = new Session(url!, version, rest);
     try {
@@ -94,9 +94,9 @@ async function runMqttSession(
     } finally {
       session.close();
     }
-    answers[version === 4 ? '3.1.1' : '5'] = session.answers;
+    responses[version === 4 ? '3.1.1' : '5'] = session.responses;
   }
-  return answers;
+  return responses;
 }
 
 async function connections(session: Session): Promise<void> {

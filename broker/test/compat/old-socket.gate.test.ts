@@ -46,13 +46,13 @@ test('it also works if an older node behind the same balancer has offered the ol
     const upgrades: (number | undefined)[] = [];
     const balancer = createServer((asked, response) => {
       const { method, headers, url } = asked;
-      const passedOn = request(address + url, { method, headers, agent: false }, (answer) => {
+      const passedOn = request(address + url, { method, headers, agent: false }, (upstream) => {
         if (headers.upgrade !== undefined) {
-          upgrades.push(answer.statusCode);
+          upgrades.push(upstream.statusCode);
         }
-        answer.pipe(
-          response.writeHead(answer.statusCode!, {
-            ...answer.headers,
+        upstream.pipe(
+          response.writeHead(upstream.statusCode!, {
+            ...upstream.headers,
             'chasqui-socket': 'chasqui.calls.1',
           }),
         );

@@ -195,17 +195,17 @@ export class Operator {
 
   #callAt(node: ServedNode): Call {
     return async (method, path, body) => {
-      const answer = await this.#cluster.client.ask(node, {
+      const response = await this.#cluster.client.ask(node, {
         method,
         path,
         body,
         timeoutMs: patienceMs,
       } as Ask);
-      if (answer.status < 300) {
-        return answer.body;
+      if (response.status < 300) {
+        return response.body;
       }
       throw new Error(
-        `${method} ${path} at ${node.name}: ${answer.status} ${JSON.stringify(answer.body)}`,
+        `${method} ${path} at ${node.name}: ${response.status} ${JSON.stringify(response.body)}`,
       );
     };
   }

@@ -28,10 +28,10 @@ async function loadOldNetwork(): Promise<typeof GrpcPeerNetwork> {
   return (await import(pathToFileURL(path).href)).GrpcPeerNetwork;
 }
 
-/** Makes a plain call and a cancelled one, and checks both answers. */
+/** Makes a plain call and a cancelled one, and checks both responses. */
 async function callTwice(caller: TestPeer, callee: TestPeer, to: string): Promise<void> {
   const controller = new AbortController();
-  callee.answer = async (_from, { type }, signal) => {
+  callee.handleCall = async (_from, { type }, signal) => {
     if (type === 'catalogEnd') {
       controller.abort();
       await once(signal, 'abort');

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { answersWithAdditions, missingAnswers } from './frozen-answers.ts';
+import { missingResults, resultsWithAdditions } from './frozen-answers.ts';
 import { missingEntries } from './missing-entries.ts';
 import { withAdditions } from './with-additions.ts';
 
@@ -67,8 +67,8 @@ test('freezing keeps the dedup id that `queue resend` no longer adds, and append
   const newRun = { command: 'queue new', rows: [] };
   current.unshift(newRun);
 
-  assert.equal(missingAnswers(frozen, current), []);
-  assertSame(answersWithAdditions(frozen, current), [...frozen, newRun]);
+  assert.equal(missingResults(frozen, current), []);
+  assertSame(resultsWithAdditions(frozen, current), [...frozen, newRun]);
 });
 
 test.run();

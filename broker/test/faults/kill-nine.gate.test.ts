@@ -7,7 +7,7 @@ const { kills, seed } = killSettings(2);
 test('kill -9 in the middle of sends and acks loses, doubles and revives nothing that was confirmed', () =>
   expectKept(kills, seed, 0));
 
-test('kill -9 loses nothing where commits are slow, so that an answer before its commit would show', () =>
+test('kill -9 loses nothing where commits are slow, so that a response before its commit would show', () =>
   expectKept(Math.ceil(kills / 2), seed, slowCommitMs));
 
 test.run();

@@ -19,7 +19,7 @@ test('sent, confirmed, delivered again after a lost lease, acked: nothing to say
   assert.is(ledger.countOf('orders'), 1);
 });
 
-test('a send without an answer may have happened or not', () => {
+test('a send without a response may have happened or not', () => {
   const ledger = confirmedOne();
   ledger.sending(2, 'orders');
   ledger.sending(3, 'orders');

@@ -40,8 +40,8 @@ class Caller {
     const post = (path: string) =>
       fetch(`${this.#address}${path}`, { method: 'POST', headers, body });
     await post('/v1/users');
-    const answer = await post('/v1/sessions');
-    return ((await answer.json()) as { accessToken: string }).accessToken;
+    const response = await post('/v1/sessions');
+    return ((await response.json()) as { accessToken: string }).accessToken;
   }
 
   async call({
@@ -58,14 +58,14 @@ class Caller {
       headers: { 'content-type': 'application/json', ...headers, authorization: `Bearer ${token}` },
       ...(raw === undefined || method === 'GET' ? {} : { body: raw }),
     };
-    const answer = await fetch(`${this.#address}${path}`, request);
-    const text = await answer.text();
+    const response = await fetch(`${this.#address}${path}`, request);
+    const text = await response.text();
     // Wrong passwords and refresh tokens are 401, too.
-    const isLoggedOut = answer.status === 401 && !/^\/v1\/(sessions|me\/password)/.test(path);
+    const isLoggedOut = response.status === 401 && !/^\/v1\/(sessions|me\/password)/.test(path);
     if (isLoggedOut && this.#token === logIn) {
       this.#token = undefined;
     }
-    return { status: answer.status, text };
+    return { status: response.status, text };
   }
 
   async makeThings(): Promise<void> {
@@ -77,13 +77,13 @@ class Caller {
   }
 }
 
-/** Whether an answer asks for a retry because two calls changed the same thing at once. */
+/** Whether a response asks for a retry because two calls changed the same thing at once. */
 const isOvertaken = (text: string): boolean =>
   /"code":"partition_unavailable","detail":"The \w+ (?:was|is being) /.test(text);
 
 /**
  * Sends valid and corrupted requests to every operation of a running node. Throws on an internal
- * error or no answer.
+ * error or no response.
  */
 export async function fuzzHttp(
   address: string,

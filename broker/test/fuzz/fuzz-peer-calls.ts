@@ -5,7 +5,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { decodeCall, encodeCall } from '../../replication/call-codec.ts';
 import { Malformed } from '../../replication/malformed-input.ts';
 import { partitionRequest, peerCall } from '../../replication/test/peer-arbitraries.ts';
-import { answerPeer } from '../../runtime/membership/answer-peer.ts';
+import { handlePeerCall } from '../../runtime/membership/answer-peer.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { FuzzCounts } from './fuzz-counts.ts';
 
@@ -62,7 +62,7 @@ function received(call: PeerCall, damaged: Damage): PeerCall | undefined {
 }
 
 /**
- * Gives up on an answer after some turns of the event loop. Some calls wait for an event, and the
+ * Gives up on a response after some ticks of the event loop. Some calls wait for an event, and the
  * clock stands still here.
  */
 async function someTurns(): Promise<{ readonly type: 'nothing yet' }> {
@@ -79,9 +79,9 @@ async function outcomeOf(
 ): Promise<string> {
   const caller = new AbortController();
   try {
-    const answer = answerPeer(runtime, 'n2', call, caller.signal);
-    answer.catch(() => {});
-    const outcome = await Promise.race([answer, someTurns()]);
+    const response = handlePeerCall(runtime, 'n2', call, caller.signal);
+    response.catch(() => {});
+    const outcome = await Promise.race([response, someTurns()]);
     return (outcome as { readonly type?: string } | undefined)?.type ?? 'answered';
   } catch (error) {
     if (error instanceof BrokerError && error.code !== 'internal') {

@@ -10,7 +10,7 @@ import { fuzzHttp } from './fuzz-http.ts';
  */
 const requests = 12_000;
 
-test('a node answers thousands of requests of every kind without an internal error', () =>
+test('a node responds to thousands of requests of every kind without an internal error', () =>
   withNode({}, async ({ address }) => {
     const counts = new FuzzCounts();
     await fuzzHttp(address, requests, 1, counts);

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { answerPeer } from '../../runtime/membership/answer-peer.ts';
+import { handlePeerCall } from '../../runtime/membership/answer-peer.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../rig/refusal-of.ts';
 import { FuzzCounts } from './fuzz-counts.ts';
@@ -26,7 +26,7 @@ test('a leader refuses a catalog entry of a newer version that it does not know'
     const { signal } = new AbortController();
     for (const entry of [{}, { timestamp: 1 }, { purged: { group: 1 } }]) {
       const refused = await refusalOf(
-        answerPeer(runtime, 'n2', { type: 'appendToCatalog', entry }, signal),
+        handlePeerCall(runtime, 'n2', { type: 'appendToCatalog', entry }, signal),
       );
       assert.is(refused, 'catalog_unavailable');
     }

@@ -205,10 +205,10 @@ const webhookHangsForOneShop: Incident = {
   name: "a webhook's target hangs for one shop",
   async stage(scene) {
     let hangsFor: string | undefined;
-    const server = createServer(async (request, answer) => {
+    const server = createServer(async (request, response) => {
       const { shop } = (await json(request)) as { shop: string };
       if (shop !== hangsFor) {
-        answer.end();
+        response.end();
       }
     });
     await once(server.listen({ host: '127.0.0.1', port: 0, signal: scene.signal }), 'listening');

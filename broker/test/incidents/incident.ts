@@ -15,7 +15,7 @@ export interface Staged {
    * other paragraph is an accusation.
    */
   readonly causes: readonly RegExp[];
-  /** The nodes that must each give this answer. Default: all. */
+  /** The nodes that must each give this diagnosis. Default: all. */
   readonly askedNodes?: readonly string[];
   /** Whether the incident stops the healthy queue too. */
   readonly hitsBystander?: boolean;

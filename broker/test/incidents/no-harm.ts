@@ -7,7 +7,8 @@ import { onlyLooks, type Printed, type, wordsOf } from './on-call.ts';
 import type { Scene } from './scene.ts';
 
 /**
- * Stages the incident once more, and runs `body` with that broker and its answer to `chasqui why`.
+ * Stages the incident once more, and runs `body` with that broker and its response to `chasqui
+ * why`.
  */
 export type WithTwin = (body: (twin: Scene, why: Printed) => Promise<void>) => Promise<void>;
 

@@ -14,19 +14,19 @@ interface OnScreen {
    * outside the broker.
    */
   readonly keys: string;
-  readonly answer: RegExp;
+  readonly shows: RegExp;
   /** The queue whose messages are all acked after the keys, because no fault is left. */
   readonly finishes?: string;
 }
 
-const redriven = { keys: 'M<enter>', answer: /✔ \d+ dead letters/ };
-const nodesShown = { keys: '<enter>', answer: /\[4 cluster\]/ };
+const redriven = { keys: 'M<enter>', shows: /✔ \d+ dead letters/ };
+const nodesShown = { keys: '<enter>', shows: /\[4 cluster\]/ };
 
 const expected: Readonly<Record<string, OnScreen>> = {
   'a broken worker': {
     names: /EROFS.*All 60 failed attempts were on web-3/,
     keys: 'R',
-    answer: /60 messages ready now/,
+    shows: /60 messages ready now/,
   },
   'a bad field value': { names: /amount # is not valid.*have currency JPY/, ...redriven },
   'a bad job name': { names: /handler is not a function.*name payout/, ...redriven },
@@ -39,34 +39,34 @@ const expected: Readonly<Record<string, OnScreen>> = {
   'one error in 120 queues': {
     names: /smtp 421 try later.*120 queues.* 1,440 waiting for a retry, 120 on the last attempt/,
     keys: 'R<enter>',
-    answer: /1,440 messages ready now in 120 queues/,
+    shows: /1,440 messages ready now in 120 queues/,
   },
   'a hung worker': {
     names: /holds a message too long.*:\d+ has held.*restart their workers/,
     keys: 'b<down><enter>',
-    answer: /cannot ack it/,
+    shows: /cannot ack it/,
     finishes: 'reports',
   },
   'no workers': {
     names: /no consumers.* 50 waiting.*Start the workers/,
     keys: '<enter>',
-    answer: /▸ ! +invoices/,
+    shows: /▸ ! +invoices/,
   },
-  'a blocked key': { names: /Blocked key "order-7"/, keys: 'R', answer: /1 message ready now/ },
+  'a blocked key': { names: /Blocked key "order-7"/, keys: 'R', shows: /1 message ready now/ },
   'a key at its limit': {
     names: /Key "acme" has \d+ leased.*O options/,
     keys: 'O',
-    answer: /queue update exports/,
+    shows: /queue update exports/,
   },
   "a webhook's target down": {
     names: /is down.*HTTP 503/,
     keys: '<enter>',
-    answer: /▸ ✖ +shipments/,
+    shows: /▸ ✖ +shipments/,
   },
   'a full quota': {
     names: /quota of bob is full.*topic camera/,
     keys: '<enter>',
-    answer: /▸ .*bob/,
+    shows: /▸ .*bob/,
   },
   'a used-up memory budget': {
     names: /memory budget "uploads".*Send fewer large requests/,
@@ -98,7 +98,7 @@ async function withHome(
 
 /** Fails unless home names the cause of the staged incident, and its keys help. */
 export function expectOnScreen(incident: { readonly name: string }, scene: Scene): Promise<void> {
-  const { names, keys, answer, finishes } = expected[incident.name]!;
+  const { names, keys, shows, finishes } = expected[incident.name]!;
   return withHome(scene, async (ui) => {
     await waitUntil(`the details say ${names}`, () => names.test(detailsOf(ui)), {
       seen: () => ui.text,
@@ -108,7 +108,7 @@ export function expectOnScreen(incident: { readonly name: string }, scene: Scene
     for (const key of keys.match(/<\w+>|./g)!) {
       await ui.press(key);
     }
-    await ui.until(answer);
+    await ui.until(shows);
     if (finishes !== undefined) {
       await scene.allDone(finishes);
     }

@@ -93,7 +93,7 @@ async function expectNamed(
 ): Promise<void> {
   askAt(node);
   const [why, status] = await Promise.all([type('why', '--by-cause'), type('cluster', 'status')]);
-  // A partition does not answer while its leader is silent.
+  // A partition does not respond while its leader is silent.
   const causes = why.paragraphs.filter(
     ({ text }) => !/^\d+ partitions? did not respond/.test(text),
   );

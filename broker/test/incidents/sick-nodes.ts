@@ -23,7 +23,7 @@ export interface SickIncident {
   readonly line: { readonly node: string; readonly state: string } | undefined;
   /** The alert that must name the node, with its labels. */
   readonly alert: Readonly<Record<string, string>> | undefined;
-  /** Whether the fault comes and goes. The answers must then stay the same for a whole period. */
+  /** Whether the fault comes and goes. The responses must then stay the same for a whole period. */
   readonly isPeriodic?: boolean;
   /** The advice that the repair follows. */
   readonly advice: RegExp;

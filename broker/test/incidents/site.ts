@@ -99,7 +99,7 @@ export class Site {
     await waitUntil('the other jobs wait too long', suffer, slowly);
 
     const before = this.#measure();
-    const answer = await why.follow('queue postpone');
+    const output = await why.follow('queue postpone');
     const options = { ...slowly, seen: () => ({ before, now: this.#measure() }) };
     await waitUntil('the other jobs are prompt again', () => isHelped(this.#measure()), options);
 
@@ -118,7 +118,7 @@ export class Site {
     this.#isSending = false;
     await Promise.all(this.#senders);
     this.runMs = () => 0;
-    await answer.follow('queue retry');
+    await output.follow('queue retry');
     await this.#expectAllRan();
   }
 

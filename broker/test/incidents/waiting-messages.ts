@@ -166,8 +166,8 @@ const targetDown: Incident = {
   async stage(scene) {
     const statuses = new Map<string, number>();
     for (const [name, status] of Object.entries({ shipments: 503, receipts: 200 })) {
-      const server = createServer(({ headers }, answer) =>
-        answer.writeHead(statuses.get(headers.host!)!).end(),
+      const server = createServer(({ headers }, response) =>
+        response.writeHead(statuses.get(headers.host!)!).end(),
       );
       await once(server.listen({ host: '127.0.0.1', port: 0, signal: scene.signal }), 'listening');
       const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -68,9 +68,9 @@ async function waitsWithoutLimit({ server, node, token, chasqui }: Single): Prom
   const request = { method: 'POST', headers, body: '{"messages":[{"payload":"refused"}]}' };
   await throughMaintenance(async () => {
     assert.is((await node.get('/healthz')).status, 200);
-    const answer = await fetch(`${node.address}/v1/queues/jobs/messages`, request);
-    assert.is(answer.status, 503);
-    assert.match(await answer.text(), 'The node waits for its database');
+    const response = await fetch(`${node.address}/v1/queues/jobs/messages`, request);
+    assert.is(response.status, 503);
+    assert.match(await response.text(), 'The node waits for its database');
   });
 
   await server.process.start();

@@ -62,13 +62,13 @@ async function takeOver(scene: Scene): Promise<ServeProcess> {
 
 /** Sends a message once, with its payload as dedup id. Resolves with whether it was confirmed. */
 async function send({ address }: ServeProcess, token: string, payload: string): Promise<boolean> {
-  const answer = await fetch(`${address}/v1/queues/jobs/messages`, {
+  const response = await fetch(`${address}/v1/queues/jobs/messages`, {
     method: 'POST',
     headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
     body: JSON.stringify({ messages: [{ payload, dedupId: payload }] }),
   }).catch(() => undefined);
-  await answer?.body?.cancel();
-  return answer?.ok === true;
+  await response?.body?.cancel();
+  return response?.ok === true;
 }
 
 const losesNothing = (servers: Replicated, mishap: Mishap) =>

@@ -30,9 +30,9 @@ const startStandby = async (serve: Serve, store: string) =>
 async function post({ address }: ServeProcess, token: string, path: string, body: object) {
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   const request = { method: 'POST', headers, body: JSON.stringify(body) };
-  const answer = await fetch(`${address}${path}`, request).catch(() => undefined);
-  await answer?.body?.cancel();
-  return answer?.status ?? 0;
+  const response = await fetch(`${address}${path}`, request).catch(() => undefined);
+  await response?.body?.cancel();
+  return response?.status ?? 0;
 }
 
 interface Pair {

@@ -69,11 +69,11 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
       const confirmed = new Set<string>();
       const acked = new Set<string>();
       const trySend = async () => {
-        const answer = await asker.send();
-        if (answer.status === 201) {
-          confirmed.add(answer.body.results[0].id);
+        const response = await asker.send();
+        if (response.status === 201) {
+          confirmed.add(response.body.results[0].id);
         }
-        return answer;
+        return response;
       };
       await asker.create(limits.leaseMsMax);
       // The acks of these messages must use up the room that the write-ahead log keeps ahead.
@@ -85,8 +85,8 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
 
       fillDisk(disk, limits.freeBytesReserve / 2);
       const refused = await waitUntil('sends are refused', async () => {
-        const answer = await trySend();
-        return answer.status !== 201 && answer;
+        const response = await trySend();
+        return response.status !== 201 && response;
       });
       assert.equal([refused.status, refused.body.code], [503, 'storage_full']);
       await lookAround(asker, confirmed.size - 250);

@@ -39,12 +39,12 @@ type Node = Pick<NodeProcess, 'address' | 'token' | 'pid' | 'data'>;
 /** Makes a call, and repeats it while a busy machine leaves a cluster without a leader. */
 async function call(node: Node, method: string, path: string, body?: object) {
   const ask = () => askPatiently(method, `${node.address}/v1${path}`, body, node.token);
-  let answer = await ask();
-  while (answer.status === 503) {
-    answer = await ask();
+  let response = await ask();
+  while (response.status === 503) {
+    response = await ask();
   }
-  assert.ok(answer.status < 300 || answer.status === 409, JSON.stringify(answer.body));
-  return answer.body;
+  assert.ok(response.status < 300 || response.status === 409, JSON.stringify(response.body));
+  return response.body;
 }
 
 /** Resolves when a stream has brought a whole message, and keeps none of it. */
@@ -291,7 +291,7 @@ const sample = [
 ];
 
 for (const name of isFullMatrix ? Object.keys(loads) : sample) {
-  test(`200 ${name} of 4 MiB are all answered within 1 GB, and the node stays responsive`, async () => {
+  test(`200 ${name} of 4 MiB all get a response within 1 GB, and the node stays responsive`, async () => {
     const node = await shared.get();
     // The C library keeps much of the memory that earlier loads have freed.
     await node.kill('SIGTERM');
@@ -334,7 +334,7 @@ if (isFullMatrix) {
       );
       // At least one of two nodes forwards the receives.
       for (const [at, node] of all.slice(0, 2).entries()) {
-        // A busy machine may lose a forwarded answer. Its message comes again only when the lease
+        // A busy machine may lose a forwarded response. Its message comes again only when the lease
         // has ended.
         await subscribeAll(node, `n${at}-`, 30_000);
         await expectCalm('cluster', node, () => receiveWaiting(node, `n${at}-`));

@@ -32,12 +32,12 @@ const sixteenTerms = (last: string): string =>
 /** Makes a call, and repeats it while a busy machine leaves a cluster without a leader. */
 async function call(address: string, token: string, path: string, body?: object) {
   const ask = () => askPatiently(body ? 'POST' : 'GET', `${address}/v1${path}`, body, token);
-  let answer = await ask();
-  while (answer.status === 503) {
-    answer = await ask();
+  let response = await ask();
+  while (response.status === 503) {
+    response = await ask();
   }
-  assert.ok(answer.status < 300 || answer.status === 409, JSON.stringify(answer.body));
-  return answer.body;
+  assert.ok(response.status < 300 || response.status === 409, JSON.stringify(response.body));
+  return response.body;
 }
 
 async function fillQueue(
@@ -53,7 +53,7 @@ async function fillQueue(
   await call(address, token, `/queues/${name}/messages`, { messages });
 }
 
-test('a search tests the whole of any payload, and the node answers others meanwhile', () =>
+test('a search tests the whole of any payload, and the node responds to others meanwhile', () =>
   withNodeProcess({}, async (node) => {
     const { address, token } = node;
     const cases = [
@@ -100,8 +100,8 @@ test('a search stops when its client leaves, also if another node leads the queu
         signal,
       });
     /**
-     * The CPU time that the cluster uses until it has answered a search of one term. Searches share
-     * that time evenly.
+     * The CPU time that the cluster uses until it has responded to a search of one term. Searches
+     * share that time evenly.
      */
     const costOfOneTerm = async () => {
       const before = cpuMs();

@@ -28,7 +28,7 @@ test('a node with a quarter of a core serves 100 workers that start at once, and
   assert.equal([typeof startSeconds, typeof restartSeconds, endedWorkers], ['number', 'number', 0]);
 });
 
-test('a node with a quarter of a core keeps answering clients that connect during a flood', async () => {
+test('a node with a quarter of a core keeps responding to clients that connect during a flood', async () => {
   await using stack = new AsyncDisposableStack();
   const figures = await surge(await startNode(stack), 0.25);
   assert.ok(figures.confirmed > 0 && figures.jobs > 0, JSON.stringify(figures));

@@ -45,8 +45,8 @@ test('a node whose disk turns read-only confirms nothing, logs why and stops wit
         assert.is((await queue.receive(5)).length, 5);
         assert.is((await queue.ask('GET', clusterPaths.readyz)).status, 200);
         // The second call may find the node closing or gone.
-        const answers = await Promise.allSettled([queue.send(), queue.settle(held)]);
-        const codes = answers.flatMap((one) =>
+        const responses = await Promise.allSettled([queue.send(), queue.settle(held)]);
+        const codes = responses.flatMap((one) =>
           one.status === 'fulfilled' ? [one.value.body.code] : [],
         );
         assert.ok(codes.length > 0 && codes.every((code) => refusals.includes(code)), `${codes}`);

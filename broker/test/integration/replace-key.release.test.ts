@@ -66,8 +66,8 @@ test('a follower replaces the key for all nodes, also for one that was down, and
     }
 
     const admin = await logInAt(absent!);
-    const answers = await Promise.all(running.map((node) => replaceAt(node, admin)));
-    assert.match(String(answers.map(({ status }) => status).sort()), /^200,(200|401)$/);
+    const responses = await Promise.all(running.map((node) => replaceAt(node, admin)));
+    assert.match(String(responses.map(({ status }) => status).sort()), /^200,(200|401)$/);
     for (const node of all) {
       await refuses(node, admin);
     }

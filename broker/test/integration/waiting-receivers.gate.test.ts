@@ -28,10 +28,10 @@ test('a receiver that hangs up while it waits gets nothing leased', () =>
     await using client = await connect({ nodes: node.address, token: node.token });
     await client.queues.create({ name: 'orders' });
     const gone = new AbortController();
-    const answer = receive(node, gone.signal).catch((error: Error) => error.name);
+    const response = receive(node, gone.signal).catch((error: Error) => error.name);
     await waitUntilWaiting(client, 1);
     gone.abort();
-    assert.is(await answer, 'AbortError');
+    assert.is(await response, 'AbortError');
     await waitUntilWaiting(client, 0);
 
     const { id } = await client.queue('orders').send({ payload: 1 });
@@ -46,16 +46,16 @@ test('a receiver that hangs up while it waits gets nothing leased', () =>
     );
   }));
 
-test('a node with a hundred waiting receivers answers them empty when it stops, and cuts none off', () =>
+test('a node with a hundred waiting receivers gives them empty responses when it stops, and cuts none off', () =>
   withNodeProcess({}, async (node) => {
     await using client = await connect({ nodes: node.address, token: node.token });
     await client.queues.create({ name: 'orders' });
-    const answers = Array.from({ length: 100 }, () => receive(node));
+    const responses = Array.from({ length: 100 }, () => receive(node));
     await waitUntilWaiting(client, 100);
     assert.equal(await node.kill('SIGTERM'), { code: 0, signal: null });
-    for (const answer of await Promise.all(answers)) {
-      assert.is(answer.status, 200);
-      assert.equal(await answer.json(), { messages: [] });
+    for (const response of await Promise.all(responses)) {
+      assert.is(response.status, 200);
+      assert.equal(await response.json(), { messages: [] });
     }
   }));
 

@@ -66,15 +66,15 @@ function request({ leader, now }: JobModel, message: Drawn): ReplyValue {
 
 export function send(model: JobModel): void {
   const message = drawMessage(model);
-  const answer = told(request(model, message));
+  const result = told(request(model, message));
   freeIdOfLateJobs(
     model,
     message.dedupId,
     (holder) => message.replace && holder.owner === message.owner,
   );
-  const answerToId = answerToHeldId(model, message);
-  if (answerToId !== undefined) {
-    return void assert.is(answer, answerToId);
+  const resultForId = resultForHeldId(model, message);
+  if (resultForId !== undefined) {
+    return void assert.is(result, resultForId);
   }
   const holders = model.holders(message.dedupId);
   const newest = holders.at(-1);
@@ -83,23 +83,23 @@ export function send(model: JobModel): void {
   const mayStay =
     message.maxDelayMs && holders.length === 1 && newest!.attempts === 0 && isDue(model, newest!);
   const hasStayed =
-    mayStay && (typeof answer !== 'number' || !model.leader.log[answer]!.message!.replaces);
+    mayStay && (typeof result !== 'number' || !model.leader.log[result]!.message!.replaces);
   const replaced = hasStayed || newest?.state === 'leased' ? undefined : newest;
   const refusal = refusalOf(model, message, replaced);
   if (refusal !== undefined) {
-    return void assert.is(answer, refusal);
+    return void assert.is(result, refusal);
   }
   if (replaced) {
     model.end(replaced, 'dropped');
   }
-  accept(model, answer, message);
+  accept(model, result, message);
 }
 
 /**
- * The answer to a send that may not have its dedup id. Undefined if the id is free, or the send may
- * replace its job.
+ * The response to a send that may not have its dedup id. Undefined if the id is free, or the send
+ * may replace its job.
  */
-function answerToHeldId(model: JobModel, { dedupId, replace, owner }: Drawn): string | undefined {
+function resultForHeldId(model: JobModel, { dedupId, replace, owner }: Drawn): string | undefined {
   const window = model.windows.get(dedupId);
   if (window && window.until > model.now) {
     return `duplicate of ${window.offset}`;
@@ -129,10 +129,10 @@ function refusalOf(model: JobModel, message: Drawn, replaced: Job | undefined): 
 const isDue = ({ now }: JobModel, job: Job) =>
   job.state === 'ready' || job.isPostponed || job.dueAt <= now;
 
-function accept(model: JobModel, answer: number | string, message: Drawn): void {
+function accept(model: JobModel, result: number | string, message: Drawn): void {
   const { dedupId, ttlMs, delayMs, maxDelayMs } = message;
   const { now, options } = model;
-  const job = store(model, answer, message, delayMs);
+  const job = store(model, result, message, delayMs);
   if (ttlMs > 0) {
     job.expiresAt = now + ttlMs;
   }
@@ -181,15 +181,15 @@ function exceeds(model: JobModel, size: number, replaced: Job | undefined): bool
 
 function store(
   model: JobModel,
-  answer: number | string,
+  result: number | string,
   fields: JobOptions & Pick<Job, 'owner' | 'size'>,
   delayMs: number,
 ): Job {
-  assert.type(answer, 'number', `the send is answered with ${answer}`);
+  assert.type(result, 'number', `the send is answered with ${result}`);
   const { now } = model;
   const job: Job = {
     ...fields,
-    offset: answer as number,
+    offset: result as number,
     state: delayMs > 0 || model.holders(fields.dedupId).length > 0 ? 'scheduled' : 'ready',
     holdsId: model.isUnique && fields.dedupId !== '',
     sentAt: now,
@@ -210,22 +210,22 @@ export function correct(model: JobModel): void {
   }
   const original = model.random.pick(model.jobs);
   const size = model.random.pick(sizes);
-  const answer = told(model.leader.correct(original.offset, { size }));
+  const result = told(model.leader.correct(original.offset, { size }));
   model.mayOverflow = false;
   const isDead = original.state === 'dead';
   const isOver = !isDead && model.deadlineOf(original) <= model.now;
   if (original.state === 'leased' || isOver) {
-    return void assert.is(answer, 'message_gone');
+    return void assert.is(result, 'message_gone');
   }
   if (exceeds(model, size, original)) {
-    return void assert.is(answer, 'queue_full');
+    return void assert.is(result, 'queue_full');
   }
   const keepsId =
     model.isUnique && (model.holders(original.dedupId).at(-1) ?? original) === original;
   model.end(original, 'dropped');
   const job = store(
     model,
-    answer,
+    result,
     { dedupId: keepsId ? original.dedupId : '', key: '', owner: original.owner, size },
     0,
   );

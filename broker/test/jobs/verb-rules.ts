@@ -1,5 +1,5 @@
 // The rule of each `chasqui queue` verb in the model of jobs. A rule makes the verb's request,
-// checks the answer, and changes the model's jobs. The test then compares them with the leader. A
+// checks the response, and changes the model's jobs. The test then compares them with the leader. A
 // verb without a row here fails the test.
 
 import * as assert from 'uvu/assert';
@@ -78,10 +78,10 @@ function receive(model: JobModel): void {
     user: 'u',
   });
   // A match that has just come to the front of its key is staged by a timer that is due at once.
-  if (model.leader.answers[id] === undefined && model.leader.group.scheduled.postponed > 0) {
+  if (model.leader.responses[id] === undefined && model.leader.group.scheduled.postponed > 0) {
     model.leader.tick(0);
   }
-  const reply = model.leader.answers[id];
+  const reply = model.leader.responses[id];
   if (reply === undefined) {
     model.leader.tell({ type: 'cancelReceive', group, id });
   }
@@ -201,7 +201,7 @@ function takeBack(model: JobModel, job: Job): void {
   if (isWaiting(job) && model.deadlineOf(job) <= model.now) {
     model.expire(job);
   }
-  // The rule of postponement may take the job after the answer.
+  // The rule of postponement may take the job after the response.
   const isPostponed = postponedAt(model.leader.group, job.offset);
   assert.is(reply.type === 'takenBack' && reply.state, isPostponed ? 'ready' : model.actual(job));
 }

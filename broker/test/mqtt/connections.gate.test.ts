@@ -268,7 +268,7 @@ scenario(
 );
 
 scenario(
-  'while the disk is full, pings are answered and memory is bounded; then each message is stored once',
+  'while the disk is full, pings get a response and memory is bounded; then each message is stored once',
   async (node) => {
     const client = await node.connect();
     await client.subscribe('full', { qos: 0 });

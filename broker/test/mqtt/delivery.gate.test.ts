@@ -388,7 +388,7 @@ scenario('a shared subscription does not block the deletion of its topic', async
   await node.router.topics.delete(admin, 'doomed');
 });
 
-scenario('$SYS is answered by the node, and clients cannot publish to it', async (node) => {
+scenario('$SYS is served by the node, and clients cannot publish to it', async (node) => {
   const client = await node.connect();
   assert.is(await client.publish('$SYS/broker/version', 'forged', { retain: true }), 0x90);
   await client.subscribe('$SYS/+/version');

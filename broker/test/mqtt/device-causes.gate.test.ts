@@ -354,7 +354,7 @@ scenario('a login at another node makes a device known, and ends its failures', 
 });
 
 scenario(
-  'the memory and the answers are limited, and one user does not crowd out another',
+  'the memory and the responses are limited, and one user does not crowd out another',
   async (node) => {
     const { logins, known } = node.router.sessions.devices;
     const device = (id: string) => ({

@@ -78,8 +78,8 @@ scenario(
       PartitionPort.prototype,
       'query',
       async function (this: PartitionPort, ...call: [PartitionQuery]) {
-        const answer = await query.apply(this, call);
-        return call[0].type === 'live' ? { ...(answer as object), leaderEpoch: 1_000_000 } : answer;
+        const result = await query.apply(this, call);
+        return call[0].type === 'live' ? { ...(result as object), leaderEpoch: 1_000_000 } : result;
       },
     );
     // A poll that is already waiting takes the first message.
@@ -99,7 +99,7 @@ scenario('a session whose QoS 0 filter cannot be read is refused in time', async
 });
 
 scenario(
-  'pings are answered while a SUBSCRIBE waits, and a publish behind it outlives its client',
+  'pings get a response while a SUBSCRIBE waits, and a publish behind it outlives its client',
   async (node) => {
     const client = await node.connect();
     const watcher = await node.connect();

@@ -154,9 +154,9 @@ async function sendKeys(ana: User, name: string, rounds: number): Promise<void> 
   const send = (key: string) =>
     ana.call('POST', '/messages', { messages }, { 'idempotency-key': key.padEnd(128, 'k') });
   for (const round of numbers(rounds)) {
-    const answers = await Promise.all(numbers(8).map((n) => send(`${name}-${round}-${n}`)));
-    for (const answer of answers) {
-      assert.match(answer.slice(0, 300), /^20[01]/);
+    const responses = await Promise.all(numbers(8).map((n) => send(`${name}-${round}-${n}`)));
+    for (const response of responses) {
+      assert.match(response.slice(0, 300), /^20[01]/);
     }
   }
 }

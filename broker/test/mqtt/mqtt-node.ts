@@ -50,7 +50,7 @@ export class MqttNode {
     return this.open(options.protocolVersion).connect({ ...ana, ...options });
   }
 
-  /** Makes a REST call as an admin, and returns the answer's body. */
+  /** Makes a REST call as an admin, and returns the response's body. */
   async call(method: string, path: string, body?: object) {
     const headers = {
       authorization: `Bearer ${this.#adminToken}`,

@@ -88,10 +88,10 @@ test('a quota of an earlier release makes MQTT 5 wait, also with a new limit, un
     const userDefined = { id: catalog.user('ana')!.id, name: 'ana', quotas: { maxBytes: 1 } };
     await runtime.sharedCatalog.append({ userDefined });
     assert.is((await node.call('PATCH', '/users/ana', { maxBytes: 2 })).mqtt5WhenFull, 'wait');
-    const answer = device.publish('full/a', 'second');
+    const response = device.publish('full/a', 'second');
     await waitsWith(node, 'device', 1);
     await node.call('PATCH', '/users/ana', { mqtt5WhenFull: 'refuse' });
-    assert.is(await answer, quotaExceeded);
+    assert.is(await response, quotaExceeded);
   }));
 
 test('below feature level 6 a new quota waits, and nobody can choose refusal', () =>

@@ -126,7 +126,7 @@ scenario(
 );
 
 scenario(
-  'an HTTP answer that is not read counts for its user, whose next large reads wait',
+  'an HTTP response that is not read counts for its user, whose next large reads wait',
   async (node) => {
     const { answers } = node.router.memory;
     using _small = replace(answers, 'bytesMax', budgetBytes);

@@ -31,7 +31,7 @@ export const replacementMutants: readonly Mutant[] = [
   },
   {
     name: 'replacement: a snapshot replaces a replica without responses of the members',
-    find: '!this.#confirms.haveAllAnswered(asked.round)',
+    find: '!this.#confirms.haveAllResponded(asked.round)',
     replace: 'false',
     killer: ofPauses,
   },
@@ -56,7 +56,7 @@ export const replacementMutants: readonly Mutant[] = [
   {
     name: "replacement: a snapshot replaces a replica after ZooKeeper's response",
     find: 'if (isCurrent) { this.#end();',
-    replace: 'if (isCurrent) { this.#answeredRound = this.#round; this.#end();',
+    replace: 'if (isCurrent) { this.#confirmedRound = this.#round; this.#end();',
     killer: ofPauses,
   },
   {
@@ -200,7 +200,7 @@ export const replacementMutants: readonly Mutant[] = [
   },
   {
     name: 'replacement: a snapshot replaces committed entries that the leader lacks',
-    find: 'answer.differsFrom > 0 && this.#refusesCut(answer.differsFrom - 1)',
+    find: 'response.differsFrom > 0 && this.#refusesCut(response.differsFrom - 1)',
     replace: 'false',
     killer: { test: 'replica/following.test' },
   },

@@ -104,7 +104,7 @@ test('a wait by id fails if another message gets that id, and a later wait gets 
     const [sent] = await client.messages.send([{ queue: 'jobs', payload: 'old' }]);
     const { id } = sent as { id: string };
     const wait = client.messages.ended(id).catch((error) => error);
-    // Both waits share one call, so the first has had an answer too.
+    // Both waits share one call, so the first has had a response too.
     await client.messages.ended(done);
     await goBack(async (other) => assert.is(await completeJob(other), id));
     await expectReplaced(wait, id);

@@ -88,11 +88,11 @@ export class SimulatedCluster extends Simulation {
   }
 
   async at<T>(name: string, work: (router: Router) => Promise<T>): Promise<T> {
-    const answer = this.node(name).call(work);
-    const ended = answer.catch(() => {});
+    const response = this.node(name).call(work);
+    const ended = response.catch(() => {});
     await this.wait('an answer', ended);
     assert.equal(this.ledger.anomalies, []);
-    return answer;
+    return response;
   }
 
   async send(partition: number, count: number): Promise<void> {

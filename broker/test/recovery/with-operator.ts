@@ -270,7 +270,7 @@ export class Operator {
   }
 
   /** Runs a command, and returns its exit code, its JSON lines and its errors. */
-  // biome-ignore lint/suspicious/noExplicitAny: tests look into answers of every shape
+  // biome-ignore lint/suspicious/noExplicitAny: tests look into responses of every shape
   chasqui(...args: string[]): Promise<{ exitCode: number; rows: any[]; errors: string }> {
     return new Promise((done) => {
       const options = { cwd: this.directory, env: { ...process.env, HOME: this.directory } };

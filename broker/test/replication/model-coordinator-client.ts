@@ -26,7 +26,7 @@ interface Connection {
   cached?: ReadonlyMap<number, VersionedRecord>;
 }
 
-/** A call that is repeated on each new connection until it is answered. */
+/** A call that is repeated on each new connection until it gets a response. */
 interface Insistent {
   readonly work: () => () => void;
   /** Whether the first result stays valid in a later session. */
@@ -56,8 +56,8 @@ export class ModelCoordinatorClient implements Coordinator {
   #isExpired = false;
   /** Sequence of the newest state that this session has seen: it never sees an older one. */
   #seen = 0;
-  /** The arrival time of the newest answer. Answers keep their order. */
-  #answeredAt = 0;
+  /** The arrival time of the newest response. Responses keep their order. */
+  #respondedAt = 0;
   readonly #watched = new Set<number>();
   /** For each watch that fired: the oldest state that the following read may return. */
   readonly #noticed = new Map<Topic, number>();
@@ -74,19 +74,19 @@ export class ModelCoordinatorClient implements Coordinator {
   }
 
   readonly recovery: RecoveryCalls = {
-    inspect: (answer) => this.#ask(() => this.#shared.view, answer),
+    inspect: (respond) => this.#ask(() => this.#shared.view, respond),
     guard: (guard) => {
       this.#guard = guard;
     },
-    stamp: (answer) => {
+    stamp: (respond) => {
       let stamp: number | undefined;
       const raise = (): ProposalOutcome => {
         stamp = this.#shared.stamp(this.node, this.#incarnation);
         return 'done';
       };
-      this.#attempt(raise, (outcome) => answer(outcome === 'done' ? stamp : undefined));
+      this.#attempt(raise, (outcome) => respond(outcome === 'done' ? stamp : undefined));
     },
-    announce: (announcement, report, answer) =>
+    announce: (announcement, report, respond) =>
       this.#ask(() => {
         const { announced } = this.#shared;
         if (announcement === undefined) {
@@ -95,17 +95,17 @@ export class ModelCoordinatorClient implements Coordinator {
           announced.set(this.node, { announcement, report: report && copyOf(report), owner: this });
         }
         return 'done' as const;
-      }, answer),
-    request: (request, answer) =>
-      this.#ask(() => this.#shared.request(request, this) ?? ('done' as const), answer),
-    readReports: ({ id }, answer) => {
+      }, respond),
+    request: (request, respond) =>
+      this.#ask(() => this.#shared.request(request, this) ?? ('done' as const), respond),
+    readReports: ({ id }, respond) => {
       const all = () => [...this.#shared.announced.values()];
       this.#ask(
         () => all().flatMap((one) => (one.announcement.answered === id ? [one.report!] : [])),
-        answer,
+        respond,
       );
     },
-    recover: (change, answer) => this.#attempt(() => this.#shared.recover(change), answer),
+    recover: (change, respond) => this.#attempt(() => this.#shared.recover(change), respond),
   };
 
   get isConnected(): boolean {
@@ -198,7 +198,7 @@ export class ModelCoordinatorClient implements Coordinator {
   register(
     store: StoreIdentity,
     address: string,
-    answer: (outcome: RegistrationOutcome) => void,
+    respond: (outcome: RegistrationOutcome) => void,
   ): void {
     this.#insist(() => {
       const incarnation = `${store.storageId}-${store.bootSequence}-${this.#sessions}`;
@@ -210,10 +210,10 @@ export class ModelCoordinatorClient implements Coordinator {
         this.#lastIncarnation = incarnation;
         this.notice('controller', this.#shared.now.sequence);
       }
-      // The process may have a newer incarnation by the time this answer arrives.
+      // The process may have a newer incarnation by the time this response arrives.
       return () => {
         this.#toldIncarnation = this.#lastIncarnation;
-        answer(
+        respond(
           outcome.type === 'registered'
             ? { ...outcome, incarnation: this.#lastIncarnation! }
             : outcome,
@@ -222,38 +222,42 @@ export class ModelCoordinatorClient implements Coordinator {
     });
   }
 
-  poison(storageId: string, answer: () => void): void {
+  poison(storageId: string, respond: () => void): void {
     this.#insist(() => {
       this.#shared.poison(this.node, storageId);
-      return answer;
+      return respond;
     });
   }
 
-  setDraining(node: string, isDraining: boolean, answer: (outcome: ProposalOutcome) => void): void {
+  setDraining(
+    node: string,
+    isDraining: boolean,
+    respond: (outcome: ProposalOutcome) => void,
+  ): void {
     this.#attempt(() => {
       this.#shared.drain(node, isDraining);
       return 'done';
-    }, answer);
+    }, respond);
   }
 
-  readCluster(answer: (cluster: ClusterRecord | undefined) => void): void {
+  readCluster(respond: (cluster: ClusterRecord | undefined) => void): void {
     this.#insist(() => {
       const { cluster } = this.#shared.now;
-      return () => answer(cluster);
+      return () => respond(cluster);
     });
   }
 
   createCluster(
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
-    answer: (outcome: ProposalOutcome) => void,
+    respond: (outcome: ProposalOutcome) => void,
     history?: Timeline,
   ): void {
-    this.#attempt(() => this.#shared.createCluster(cluster, records, history), answer);
+    this.#attempt(() => this.#shared.createCluster(cluster, records, history), respond);
   }
 
-  raiseCopies(copies: number, answer: (outcome: ProposalOutcome) => void): void {
-    this.#attempt(() => this.#shared.raiseCopies(copies), answer);
+  raiseCopies(copies: number, respond: (outcome: ProposalOutcome) => void): void {
+    this.#attempt(() => this.#shared.raiseCopies(copies), respond);
   }
 
   replaceController(controllerEpoch: number): void {
@@ -271,23 +275,23 @@ export class ModelCoordinatorClient implements Coordinator {
   read(
     partition: number,
     isCurrent: boolean,
-    answer: (versioned: VersionedRecord | undefined) => void,
+    respond: (versioned: VersionedRecord | undefined) => void,
   ): void {
     this.#exchange(() => {
       const { records } = this.#look(0, isCurrent);
-      this.#later(() => answer(records.get(partition)));
+      this.#later(() => respond(records.get(partition)));
     });
   }
 
-  readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
+  readAll(respond: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
     this.#exchange(() => {
       const { records } = this.#look(0, false);
       this.#shared.recordReads += records.size;
-      this.#later(() => answer(records));
+      this.#later(() => respond(records));
     });
   }
 
-  readPlacement(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
+  readPlacement(respond: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
     this.#ask(() => {
       const { records } = this.#look(0, false);
       const { cached } = this.#connection;
@@ -295,21 +299,21 @@ export class ModelCoordinatorClient implements Coordinator {
       this.#shared.recordReads += changed.length;
       this.#connection.cached = records;
       return records;
-    }, answer);
+    }, respond);
   }
 
   propose(
     partition: number,
     proposal: Proposal,
-    answer: (outcome: ProposalOutcome) => void,
+    respond: (outcome: ProposalOutcome) => void,
     controllerEpoch?: number,
   ): void {
-    this.#attempt(() => this.#shared.propose(partition, proposal, controllerEpoch), answer);
+    this.#attempt(() => this.#shared.propose(partition, proposal, controllerEpoch), respond);
   }
 
-  checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void {
+  checkVersion(partition: number, version: number, respond: (isCurrent: boolean) => void): void {
     const { time, faults } = this.#shared;
-    const once = this.#once(answer);
+    const once = this.#once(respond);
     time.plan(faults.sessionTimeoutMs, () => once(false));
     this.#exchange(() => {
       const isCurrent = this.#shared.now.records.get(partition)?.version === version;
@@ -367,10 +371,10 @@ export class ModelCoordinatorClient implements Coordinator {
     return state;
   }
 
-  /** Makes a change. The call or its answer may be lost. */
-  #attempt(work: () => ProposalOutcome, answer: (outcome: ProposalOutcome) => void): void {
+  /** Makes a change. The call or its response may be lost. */
+  #attempt(work: () => ProposalOutcome, respond: (outcome: ProposalOutcome) => void): void {
     const { time, faults } = this.#shared;
-    const once = this.#once(answer);
+    const once = this.#once(respond);
     if (!this.#connection.isOpen || this.#isUnchecked) {
       time.plan(this.#shared.delay(), () => once('unknown'));
       return;
@@ -383,7 +387,7 @@ export class ModelCoordinatorClient implements Coordinator {
       }
       const outcome = work();
       this.#seen = this.#shared.now.sequence;
-      if (!this.#shared.isHealed && this.#shared.random.chance(faults.lostAnswer)) {
+      if (!this.#shared.isHealed && this.#shared.random.chance(faults.lostResponse)) {
         time.plan(this.#shared.delay(), () => once('unknown'));
       } else {
         this.#later(() => once(outcome));
@@ -391,20 +395,20 @@ export class ModelCoordinatorClient implements Coordinator {
     });
   }
 
-  #once<T>(answer: (value: T) => void): (value: T) => void {
-    let isAnswered = false;
+  #once<T>(respond: (value: T) => void): (value: T) => void {
+    let hasResponded = false;
     return (value) => {
-      if (!isAnswered && this.#hear !== undefined) {
-        answer(value);
+      if (!hasResponded && this.#hear !== undefined) {
+        respond(value);
       }
-      isAnswered = true;
+      hasResponded = true;
     };
   }
 
-  #ask<T>(work: () => T, answer: (value: T) => void): void {
+  #ask<T>(work: () => T, respond: (value: T) => void): void {
     this.#insist(() => {
       const value = work();
-      return () => answer(value);
+      return () => respond(value);
     }, false);
   }
 
@@ -431,7 +435,7 @@ export class ModelCoordinatorClient implements Coordinator {
     }
     this.#isExpired = true;
     this.#shared.removeEphemerals(this);
-    // The state may have been replaced, so an answer that was on its way is asked for again.
+    // The state may have been replaced, so a response that was on its way is asked for again.
     for (const call of this.#insistent) {
       if (!call.isKept) {
         call.result = undefined;
@@ -520,12 +524,12 @@ export class ModelCoordinatorClient implements Coordinator {
     this.#hear?.(event);
   }
 
-  /** Delivers an answer on this connection, after all earlier ones. */
+  /** Delivers a response on this connection, after all earlier ones. */
   #later(tell: () => void): void {
     const { time } = this.#shared;
     const connection = this.#connection;
-    this.#answeredAt = Math.max(time.now + this.#shared.delay(), this.#answeredAt + instantMs);
-    time.plan(this.#answeredAt - time.now, () => {
+    this.#respondedAt = Math.max(time.now + this.#shared.delay(), this.#respondedAt + instantMs);
+    time.plan(this.#respondedAt - time.now, () => {
       if (connection.isOpen) {
         tell();
       }

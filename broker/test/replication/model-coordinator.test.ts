@@ -14,7 +14,7 @@ const kind: CoordinatorKind = {
   async withCluster(body) {
     const random = new Random(1);
     const time = new VirtualTime(0, random);
-    const faults = { delayMs: 10, staleRead: 0, lostAnswer: 0, sessionTimeoutMs: 1_000 };
+    const faults = { delayMs: 10, staleRead: 0, lostResponse: 0, sessionTimeoutMs: 1_000 };
     const model = new ModelCoordinator(time, random, faults, {}, { changed: () => {} });
     await body({
       connect: (node) => new ModelCoordinatorClient(node, model),

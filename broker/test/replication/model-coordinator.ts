@@ -29,10 +29,10 @@ import type { VirtualTime } from '../simulation/virtual-time.ts';
 
 export interface CoordinatorFaults {
   readonly delayMs: number;
-  /** Probability that a read is answered by a server that is behind. */
+  /** Probability that a read is served by a server that is behind. */
   readonly staleRead: number;
-  /** Probability that the answer to a change is lost. */
-  readonly lostAnswer: number;
+  /** Probability that the response to a change is lost. */
+  readonly lostResponse: number;
   readonly sessionTimeoutMs: number;
 }
 
@@ -86,7 +86,7 @@ const statesBehind = 4;
 
 /**
  * ZooKeeper as far as the protocol can see it: one order of changes, sessions, stale reads, lost
- * answers.
+ * responses.
  */
 export class ModelCoordinator {
   readonly time: VirtualTime;

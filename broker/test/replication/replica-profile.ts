@@ -91,7 +91,7 @@ export const calmProfile: ReplicaProfile = {
   faultEveryMs: 0,
   faults: calm,
   network: { delayMs: 1, lost: 0, doubled: 0, reorders: false },
-  coordinator: { delayMs: 1, staleRead: 0, lostAnswer: 0, sessionTimeoutMs: 6_000 },
+  coordinator: { delayMs: 1, staleRead: 0, lostResponse: 0, sessionTimeoutMs: 6_000 },
 };
 
 export function drawReplicaProfile(random: Random): ReplicaProfile {
@@ -144,7 +144,7 @@ export function drawReplicaProfile(random: Random): ReplicaProfile {
     coordinator: {
       delayMs: random.pick([2, 20, 300]),
       staleRead: sometimes(0.5, 0.3),
-      lostAnswer: sometimes(0.5, 0.2),
+      lostResponse: sometimes(0.5, 0.2),
       sessionTimeoutMs: random.pick([2_000, 6_000]),
     },
   };

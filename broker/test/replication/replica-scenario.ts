@@ -42,8 +42,8 @@ export class ReplicaScenario implements ScenarioWorld {
     { pattern: 'expire session of NODE', run: (name) => this.#node(name).loseSession() },
     { pattern: 'cut NODE from coordinator', run: (name) => this.#node(name).cutSession() },
     { pattern: 'reconnect NODE', run: (name) => this.#node(name).reconnect() },
-    { pattern: 'lose answers of coordinator', run: () => this.#loseAnswers(1) },
-    { pattern: 'lose no answers', run: () => this.#loseAnswers(0) },
+    { pattern: 'lose answers of coordinator', run: () => this.#loseResponses(1) },
+    { pattern: 'lose no answers', run: () => this.#loseResponses(0) },
     { pattern: 'move to MANY', run: (names) => this.#move(names!.split(' ')) },
     { pattern: 'back coordinator up', run: () => this.#backUp() },
     { pattern: 'restore coordinator', run: () => this.#built.coordinator.restore(this.#backup!) },
@@ -159,8 +159,8 @@ export class ReplicaScenario implements ScenarioWorld {
     }
   }
 
-  #loseAnswers(lostAnswer: number): void {
-    this.#built.coordinator.faults = { ...this.#built.coordinator.faults, lostAnswer };
+  #loseResponses(lostResponse: number): void {
+    this.#built.coordinator.faults = { ...this.#built.coordinator.faults, lostResponse };
   }
 
   #backUp(): void {

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { patienceMs } from './wait-until.ts';
 
-export interface Answer {
+export interface RestResponse {
   readonly status: number;
-  // biome-ignore lint/suspicious/noExplicitAny: tests look into answers of every shape
+  // biome-ignore lint/suspicious/noExplicitAny: tests look into responses of every shape
   readonly body: any;
 }
 
@@ -14,7 +14,7 @@ export interface Answer {
 const tryAgainCodes = ['catalog_unavailable', 'partition_unavailable', 'not_enough_replicas'];
 
 /**
- * Sends a REST request, and resolves with the answer, whatever its status. Like the SDK, it asks
+ * Sends a REST request, and resolves with the response, whatever its status. Like the SDK, it asks
  * again while the cluster changes a leader: on a busy machine that can happen at any time.
  */
 export async function askPatiently(
@@ -22,7 +22,7 @@ export async function askPatiently(
   url: string,
   body?: unknown,
   token?: string,
-): Promise<Answer> {
+): Promise<RestResponse> {
   const headers = {
     'content-type': 'application/json',
     ...(token && { authorization: `Bearer ${token}` }),
@@ -32,9 +32,9 @@ export async function askPatiently(
   for (;;) {
     const response = await fetch(url, { ...request, signal: AbortSignal.timeout(patienceMs) });
     const text = await response.text();
-    const answer = { status: response.status, body: text === '' ? undefined : JSON.parse(text) };
-    if (!tryAgainCodes.includes(answer.body?.code) || performance.now() > deadline) {
-      return answer;
+    const result = { status: response.status, body: text === '' ? undefined : JSON.parse(text) };
+    if (!tryAgainCodes.includes(result.body?.code) || performance.now() > deadline) {
+      return result;
     }
     await pause(100);
   }

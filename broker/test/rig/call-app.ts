@@ -1,7 +1,7 @@
 import type { buildApp } from '../../listeners/http/app.ts';
 import { openapiChecker } from './openapi-checker.ts';
 
-export interface Answer {
+export interface AppResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   /** The body, parsed if it is JSON; undefined if it is empty. */
@@ -20,7 +20,7 @@ export interface CallOptions {
   readonly token?: string | null;
 }
 
-export type Call = (method: string, path: string, options?: CallOptions) => Promise<Answer>;
+export type Call = (method: string, path: string, options?: CallOptions) => Promise<AppResponse>;
 
 const parse = (contentType: string | undefined, text: string): unknown => {
   if (text === '') {
@@ -52,12 +52,12 @@ export function callerOf(app: ReturnType<typeof buildApp>, token: string | null)
       ...(payload === undefined ? {} : { payload }),
     });
     const contentType = String(response.headers['content-type'] ?? '').split(';')[0] || undefined;
-    const answer = {
+    const result = {
       status: response.statusCode,
       body: parse(contentType, response.body),
       text: response.body,
     };
-    check({ method, path, contentType, ...answer });
-    return { ...answer, headers: response.headers as Record<string, string> };
+    check({ method, path, contentType, ...result });
+    return { ...result, headers: response.headers as Record<string, string> };
   };
 }

@@ -39,8 +39,8 @@ export class ServeProcess {
 
   async get(path: string): Promise<{ status: number; body: Record<string, string> }> {
     const signal = AbortSignal.timeout(patienceMs);
-    const answer = await fetch(`${this.address}${path}`, { signal });
-    return { status: answer.status, body: (await answer.json()) as Record<string, string> };
+    const response = await fetch(`${this.address}${path}`, { signal });
+    return { status: response.status, body: (await response.json()) as Record<string, string> };
   }
 
   async ready(deadlineMs = patienceMs): Promise<this> {

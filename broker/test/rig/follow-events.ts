@@ -18,7 +18,7 @@ export interface Follower {
   readonly events: readonly ReceivedEvent[];
   /** Number of comments received so far. */
   readonly comments: number;
-  /** The answer has ended, or the connection is gone. */
+  /** The response has ended, or the connection is gone. */
   readonly hasEnded: boolean;
   /** Waits for `count` events and returns all events received. */
   until(count: number): Promise<readonly ReceivedEvent[]>;
@@ -42,10 +42,10 @@ function parseEvent(block: string): ReceivedEvent {
 }
 
 /** Parses events and comments from the response. Ignores `retry` lines. */
-function read(answer: IncomingMessage, events: ReceivedEvent[], onComment: () => void): void {
+function read(response: IncomingMessage, events: ReceivedEvent[], onComment: () => void): void {
   let text = '';
-  answer.setEncoding('utf8');
-  answer.on('data', (chunk: string) => {
+  response.setEncoding('utf8');
+  response.on('data', (chunk: string) => {
     const blocks = (text + chunk).split('\n\n');
     text = blocks.pop() ?? '';
     for (const block of blocks) {
@@ -68,25 +68,25 @@ export async function followEvents(
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
     ...(lastEventId === undefined ? {} : { 'last-event-id': lastEventId }),
   };
-  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
     get(url, { headers, agent: false }, resolve).on('error', reject);
   });
-  if (answer.statusCode !== 200) {
-    const problem = (await answer.toArray()).join('');
+  if (response.statusCode !== 200) {
+    const problem = (await response.toArray()).join('');
     throw new BrokerError((JSON.parse(problem) as { code: ErrorCode }).code);
   }
   const events: ReceivedEvent[] = [];
   let comments = 0;
   let hasEnded = false;
-  answer.on('close', () => {
+  response.on('close', () => {
     hasEnded = true;
   });
-  answer.on('error', () => {});
-  read(answer, events, () => {
+  response.on('error', () => {});
+  read(response, events, () => {
     comments += 1;
   });
   return {
-    headers: answer.headers,
+    headers: response.headers,
     events,
     get comments() {
       return comments;
@@ -98,8 +98,8 @@ export async function followEvents(
       await waitUntil(`${count} events have come`, () => events.length >= count);
       return events;
     },
-    pause: () => answer.pause(),
-    resume: () => answer.resume(),
-    vanish: () => answer.destroy(),
+    pause: () => response.pause(),
+    resume: () => response.resume(),
+    vanish: () => response.destroy(),
   };
 }

@@ -12,10 +12,10 @@ interface Watched {
 export interface Load {
   /** The most resident memory, in MB. */
   readonly peakMb: number;
-  /** The slowest answer of /healthz, in ms. */
+  /** The slowest response of /healthz, in ms. */
   readonly healthMs: number;
   /**
-   * The most CPU time of the node's main thread before such an answer, in ms. A busy machine does
+   * The most CPU time of the node's main thread before such a response, in ms. A busy machine does
    * not prolong it.
    */
   readonly healthCpuMs: number;

@@ -1,4 +1,4 @@
-// The thread of a neighbour: sends at fixed times, whether or not earlier sends are answered.
+// The thread of a neighbour: sends at fixed times, whether or not earlier sends have a response.
 import { parentPort, workerData } from 'node:worker_threads';
 import { connect } from '../../../tui/client/client.ts';
 import type { NeighbourPlan, TimedSend } from './neighbour.ts';

@@ -10,7 +10,7 @@ import { callSocket, MessageReader } from '../../../proto/calls/call-socket.ts';
 import type { TestNode } from './with-node.ts';
 
 export type Body = string | Buffer;
-type Answer = { status: number; head: FrameHead; body: Buffer; parts: number };
+type SocketResponse = { status: number; head: FrameHead; body: Buffer; parts: number };
 
 /** A message without its WebSocket header. */
 export function messageOf(kind: number, id: number, head = '', body: Body = ''): Buffer {
@@ -29,7 +29,7 @@ export async function openSocket({ address, token }: Pick<TestNode, 'address' | 
     headers,
   });
   await once(socket, 'open');
-  const waiting = new Map<number, (answer: Answer) => void>();
+  const waiting = new Map<number, (response: SocketResponse) => void>();
   const parts: Buffer[] = [];
   socket.on('message', (message: Buffer) => {
     const { kind, id, status, head, body } = decodeFrame(message);
@@ -41,7 +41,7 @@ export async function openSocket({ address, token }: Pick<TestNode, 'address' | 
     waiting.get(id)?.({ status, head, body: whole, parts: count });
   });
   const call = (kind: keyof typeof frameKinds, head: FrameHead, body: Body = '') =>
-    new Promise<Answer>((resolve) => {
+    new Promise<SocketResponse>((resolve) => {
       socket.send(messageOf(frameKinds[kind], waiting.size + 1, JSON.stringify(head), body));
       waiting.set(waiting.size + 1, resolve);
     });

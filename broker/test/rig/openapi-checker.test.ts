@@ -97,7 +97,7 @@ test('a code that is not listed, not in the catalogue, or has another status is 
   );
 });
 
-test('an unknown path may answer route_not_found', () => {
+test('an unknown path may respond with route_not_found', () => {
   const body = {
     code: 'route_not_found',
     status: 404,

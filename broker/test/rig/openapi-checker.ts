@@ -12,7 +12,7 @@ export interface Exchange {
   readonly body: unknown;
 }
 
-interface Answer {
+interface ResponseSpec {
   readonly description: string;
   readonly content?: Readonly<Record<string, unknown>>;
 }
@@ -20,7 +20,7 @@ interface OpenApiDocument {
   readonly paths: Readonly<
     Record<
       string,
-      Readonly<Record<string, { readonly responses: Readonly<Record<string, Answer>> }>>
+      Readonly<Record<string, { readonly responses: Readonly<Record<string, ResponseSpec>> }>>
     >
   >;
   readonly components: { readonly schemas: Readonly<Record<string, unknown>> };
@@ -59,7 +59,7 @@ const toPattern = (template: string): RegExp =>
 /**
  * Finds the response that the document declares for this exchange, and the pointer to its schema.
  */
-function findAnswer(
+function findResponse(
   paths: OpenApiDocument['paths'],
   { method, path, status, contentType }: Exchange,
 ) {
@@ -69,8 +69,8 @@ function findAnswer(
   const { pathname } = new URL(`http://node${path}`);
   const template = templates.find((one) => toPattern(one).test(pathname));
   const verb = method.toLowerCase();
-  const answer = template === undefined ? undefined : paths[template]?.[verb]?.responses[status];
-  if (answer === undefined || template === undefined) {
+  const response = template === undefined ? undefined : paths[template]?.[verb]?.responses[status];
+  if (response === undefined || template === undefined) {
     return undefined;
   }
   const steps = [
@@ -83,7 +83,7 @@ function findAnswer(
     contentType ?? '',
     'schema',
   ];
-  return { answer, schema: pointer(...steps) };
+  return { response, schema: pointer(...steps) };
 }
 
 /** Returns a function that throws unless a body matches a schema of the document. */
@@ -111,22 +111,22 @@ export function bodyChecker(
 
 /** Describes a mismatch of status, error code or content type, if there is one. */
 function headFault(
-  answer: Answer | undefined,
+  response: ResponseSpec | undefined,
   code: ErrorCode | undefined,
   { contentType, body }: Exchange,
 ): string | undefined {
-  if (answer === undefined) {
+  if (response === undefined) {
     return code !== undefined && routeless.has(code)
       ? undefined
       : 'the document has no such answer';
   }
-  if (code !== undefined && !answer.description.includes(`\`${code}\``)) {
+  if (code !== undefined && !response.description.includes(`\`${code}\``)) {
     return `${code} is not listed`;
   }
-  if (answer.content === undefined) {
+  if (response.content === undefined) {
     return body === undefined ? undefined : 'the document says there is no body';
   }
-  return answer.content[contentType ?? ''] === undefined
+  return response.content[contentType ?? ''] === undefined
     ? `the document has no ${contentType} for it`
     : undefined;
 }
@@ -144,8 +144,8 @@ export function openapiChecker(document: object): (exchange: Exchange) => void {
     const where = `${exchange.method} ${exchange.path} → ${status}`;
     const code =
       contentType === 'application/problem+json' ? checkProblem(where, status, body) : undefined;
-    const found = findAnswer(paths, exchange);
-    const fault = headFault(found?.answer, code, exchange);
+    const found = findResponse(paths, exchange);
+    const fault = headFault(found?.response, code, exchange);
     if (fault !== undefined) {
       throw new Error(`${where}: ${fault}`);
     }

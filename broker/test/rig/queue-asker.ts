@@ -1,7 +1,7 @@
 import { queuePaths } from '../../../proto/http/paths.ts';
 import type { NodeProcess } from './with-node-process.ts';
 
-export interface Answer {
+export interface RestResponse {
   readonly status: number;
   // biome-ignore lint/suspicious/noExplicitAny: what comes depends on the call
   readonly body: any;
@@ -22,7 +22,7 @@ export class QueueAsker {
     this.#queue = queue;
   }
 
-  async ask(method: string, path: string, body?: unknown): Promise<Answer> {
+  async ask(method: string, path: string, body?: unknown): Promise<RestResponse> {
     const response = await fetch(`${this.#node.address}${path}`, {
       method,
       headers: { authorization: `Bearer ${this.#node.token}`, 'content-type': 'application/json' },
@@ -31,16 +31,16 @@ export class QueueAsker {
     return { status: response.status, body: await response.json() };
   }
 
-  create(leaseMs: number): Promise<Answer> {
+  create(leaseMs: number): Promise<RestResponse> {
     return this.ask('POST', queuePaths.all, { name: this.#queue, leaseMs });
   }
 
-  send(text = 'x'): Promise<Answer> {
+  send(text = 'x'): Promise<RestResponse> {
     return this.ask('POST', queuePaths.messages(this.#queue), { messages: [{ payload: text }] });
   }
 
   /** Lists the ready messages in queue order. */
-  browse(): Promise<Answer> {
+  browse(): Promise<RestResponse> {
     return this.ask('GET', `${queuePaths.messages(this.#queue)}?state=ready&limit=100`);
   }
 
@@ -49,7 +49,7 @@ export class QueueAsker {
       .messages;
   }
 
-  settle(deliveries: readonly Delivery[]): Promise<Answer> {
+  settle(deliveries: readonly Delivery[]): Promise<RestResponse> {
     return this.ask('POST', queuePaths.settle(this.#queue), {
       ack: deliveries.map(({ lease }) => lease),
     });

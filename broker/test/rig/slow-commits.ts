@@ -4,8 +4,8 @@ import { KnexStorageAdapter } from '../../../storage-adapters/knex-storage-adapt
 import type { AppendBatch } from '../../../storage-adapters/storage-adapter.ts';
 
 /**
- * A SQLite store that delays each append. A kill can then expose a node that answers before the
- * commit. On a fast disk the commit would finish before the answer leaves the process.
+ * A SQLite store that delays each append. A kill can then expose a node that responds before the
+ * commit. On a fast disk the commit would finish before the response leaves the process.
  */
 export class SlowCommits extends KnexStorageAdapter {
   readonly #delayMs: number;

@@ -28,8 +28,8 @@ export async function adminToken(address: string, data: string): Promise<string>
   return tokenOf(await ask(address, userPaths.refresh, { refreshToken }));
 }
 
-function tokenOf(answer: unknown): string {
-  return (answer as { accessToken: string }).accessToken;
+function tokenOf(response: unknown): string {
+  return (response as { accessToken: string }).accessToken;
 }
 
 async function ask(address: string, path: string, request: unknown): Promise<unknown> {

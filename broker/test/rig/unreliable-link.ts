@@ -17,8 +17,8 @@ export class UnreliableLink {
   /** Bytes that the client has sent, in the order of its connections. */
   readonly sent: Buffer[] = [];
   #cutAfter: number | undefined;
-  #loseAnswerTo: ((request: Buffer) => boolean) | undefined;
-  #rewrite: ((answer: Buffer) => Buffer | undefined) | undefined;
+  #loseResponseTo: ((request: Buffer) => boolean) | undefined;
+  #rewrite: ((response: Buffer) => Buffer | undefined) | undefined;
   readonly #open = new Set<Socket>();
   readonly #targetPort: number;
   readonly #server = createServer((client) => this.#relay(client));
@@ -42,7 +42,7 @@ export class UnreliableLink {
     this.#held = [];
   }
 
-  get heldAnswers(): number {
+  get heldResponses(): number {
     return this.#held.length;
   }
 
@@ -68,17 +68,17 @@ export class UnreliableLink {
   }
 
   /** Truncates the next response that is longer than `bytes`, then breaks the connection. */
-  cutNextAnswerAfter(bytes: number): void {
+  cutNextResponseAfter(bytes: number): void {
     this.#cutAfter = bytes;
   }
 
   /** Forwards the first matching request, then drops its response and the connection. */
-  loseAnswerTo(fits: (request: Buffer) => boolean): void {
-    this.#loseAnswerTo = fits;
+  loseResponseTo(fits: (request: Buffer) => boolean): void {
+    this.#loseResponseTo = fits;
   }
 
   /** Replaces the first response for which `rewrite` returns a buffer. */
-  rewriteOneAnswer(rewrite: (answer: Buffer) => Buffer | undefined): void {
+  rewriteOneResponse(rewrite: (response: Buffer) => Buffer | undefined): void {
     this.#rewrite = rewrite;
   }
 
@@ -104,8 +104,8 @@ export class UnreliableLink {
         return;
       }
       this.sent.push(bytes);
-      if (this.#loseAnswerTo?.(bytes)) {
-        this.#loseAnswerTo = undefined;
+      if (this.#loseResponseTo?.(bytes)) {
+        this.#loseResponseTo = undefined;
         this.#cutAfter = 0;
       }
       server.write(bytes);

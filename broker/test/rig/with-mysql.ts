@@ -102,11 +102,11 @@ export class MysqlRig {
     const text = `x'${Buffer.from(bytes).toString('hex')}'`;
     const flipped = Buffer.of(bytes[at]! ^ 4).toString('hex');
     const set = `${name} = insert(${name}, locate(${text}, ${name}) + ${at}, 1, x'${flipped}')`;
-    const [answer] = await this.ask(
+    const [result] = await this.ask(
       database,
       `update ${table} set ${set} where locate(${text}, ${name}) > 0`,
     );
-    return (answer as { affectedRows: number }).affectedRows;
+    return (result as { affectedRows: number }).affectedRows;
   }
 
   /** Kills all sessions on the database without warning. */
@@ -166,8 +166,8 @@ export class MysqlRig {
     connection.on('error', () => {}); // Some tests end its session.
     return {
       async ask(sql: string): Promise<unknown[]> {
-        const [answer] = await connection.query(sql);
-        return Array.isArray(answer) ? answer : [answer];
+        const [result] = await connection.query(sql);
+        return Array.isArray(result) ? result : [result];
       },
       end: () => connection.end(),
     };

@@ -97,14 +97,14 @@ export class NodeProcess {
 
   /**
    * Sends a message to a module that `environment` has loaded into the process, and returns its
-   * answer.
+   * response.
    */
   async ask(request: object): Promise<unknown> {
     this.#child!.send(request);
-    const [answer] = await once(this.#child!, 'message', {
+    const [response] = await once(this.#child!, 'message', {
       signal: AbortSignal.timeout(patienceMs),
     });
-    return answer;
+    return response;
   }
 
   /** Sends a signal and waits until the process has ended. */

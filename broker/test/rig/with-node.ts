@@ -63,14 +63,14 @@ export async function withNode<T>(
     if (existsSync(join(data, 'node.json'))) {
       throw new Error('the closed node still says where it is');
     }
-    if (await answers(address)) {
+    if (await responds(address)) {
       throw new Error(`the closed node still answers at ${address}`);
     }
     return result;
   });
 }
 
-async function answers(address: string): Promise<boolean> {
+async function responds(address: string): Promise<boolean> {
   return fetch(`${address}/healthz`, { headers: { connection: 'close' } }).then(
     () => true,
     () => false,

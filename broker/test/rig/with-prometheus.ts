@@ -13,7 +13,7 @@ export const scrapeMs = 250;
 /** Each rule fires after this many scrapes, instead of after its minutes. */
 export const scrapesUntilFiring = 8;
 
-/** Answers a query with the labels and the value of each series. */
+/** Runs a query, and returns the labels and the value of each series. */
 export type AskPrometheus = (
   query: string,
 ) => Promise<{ metric: Record<string, string>; value: [number, string] }[]>;
@@ -75,9 +75,11 @@ export async function withPrometheusIn(
   });
   const ended = once(child, 'exit');
   const ask: AskPrometheus = async (query) => {
-    const answer = await fetch(`http://${address}/api/v1/query?${new URLSearchParams({ query })}`);
-    return ((await answer.json()) as { data: { result: Awaited<ReturnType<AskPrometheus>> } }).data
-      .result;
+    const response = await fetch(
+      `http://${address}/api/v1/query?${new URLSearchParams({ query })}`,
+    );
+    return ((await response.json()) as { data: { result: Awaited<ReturnType<AskPrometheus>> } })
+      .data.result;
   };
 
   try {

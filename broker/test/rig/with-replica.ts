@@ -14,7 +14,7 @@ export interface WaitingCommit {
   readonly session: number;
 }
 
-/** A database server that answers a commit only when its replica has it. */
+/** A database server that confirms a commit only when its replica has it. */
 export interface Replicated {
   readonly primary: DatabaseRig;
   readonly replica: DatabaseRig;

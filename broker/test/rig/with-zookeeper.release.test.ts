@@ -5,7 +5,7 @@ import { withZooKeeper, zookeeperPackages } from './with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-test('a standalone server answers, also after a kill and a restart', () =>
+test('a standalone server responds, also after a kill and a restart', () =>
   withZooKeeper({}, async ({ servers }) => {
     const server = servers[0]!;
     assert.is(await server.mode(), 'standalone');

@@ -147,8 +147,8 @@ export class ZooKeeperServer {
 
   /** Returns undefined while the server accepts no clients. */
   async mode(): Promise<ServerMode | undefined> {
-    const answer = await this.ask('srvr').catch(() => '');
-    return /^Mode: (\w+)$/m.exec(answer)?.[1] as ServerMode | undefined;
+    const response = await this.ask('srvr').catch(() => '');
+    return /^Mode: (\w+)$/m.exec(response)?.[1] as ServerMode | undefined;
   }
 
   /** Sends one of ZooKeeper's four-letter commands and returns the reply. */
@@ -157,11 +157,11 @@ export class ZooKeeperServer {
     socket.setTimeout(2_000, () => socket.destroy(new Error(`no answer to ${word}`)));
     try {
       socket.write(word);
-      let answer = '';
+      let response = '';
       for await (const chunk of socket.setEncoding('utf8')) {
-        answer += chunk;
+        response += chunk;
       }
-      return answer;
+      return response;
     } finally {
       socket.destroy();
     }

@@ -504,7 +504,7 @@ export class RandomHistory {
         allowed.add(id);
       }
     }
-    // The answer to a ping follows the messages that the node has written so far.
+    // The response to a ping follows the messages that the node has written so far.
     await connection.ping().catch(() => undefined);
     const count = connection.packets.filter(({ cmd }) => cmd === 'publish').length;
     const ids = await connection.payloads(count);
@@ -579,12 +579,12 @@ export class RandomHistory {
   }
 
   async #call(player: Player, method: string, path: string, json?: object) {
-    const answer = await player.person.call(method, path, json);
+    const response = await player.person.call(method, path, json);
     this.steps.push(
-      `${describe(player)}: ${method} ${decodeURIComponent(path)} ${JSON.stringify(json) ?? ''} → ${answer.status}`,
+      `${describe(player)}: ${method} ${decodeURIComponent(path)} ${JSON.stringify(json) ?? ''} → ${response.status}`,
     );
-    assert.ok(answer.status < 500, answer.body.detail);
-    return answer;
+    assert.ok(response.status < 500, response.body.detail);
+    return response;
   }
 
   #personOf(name: string): Person {

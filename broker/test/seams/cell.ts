@@ -155,8 +155,8 @@ export class Cell {
   /** Sends messages that the broker must refuse. None of them may ever arrive. */
   async sendRefused(clients: Clients, reason: RegExp): Promise<void> {
     const payloads = this.#nextPayloads();
-    const answer = await clients.send(payloads).then(() => 'the messages were confirmed', String);
-    assert.match(answer, reason, `expected a refusal with ${reason}, but got: ${answer}`);
+    const outcome = await clients.send(payloads).then(() => 'the messages were confirmed', String);
+    assert.match(outcome, reason, `expected a refusal with ${reason}, but got: ${outcome}`);
     for (const { n } of payloads) {
       this.#ledger.refused(n);
     }

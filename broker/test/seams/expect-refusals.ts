@@ -4,7 +4,7 @@ import { clusterPaths, queuePaths } from '../../../proto/http/paths.ts';
 import { errorOf, sqsClient } from '../sqs/sqs-node.ts';
 import { type Stage, urlOf } from './stage.ts';
 
-/** Checks that a cut-off node refuses work on each protocol, and still answers its operator. */
+/** Checks that a cut-off node refuses work on each protocol, and still responds to its operator. */
 export async function expectRefusals({ ports, token, user }: Stage): Promise<void> {
   const headers = { authorization: `Bearer ${token.token}` };
   const get = (path: string) => fetch(`${urlOf(ports, 'http')}${path}`, { headers });

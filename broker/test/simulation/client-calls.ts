@@ -3,7 +3,7 @@ import type { Profile } from './profile.ts';
 import type { Random } from './random.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import type { VirtualTime } from './virtual-time.ts';
-import { AnswerLost, codeOf } from './world.ts';
+import { codeOf, ResponseLost } from './world.ts';
 
 type Work<T> = (router: Router) => Promise<T>;
 
@@ -14,10 +14,10 @@ interface Observer {
 
 const clientTimeoutMs = 15_000;
 
-/** Carries the calls of clients to a node. Delays them and loses answers as the profile says. */
+/** Carries the calls of clients to a node. Delays them and loses responses as the profile says. */
 export class ClientCalls {
   count = 0;
-  /** When set, no more answers are lost. */
+  /** When set, no more responses are lost. */
   isHealed = false;
   readonly #time: VirtualTime;
   readonly #profile: Profile;
@@ -36,28 +36,28 @@ export class ClientCalls {
       const value = await (this.#profile.isStandalone
         ? this.#direct(work, random, node)
         : work(routerProxy((request) => this.#delayed(request, random, node))));
-      this.#observer.trace(`${what}: ${describeAnswer(value)}`);
+      this.#observer.trace(`${what}: ${describeResponse(value)}`);
       return value;
     } catch (error) {
-      const why = error instanceof AnswerLost ? 'no answer' : (codeOf(error) ?? String(error));
+      const why = error instanceof ResponseLost ? 'no answer' : (codeOf(error) ?? String(error));
       this.#observer.trace(`${what}: ${why}`);
       throw error;
     }
   }
 
-  /** Calls without a delay or a timeout, so a call that is never answered shows as `stuck`. */
+  /** Calls without a delay or a timeout, so a call that never gets a response shows as `stuck`. */
   #direct<T>(work: Work<T>, random: Random, node: SimulatedNode): Promise<T> {
-    const answer = node.call(work);
-    if (!this.#losesAnswer(random)) {
-      return answer;
+    const response = node.call(work);
+    if (!this.#losesResponse(random)) {
+      return response;
     }
-    answer.catch(() => undefined);
+    response.catch(() => undefined);
     return this.#breakAfter(random.between(0, 200));
   }
 
   async #delayed<T>(work: Work<T>, random: Random, node: SimulatedNode): Promise<T> {
     await this.#time.wait(random.next() * this.#profile.clientMs);
-    const timeoutMs = this.#losesAnswer(random) ? random.between(0, 200) : clientTimeoutMs;
+    const timeoutMs = this.#losesResponse(random) ? random.between(0, 200) : clientTimeoutMs;
     try {
       return await Promise.race([node.call(work), this.#breakAfter(timeoutMs)]);
     } finally {
@@ -65,8 +65,8 @@ export class ClientCalls {
     }
   }
 
-  #losesAnswer(random: Random): boolean {
-    const isLost = !this.isHealed && random.chance(this.#profile.lostAnswers);
+  #losesResponse(random: Random): boolean {
+    const isLost = !this.isHealed && random.chance(this.#profile.lostResponses);
     if (isLost) {
       this.#observer.count('answer lost');
     }
@@ -75,7 +75,7 @@ export class ClientCalls {
 
   #breakAfter(delayMs: number): Promise<never> {
     return new Promise((_, reject) => {
-      this.#time.plan(delayMs, () => reject(new AnswerLost()));
+      this.#time.plan(delayMs, () => reject(new ResponseLost()));
     });
   }
 }
@@ -108,16 +108,16 @@ function routerProxy(call: <T>(work: Work<T>) => Promise<T>): Router {
   return part((router) => router) as Router;
 }
 
-function describeAnswer(value: unknown): string {
+function describeResponse(value: unknown): string {
   if (Array.isArray(value)) {
-    return `[${value.map(describeAnswer).join(', ')}]`;
+    return `[${value.map(describeResponse).join(', ')}]`;
   }
   if (typeof value !== 'object' || value === null) {
     return value === undefined ? 'done' : String(value);
   }
   const { id, attempt, outcome, error, name, items, counts } = value as Record<string, unknown>;
   if (Array.isArray(items)) {
-    return describeAnswer(items);
+    return describeResponse(items);
   }
   if (error) {
     return (error as { code: string }).code;

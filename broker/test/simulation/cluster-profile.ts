@@ -34,7 +34,7 @@ export function drawClusterProfile(random: Random): Profile {
     coordinator: {
       delayMs: random.pick([2, 20, 200]),
       staleRead: sometimes(0.5, 0.3),
-      lostAnswer: sometimes(0.4, 0.1),
+      lostResponse: sometimes(0.4, 0.1),
       sessionTimeoutMs: random.pick([2_000, 6_000]),
     },
     faultEveryMs: random.pick([400, 1_500, 4_000]),

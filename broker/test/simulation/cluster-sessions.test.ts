@@ -55,10 +55,10 @@ class Cluster extends Simulation {
   }
 
   /**
-   * Begins a CONNECT whose entry is committed, and whose answer waits for `resume`. That resolves
+   * Begins a CONNECT whose entry is committed, and whose response waits for `resume`. That resolves
    * with the outcome.
    */
-  async stallAttach(node: string, client: string, answer: 'lost' | 'late') {
+  async stallAttach(node: string, client: string, response: 'lost' | 'late') {
     const gate = Promise.withResolvers<void>();
     const message = {
       name: 'gone',
@@ -75,7 +75,7 @@ class Cluster extends Simulation {
         await append(entry);
         isCommitted = true;
         await gate.promise;
-        if (answer === 'lost') {
+        if (response === 'lost') {
           throw new BrokerError('outcome_unknown');
         }
       };
@@ -190,25 +190,25 @@ testCluster(
   },
 );
 
-testCluster('a CONNECT whose answer is lost is accepted by its retry', async (cluster) => {
+testCluster('a CONNECT whose response is lost is accepted by its retry', async (cluster) => {
   const resume = await cluster.stallAttach('n2', 'lamp', 'lost');
   assert.equal([await resume(), cluster.wills], ['accepted', []]);
 });
 
-for (const answer of ['lost', 'late'] as const) {
+for (const response of ['lost', 'late'] as const) {
   testCluster(
-    `a replaced CONNECT whose answer is ${answer} is not recorded again`,
+    `a replaced CONNECT whose response is ${response} is not recorded again`,
     async (cluster) => {
-      const resume = await cluster.stallAttach('n2', 'lamp', answer);
+      const resume = await cluster.stallAttach('n2', 'lamp', response);
       await cluster.attach('n1', ['lamp']);
       assert.equal([await resume(), cluster.wills, cluster.ends], ['stale_lease', ['stalled'], []]);
     },
   );
 
   testCluster(
-    `a CONNECT whose answer is ${answer} is refused when its will has been sent`,
+    `a CONNECT whose response is ${response} is refused when its will has been sent`,
     async (cluster) => {
-      const resume = await cluster.stallAttach('n2', 'lamp', answer);
+      const resume = await cluster.stallAttach('n2', 'lamp', response);
       const judgeGone = (router: unknown) => {
         const { log } = (router as NodeRouter).sessions;
         return log.runtime.sharedCatalog

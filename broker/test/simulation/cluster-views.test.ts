@@ -1,4 +1,4 @@
-// The calls that collect their answer from several nodes.
+// The calls that collect their response from several nodes.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -12,10 +12,10 @@ class Cluster extends Simulation {
   readonly actor = this.world.actor;
 
   async at<T>(node: string, work: (router: NodeRouter) => Promise<T>): Promise<T> {
-    const answer = this.nodes.get(node)!.call((router) => work(router as NodeRouter));
-    await this.wait('an answer', answer);
+    const response = this.nodes.get(node)!.call((router) => work(router as NodeRouter));
+    await this.wait('an answer', response);
     assert.equal(this.ledger.anomalies, []);
-    return answer;
+    return response;
   }
 
   leaderOf(partition: number): string | undefined {

@@ -28,14 +28,14 @@ testPeerNetwork({
         network: model.connect(name, process),
         process,
         heard,
-        answer: () => Promise.resolve(0),
+        handleCall: () => Promise.resolve(0),
         snapshot: async function* () {},
       } as ContractNode & { readonly process: ProcessTime };
       node.network.open({
         receive: (from, partition, { type }) => heard.push(`${from} ${partition} ${type}`),
         connected: (other) => heard.push(`connected ${other}`),
         disconnected: (other) => heard.push(`disconnected ${other}`),
-        answer: (...asked) => node.answer(...asked),
+        answer: (...asked) => node.handleCall(...asked),
         snapshot: (partition, follower) => node.snapshot(partition, follower),
       });
       node.network.know(new Map([...'ab'].map((other) => [other, ''])));

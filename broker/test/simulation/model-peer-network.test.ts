@@ -20,7 +20,7 @@ interface TestNode {
   readonly network: PeerNetwork;
   readonly process: ProcessTime;
   readonly heard: string[];
-  answer: PeerEnd['answer'];
+  respond: PeerEnd['answer'];
   snapshot: PeerEnd['snapshot'];
 }
 
@@ -36,14 +36,14 @@ function setUp({ lost = 0, brokenSnapshot = 0 } = {}) {
       network: model.connect(name, process),
       process,
       heard,
-      answer: () => Promise.resolve(0),
+      respond: () => Promise.resolve(0),
       snapshot: () => assert.unreachable() as never,
     };
     node.network.open({
       receive: (from, partition, message) => heard.push(`${from} ${partition} ${message.type}`),
       connected: (other) => heard.push(`connected ${other}`),
       disconnected: (other) => heard.push(`disconnected ${other}`),
-      answer: (...asked) => node.answer(...asked),
+      answer: (...asked) => node.respond(...asked),
       snapshot: (partition, follower) => node.snapshot(partition, follower),
     });
     node.network.know(new Map([...'abc'].map((other) => [other, ''])));
@@ -75,12 +75,12 @@ function outcomeOf(promise: Promise<unknown>): { value: unknown } {
   return outcome;
 }
 
-test('the other node answers a call, and the nodes share no objects', async () => {
+test('the other node responds to a call, and the nodes share no objects', async () => {
   const { a, b, run } = setUp();
   const entry = { timestamp: 1 };
   let seen: PeerCall | undefined;
   const given = { type: 'committed', count: 3 };
-  b.answer = (from, call) => {
+  b.respond = (from, call) => {
     assert.is(from, 'a');
     seen = call;
     return Promise.resolve(given);
@@ -95,7 +95,7 @@ test('the other node answers a call, and the nodes share no objects', async () =
 
 test('a refusal by the other node reaches the caller unchanged', async () => {
   const { a, b, run } = setUp();
-  b.answer = () => Promise.reject(new BrokerError('queue_full', { retryAfterMs: 5 }));
+  b.respond = () => Promise.reject(new BrokerError('queue_full', { retryAfterMs: 5 }));
   const outcome = outcomeOf(a.network.call('b', question));
   await run();
   assert.instance(outcome.value, BrokerError);
@@ -112,9 +112,9 @@ test('a call to a node that cannot be reached was not heard', async () => {
   assert.is((outcome.value as PeerUnreachable).wasHeard, false);
 });
 
-test('a call whose answer is cut off may have been heard', async () => {
+test('a call whose response is cut off may have been received', async () => {
   const { a, b, streams, run } = setUp();
-  b.answer = () => {
+  b.respond = () => {
     streams.cut('b', 'a');
     return Promise.resolve(1);
   };
@@ -125,7 +125,7 @@ test('a call whose answer is cut off may have been heard', async () => {
 
 test('the caller hears that a process died while it worked on the call', async () => {
   const { a, b, model, run } = setUp();
-  b.answer = () => {
+  b.respond = () => {
     b.process.die();
     model.leave('b', true);
     return new Promise(() => {});
@@ -136,7 +136,7 @@ test('the caller hears that a process died while it worked on the call', async (
   assert.ok(a.heard.includes('disconnected b'));
 });
 
-test('a process that is stopped answers when it runs again', async () => {
+test('a process that is stopped responds when it runs again', async () => {
   const { a, b, run } = setUp();
   b.process.pause();
   const outcome = outcomeOf(a.network.call('b', question));
@@ -150,7 +150,7 @@ test('a process that is stopped answers when it runs again', async () => {
 test('the callee learns that the caller cancelled or died', async () => {
   const { a, b, model, run } = setUp();
   const signals: AbortSignal[] = [];
-  b.answer = (_from, _call, signal) => {
+  b.respond = (_from, _call, signal) => {
     signals.push(signal);
     return new Promise(() => {});
   };
@@ -170,10 +170,10 @@ test('every call ends, however many messages are lost', async () => {
   const { a, run } = setUp({ lost: 0.3 });
   const outcomes = Array.from({ length: 200 }, () => outcomeOf(a.network.call('b', question)));
   await run();
-  const answered = outcomes.filter(({ value }) => value === 0).length;
+  const responded = outcomes.filter(({ value }) => value === 0).length;
   const lost = outcomes.filter(({ value }) => value instanceof PeerUnreachable).length;
-  assert.is(answered + lost, 200);
-  assert.ok(answered > 50 && lost > 50, `${answered} answered, ${lost} lost`);
+  assert.is(responded + lost, 200);
+  assert.ok(responded > 50 && lost > 50, `${responded} answered, ${lost} lost`);
 });
 
 test('messages of a stream arrive in order, at nodes that are known', async () => {

@@ -1,9 +1,9 @@
 import { sumOf } from '../../../proto/sum.ts';
 import {
-  type PeerAnswer,
   type PeerCall,
   type PeerEnd,
   type PeerNetwork,
+  type PeerResponse,
   PeerUnreachable,
   type PeerVitals,
 } from '../../cluster/peer-network.ts';
@@ -46,7 +46,7 @@ interface Socket {
   /** The peers that the process knows. */
   known: ReadonlySet<string>;
   timerFactor?: number;
-  /** Unanswered incoming calls: the caller, and a function that fails the call. */
+  /** Pending incoming calls: the caller, and a function that fails the call. */
   readonly asked: Map<AbortController, { readonly from: string; readonly gone: () => void }>;
 }
 
@@ -258,7 +258,7 @@ export class ModelPeerNetwork {
     }
   }
 
-  #call(caller: Caller, to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
+  #call(caller: Caller, to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerResponse> {
     const atCallee = new AbortController();
     signal?.addEventListener('abort', () => {
       this.streams.carry(
@@ -351,7 +351,7 @@ export class ModelPeerNetwork {
       ) {
         return fail(false);
       }
-      const answer = (settlement: () => void) => {
+      const respond = (settlement: () => void) => {
         if (!socket.asked.delete(controller) || socket.process.isDead) {
           return;
         }
@@ -361,8 +361,8 @@ export class ModelPeerNetwork {
         socket.asked.set(controller, { from: node, gone });
         socket.process.when(() => {
           work(socket.end).then(
-            (value) => answer(() => resolve(copyOf(value))),
-            (error) => answer(() => reject(copyOfError(error))),
+            (value) => respond(() => resolve(copyOf(value))),
+            (error) => respond(() => reject(copyOfError(error))),
           );
         });
       };

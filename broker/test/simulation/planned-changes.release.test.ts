@@ -39,17 +39,17 @@ class Listener {
     if (signal.aborted) {
       return undefined;
     }
-    const answer = this.#node.call((router) => work(router, signal));
-    this.#open.add(answer);
+    const response = this.#node.call((router) => work(router, signal));
+    this.#open.add(response);
     try {
-      return await answer;
+      return await response;
     } catch (error) {
       if (codeOf(error) === undefined) {
         throw error;
       }
       return undefined;
     } finally {
-      this.#open.delete(answer);
+      this.#open.delete(response);
     }
   }
 

@@ -66,8 +66,8 @@ export interface Profile {
   /** Longest duration of a fault that ends by itself. */
   readonly faultLastsMs: number;
   readonly faultWeights: Readonly<Partial<Record<Fault, number>>>;
-  /** Probability that the answer to a call is lost although the node lives. */
-  readonly lostAnswers: number;
+  /** Probability that the response to a call is lost although the node lives. */
+  readonly lostResponses: number;
   readonly checkpointEntries: number;
   readonly checkpointMs: number;
   readonly historyBytes: number;
@@ -148,7 +148,7 @@ export function drawProfile(source: Random): Profile {
       stop: sometimes(0.5, () => 1),
       'disk full': sometimes(0.4, () => 2),
     },
-    lostAnswers: sometimes(0.5, () => 0.08),
+    lostResponses: sometimes(0.5, () => 0.08),
     checkpointEntries: random.between(4, 40),
     checkpointMs: random.pick([0, 100, 1_000]),
     historyBytes: random.pick([200, 2_000, 50_000, 10_000_000]),

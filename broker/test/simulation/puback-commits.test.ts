@@ -10,7 +10,7 @@ import { calmCluster } from './scenarios/calm-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import { Simulation } from './simulation.ts';
 
-/** A client that answers each message with a PUBACK at once. */
+/** A client that responds to each message with a PUBACK at once. */
 function ackingClient(): PumpedClient {
   let source: MessageSupplier;
   let lastId = 0;

@@ -19,7 +19,7 @@ interface Asked {
   readonly message: NaiveMessage;
 }
 
-/** A client that waits for random messages, and compares each answer with the committed log. */
+/** A client that waits for random messages, and compares each response with the committed log. */
 class Waiter {
   readonly #simulation: Simulation;
   readonly #random: Random;

@@ -18,7 +18,7 @@ import type { Random } from './random.ts';
 import { type CommittedRow, type DiskCopy, emptyDisk, SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedStorage, type StorageFaults } from './simulated-storage.ts';
 import type { VirtualTime } from './virtual-time.ts';
-import { AnswerLost } from './world.ts';
+import { ResponseLost } from './world.ts';
 
 export interface NodeSurroundings {
   readonly time: VirtualTime;
@@ -52,7 +52,7 @@ interface Boot {
   readonly runtime: NodeRuntime;
   router: Router | undefined;
   /** Reject functions of the calls in progress. They run when the process dies. */
-  readonly lost: Set<(reason: AnswerLost) => void>;
+  readonly lost: Set<(reason: ResponseLost) => void>;
 }
 
 /** A real node with a simulated clock, store, network and process. */
@@ -165,7 +165,7 @@ export class SimulatedNode {
     boot.session.die();
     this.#around.network.leave(this.name, isHeard);
     for (const lose of boot.lost) {
-      lose(new AnswerLost());
+      lose(new ResponseLost());
     }
   }
 
@@ -191,7 +191,7 @@ export class SimulatedNode {
     try {
       await Promise.race([boot.runtime.close(), died]);
     } catch (error) {
-      if (!(error instanceof AnswerLost)) {
+      if (!(error instanceof ResponseLost)) {
         this.#failed(boot, error);
       }
     }
@@ -237,11 +237,11 @@ export class SimulatedNode {
     this.mendSession();
   }
 
-  /** Rejects with `AnswerLost` when the process dies meanwhile, or is not there. */
+  /** Rejects with `ResponseLost` when the process dies meanwhile, or is not there. */
   call<T>(work: (router: Router) => Promise<T>): Promise<T> {
     const boot = this.#boot;
     if (boot?.router === undefined) {
-      return Promise.reject(new AnswerLost({ wasHeard: false }));
+      return Promise.reject(new ResponseLost({ wasHeard: false }));
     }
     const { router } = boot;
     return new Promise<T>((resolve, reject) => {
@@ -272,7 +272,7 @@ export class SimulatedNode {
       clock: this.#clock(process, isAlone),
       isStopping: false,
       router: undefined,
-      lost: new Set<(r: AnswerLost) => void>(),
+      lost: new Set<(r: ResponseLost) => void>(),
     };
     const surroundings = isAlone ? { coordinator: coordinateAlone } : this.#clusterOf(boot);
     const whole: Boot = {
@@ -358,7 +358,7 @@ export class SimulatedNode {
   }
 
   #failedToStart(boot: Boot, error: unknown): void {
-    if (error instanceof AnswerLost) {
+    if (error instanceof ResponseLost) {
       return;
     }
     const isFull =
@@ -392,35 +392,35 @@ export class SimulatedNode {
 /** Wraps a coordinator so that its callbacks wait while the process is paused. */
 function heldCoordinator(coordinator: ModelCoordinatorClient, process: ProcessTime): Coordinator {
   const held =
-    <Given extends unknown[]>(answer: (...given: Given) => void) =>
+    <Given extends unknown[]>(respond: (...given: Given) => void) =>
     (...given: Given): void =>
-      process.when(() => answer(...given));
+      process.when(() => respond(...given));
   return {
     recovery: {
       ...coordinator.recovery,
-      inspect: (answer) => coordinator.recovery.inspect(held(answer)),
-      stamp: (answer) => coordinator.recovery.stamp(held(answer)),
-      announce: (announcement, report, answer) =>
-        coordinator.recovery.announce(announcement, report, held(answer)),
+      inspect: (respond) => coordinator.recovery.inspect(held(respond)),
+      stamp: (respond) => coordinator.recovery.stamp(held(respond)),
+      announce: (announcement, report, respond) =>
+        coordinator.recovery.announce(announcement, report, held(respond)),
     },
     open: (hear) => coordinator.open(held(hear)),
     close: () => coordinator.close(),
-    register: (store, address, answer) => coordinator.register(store, address, held(answer)),
-    poison: (storageId, answer) => coordinator.poison(storageId, held(answer)),
-    setDraining: (node, isDraining, answer) =>
-      coordinator.setDraining(node, isDraining, held(answer)),
-    readCluster: (answer) => coordinator.readCluster(held(answer)),
-    createCluster: (cluster, records, answer, history) =>
-      coordinator.createCluster(cluster, records, held(answer), history),
-    raiseCopies: (copies, answer) => coordinator.raiseCopies(copies, held(answer)),
+    register: (store, address, respond) => coordinator.register(store, address, held(respond)),
+    poison: (storageId, respond) => coordinator.poison(storageId, held(respond)),
+    setDraining: (node, isDraining, respond) =>
+      coordinator.setDraining(node, isDraining, held(respond)),
+    readCluster: (respond) => coordinator.readCluster(held(respond)),
+    createCluster: (cluster, records, respond, history) =>
+      coordinator.createCluster(cluster, records, held(respond), history),
+    raiseCopies: (copies, respond) => coordinator.raiseCopies(copies, held(respond)),
     replaceController: (controllerEpoch) => coordinator.replaceController(controllerEpoch),
     watch: (partition) => coordinator.watch(partition),
-    read: (partition, isCurrent, answer) => coordinator.read(partition, isCurrent, held(answer)),
-    readAll: (answer) => coordinator.readAll(held(answer)),
-    readPlacement: (answer) => coordinator.readPlacement(held(answer)),
-    propose: (partition, proposal, answer, controllerEpoch) =>
-      coordinator.propose(partition, proposal, held(answer), controllerEpoch),
-    checkVersion: (partition, version, answer) =>
-      coordinator.checkVersion(partition, version, held(answer)),
+    read: (partition, isCurrent, respond) => coordinator.read(partition, isCurrent, held(respond)),
+    readAll: (respond) => coordinator.readAll(held(respond)),
+    readPlacement: (respond) => coordinator.readPlacement(held(respond)),
+    propose: (partition, proposal, respond, controllerEpoch) =>
+      coordinator.propose(partition, proposal, held(respond), controllerEpoch),
+    checkVersion: (partition, version, respond) =>
+      coordinator.checkVersion(partition, version, held(respond)),
   };
 }

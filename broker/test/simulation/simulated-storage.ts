@@ -41,13 +41,13 @@ interface Write {
   readonly reject: (reason: unknown) => void;
 }
 
-interface Answer {
+interface PendingResponse {
   readonly give: () => void;
 }
 
 /**
- * One boot's view of a disk. Writes take effect in call order and are answered later, also in
- * order. Reads see the disk at some instant between call and answer, and may overtake each other.
+ * One boot's view of a disk. Writes take effect in call order and are confirmed later, also in
+ * order. Reads see the disk at some instant between call and response, and may overtake each other.
  */
 export class SimulatedStorage implements StorageAdapter {
   readonly supports = { durable: true, freeBytes: true, exactBytes: true } as const;
@@ -57,7 +57,7 @@ export class SimulatedStorage implements StorageAdapter {
   readonly #faults: () => StorageFaults;
   readonly #count: (fault: string) => void;
   readonly #writes: Write[] = [];
-  readonly #answers: Answer[] = [];
+  readonly #responses: PendingResponse[] = [];
   #isWriting = false;
   #isDead = false;
 
@@ -76,7 +76,7 @@ export class SimulatedStorage implements StorageAdapter {
   }
 
   /**
-   * Keeps a random prefix of the pending writes, each whole, and stops answering. Returns how many
+   * Keeps a random prefix of the pending writes, each whole, and stops responding. Returns how many
    * were kept and lost.
    */
   crash(): { readonly kept: number; readonly lost: number } {
@@ -263,7 +263,7 @@ export class SimulatedStorage implements StorageAdapter {
     this.#plan(this.#random.between(0, this.#faults().writeMs) + this.#disk.slowMs, () => {
       const write = this.#writes.shift()!;
       this.#isWriting = false;
-      this.#answer(write, this.#takeEffect(write));
+      this.#respond(write, this.#takeEffect(write));
       this.#disk.measure();
       this.#writeNext();
     });
@@ -291,16 +291,16 @@ export class SimulatedStorage implements StorageAdapter {
     return fails;
   }
 
-  /** Answers are given in the order of the writes. */
-  #answer(write: Write, effect: Promise<unknown>): void {
+  /** Responses are given in the order of the writes. */
+  #respond(write: Write, effect: Promise<unknown>): void {
     effect.catch(() => undefined);
-    const answer: Answer = {
+    const response: PendingResponse = {
       give: () => effect.then(write.resolve as (value: unknown) => void, write.reject),
     };
-    this.#answers.push(answer);
+    this.#responses.push(response);
     this.#plan(this.#random.between(0, this.#faults().writeMs), () => {
-      const place = this.#answers.indexOf(answer);
-      for (const due of this.#answers.splice(0, place + 1)) {
+      const place = this.#responses.indexOf(response);
+      for (const due of this.#responses.splice(0, place + 1)) {
         due.give();
       }
     });

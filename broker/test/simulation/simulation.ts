@@ -362,7 +362,7 @@ export class Simulation {
     }
   }
 
-  /** Compares all answers of the idle nodes with the log, then drains all messages. */
+  /** Compares all responses of the idle nodes with the log, then drains all messages. */
   async audit(): Promise<void> {
     await this.pass('partitions that are led', () => this.isServing());
     await this.#rest();

@@ -7,8 +7,8 @@ import type { TopicLedger } from './checks/topic-ledger.ts';
 import type { Random } from './random.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
-/** The node died or its answer was lost. The request may have taken effect. */
-export class AnswerLost extends Error {
+/** The node died or its response was lost. The request may have taken effect. */
+export class ResponseLost extends Error {
   override readonly name = 'AnswerLost';
   /** False if the node was down, so the request had no effect. */
   readonly wasHeard: boolean;
@@ -37,7 +37,7 @@ export interface World {
   readyNow(group: string): ReadonlySet<string>;
   /** When true, clients start no new work. */
   readonly isEnding: boolean;
-  /** Rejects with `AnswerLost` when no answer arrives, otherwise as the router does. */
+  /** Rejects with `ResponseLost` when no response arrives, otherwise as the router does. */
   call<T>(what: string, work: (router: Router) => Promise<T>): Promise<T>;
 }
 
@@ -55,7 +55,7 @@ export interface Participant {
 /** The queue that has the backlog while replicas move. The random clients leave it alone. */
 export const busyQueueName = 'busy';
 
-/** Time for which a node may keep working on a call whose answer was lost. */
+/** Time for which a node may keep working on a call whose response was lost. */
 export const lostCallMs = 10_000;
 
 type Existence = 'absent' | 'present' | 'unsure';
@@ -66,7 +66,7 @@ export class NameRegister {
   readonly #existence = new Map<string, Existence>();
   readonly #removals = new Map<string, number>();
   readonly #beingRemoved = new Map<string, number>();
-  /** Name → time until which an unanswered deletion may still take effect. */
+  /** Name → time until which a deletion without a response may still take effect. */
   readonly #removedBy = new Map<string, number>();
   readonly #time: Pick<VirtualTime, 'now'>;
 
@@ -148,7 +148,7 @@ export async function attempt(
     await world.call(what, work);
     return 'done';
   } catch (error) {
-    if (error instanceof AnswerLost) {
+    if (error instanceof ResponseLost) {
       return 'lost';
     }
     const code = codeOf(error);

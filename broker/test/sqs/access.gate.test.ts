@@ -160,7 +160,7 @@ sqsTest(
   },
 );
 
-test('a new signing key ends the SQS keys, and its answer lists them', () =>
+test('a new signing key ends the SQS keys, and its response lists them', () =>
   withSqsNode({}, async (node) => {
     assert.is(await listWith(node, node.key), 'none');
     const { endedTokens } = await node.rest(

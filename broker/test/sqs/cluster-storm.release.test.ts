@@ -58,7 +58,7 @@ class Storm {
       const clients = [...this.#clients.values()];
       try {
         return {
-          answer: this.isOver ? undefined : await call(clients[this.#turn++ % clients.length]!),
+          response: this.isOver ? undefined : await call(clients[this.#turn++ % clients.length]!),
         };
       } catch (error) {
         const { $metadata, message } = error as Error & { $metadata?: { httpStatusCode?: number } };
@@ -68,7 +68,7 @@ class Storm {
         throw error;
       }
     };
-    return (await waitUntil('a node answers', attempt, slowly)).answer;
+    return (await waitUntil('a node answers', attempt, slowly)).response;
   }
 
   async produce(QueueUrl: string, group: string): Promise<void> {
@@ -92,14 +92,16 @@ class Storm {
   async consume(QueueUrl: string): Promise<void> {
     const request = { QueueUrl, MaxNumberOfMessages: 10, WaitTimeSeconds: 1, VisibilityTimeout: 3 };
     while (!this.isOver) {
-      const answer = await this.#insist((sqs) =>
+      const response = await this.#insist((sqs) =>
         sqs.receiveMessage({ ...request, MessageSystemAttributeNames: ['All'] }),
       );
-      const Entries = (answer?.Messages ?? []).map(({ Body, Attributes, ReceiptHandle }, index) => {
-        const stream = `${QueueUrl} ${Attributes!.MessageGroupId}`;
-        this.received.set(stream, [...(this.received.get(stream) ?? []), Number(Body)]);
-        return { Id: `${index}`, ReceiptHandle };
-      });
+      const Entries = (response?.Messages ?? []).map(
+        ({ Body, Attributes, ReceiptHandle }, index) => {
+          const stream = `${QueueUrl} ${Attributes!.MessageGroupId}`;
+          this.received.set(stream, [...(this.received.get(stream) ?? []), Number(Body)]);
+          return { Id: `${index}`, ReceiptHandle };
+        },
+      );
       if (Entries.length > 0) {
         await this.#insist((sqs) => sqs.deleteMessageBatch({ QueueUrl, Entries }));
       }
@@ -164,8 +166,8 @@ test('SQS clients on three nodes lose nothing and keep the order of each group, 
     assert.equal(storm.surprises, []);
     let fifoMessages = 0;
     for (const [stream, count] of storm.sent) {
-      // A message may come again, also late, if its first answer was slow. So the first deliveries
-      // show the order.
+      // A message may come again, also late, if its first response was slow. So the first
+      // deliveries show the order.
       const firsts = [...new Set(storm.received.get(stream))];
       if (stream.includes('.fifo')) {
         fifoMessages += count;

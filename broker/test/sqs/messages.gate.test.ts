@@ -62,12 +62,12 @@ sqsTest(
 );
 
 sqsTest(
-  'an answer has no empty map and no digest without attributes, because they break PHP',
+  'a response has no empty map and no digest without attributes, because they break PHP',
   async (node) => {
     const { at } = await node.queue();
     const keysOf = async (operation: string, input = {}) => {
-      const answer = JSON.parse((await node.json(operation, { ...at, ...input })).text);
-      return Object.keys(answer.Messages?.[0] ?? answer);
+      const response = JSON.parse((await node.json(operation, { ...at, ...input })).text);
+      return Object.keys(response.Messages?.[0] ?? response);
     };
     assert.equal(await keysOf('ReceiveMessage'), []);
     assert.equal(await keysOf('ListQueueTags'), []);

@@ -61,7 +61,7 @@ sqsTest(
 );
 
 sqsTest('malformed and oversized bodies get an error of SQS', async (node) => {
-  const answers = await Promise.all([
+  const responses = await Promise.all([
     ...[
       '{',
       '[]',
@@ -81,7 +81,7 @@ sqsTest('malformed and oversized bodies get an error of SQS', async (node) => {
     node.raw('', { headers: { 'content-length': String(4 * 2 ** 20 + 1) } }),
     node.raw('x', { headers: { 'content-type': 'no type' } }),
   ]);
-  for (const [index, { status, code }] of answers.entries()) {
+  for (const [index, { status, code }] of responses.entries()) {
     assert.equal([index, status, code], [index, 400, 'InvalidParameterValue;Sender']);
   }
 });

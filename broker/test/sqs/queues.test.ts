@@ -40,12 +40,12 @@ sqsTest(
   async (node) => {
     const authorization = `AWS4-HMAC-SHA256 Credential=k/20300101/us-east-1/sns/aws4_request, SignedHeaders=host, Signature=0`;
     const headers = { authorization, 'content-type': 'application/x-www-form-urlencoded' };
-    const answer = await fetch(node.endpoint, {
+    const response = await fetch(node.endpoint, {
       method: 'POST',
       headers,
       body: 'Action=CreateTopic',
     });
-    assert.match(await answer.text(), /InvalidAction.*has no SNS/s);
+    assert.match(await response.text(), /InvalidAction.*has no SNS/s);
   },
 );
 

@@ -272,7 +272,7 @@ sqsTest(
 
 /**
  * A queue with a dead-letter queue, random operations on it, and what its client may conclude from
- * the answers.
+ * the responses.
  */
 class RandomClient {
   /** The bodies that were sent, and neither deleted nor purged. */

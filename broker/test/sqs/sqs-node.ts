@@ -82,7 +82,7 @@ export class SqsNode {
     this.sqs = sqsClient(this.endpoint, key);
   }
 
-  /** Makes a REST call as `ana`, and returns the answer's body. */
+  /** Makes a REST call as `ana`, and returns the response's body. */
   async rest(method: string, path: string, body?: object, token = this.node.token) {
     return (await askPatiently(method, `${this.node.address}/v1${path}`, body, token)).body;
   }
@@ -141,10 +141,13 @@ export class SqsNode {
     tamper?.(headers);
     return new Promise<{ status: number; code: string | undefined; text: string }>(
       (resolve, reject) => {
-        const call = request({ hostname, port, path, method: 'POST', headers }, async (answer) => {
-          const code = answer.headers['x-amzn-query-error'] as string | undefined;
-          resolve({ status: answer.statusCode!, code, text: await text(answer) });
-        });
+        const call = request(
+          { hostname, port, path, method: 'POST', headers },
+          async (response) => {
+            const code = response.headers['x-amzn-query-error'] as string | undefined;
+            resolve({ status: response.statusCode!, code, text: await text(response) });
+          },
+        );
         call.on('error', reject).end(sent ?? body);
       },
     );

@@ -22,8 +22,8 @@ export class Target {
   connections = 0;
   /** The most requests that were open at the same time. */
   mostOpen = 0;
-  /** Chooses the status for a request. With undefined, the test answers. */
-  answer: (request: Received) => number | undefined = () => 204;
+  /** Chooses the status for a request. With undefined, the test responds. */
+  respond: (request: Received) => number | undefined = () => 204;
   url = '';
   port = 0;
   readonly #server = http.createServer((request, response) =>
@@ -67,7 +67,7 @@ export class Target {
     };
     this.requests.push(received);
     this.mostOpen = Math.max(this.mostOpen, this.open.length);
-    const status = this.answer(received);
+    const status = this.respond(received);
     if (status !== undefined) {
       response.writeHead(status).end();
     }

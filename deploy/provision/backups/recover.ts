@@ -33,7 +33,7 @@ export async function resetZooKeeper(cluster: Cluster): Promise<void> {
 
 /**
  * Runs `cluster recover` while the nodes of `servers` wait for it. The operator has accepted the
- * loss. `isPartial` says that the stores know a node that will not answer.
+ * loss. `isPartial` says that the stores know a node that will not respond.
  */
 export async function recover(
   servers: readonly Server[],

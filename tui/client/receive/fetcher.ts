@@ -40,16 +40,16 @@ const firstPolls = { count: 3, waitMs: 1_000 };
 /** Fetches messages from one queue or subscription, and retries during outages. */
 export class Fetcher {
   /**
-   * Whether the answer to a poll was lost. Its messages, if it had any, stay leased until their
+   * Whether the response to a poll was lost. Its messages, if it had any, stay leased until their
    * leases expire.
    */
-  hasLostAnswer = false;
+  hasLostResponse = false;
   readonly #group: string;
   readonly #messages: GroupMessages;
   readonly #options: FetcherOptions;
   readonly #retries: RetryBudget;
   #canStoreResults = false;
-  #answeredPolls = 0;
+  #completedPolls = 0;
 
   constructor(group: string, messages: GroupMessages, options: FetcherOptions) {
     this.#group = group;
@@ -78,7 +78,7 @@ export class Fetcher {
         this.#canStoreResults = true;
       }
 
-      const isFirstPoll = this.#answeredPolls < firstPolls.count;
+      const isFirstPoll = this.#completedPolls < firstPolls.count;
       const longestMs = isFirstPoll ? firstPolls.waitMs : Number.POSITIVE_INFINITY;
       const untilEndMs = Math.max(0, Math.round(until - performance.now()));
       const leftMs = Math.min(longestMs, untilEndMs);
@@ -94,12 +94,12 @@ export class Fetcher {
         signal,
       });
 
-      this.hasLostAnswer ||= repeated;
-      this.#retries.answered();
-      this.#answeredPolls += 1;
+      this.hasLostResponse ||= repeated;
+      this.#retries.recordResponse();
+      this.#completedPolls += 1;
       return messages;
     } catch (error) {
-      this.hasLostAnswer ||= error instanceof ChasquiError && error.code === 'outcome_unknown';
+      this.hasLostResponse ||= error instanceof ChasquiError && error.code === 'outcome_unknown';
       if (!signal.aborted) {
         await this.#retries.pauseAfter(error, until);
       }

@@ -16,16 +16,16 @@ const message = (n: number) => ({
 });
 
 /** Scripts successive feed pages. Other responses are passed on unchanged. */
-function pages(...answers: (Partial<FeedPage> | Scripted)[]) {
+function pages(...responses: (Partial<FeedPage> | Scripted)[]) {
   const asked: URLSearchParams[] = [];
   let at = 0;
   const script = ({ path }: Asked): Scripted => {
     asked.push(new URLSearchParams(path.split('?')[1]));
-    const answer = answers[at++] ?? problem('queue_not_found');
-    if ('status' in answer || 'drop' in answer) {
-      return answer;
+    const response = responses[at++] ?? problem('queue_not_found');
+    if ('status' in response || 'drop' in response) {
+      return response;
     }
-    return { body: { messages: [], cursor: `c${at}`, dropped: 0, ...answer } };
+    return { body: { messages: [], cursor: `c${at}`, dropped: 0, ...response } };
   };
   return { script, asked };
 }

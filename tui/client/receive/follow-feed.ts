@@ -135,7 +135,7 @@ async function* pagesOf(
     const query = { ...of, cursor, waitMs: cursor === undefined ? 0 : waitMs };
     try {
       const page = await nextPage(calls, query, tickets, signal);
-      retries.answered();
+      retries.recordResponse();
       if (cursor === undefined) {
         printRejection('onOpen', onOpen?.());
       }

@@ -15,13 +15,13 @@ const extended = { outcome: 'extended' } as const;
 const stale = { lease: '', error: { code: 'stale_lease' } };
 
 /** A heartbeat whose calls are recorded. `answer` gives the result for all leases of a request. */
-function recorded(answer: (request: SettleRequest) => unknown = () => extended) {
+function recorded(respond: (request: SettleRequest) => unknown = () => extended) {
   const requests: NonNullable<SettleRequest['extend']>[] = [];
   const otherCalls: string[] = [];
   const heartbeat = new Heartbeat('jobs', {
     async settle(_group, request) {
       requests.push(request.extend!);
-      const result = (await answer(request)) as typeof extended;
+      const result = (await respond(request)) as typeof extended;
       return { results: request.extend!.map(() => result), repeated: false };
     },
     async stateOf() {
@@ -132,12 +132,12 @@ test('a cancelled message that has not started is released at once', () =>
 
 test('a lease that a delayed heartbeat has revived is released again', () =>
   withClock(async (pass) => {
-    const answer = gate();
-    const { otherCalls, run } = recorded(() => answer.opened.then(() => extended));
+    const response = gate();
+    const { otherCalls, run } = recorded(() => response.opened.then(() => extended));
     const message = run('a');
     await pass(1_000);
     await message.release();
-    answer.open();
+    response.open();
     await pass(5);
     assert.equal(otherCalls, ['release', 'release']);
   }));

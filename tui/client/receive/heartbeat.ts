@@ -143,7 +143,7 @@ export class Heartbeat {
     for (const key of [...this.#leases.keys()]) {
       this.#remove(key);
     }
-    this.#aborter.abort(noAnswer());
+    this.#aborter.abort(noResponse());
     this.#aborter = new Aborter();
   }
 
@@ -210,7 +210,7 @@ export class Heartbeat {
         lease.hadLastChance = true;
         lease.until = now + lastChanceMs;
       } else {
-        void this.#lose(lease, lostLease(lease.failure ?? noAnswer()));
+        void this.#lose(lease, lostLease(lease.failure ?? noResponse()));
       }
     }
   }
@@ -403,7 +403,7 @@ const hasCode = (error: unknown, ...codes: ChasquiError['code'][]) =>
   error instanceof ChasquiError && codes.includes(error.code);
 const isFromOlderNode = (error: unknown) => hasCode(error, 'invalid_request', 'upgrade_needed');
 
-const noAnswer = () =>
+const noResponse = () =>
   new ChasquiError('timed_out', { detail: 'No node responded before the lease expired.' });
 
 function encodeProgress(value: unknown): string {

@@ -17,11 +17,11 @@ for (const consumer of ['a worker', 'a receive loop']) {
       const queue = new ScriptedQueue('jobs');
       queue.push(...Array.from({ length: 100 }, (_, n) => n));
       const asked = gate();
-      const answer = gate();
+      const response = gate();
       const script: Script = async (call) => {
         if (call.body?.nack) {
           asked.open();
-          await answer.opened;
+          await response.opened;
         }
         return queue.script(call);
       };
@@ -43,7 +43,7 @@ for (const consumer of ['a worker', 'a receive loop']) {
         await asked.opened;
         await pass(500);
         const startedBefore = started.length;
-        answer.open();
+        response.open();
 
         await waitUntil('all jobs', () => started.length === 100);
         assert.is(startedBefore, 20);
@@ -59,11 +59,11 @@ for (const [hold, released] of [
   test(`a worker releases the held jobs of a poll that was open at its hold of a ${hold}`, async () => {
     const queue = new ScriptedQueue('jobs');
     const script: Script = async (call) => {
-      const answer = await queue.script(call);
-      for (const message of Object(answer).body?.messages ?? []) {
+      const response = await queue.script(call);
+      for (const message of Object(response).body?.messages ?? []) {
         message.key = message.payload[0];
       }
-      return answer;
+      return response;
     };
 
     await withClient(script, async ({ client }) => {

@@ -8,16 +8,18 @@ import type { ReceivedMessage } from './received-message.ts';
 export class OwnHolds {
   /** Called at each such nack. The consumer then releases the held messages that it has buffered. */
   onHold: () => void = () => {};
-  /** The answers that such nacks wait for. */
+  /** The responses that such nacks wait for. */
   readonly #open = new Set<Promise<unknown>>();
-  /** The holds since the last fetch began. The node may have answered that fetch before them. */
+  /**
+   * The holds since the last fetch began. The node may have responded to that fetch before them.
+   */
   readonly #keys = new Set<string>();
   #isQueueHeld = false;
 
-  add(scope: HoldScope, { key }: ReceivedMessage, answer: Promise<unknown>): void {
-    const forget = () => this.#open.delete(answer);
-    this.#open.add(answer);
-    answer.then(forget, forget);
+  add(scope: HoldScope, { key }: ReceivedMessage, response: Promise<unknown>): void {
+    const forget = () => this.#open.delete(response);
+    this.#open.add(response);
+    response.then(forget, forget);
 
     if (scope === 'queue') {
       this.#isQueueHeld = true;

@@ -18,7 +18,7 @@ export const isRaw = (payload: unknown): payload is Uint8Array => ArrayBuffer.is
  * Locates the payloads in the bytes of a response. The search is lazy, because most programs only
  * need parsed values.
  */
-class AnswerPayloads {
+class ResponsePayloads {
   readonly #json: Uint8Array;
   readonly #path: readonly string[];
   #spans: readonly (Span | undefined)[] | undefined;
@@ -68,10 +68,10 @@ class SameObject {
  * a quarter to the parsing time.
  */
 class PayloadOrigin extends SameObject {
-  readonly #payloads: AnswerPayloads;
+  readonly #payloads: ResponsePayloads;
   readonly #place: number;
 
-  constructor(message: object, payloads: AnswerPayloads, place: number) {
+  constructor(message: object, payloads: ResponsePayloads, place: number) {
     super(message);
     this.#payloads = payloads;
     this.#place = place;
@@ -94,18 +94,18 @@ export function keepPayloadText(json: Uint8Array, body: unknown): void {
   }
   const { messages, message, schedules } = body as Readonly<Record<string, unknown>>;
   if (Array.isArray(messages)) {
-    const payloads = new AnswerPayloads(json, ['messages', '*', 'payload']);
+    const payloads = new ResponsePayloads(json, ['messages', '*', 'payload']);
     for (const [place, message] of messages.entries()) {
       if (isObject(message) && 'payload' in message) {
         new PayloadOrigin(message, payloads, place);
       }
     }
   } else if ('payload' in body) {
-    new PayloadOrigin(body, new AnswerPayloads(json, ['payload']), 0);
+    new PayloadOrigin(body, new ResponsePayloads(json, ['payload']), 0);
   } else if (isObject(message)) {
-    new PayloadOrigin(message, new AnswerPayloads(json, ['message', 'payload']), 0);
+    new PayloadOrigin(message, new ResponsePayloads(json, ['message', 'payload']), 0);
   } else if (Array.isArray(schedules)) {
-    const payloads = new AnswerPayloads(json, ['schedules', '*', 'message', 'payload']);
+    const payloads = new ResponsePayloads(json, ['schedules', '*', 'message', 'payload']);
     for (const [place, schedule] of schedules.entries()) {
       new PayloadOrigin(schedule.message, payloads, place);
     }

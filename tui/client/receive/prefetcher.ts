@@ -34,7 +34,7 @@ export class Prefetcher {
    * off.
    */
   #sawRedelivery = false;
-  #watched: { readonly lease: string; readonly answered: () => void } | undefined;
+  #watched: { readonly lease: string; readonly onResponse: () => void } | undefined;
 
   constructor(
     group: string,
@@ -84,9 +84,9 @@ export class Prefetcher {
     signal?: Signal,
     until?: number,
   ): Promise<ReceivedMessage[]> {
-    const nacksAnswered = this.#holds.beginFetch(signal ?? this.#options.signal);
-    if (nacksAnswered) {
-      await nacksAnswered;
+    const nacksConfirmed = this.#holds.beginFetch(signal ?? this.#options.signal);
+    if (nacksConfirmed) {
+      await nacksConfirmed;
     }
 
     const deliveries = await this.#fetcher.poll(size, until, signal);
@@ -137,27 +137,27 @@ export class Prefetcher {
    * error. Only the promise of the latest call resolves.
    */
   settlementOf({ lease }: ReceivedMessage): Promise<void> {
-    return new Promise((answered) => {
-      this.#watched = { lease, answered };
+    return new Promise((onResponse) => {
+      this.#watched = { lease, onResponse };
     });
   }
 
   readonly #settle = (settlement: Settlement, message?: ReceivedMessage): Promise<Settled> => {
-    const answer = this.#settler.settle(settlement);
+    const response = this.#settler.settle(settlement);
     if (settlement.kind === 'extend') {
-      return answer;
+      return response;
     }
 
     if (settlement.kind === 'nack' && settlement.hold) {
-      this.#holds.add(settlement.hold, message!, answer);
+      this.#holds.add(settlement.hold, message!, response);
     }
     if (settlement.kind !== 'release') {
       this.#pace.settled();
     }
     if (settlement.lease === this.#watched?.lease) {
-      answer.then(this.#watched.answered, this.#watched.answered);
+      response.then(this.#watched.onResponse, this.#watched.onResponse);
     }
-    return answer;
+    return response;
   };
 }
 

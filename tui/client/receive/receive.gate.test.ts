@@ -172,7 +172,7 @@ test('messages that arrive during an abort are released', async () => {
       const aborter = new AbortController();
       const next = client.queue('jobs').receive({ signal: aborter.signal }).next();
       await headersSent.opened;
-      // A round trip on another connection: the headers have arrived before its answer.
+      // A round trip on another connection: the headers have arrived before its response.
       await client.cluster();
       aborter.abort();
       body.open();
@@ -217,7 +217,7 @@ test('concurrent settlements share a request, and each has its own result', asyn
   });
 });
 
-test('a settlement is sent again after a lost answer; a lease that has ended since is an unknown outcome', async () => {
+test('a settlement is sent again after a lost response; a lease that has ended since is an unknown outcome', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1, 2);
   let lost = 0;
@@ -239,26 +239,26 @@ test('a settlement is sent again after a lost answer; a lease that has ended sin
   );
 });
 
-test('a lease whose partition cannot answer is settled a little later, and holds up no other', async () => {
+test('a lease whose partition cannot respond is settled a little later, and holds up no other', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1, 2, 3);
   const troubles = ['partition_unavailable', 'too_many_requests', 'partition_unavailable'];
   await withClient(
     async (asked) => {
-      const mayAnswer = asked.path !== settlePath || !asked.body.ack.includes('lease-1');
-      const code = mayAnswer ? undefined : troubles.shift();
+      const mayRespond = asked.path !== settlePath || !asked.body.ack.includes('lease-1');
+      const code = mayRespond ? undefined : troubles.shift();
       if (code === undefined) {
         return queue.script(asked);
       }
       const others = asked.body.ack.filter((lease: string) => lease !== 'lease-1');
-      const answer = queue.settle({ ...asked, body: { ack: others } }) as {
+      const response = queue.settle({ ...asked, body: { ack: others } }) as {
         body: { results: unknown[] };
       };
-      answer.body.results.splice(asked.body.ack.indexOf('lease-1'), 0, {
+      response.body.results.splice(asked.body.ack.indexOf('lease-1'), 0, {
         lease: 'lease-1',
         error: { code },
       });
-      return answer;
+      return response;
     },
     async ({ client }) => {
       const messages = await client.queue('jobs').receiveBatch({ max: 3 });
@@ -297,7 +297,7 @@ test('a settlement with an unknown outcome is retried, and stays unknown if the 
   );
 });
 
-test('an ack whose answer was lost, and whose lease has ended since, is done when the message says so', async () => {
+test('an ack whose response was lost, and whose lease has ended since, is done when the message says so', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1, 2);
   const states: Readonly<Record<string, string>> = { '1-1': 'acked', '1-2': 'ready' };

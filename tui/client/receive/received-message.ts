@@ -59,7 +59,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   /** Whether `#loss` aborts `signal`. It does not if the job has ended its own message. */
   #isAborted = false;
   #isReleased = false;
-  /** The node's answer to the call that settled the message. */
+  /** The node's response to the call that settled the message. */
   #ending: Promise<Settled> | undefined;
   #outcome: Settled | undefined;
   #failure: string | undefined;

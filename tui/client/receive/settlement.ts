@@ -13,7 +13,7 @@ export type Settlement = { readonly late?: true } & (
        */
       readonly message: DeliveredMessage;
       /**
-       * Called when the ack leaves this process. Such an ack does not wait for the answers to
+       * Called when the ack leaves this process. Such an ack does not wait for the responses to
        * earlier ones.
        */
       readonly onSent?: () => void;

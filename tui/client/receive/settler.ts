@@ -92,7 +92,7 @@ export class Settler {
   /**
    * Adds an ack or another action on a lease to the next batch. Resolves with the node's result.
    * @throws (rejects with) ChasquiError `stale_lease` when the lease has ended, `outcome_unknown`
-   * when an answer was lost.
+   * when a response was lost.
    */
   settle(settlement: Settlement): Promise<Settled> {
     const since = performance.now();

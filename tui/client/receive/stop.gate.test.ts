@@ -25,7 +25,7 @@ test('an aborted batch and a closed loop give back the messages that were on the
       const batch = jobs.receiveBatch({ signal: stop.signal });
       await untilLeased();
       stop.abort('enough');
-      // On a busy machine the answer may have come before the abort.
+      // On a busy machine the response may have come before the abort.
       await batch
         .then(([message]) => message!.release())
         .catch((reason) => assert.is(reason, 'enough'));
@@ -64,7 +64,7 @@ test('only the caller of a poll can end it', () =>
     assert.equal(await end(ann, 'p1'), { ended: false });
   }));
 
-test('a stop gives up a poll that the node neither ends nor answers', () =>
+test('a stop gives up a poll that the node neither ends nor responds to', () =>
   withNodeAndClient((admin, { url, adminToken }) =>
     withProxy(url, async (proxy) => {
       await admin.queues.create({ name: 'jobs' });

@@ -31,21 +31,21 @@ function block(ms: number): void {
 function withNumberedLeases(queue: ScriptedQueue): Script {
   let deliveries = 0;
   return async (asked) => {
-    const answer = await queue.script(asked);
-    const { messages = [] } = answer.body as { messages?: { lease: string }[] };
+    const response = await queue.script(asked);
+    const { messages = [] } = response.body as { messages?: { lease: string }[] };
     for (const message of messages) {
       message.lease += `-${++deliveries}`;
     }
-    return answer;
+    return response;
   };
 }
 
-test('the signal fires at the end of the lease, although the extension still waits for its answer', () => {
+test('the signal fires at the end of the lease, although the extension still waits for its response', () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1);
-  const answer = gate();
+  const response = gate();
   const script: Script = (asked) =>
-    isSettle(asked) ? answer.opened.then(() => queue.script(asked)) : queue.script(asked);
+    isSettle(asked) ? response.opened.then(() => queue.script(asked)) : queue.script(asked);
   return withClock((pass) =>
     withClient(script, async ({ client }) => {
       const signals: AbortSignal[] = [];
@@ -57,7 +57,7 @@ test('the signal fires at the end of the lease, although the extension still wai
       await pass(1_495);
       assert.not(signals[0]!.aborted);
       await pass(5);
-      answer.open();
+      response.open();
       assert.is(signals[0]!.reason?.kind, 'lease_lost');
     }),
   );

@@ -52,7 +52,7 @@ test('returning acks, throwing gives back with a growing pause, throwing Reject 
   });
 });
 
-test('the next job starts before an ack is answered, 16 acks at most stay open, and a stop waits for them', async () => {
+test('the next job starts before an ack gets a response, 16 acks at most stay open, and a stop waits for them', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(...Array(30).keys());
   const synced = gate();

@@ -78,7 +78,7 @@ test('a worker is unreachable while its node is away', () =>
     }),
   ));
 
-test('onDone follows the answer to an ack, also to one of the handler, and follows no failure', () => {
+test('onDone follows the response to an ack, also to one of the handler, and follows no failure', () => {
   const queue = new ScriptedQueue('jobs');
   queue.push('returns', 'acks', 'nacks', 'throws');
   const stored = gate();
@@ -313,7 +313,7 @@ test('after stop(), a job is still aborted by the signal or by the grace time, a
   }
 });
 
-test('stop() does not wait for the end of a lease when no node answers the ack', () =>
+test('stop() does not wait for the end of a lease when no node responds to the ack', () =>
   withWorker(async ({ queue, jobs, options, errors, pass }) => {
     queue.leaseMs = 3_600_000;
     queue.settle = () => problem('partition_unavailable');

@@ -99,7 +99,7 @@ export class Worker implements WorkerControls {
   #taken = 0;
   /** The running jobs, by their first message. */
   readonly #jobs = new BusyMap<ReceivedMessage, JobRun>();
-  /** The number of acks without an answer. */
+  /** The number of acks without a response. */
   #unconfirmed = 0;
   /** The number of jobs that wait for their turn of the event loop. */
   #starting = 0;
@@ -575,7 +575,7 @@ export class Worker implements WorkerControls {
       const unconfirmedMax = unconfirmedPerPlace * this.#concurrency * this.#options.batch.size;
       const mayGoOn = this.#unconfirmed <= unconfirmedMax;
 
-      const answered = () => {
+      const onResponse = () => {
         resolve();
         this.#unconfirmed -= 1;
       };
@@ -584,9 +584,9 @@ export class Worker implements WorkerControls {
       const onSent = () => (this.#waiting.length > 0 ? this.#freeSoon(resolve) : resolve());
 
       const acked = mayGoOn ? ReceivedMessage.ackForWorker(message, onSent) : message.ack();
-      acked.then(answered, (error) => {
+      acked.then(onResponse, (error) => {
         report(error);
-        answered();
+        onResponse();
       });
     });
   }

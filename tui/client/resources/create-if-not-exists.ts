@@ -43,7 +43,7 @@ interface Creation<View> {
 }
 
 /**
- * Returns the node's refusal if it has this code. After a lost answer, it is the cause of an
+ * Returns the node's refusal if it has this code. After a lost response, it is the cause of an
  * `outcome_unknown`.
  */
 function refusalOf(error: unknown, code: string): ChasquiError | undefined {

@@ -68,7 +68,7 @@ export interface ConsumerContext {
    * them all.
    */
   readonly leaving: Set<() => Promise<void>>;
-  /** Whether no node answers the client. */
+  /** Whether no node responds to the client. */
   readonly isUnreachable: () => boolean;
   /** Whether any call of the client has succeeded. */
   readonly wasServed: () => boolean;
@@ -454,7 +454,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
         if (signal.aborted) {
           break;
         }
-        // The call has used up the client's timeout, unless another server answered it.
+        // The call has used up the client's timeout, unless another server responded to it.
         if (retryForMs === undefined && !doubtsAddress(error) && !retries.knowsNode(error)) {
           throw error;
         }

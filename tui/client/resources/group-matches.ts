@@ -266,17 +266,17 @@ export class GroupMatches {
     let retried = 0;
     for (let more = true; more; ) {
       signal?.throwIfAborted();
-      const answer = await this.#ask<RetryPostponedResult>(call);
-      retried += answer.retried;
-      more = answer.more;
+      const response = await this.#ask<RetryPostponedResult>(call);
+      retried += response.retried;
+      more = response.more;
       printRejection('onRetried', onRetried?.(retried));
     }
     return { retried };
   }
 
   /** Makes a call. A node of an older release lacks these routes, or the `state`. */
-  #ask<Answer>(call: RestCall, state?: string): Promise<Answer> {
-    return this.#calls.ask<Answer>(call).catch((cause: unknown) => {
+  #ask<Body>(call: RestCall, state?: string): Promise<Body> {
+    return this.#calls.ask<Body>(call).catch((cause: unknown) => {
       if (cause instanceof ChasquiError && cause.code === 'route_not_found') {
         throw new ChasquiError('upgrade_needed', { cause });
       }

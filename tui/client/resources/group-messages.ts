@@ -221,8 +221,8 @@ export class GroupMessages {
   }
 
   async #settle(group: string, request: SettleRequest, options: SettleOptions) {
-    const answer = await this.#carry('settle', group, request, options);
-    return { results: (answer.body as SettleResults).results, repeated: answer.repeated };
+    const response = await this.#carry('settle', group, request, options);
+    return { results: (response.body as SettleResults).results, repeated: response.repeated };
   }
 
   /**

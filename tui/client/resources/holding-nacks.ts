@@ -10,39 +10,39 @@ const isUnknownHold = ({ path, message }: Issue): boolean =>
  * Sends a request whose nacks ask for holds. An older node gets plain temporary nacks. Each reason
  * why nothing was held is printed once.
  */
-export async function settleWithHolds<Answer extends SettleResults>(
+export async function settleWithHolds<Results extends SettleResults>(
   group: string,
   request: SettleRequest,
-  send: (request: SettleRequest) => Promise<Answer>,
-): Promise<Answer> {
-  const answer = await send(request).catch((error: unknown) => {
+  send: (request: SettleRequest) => Promise<Results>,
+): Promise<Results> {
+  const response = await send(request).catch((error: unknown) => {
     if (!(error instanceof ChasquiError && error.issues?.some(isUnknownHold))) {
       throw error;
     }
     return settleWithoutHolds(request, send);
   });
 
-  for (const result of answer.results) {
+  for (const result of response.results) {
     if ('notHeld' in result) {
       const reason = notHeldReasons[result.notHeld as NotHeldReason] ?? result.notHeld;
       warnOnce(`a nack in ${group} held no other messages. ${reason}`);
     }
   }
-  return answer;
+  return response;
 }
 
-async function settleWithoutHolds<Answer extends SettleResults>(
+async function settleWithoutHolds<Results extends SettleResults>(
   request: SettleRequest,
-  send: (request: SettleRequest) => Promise<Answer>,
-): Promise<Answer> {
+  send: (request: SettleRequest) => Promise<Results>,
+): Promise<Results> {
   const { ack = [], nack = [] } = request;
-  const answer = await send({ ...request, nack: nack.map(({ hold: _hold, ...plain }) => plain) });
+  const response = await send({ ...request, nack: nack.map(({ hold: _hold, ...plain }) => plain) });
 
   for (const [at, { hold }] of nack.entries()) {
-    const result = answer.results[ack.length + at];
+    const result = response.results[ack.length + at];
     if (hold && result && 'outcome' in result) {
       result.notHeld = 'older_node';
     }
   }
-  return answer;
+  return response;
 }

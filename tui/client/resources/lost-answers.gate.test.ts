@@ -3,15 +3,15 @@ import * as assert from 'uvu/assert';
 import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { type Chasqui, type ChasquiError, connect, type DefinitionSet } from '../client.ts';
 import { rejection } from '../test/rejection.ts';
-import { withLostAnswers } from '../test/with-lost-answers.ts';
+import { withLostResponses } from '../test/with-lost-answers.ts';
 
 const ifNotExists = { ifNotExists: true };
 const tick = { queue: 'jobs', cron: '@yearly', message: { payload: 1 } };
 
-/** Runs a test with an admin's client that loses the first answer to each write. */
+/** Runs a test with an admin's client that loses the first response to each write. */
 const withLosingClient = (body: (admin: Chasqui, lost: Set<string>) => Promise<void>) =>
   withNode({ store: 'memory:' }, ({ address, adminToken }) =>
-    withLostAnswers(address, async (url, lost) => {
+    withLostResponses(address, async (url, lost) => {
       await using admin = await connect({
         nodes: url,
         token: adminToken,
@@ -22,7 +22,7 @@ const withLosingClient = (body: (admin: Chasqui, lost: Set<string>) => Promise<v
     }),
   );
 
-test('ifNotExists returns the new queue, topic, subscription or schedule when the first answer is lost', () =>
+test('ifNotExists returns the new queue, topic, subscription or schedule when the first response is lost', () =>
   withLosingClient(async ({ queues, topics, subscriptions, schedules }, lost) => {
     assert.is(
       (await queues.create({ name: 'jobs', maxAttempts: 3 }, ifNotExists)).options.maxAttempts,
@@ -40,7 +40,7 @@ test('ifNotExists returns the new queue, topic, subscription or schedule when th
     assert.is(lost.size, 4);
   }));
 
-test('after a lost answer, ifNotExists still names a difference, and a plain create has an unknown outcome', () =>
+test('after a lost response, ifNotExists still names a difference, and a plain create has an unknown outcome', () =>
   withLosingClient(async ({ queues }) => {
     assert.is(
       (await rejection(queues.create({ name: 'jobs', maxAttempts: 3 }))).code,
@@ -52,7 +52,7 @@ test('after a lost answer, ifNotExists still names a difference, and a plain cre
     assert.equal([code, detail], ['queue_exists', 'It already exists with maxAttempts 3, not 5.']);
   }));
 
-test('definitions are created, changed, handed over and pruned when each first answer is lost', () =>
+test('definitions are created, changed, handed over and pruned when each first response is lost', () =>
   withLosingClient(async ({ definitions }) => {
     const definitionsWith = (description: string, owner: string): DefinitionSet => ({
       users: [{ name: 'ana' }, { name: 'bob' }],
@@ -80,7 +80,7 @@ test('definitions are created, changed, handed over and pruned when each first a
 const password = 'another long password';
 
 /**
- * The repeatable calls, in an order in which each finds what it needs. `direct` loses no answer.
+ * The repeatable calls, in an order in which each finds what it needs. `direct` loses no response.
  */
 function repeatableCalls(
   admin: Chasqui,
@@ -153,7 +153,7 @@ function repeatableCalls(
   };
 }
 
-test('every repeatable call succeeds when its first answer is lost, and takes effect once', () =>
+test('every repeatable call succeeds when its first response is lost, and takes effect once', () =>
   withNode({ store: 'memory:' }, async ({ address, adminToken: token }) => {
     await using direct = await connect({ nodes: address, token });
     await direct.definitions.apply({
@@ -184,14 +184,14 @@ test('every repeatable call succeeds when its first answer is lost, and takes ef
         assert.match(((await call).cause as ChasquiError).code, /^node_/);
       }
     };
-    await withLostAnswers(address, run, { reads: true });
+    await withLostResponses(address, run, { reads: true });
     assert.is((await direct.queues.info('jobs')).counts.ready, 3);
     assert.is((await direct.subscriptions.info('eu')).counts.ready, 1);
   }));
 
-test('a settlement whose answer is lost takes effect once, and an ack finds out that it did', () =>
+test('a settlement whose response is lost takes effect once, and an ack finds out that it did', () =>
   withNode({ store: 'memory:' }, ({ address, token }) =>
-    withLostAnswers(address, async (url) => {
+    withLostResponses(address, async (url) => {
       await using client = await connect({
         nodes: url,
         token,
@@ -202,9 +202,9 @@ test('a settlement whose answer is lost takes effect once, and an ack finds out 
       const queue = client.queue('q');
       assert.is((await rejection(queue.receiveBatch({ max: 5 }))).code, 'outcome_unknown');
       await queue.send(Array(5).fill({ payload: 1 }));
-      const [acked, answered, nacked, rejected, released] = await queue.receiveBatch({ max: 5 });
+      const [acked, withResult, nacked, rejected, released] = await queue.receiveBatch({ max: 5 });
       await acked!.ack();
-      await answered!.ack({ result: 7 });
+      await withResult!.ack({ result: 7 });
       const others = [nacked!.nack({ delayMs: 600_000 }), rejected!.reject(), released!.release()];
       for (const outcome of await Promise.allSettled(others)) {
         if (outcome.status === 'rejected') {

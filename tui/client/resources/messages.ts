@@ -15,7 +15,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
 import { encodeJson, isErrorOrPattern } from '../send/encode-json.ts';
 import { EndWaiter, type WaitOptions } from '../send/end-waiter.ts';
-import { type SendAnswer, sendAnswerOf, withoutOwnRetry } from '../send/send-body.ts';
+import { type SendResponse, sendResponseOf, withoutOwnRetry } from '../send/send-body.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { hasResults } from '../transport/message-call.ts';
@@ -82,10 +82,10 @@ export class Messages extends GroupMessages {
       }
     }
 
-    const answer = await this.#sender.idOrder.sendBatch(messages, rest, (call) =>
+    const response = await this.#sender.idOrder.sendBatch(messages, rest, (call) =>
       this.#calls.carry({ ...call, kind: 'sendJson', body, idempotencyKey, repeatable }),
     );
-    const { results, repeated } = sendAnswerOf(answer);
+    const { results, repeated } = sendResponseOf(response);
     return repeated ? results.map(withoutOwnRetry) : results;
   }
 
@@ -120,7 +120,7 @@ export class Messages extends GroupMessages {
   async sendText(
     body: string | Uint8Array,
     options: CallOptions & Pick<RestCall, 'repeatable' | 'headers' | 'place' | 'onSent'>,
-  ): Promise<SendAnswer> {
+  ): Promise<SendResponse> {
     const call = {
       ...options,
       method: 'POST',
@@ -128,7 +128,7 @@ export class Messages extends GroupMessages {
       body,
       isAnswer: hasResults,
     } as const;
-    return sendAnswerOf(await this.#calls.call(call));
+    return sendResponseOf(await this.#calls.call(call));
   }
 
   /**

@@ -95,7 +95,7 @@ test('a redrive skips messages that another client handled, and stops at any oth
 });
 
 test('a search tells how far it is also where it finds nothing, and ends with those that were dead when it began', async () => {
-  const answers = [
+  const responses = [
     { ids: [], looked: 10, cursor: 'b' },
     { ids: ['1-12', '1-17'], looked: 10, cursor: 'c' },
     { ids: ['1-29'], looked: 10, cursor: 'd' },
@@ -103,7 +103,7 @@ test('a search tells how far it is also where it finds nothing, and ends with th
   const cursors: unknown[] = [];
   const pages = matchPages(async ({ cursor }) => {
     cursors.push(cursor);
-    return answers[cursors.length - 1]!;
+    return responses[cursors.length - 1]!;
   }, 25);
   const steps: string[] = [];
   for await (const { redriven, looked } of redriveAtRate({

@@ -140,18 +140,18 @@ function sum(one: Redriven, other: Redriven): Redriven {
 const noLongerDead: readonly unknown[] = ['not_dead', 'message_not_found', 'message_gone'];
 
 /**
- * Redrives dead letters, and skips any that are no longer dead. After a lost answer, such a letter
- * was probably redriven by our own earlier try, so it counts.
+ * Redrives dead letters, and skips any that are no longer dead. After a lost response, such a
+ * letter was probably redriven by our own earlier try, so it counts.
  */
 async function redriveBatch(
   job: Redrive,
   ids: readonly string[],
-  wasAnswerLost = false,
+  wasResponseLost = false,
 ): Promise<Redriven> {
-  let isAnswerLost = wasAnswerLost;
+  let isResponseLost = wasResponseLost;
   try {
     return await askPatiently(job.pause, (isAgain) => {
-      isAnswerLost ||= isAgain;
+      isResponseLost ||= isAgain;
       return job.redrive(ids);
     });
   } catch (error) {
@@ -160,12 +160,12 @@ async function redriveBatch(
     }
   }
   if (ids.length === 1) {
-    return { redriven: isAnswerLost ? 1 : 0 };
+    return { redriven: isResponseLost ? 1 : 0 };
   }
   // The batch is repeated letter by letter, to get past the one that failed it.
   let done: Redriven = { redriven: 0 };
   for (const id of ids) {
-    done = sum(done, await redriveBatch(job, [id], isAnswerLost));
+    done = sum(done, await redriveBatch(job, [id], isResponseLost));
   }
   return done;
 }

@@ -32,7 +32,7 @@ const errorOf = (call: Promise<unknown>): Promise<ChasquiError> =>
   );
 
 /**
- * Runs `body` with a proxy that answers 504 after `timeoutMs`, and counts its connections and
+ * Runs `body` with a proxy that responds with 504 after `timeoutMs`, and counts its connections and
  * timeouts.
  */
 async function withProxy(
@@ -44,8 +44,10 @@ async function withProxy(
   const proxy = createServer((request, response) => {
     const { method, headers, url } = request;
     const timeout = url?.endsWith('/ends') ? timeoutMs : 60_000;
-    const upstream = httpRequest(to + url, { method, headers, timeout }, (answer) => {
-      answer.pipe(response.writeHead(answer.statusCode!, answer.headers));
+    const upstream = httpRequest(to + url, { method, headers, timeout }, (upstreamResponse) => {
+      upstreamResponse.pipe(
+        response.writeHead(upstreamResponse.statusCode!, upstreamResponse.headers),
+      );
     });
     request.pipe(upstream.on('error', () => response.headersSent || response.writeHead(504).end()));
     upstream.on('timeout', () => {
@@ -64,17 +66,17 @@ async function withProxy(
 
 test("a request returns the worker's return value, and fails with the reason of a dead letter", () =>
   withJobs(async ({ jobs }) => {
-    const answers: Record<string, unknown> = {
+    const responses: Record<string, unknown> = {
       json: { n: 1 },
       text: 'ñ',
       bytes: Buffer.of(255),
       null: null,
     };
     const handle = (kind: string) =>
-      kind === 'bad' ? Promise.reject(new Reject('no such kind')) : answers[kind];
+      kind === 'bad' ? Promise.reject(new Reject('no such kind')) : responses[kind];
     void jobs.work((message) => handle(message.json()), { results: true });
-    for (const kind of [...Object.keys(answers), 'nothing']) {
-      assert.equal(await jobs.request({ payload: kind }), answers[kind]);
+    for (const kind of [...Object.keys(responses), 'nothing']) {
+      assert.equal(await jobs.request({ payload: kind }), responses[kind]);
     }
     const { code, message } = await errorOf(jobs.request({ payload: 'bad' }));
     assert.equal(
@@ -146,7 +148,7 @@ test('a wait ends with its signal or its client, and a wrong id fails no other w
     assert.is((await closed).message, 'This client is closed.');
   }));
 
-test('a thousand requests share a few connections, and an unanswered one holds up no other', () =>
+test('a thousand requests share a few connections, and a pending one holds up no other', () =>
   withClock(() =>
     withJobs(({ jobs, address, token }) =>
       withProxy(address, 60_000, async (url, counts) => {
@@ -217,7 +219,7 @@ test('a nearly full disk takes plain acks but no results, and a worker waits for
       await using client = await connect({ nodes, token: await registerUser(nodes) });
       await client.queues.create({ name: 'jobs' });
       const jobs = client.queue('jobs');
-      const [plain, answered, stopped] = await jobs.send([
+      const [plain, withResult, stopped] = await jobs.send([
         { payload: 0 },
         { payload: 1 },
         { payload: 2 },
@@ -246,7 +248,7 @@ test('a nearly full disk takes plain acks but no results, and a worker waits for
       assert.equal([released!.id, released!.attempt], [stopped!.id, 1]);
 
       storage.freeBytes = undefined;
-      assert.is((await client.messages.ended(answered!.id)).result, 'done');
+      assert.is((await client.messages.ended(withResult!.id)).result, 'done');
       assert.equal([handled.join(), errors.join()], ['0,1,2', 'storage_full,storage_full']);
     } finally {
       await node.close();

@@ -158,7 +158,7 @@ async function drain(client: Chasqui, name: string): Promise<number[]> {
   }
 }
 
-test('answers cut off in a storm of messages to topics and queues: each subscription gets each exactly once', () =>
+test('responses cut off in a storm of messages to topics and queues: each subscription gets each exactly once', () =>
   withNodeAndClient(async (admin, node) => {
     await admin.topics.create({ name: 'orders', partitions: 5 });
     await admin.queues.create({ name: 'orders' });

@@ -44,8 +44,8 @@ interface Caller extends Pick<DigestWait, 'onProgress' | 'isDuplicate'> {
   /** The last progress that the caller got, as JSON. */
   progress?: string;
   /**
-   * The digest of the awaited message, from its sender or else from the first answer. Nodes before
-   * 0.3.0 give none.
+   * The digest of the awaited message, from its sender or else from the first response. Nodes
+   * before 0.3.0 give none.
    */
   digest: string | undefined;
   resolve(end: MessageEnd): void;
@@ -259,7 +259,7 @@ class SharedPoll {
         digests = {},
         progress = {},
       } = await this.#ask(ids, isForDigests ? 0 : this.#waitMs);
-      this.#retries.answered();
+      this.#retries.recordResponse();
       for (const [id, digest] of Object.entries(digests)) {
         this.#compare(id, digest);
       }
@@ -331,7 +331,7 @@ class SharedPoll {
       const body: EndsRequest = { ids, waitMs, waiter: this.#waiter, base64: true };
       return { ...call, body: JSON.stringify(body), resultField: 'ends' };
     };
-    // An empty answer returns to the caller at once, because the next call may need other ids.
+    // An empty response returns to the caller at once, because the next call may need other ids.
     return this.#calls.poll(longestMs, callFor, () => false);
   }
 }

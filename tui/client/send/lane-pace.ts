@@ -1,12 +1,12 @@
-// How a lane adapts its requests to the answers that it gets.
+// How a lane adapts its requests to the responses that it gets.
 //
-// Slow answers. With a slow disk or a distant node, a few messages get a request beside the open
-// ones, instead of waiting for their answers. Behind a stalled request that would do harm: only
+// Slow responses. With a slow disk or a distant node, a few messages get a request beside the open
+// ones, instead of waiting for their responses. Behind a stalled request that would do harm: only
 // waiting messages can move to another lane, or be cancelled for sure.
 //
-// Late answers. An overloaded node must read each request, also one that it then refuses. So it
+// Late responses. An overloaded node must read each request, also one that it then refuses. So it
 // gets one at a time. That one fits the socket, because a larger one would need a new connection.
-// Each answer in time then doubles the size.
+// Each response in time then doubles the size.
 //
 // Timeouts. If a program keeps sending more than the node takes, the oldest waiting messages are
 // always about to time out. Their request would be given up at once, with an unknown outcome, and
@@ -29,14 +29,15 @@ const openMax = 2;
  */
 const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
 /**
- * Answers that take longer count as slow. Further requests then follow each other at this distance.
+ * Responses that take longer count as slow. Further requests then follow each other at this
+ * distance.
  */
 const gapMs = 4;
 /** A request has stalled when it takes this many times as long as the last one. */
 const stallFactor = 3;
-/** An answer that takes this much longer than the fastest one has waited for the node's time. */
+/** A response that takes this much longer than the fastest one has waited for the node's time. */
 const queuedMs = 50;
-/** Answers that take longer count as late. */
+/** Responses that take longer count as late. */
 const lateMs = 1_000;
 
 /** Decides when a lane opens its next request, and with how many messages. */
@@ -44,9 +45,9 @@ export class LanePace {
   readonly #timeoutMs: number;
   readonly #onDue: () => void;
   /** The time that the last request took, of those that succeeded at once. */
-  #answerMs = 0;
+  #latencyMs = 0;
   #fastestMs = Number.POSITIVE_INFINITY;
-  /** The size of the only open request, while the lane recovers from a late answer. */
+  /** The size of the only open request, while the lane recovers from a late response. */
   #bytesMax: number | undefined;
   /** Whether messages have been waiting ever since a request ran out of time. */
   #isBehind = false;
@@ -68,7 +69,7 @@ export class LanePace {
     this.#bytesMax = tookMs > lateMs ? limits.socketMessageBytesMax : doubled(this.#bytesMax);
 
     if (isSmooth) {
-      this.#answerMs = tookMs;
+      this.#latencyMs = tookMs;
       this.#fastestMs = Math.min(this.#fastestMs, tookMs);
     }
   }
@@ -110,9 +111,9 @@ export class LanePace {
 
   #isSmallOneDue(open: readonly OpenRequest[]): boolean {
     const now = performance.now();
-    const hasStalled = now - open[0]!.openedAt > stallFactor * this.#answerMs;
-    const wasQueued = this.#answerMs > this.#fastestMs + queuedMs;
-    if (this.#answerMs <= gapMs || hasStalled || wasQueued) {
+    const hasStalled = now - open[0]!.openedAt > stallFactor * this.#latencyMs;
+    const wasQueued = this.#latencyMs > this.#fastestMs + queuedMs;
+    if (this.#latencyMs <= gapMs || hasStalled || wasQueued) {
       return false;
     }
 

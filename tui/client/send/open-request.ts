@@ -2,11 +2,11 @@ import type { Aborter } from '../transport/aborter.ts';
 import type { Unsent } from './unsent.ts';
 
 /**
- * A batch that is being sent, until each of its messages has a final answer or needs a new sequence
+ * A batch that is being sent, until each of its messages has a final result or needs a new sequence
  * number.
  */
 export interface OpenRequest {
-  /** The messages without a final answer. */
+  /** The messages without a final result. */
   items: Unsent[];
   /** The messages that were not stored, and need a new sequence number. */
   readonly returned: Unsent[];

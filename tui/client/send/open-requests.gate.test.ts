@@ -16,10 +16,10 @@ interface Send {
   readonly isPacked: boolean;
   readonly response: ServerResponse;
   /**
-   * Passes the request to the node. With `isAnswered` false, the client's connection breaks instead
-   * of the answer.
+   * Passes the request to the node. With `getsResponse` false, the client's connection breaks
+   * instead of the response.
    */
-  forward(isAnswered?: boolean): Promise<void>;
+  forward(getsResponse?: boolean): Promise<void>;
 }
 
 /**
@@ -31,12 +31,12 @@ function withMeddler(meddle: (send: Send) => unknown, body: (client: Chasqui) =>
     const proxy = createServer(async (incoming, response) => {
       const { method, headers } = incoming;
       const body = await buffer(incoming);
-      const forward = async (isAnswered = true) => {
+      const forward = async (getsResponse = true) => {
         const outgoing = request(url + incoming.url, { method, headers }).end(body);
-        const [answer] = (await once(outgoing, 'response')) as [IncomingMessage];
-        const bytes = await buffer(answer);
-        if (isAnswered) {
-          response.writeHead(answer.statusCode!, answer.headers).end(bytes);
+        const [upstreamResponse] = (await once(outgoing, 'response')) as [IncomingMessage];
+        const bytes = await buffer(upstreamResponse);
+        if (getsResponse) {
+          response.writeHead(upstreamResponse.statusCode!, upstreamResponse.headers).end(bytes);
         } else {
           response.destroy();
         }

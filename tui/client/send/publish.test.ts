@@ -11,7 +11,7 @@ const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
 const definitionPath = topicPaths.definition('orders');
 
 /**
- * A node with the topic `orders` in three partitions; `send` answers what is sent, in place of the
+ * A node with the topic `orders` in three partitions; `send` responds to sends, in place of the
  * log.
  */
 async function withTopic(

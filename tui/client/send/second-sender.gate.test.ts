@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Chasqui, connect } from '../client.ts';
-import { withLostAnswers } from '../test/with-lost-answers.ts';
+import { withLostResponses } from '../test/with-lost-answers.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
 const job = { payload: 1, dedupId: 'report-7' };
@@ -10,10 +10,10 @@ async function publishToken(client: Chasqui, name: string): Promise<string> {
   return (await client.tokens.create({ name, pattern: 'jobs', rights: ['publish'] })).token;
 }
 
-test('after a lost answer, a new unique job is no duplicate, and an ignored one is', () =>
+test('after a lost response, a new unique job is no duplicate, and an ignored one is', () =>
   withNodeAndClient(async (client, node) => {
     await client.queues.create({ name: 'jobs', dedupUntil: 'end' });
-    await withLostAnswers(node.url, async (url, lost) => {
+    await withLostResponses(node.url, async (url, lost) => {
       await using sender = await connect({
         nodes: url,
         token: await publishToken(client, 'web'),

@@ -2,7 +2,7 @@ import { encodeBase64, joinPieces, utf8Length } from '../../../proto/bytes.ts';
 import type { Receipt, ReceiptRun, Refused, SendResults } from '../../../proto/http/messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { hasResults, type MessageAnswer } from '../transport/message-call.ts';
+import { hasResults, type MessageResponse } from '../transport/message-call.ts';
 import type { EncodedMessage } from './outgoing-message.ts';
 
 /** A message with its place in the sequence of its producer. */
@@ -70,20 +70,20 @@ function fieldsOf({ fields, sequence, route, partition }: NumberedMessage): stri
  * Results of a send. `repeated` is true after a lost response: the results may then describe the
  * earlier request that this one repeated.
  */
-export type SendAnswer = SendResults & Omit<MessageAnswer, 'body'>;
+export type SendResponse = SendResults & Omit<MessageResponse, 'body'>;
 
-/** @throws ChasquiError `outcome_unknown` if the answer has no results. */
-export function sendAnswerOf(answer: MessageAnswer): SendAnswer {
-  if (!hasResults(answer.body)) {
+/** @throws ChasquiError `outcome_unknown` if the response has no results. */
+export function sendResponseOf(response: MessageResponse): SendResponse {
+  if (!hasResults(response.body)) {
     throw new ChasquiError('outcome_unknown', {
       detail: 'The response did not come from a Chasqui node.',
     });
   }
 
-  const { results, requestId = answer.requestId } = answer.body as SendResults & {
+  const { results, requestId = response.requestId } = response.body as SendResults & {
     requestId?: string;
   };
-  return { results, repeated: answer.repeated, requestId, node: answer.node };
+  return { results, repeated: response.repeated, requestId, node: response.node };
 }
 
 /**

@@ -8,7 +8,7 @@ import { openRequestsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { dice } from '../test/dice.ts';
 import { type Pass, withClock } from '../test/with-clock.ts';
-import type { MessageAnswer, MessageCall } from '../transport/message-call.ts';
+import type { MessageCall, MessageResponse } from '../transport/message-call.ts';
 import { nextTurn } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { Sender, type SenderOptions } from './sender.ts';
@@ -22,7 +22,7 @@ class Request {
   };
   readonly payloads: string[];
   readonly call: MessageCall;
-  readonly result = Promise.withResolvers<MessageAnswer>();
+  readonly result = Promise.withResolvers<MessageResponse>();
 
   constructor(call: MessageCall) {
     const [head, packed] = String(call.body).split('\n');
@@ -32,8 +32,8 @@ class Request {
     this.call = call;
   }
 
-  /** Answers with one code per message. The last code stands for all further messages. */
-  answer(codes: (ErrorCode | 'ok')[] = ['ok'], { repeated = false } = {}): void {
+  /** Responds with one code per message. The last code stands for all further messages. */
+  respond(codes: (ErrorCode | 'ok')[] = ['ok'], { repeated = false } = {}): void {
     this.call.onSent!();
     const results = this.payloads.map((_, offset) => {
       const code = codes[offset] ?? codes.at(-1)!;
@@ -108,7 +108,7 @@ class Rig {
     return this.requests.shift()!;
   }
 
-  /** Returns the requests that the sender makes without any further answer or pause. */
+  /** Returns the requests that the sender makes without any further response or delay. */
   async made(): Promise<Request[]> {
     for (let turns = 0; turns < 5; turns++) {
       await nextTurn();
@@ -127,7 +127,7 @@ class Rig {
     for (; !isClosed; await nextTurn()) {
       for (const request of this.requests.splice(0)) {
         payloads.push(...request.payloads);
-        request.answer();
+        request.respond();
       }
     }
     return payloads.filter((payload, index) => payload !== payloads[index - 1]);
@@ -168,7 +168,7 @@ test('a request that looks up a topic does not overtake messages that need new n
   void rig.send('topic', 'second');
   void rig.sendMany('a', 'third');
   await rig.made();
-  first.answer(['unknown_producer']);
+  first.respond(['unknown_producer']);
   await nextTurn();
   spread.resolve(1);
   assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
@@ -182,7 +182,7 @@ test('a message is sent although its topic was recreated while its request looke
   void rig.send('tslow', 'second');
   void rig.sendMany('topic', 'third');
   await rig.made();
-  first.answer(['topic_not_found']);
+  first.respond(['topic_not_found']);
   await nextTurn();
   spread.resolve(1);
   assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
@@ -212,11 +212,11 @@ test('a new producer begins only after the requests of the old one have ended', 
   const first = await rig.next();
   void rig.sendMany('b', 'second');
   const open = await rig.made();
-  first.answer(['unknown_producer'], { repeated: true });
+  first.respond(['unknown_producer'], { repeated: true });
   void rig.sendMany('b', 'third');
   assert.equal((await rig.made()).length, 0);
   for (const request of open) {
-    request.answer();
+    request.respond();
   }
   assert.equal(await rig.acceptRest(), ['third']);
 });
@@ -244,19 +244,19 @@ test('requests that wait at the leader for a request that was too large are reca
   assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
 });
 
-test('a request with a lost answer does not overtake one that was too large', async () => {
+test('a request with a lost response does not overtake one that was too large', async () => {
   const { rig, first, later } = await openSeveral((rig) => rig.sendMany('a', 'third'));
   for (const request of later) {
-    request.answer(['sequence_early'], { repeated: true });
+    request.respond(['sequence_early'], { repeated: true });
   }
   first.refuse('body_too_large', 413);
   assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
 });
 
-test('a request with a lost answer keeps its numbers in the partitions that a too large one did not touch', async () => {
+test('a request with a lost response keeps its numbers in the partitions that a too large one did not touch', async () => {
   const { rig, first, later } = await openSeveral((rig) => rig.sendMany('b', 'third'));
   for (const request of later) {
-    request.answer(['outcome_unknown']);
+    request.respond(['outcome_unknown']);
   }
   first.refuse('body_too_large', 413);
   assert.equal((await rig.next()).head, later[0]!.head);
@@ -265,7 +265,7 @@ test('a request with a lost answer keeps its numbers in the partitions that a to
 test('a batch that was too large is halved although the request beside it succeeds', async () => {
   const { rig, first, later } = await openSeveral((rig) => rig.sendMany('b', 'third'));
   for (const request of later) {
-    request.answer();
+    request.respond();
   }
   first.refuse('body_too_large', 413);
   assert.equal((await rig.next()).payloads, ['first']);
@@ -277,9 +277,9 @@ test('a message that missed its topic is not sent again behind later ones that f
   const first = await rig.next();
   void rig.sendMany('topic', 'second');
   for (const request of await rig.made()) {
-    request.answer();
+    request.respond();
   }
-  first.answer(['topic_not_found']);
+  first.respond(['topic_not_found']);
   assert.equal(await rig.acceptRest(), []);
   assert.is(await outcome, 'topic_not_found');
 });
@@ -288,8 +288,8 @@ test('messages that need new numbers after different tries keep their order', as
   const rig = new Rig();
   void rig.send('topic', 'first');
   void rig.send('topic', 'second');
-  (await rig.next()).answer(['too_many_requests', 'topic_not_found']);
-  (await rig.next()).answer(['topic_not_found']);
+  (await rig.next()).respond(['too_many_requests', 'topic_not_found']);
+  (await rig.next()).respond(['topic_not_found']);
   assert.equal(await rig.acceptRest(), ['first', 'second']);
 });
 
@@ -297,17 +297,17 @@ test('a message that needs a new number again and again is not sent without a pa
   const rig = new Rig({ backoff: { baseMs: 200_000, maxMs: 200_000 } });
   const aborter = new AbortController();
   void rig.send('topic', 'first', { signal: aborter.signal });
-  (await rig.next()).answer(['topic_not_found']);
-  (await rig.next()).answer(['topic_not_found']);
+  (await rig.next()).respond(['topic_not_found']);
+  (await rig.next()).respond(['topic_not_found']);
   assert.is((await rig.made()).length, 0);
   aborter.abort();
   await rig.sender.close();
 });
 
-test('a refusal after a lost answer is an unknown outcome, because the first try may still arrive', async () => {
+test('a refusal after a lost response is an unknown outcome, because the first try may still arrive', async () => {
   const rig = new Rig();
   const outcomes = Promise.all([rig.send('a', 'first'), rig.send('a', 'second')]);
-  (await rig.next()).answer(['queue_full', 'payload_too_large'], { repeated: true });
+  (await rig.next()).respond(['queue_full', 'payload_too_large'], { repeated: true });
   assert.equal(await outcomes, ['outcome_unknown', 'payload_too_large']);
 });
 
@@ -318,7 +318,7 @@ for (const code of ['sequence_early', 'unknown_producer', 'sequence_stale'] as c
       const outcome = rig.send('a', 'first');
       const request = await rig.next();
       await pass(305);
-      request.answer([code]);
+      request.respond([code]);
       assert.is(await outcome, 'timed_out');
     }));
 }
@@ -334,7 +334,7 @@ test('a stalled queue holds up no other queue, keeps its order, and shares reque
     await pass(1_250);
     const [b, c, ...more] = await rig.made();
     assert.equal([b!.payloads, c!.payloads, more], [['b1', 'b2'], ['c1'], []]);
-    b!.answer();
+    b!.respond();
     await rig.made();
     for (const payload of ['a3', 'b3', 'c2', 'd1']) {
       void rig.send(payload[0]!, payload);
@@ -342,13 +342,13 @@ test('a stalled queue holds up no other queue, keeps its order, and shares reque
     const shared = await rig.next();
     assert.equal(shared.payloads, ['b3', 'd1']);
     for (const request of [shared, c!, stalled]) {
-      request.answer();
+      request.respond();
     }
     const rest = await rig.made();
     assert.equal(rest.map(({ payloads }) => payloads.join()).sort(), ['a2,a3', 'c2']);
     assert.ok(rest.some(({ head }) => head.producerId === stalled.head.producerId));
     for (const request of rest) {
-      request.answer();
+      request.respond();
     }
     await rig.made();
     for (const payload of ['a4', 'b4', 'c3']) {
@@ -363,7 +363,7 @@ test('a queue that shared a request with a refused one goes on alone', () =>
     for (const payload of ['a1', 'b1']) {
       void rig.send(payload[0]!, payload);
     }
-    (await rig.next()).answer(['not_enough_replicas', 'ok']);
+    (await rig.next()).respond(['not_enough_replicas', 'ok']);
     for (const payload of ['a2', 'b2']) {
       void rig.send(payload[0]!, payload);
     }
@@ -374,7 +374,7 @@ test('a queue that shared a request with a refused one goes on alone', () =>
     );
   }));
 
-test('while no node answers, waiting sends open no further requests', () =>
+test('while no node responds, waiting sends open no further requests', () =>
   withClock(async (pass) => {
     const rig = new Rig({ isUnreachable: () => true });
     void rig.send('a', 'first');
@@ -384,22 +384,22 @@ test('while no node answers, waiting sends open no further requests', () =>
     assert.equal(await rig.made(), []);
   }));
 
-/** Returns a rig whose last answer has taken `answerMs`, and that has one open request. */
-async function afterAnswerIn(answerMs: number, pass: Pass): Promise<Rig> {
+/** Returns a rig whose last response has taken `latencyMs`, and that has one open request. */
+async function afterResponseIn(latencyMs: number, pass: Pass): Promise<Rig> {
   const rig = new Rig();
   void rig.send('a', 'answered');
-  const answered = await rig.next();
-  await pass(answerMs);
-  answered.answer();
+  const completed = await rig.next();
+  await pass(latencyMs);
+  completed.respond();
   await rig.made();
   void rig.send('a', 'open');
   await rig.next();
   return rig;
 }
 
-test('while answers are slow, a send waits 4 ms for its request, and eight requests are open at most', () =>
+test('while responses are slow, a send waits 4 ms for its request, and eight requests are open at most', () =>
   withClock(async (pass) => {
-    const rig = await afterAnswerIn(50, pass);
+    const rig = await afterResponseIn(50, pass);
     for (let step = 1; step <= 10; step++) {
       for (const payload of ['x', 'y']) {
         void rig.send('a', payload);
@@ -412,14 +412,14 @@ test('while answers are slow, a send waits 4 ms for its request, and eight reque
     }
   }));
 
-test('a few sends wait for the open request when answers have become much slower than they can be', () =>
+test('a few sends wait for the open request when responses have become much slower than they can be', () =>
   withClock(async (pass) => {
     const rig = new Rig();
-    for (const answerMs of [10, 200]) {
+    for (const latencyMs of [10, 200]) {
       void rig.send('a', 'answered');
       const request = await rig.next();
-      await pass(answerMs);
-      request.answer();
+      await pass(latencyMs);
+      request.respond();
       await rig.made();
     }
 
@@ -432,15 +432,15 @@ test('a few sends wait for the open request when answers have become much slower
 
 test('a few sends wait behind a request that takes far longer than the last one', () =>
   withClock(async (pass) => {
-    for (const [answerMs, stalledMs] of [
+    for (const [latencyMs, stalledMs] of [
       [1, 0],
       [10, 35],
     ] as const) {
-      const rig = await afterAnswerIn(answerMs, pass);
+      const rig = await afterResponseIn(latencyMs, pass);
       await pass(stalledMs);
       void rig.send('a', 'waits');
       await pass(100);
-      assert.equal(await rig.made(), [], `after an answer in ${answerMs} ms`);
+      assert.equal(await rig.made(), [], `after an answer in ${latencyMs} ms`);
     }
   }));
 
@@ -461,12 +461,12 @@ test('under random stalls, each queue has its messages stored once and in order'
         return before.endsWith(' -1') || stored.has(before) || numbers.includes(before);
       };
       if (!numbers.every(isNext)) {
-        return request.answer(['sequence_early']);
+        return request.respond(['sequence_early']);
       }
       for (const [at, number] of numbers.entries()) {
         stored.set(number, stored.get(number) ?? request.payloads[at]!);
       }
-      request.answer([isLost ? 'outcome_unknown' : 'ok']);
+      request.respond([isLost ? 'outcome_unknown' : 'ok']);
     };
     for (let step = 0; step < 300 || stored.size < sent.length; step++) {
       const queue = 'abcd'[random(4)]!;
@@ -491,25 +491,25 @@ test('under random stalls, each queue has its messages stored once and in order'
     );
   }));
 
-/** Returns the first request of 400 sends, after one answer for each of the `delays`. */
+/** Returns the first request of 400 sends, after one response for each of the `delays`. */
 async function requestAfter(pass: Pass, delays: number[], payload: string): Promise<Request> {
   const rig = new Rig();
   for (const delayMs of delays) {
     void rig.send('a', 'early');
     const request = await rig.next();
     await pass(delayMs);
-    request.answer();
+    request.respond();
     await rig.made();
   }
 
   void rig.sendMany('a', payload);
   const request = await rig.next();
-  request.answer();
+  request.respond();
   await rig.acceptRest();
   return request;
 }
 
-test('after a late answer a batch fits the socket, and it grows again with quick ones', () =>
+test('after a late response a batch fits the socket, and it grows again with quick ones', () =>
   withClock(async (pass) => {
     const fitsAfter = async (...delays: number[]) => {
       const { call } = await requestAfter(pass, delays, '€'.repeat(300));
@@ -520,19 +520,19 @@ test('after a late answer a batch fits the socket, and it grows again with quick
     assert.not(await fitsAfter(1_100, 0));
   }));
 
-test('messages that are too large for the socket go one by one after a late answer', () =>
+test('messages that are too large for the socket go one by one after a late response', () =>
   withClock(async (pass) => {
     const { payloads } = await requestAfter(pass, [1_100], 'x'.repeat(70_000));
     assert.is(payloads.length, 1);
   }));
 
-test('after a late answer, one request is open at a time', () =>
+test('after a late response, one request is open at a time', () =>
   withClock(async (pass) => {
     const rig = new Rig();
     void rig.send('a', 'early');
     const request = await rig.next();
     await pass(1_100);
-    request.answer();
+    request.respond();
     await rig.made();
 
     void rig.sendMany('a', 'x'.repeat(1_000));
@@ -554,7 +554,7 @@ async function outcomesBehind(
 
   request.refuse(code, 503);
   for (let [next] = await rig.made(); next; [next] = await rig.made()) {
-    next.answer();
+    next.respond();
   }
   return Promise.all([old, young]);
 }

@@ -1,15 +1,15 @@
-// How the SDK stores each message once and in order, although answers get lost.
+// How the SDK stores each message once and in order, although responses get lost.
 //
-// The problem. When a request gets no answer, the client cannot know whether the node has stored
+// The problem. When a request gets no response, the client cannot know whether the node has stored
 // it. Sending it again may store it twice, and giving up may lose it. So each message gets a
 // sequence number under the lane's random producer id. A partition remembers the numbers that it
 // has stored, and confirms a repetition without storing it.
 //
 // The simple way to keep the order is one request at a time. But then the node idles while the
 // client prepares a batch, and the client idles while the node syncs. So two full requests may be
-// open. And with a slow disk or a distant node, each send would first wait for the answer to the
-// one before. So while answers are slow, a further request opens every few milliseconds, up to the
-// node's limit (`lane-pace.ts`). If one overtakes another, the leader holds it back
+// open. And with a slow disk or a distant node, each send would first wait for the response to the
+// one before. So while responses are slow, a further request opens every few milliseconds, up to
+// the node's limit (`lane-pace.ts`). If one overtakes another, the leader holds it back
 // (`request-order.ts`). After a failure, the requests are repeated one at a time, oldest first.
 // Older nodes always get one request at a time.
 //
@@ -46,7 +46,7 @@ import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { Aborter, toAbortSignal } from '../transport/aborter.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { type Backoff, backoffMs, duringFailover } from '../transport/backoff.ts';
-import type { MessageAnswer } from '../transport/message-call.ts';
+import type { MessageResponse } from '../transport/message-call.ts';
 import { mayHaveHappened, pointsElsewhere } from '../transport/retry-rules.ts';
 import { sleep, soon, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -56,8 +56,8 @@ import {
   expandRuns,
   jsonBody,
   packedBody,
-  type SendAnswer,
-  sendAnswerOf,
+  type SendResponse,
+  sendResponseOf,
   withoutOwnRetry,
 } from './send-body.ts';
 import {
@@ -164,7 +164,7 @@ export class SendLane {
     this.#pace = new LanePace(options.timeoutMs, () => this.#wake());
   }
 
-  /** Whether every message of the lane has its answer. */
+  /** Whether every message of the lane has its response. */
   get isEmpty(): boolean {
     return this.#unconfirmed === 0;
   }
@@ -324,7 +324,7 @@ export class SendLane {
   }
 
   async #beginUnrouted(request: OpenRequest, batch: readonly Unsent[]): Promise<void> {
-    // The answer to an earlier request may change the routes and the producer.
+    // The response to an earlier request may change the routes and the producer.
     await this.#untilOldest(request);
     await this.#learnRoutes(request);
 
@@ -355,7 +355,7 @@ export class SendLane {
   }
 
   /**
-   * Waits for the earlier requests, repeats this one until each message has its answer, and ends
+   * Waits for the earlier requests, repeats this one until each message has its response, and ends
    * it.
    */
   async #finish(request: OpenRequest, batch: readonly Unsent[], delayMs: number): Promise<void> {
@@ -485,7 +485,7 @@ export class SendLane {
 
     const isPacked = this.#facts.isPacked;
     return unlessAborted(this.#call(request), request.aborter.signal)
-      .then((answer) => this.#answered(request, answer))
+      .then((response) => this.#handleResponse(request, response))
       .catch((error) => {
         if (error !== withdrawn) {
           const needsJson = isPacked && refusesPacked(error);
@@ -496,10 +496,10 @@ export class SendLane {
   }
 
   /** Takes the results of a try. Returns the pause that the node wants. */
-  #answered(request: OpenRequest, given: MessageAnswer): number {
+  #handleResponse(request: OpenRequest, given: MessageResponse): number {
     const { items } = request;
-    const answer = sendAnswerOf(given);
-    const results = expandRuns(answer.results, items.length);
+    const response = sendResponseOf(given);
+    const results = expandRuns(response.results, items.length);
     if (results.length !== items.length) {
       throw new ChasquiError('outcome_unknown', {
         detail: 'The response does not have one result per message.',
@@ -512,8 +512,8 @@ export class SendLane {
       const item = items[at]!;
       const result = results[at]!;
       if ('error' in result) {
-        item.isUncertain ||= answer.repeated;
-        const askedMs = this.#refused(request, item, result, answer);
+        item.isUncertain ||= response.repeated;
+        const askedMs = this.#refused(request, item, result, response);
         delayMs = Math.max(delayMs, askedMs);
       } else {
         this.#resolve(request, item, withoutOwnRetry(result));
@@ -530,7 +530,7 @@ export class SendLane {
     request: OpenRequest,
     item: Unsent,
     result: Refused,
-    { node, requestId }: SendAnswer,
+    { node, requestId }: SendResponse,
   ): number {
     const { name, isTopic } = item.route;
     const noun = isTopic ? 'topic' : 'queue';
@@ -644,7 +644,7 @@ export class SendLane {
     findFirsts(request);
   }
 
-  #call(request: OpenRequest): Promise<MessageAnswer> {
+  #call(request: OpenRequest): Promise<MessageResponse> {
     const { items, producerId, firsts } = request;
     return this.#calls.carry({
       kind: this.#facts.isPacked ? 'send' : 'sendJson',

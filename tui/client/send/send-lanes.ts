@@ -4,7 +4,7 @@ import { type Carrier, type ClusterFacts, SendLane, type SendLaneOptions } from 
 import type { Unsent } from './unsent.ts';
 
 export interface SendLanesOptions extends SendLaneOptions {
-  /** Whether no node answers the client. */
+  /** Whether no node responds to the client. */
   readonly isUnreachable: () => boolean;
 }
 
@@ -120,7 +120,7 @@ export class SendLanes {
       this.#giveUpOverdue(now);
     }
 
-    // While no node answers, further lanes would only open further connections.
+    // While no node responds, further lanes would only open further connections.
     if (this.#facts.partitionCount === undefined || this.#options.isUnreachable()) {
       return;
     }

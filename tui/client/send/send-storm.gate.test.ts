@@ -26,10 +26,10 @@ function worstDay(log: ScriptedLog, roll: (below: number) => number): (asked: As
     (asked) => refusedEach(asked, 'partition_unavailable'),
     (asked) => refusedEach(asked, 'outcome_unknown'),
   ];
-  const afterWork: ((asked: Asked, answer: Scripted) => Scripted)[] = [
+  const afterWork: ((asked: Asked, response: Scripted) => Scripted)[] = [
     () => ({ drop: true }),
     (asked) => refusedEach(asked, 'outcome_unknown'),
-    (_, answer) => forgettingSome(answer, roll),
+    (_, response) => forgettingSome(response, roll),
   ];
   return (asked) => {
     const info = log.topicDefinition(asked);
@@ -45,8 +45,8 @@ function worstDay(log: ScriptedLog, roll: (below: number) => number): (asked: As
 }
 
 /** Replaces some results with `outcome_unknown`. */
-function forgettingSome(answer: Scripted, roll: (below: number) => number): Scripted {
-  const { results } = answer.body as { results: unknown[] };
+function forgettingSome(response: Scripted, roll: (below: number) => number): Scripted {
+  const { results } = response.body as { results: unknown[] };
   const unknown = { error: { code: 'outcome_unknown' } };
   return { status: 207, body: { results: results.map((one) => (roll(3) === 0 ? unknown : one)) } };
 }
@@ -153,11 +153,11 @@ test('no message is duplicated while topics are recreated with other partition c
         if (roll(4) === 0) {
           remake();
         }
-        const answer = script(asked);
+        const response = script(asked);
         if (roll(4) === 0) {
           remake();
         }
-        return answer;
+        return response;
       },
       send: (client, payload) => sendAnywhere(client, payload, roll),
     };

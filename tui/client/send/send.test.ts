@@ -82,13 +82,13 @@ test('numbers are consecutive in each partition', async () => {
   );
 });
 
-test('a lost answer is asked for again under the same numbers, and nothing is doubled', async () => {
+test('a lost response is asked for again under the same numbers, and nothing is doubled', async () => {
   const log = new ScriptedLog();
   let losses = 3;
   await withClient(
     (asked) => {
-      const answer = log.accept(asked);
-      return losses-- > 0 ? { drop: true } : answer;
+      const response = log.accept(asked);
+      return losses-- > 0 ? { drop: true } : response;
     },
     async ({ client, sends }) => {
       const receipts = await client.queue('orders').send(numbers(10).map((n) => ({ payload: n })));
@@ -199,7 +199,7 @@ test('a temporary refusal is retried with the same sequence number', async () =>
   );
 });
 
-test('a first message that is refused twice and then loses its answer is stored once', async () => {
+test('a first message that is refused twice and then loses its response is stored once', async () => {
   const log = new ScriptedLog();
   let refusals = 2;
   await withClient(
@@ -287,7 +287,7 @@ test('an unknown producer begins again under a new id at 0', async () => {
   );
 });
 
-test('an unknown producer after a lost answer is an unknown outcome', async () => {
+test('an unknown producer after a lost response is an unknown outcome', async () => {
   let lost = true;
   await withClient(
     (asked) => {

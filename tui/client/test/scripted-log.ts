@@ -60,7 +60,7 @@ export class ScriptedLog {
     this.#topics.delete(name);
   }
 
-  /** Answers a request for a topic's definition. Returns `undefined` for other requests. */
+  /** Responds to a request for a topic's definition. Returns `undefined` for other requests. */
   topicDefinition({ method, path }: Asked): Scripted | undefined {
     const name = path.split('/').at(-2) ?? '';
     if (method !== 'GET' || path !== topicPaths.definition(name)) {

@@ -46,7 +46,7 @@ export interface ToldCluster {
 }
 
 /**
- * An HTTP server that answers by script. It ends polls and answers discovery requests itself,
+ * An HTTP server that responds by script. It ends polls and handles discovery requests itself,
  * reporting 32 partitions.
  */
 export class ScriptedNode {
@@ -56,7 +56,7 @@ export class ScriptedNode {
   readonly askedWho: Asked[] = [];
   /** The number of requests for a socket. */
   upgrades = 0;
-  /** Whether such a request gets no answer, as from a proxy that cannot carry a socket. */
+  /** Whether such a request gets no response, as from a proxy that cannot carry a socket. */
   hangsAtUpgrades = false;
   script: Script;
   /** The identity in each response. Without one, the node acts as one of an older release. */
@@ -66,7 +66,7 @@ export class ScriptedNode {
   /** The node's sockets, once `offerSocket` was called. */
   #sockets: ScriptedSockets | undefined;
   readonly #told: () => ToldCluster | Scripted;
-  /** Ends a poll that the script has not answered yet, by the path that asks for it. */
+  /** Ends a poll that the script has not responded to yet, by the path that asks for it. */
   readonly #polls = new Map<string, () => void>();
   readonly #hanging: { destroy(): void }[] = [];
   #server: Server | undefined;
@@ -112,7 +112,7 @@ export class ScriptedNode {
   /** Listens on `onPort`, or on a new free port. */
   async start(onPort?: number): Promise<void> {
     const port = onPort ?? (await freePorts(1))[0]!;
-    const server = createServer((request, response) => void this.#answer(request, response));
+    const server = createServer((request, response) => void this.#respond(request, response));
     server.on('upgrade', (request, socket) => {
       this.upgrades++;
       socket.on('error', () => {});
@@ -141,7 +141,7 @@ export class ScriptedNode {
     await new Promise((resolve) => (server === undefined ? resolve(0) : server.close(resolve)));
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const chunks: Buffer[] = [];
     try {
       for await (const chunk of request) {

@@ -15,8 +15,14 @@ type Script = (asked: {
   path: string;
   headers: IncomingMessage['headers'];
   body: unknown;
-}) => Answer | Promise<Answer>;
-type Answer = { status?: number; body?: unknown; text?: string; drop?: boolean; cut?: boolean };
+}) => SocketResponse | Promise<SocketResponse>;
+type SocketResponse = {
+  status?: number;
+  body?: unknown;
+  text?: string;
+  drop?: boolean;
+  cut?: boolean;
+};
 
 /** The sockets of a scripted node. They carry sends and settles with JSON bodies. */
 export class ScriptedSockets {
@@ -39,7 +45,7 @@ export class ScriptedSockets {
         if (frame.kind === frameKinds.token) {
           headers.authorization = `Bearer ${frame.body}`;
         } else if (frame.kind === frameKinds.echo) {
-          answer(socket, frame, 200, frame.body);
+          respond(socket, frame, 200, frame.body);
         } else {
           void this.#call(webSocket, socket, frame, { ...headers });
         }
@@ -73,7 +79,12 @@ export class ScriptedSockets {
     if (scripted.drop || scripted.cut) {
       drop(socket);
     } else {
-      answer(socket, frame, scripted.status ?? 200, scripted.text ?? JSON.stringify(scripted.body));
+      respond(
+        socket,
+        frame,
+        scripted.status ?? 200,
+        scripted.text ?? JSON.stringify(scripted.body),
+      );
     }
   }
 }
@@ -85,7 +96,7 @@ function pathOf({ head: { queue, subscription } }: Frame): string {
   return subscription === undefined ? messagePaths.all : subscriptionPaths.settle(subscription);
 }
 
-function answer(socket: Duplex, { id }: Frame, status: number, body: string | Buffer): void {
+function respond(socket: Duplex, { id }: Frame, status: number, body: string | Buffer): void {
   socket.write(encodeFrame('node', frameKinds.answer, id, '', body, status));
 }
 

@@ -26,7 +26,7 @@ export interface ClusterRig {
   connect(options?: ConnectOptions): Promise<Chasqui>;
 }
 
-/** Answers for the node of this index. */
+/** Responds for the node of this index. */
 export type MemberScript = (asked: Asked, index: number) => Scripted | Promise<Scripted>;
 
 export const clusterIdentity = 'cluster=ours&timeline=&level=10';
@@ -86,7 +86,7 @@ export async function withCluster(
   }
 }
 
-/** Resolves when the client has learned the nodes, and each of them has answered or failed. */
+/** Resolves when the client has learned the nodes, and each of them has responded or failed. */
 export async function meetAllNodes(client: Chasqui): Promise<void> {
   await client.cluster();
   await client.clusterViews();

@@ -12,25 +12,25 @@ import { WebSocket, WebSocketServer } from 'ws';
 
 /** A proxy that reads HTTP and WebSocket messages, and has the faults of real gateways. */
 export class Gateway {
-  /** The gateway's own answer to every request. Open calls and sockets go on. */
-  answer: { readonly status: number; readonly text?: string } | undefined;
+  /** The gateway's own response to every request. Open calls and sockets go on. */
+  ownResponse: { readonly status: number; readonly text?: string } | undefined;
   /** Limits `answer` to the REST requests whose path matches. */
-  answeredPaths = /^/;
-  /** The delay of each request, answer and message. */
+  interceptedPaths = /^/;
+  /** The delay of each request, response and message. */
   delayMs = 0;
   bodyBytesMax = Number.POSITIVE_INFINITY;
   /** A larger message, whether in one frame or several, closes its socket. */
   messageBytesMax = Number.POSITIVE_INFINITY;
   /** Whether sockets lose their messages and heartbeats. */
   dropsMessages = false;
-  /** All connections are cut in place of every so many answers. */
+  /** All connections are cut in place of every so many responses. */
   cutEvery = Number.POSITIVE_INFINITY;
   /**
-   * The numbers of granted upgrades, of messages passed to clients, of the gateway's own answers,
+   * The numbers of granted upgrades, of messages passed to clients, of the gateway's own responses,
    * and of probes.
    */
   readonly seen = { upgrades: 0, messages: 0, refusals: 0, probes: 0 };
-  #answers = 0;
+  #responses = 0;
   readonly #node: string;
   readonly #clients = new Set<Socket>();
   readonly #silent = new WeakSet<Socket>();
@@ -91,7 +91,7 @@ export class Gateway {
     if (this.#silent.has(socket) || socket.destroyed) {
       return;
     }
-    const fixed = this.answeredPaths.test(url!) ? this.answer : undefined;
+    const fixed = this.interceptedPaths.test(url!) ? this.ownResponse : undefined;
     const own = fixed ?? (body.length > this.bodyBytesMax ? { status: 413, text: '' } : undefined);
     if (own !== undefined) {
       this.seen.refusals += 1;
@@ -102,18 +102,18 @@ export class Gateway {
     this.#upstreams.add(end);
     response.on('close', end);
     try {
-      const [answer] = await once(upstream.end(body), 'response');
-      const answered = await buffer(answer);
+      const [upstreamResponse] = await once(upstream.end(body), 'response');
+      const responseBody = await buffer(upstreamResponse);
       if (this.delayMs > 0) {
         await pause(this.delayMs);
       }
       if (url === '/healthz') {
         this.seen.probes += 1;
       }
-      if (++this.#answers % this.cutEvery === 0) {
+      if (++this.#responses % this.cutEvery === 0) {
         this.cut();
       } else if (!this.#silent.has(socket)) {
-        response.writeHead(answer.statusCode, answer.headers).end(answered);
+        response.writeHead(upstreamResponse.statusCode, upstreamResponse.headers).end(responseBody);
       }
     } finally {
       this.#upstreams.delete(end);
@@ -125,7 +125,7 @@ export class Gateway {
     if (this.#silent.has(socket)) {
       return;
     }
-    if (this.answer !== undefined) {
+    if (this.ownResponse !== undefined) {
       return void socket.end('HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n');
     }
     const { authorization = '', 'sec-websocket-protocol': protocol } = request.headers;
@@ -168,7 +168,7 @@ export class Gateway {
       }
     };
     const toClient = (message: Buffer) => {
-      if (++this.#answers % this.cutEvery === 0) {
+      if (++this.#responses % this.cutEvery === 0) {
         return this.cut();
       }
       this.seen.messages += 1;

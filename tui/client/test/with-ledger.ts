@@ -74,7 +74,7 @@ export function withLedger(
       );
     };
     const sendDirectly = () => direct.queue(queue.name).send({ payload: { id: sent++ } });
-    // The first message is the answer to the greeting.
+    // The first message is the response to the greeting.
     const untilOnSocket = async () => {
       const { messages } = gateway.seen;
       await waitUntil('the socket is used', () =>

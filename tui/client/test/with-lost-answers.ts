@@ -4,11 +4,11 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 
 /**
- * Runs `body` with a proxy that loses the first answer to each write, after the node has done the
- * work. `lost` lists these calls by method, path and body. With `reads`, it loses the first answer
- * to each read too.
+ * Runs `body` with a proxy that loses the first response to each write, after the node has done the
+ * work. `lost` lists these calls by method, path and body. With `reads`, it loses the first
+ * response to each read too.
  */
-export async function withLostAnswers(
+export async function withLostResponses(
   node: string,
   body: (url: string, lost: Set<string>) => Promise<void>,
   { reads = false } = {},
@@ -17,14 +17,16 @@ export async function withLostAnswers(
   const proxy = createServer(async (request, response) => {
     const { method, headers, url } = request;
     const content = await buffer(request);
-    const [answer] = await once(
+    const [upstreamResponse] = await once(
       httpRequest(node + url, { method, headers }).end(content),
       'response',
     );
-    const answered = await buffer(answer);
+    const responseBody = await buffer(upstreamResponse);
     const write = `${method} ${url} ${content}`;
     if ((method === 'GET' && !reads) || lost.has(write)) {
-      return void response.writeHead(answer.statusCode, answer.headers).end(answered);
+      return void response
+        .writeHead(upstreamResponse.statusCode, upstreamResponse.headers)
+        .end(responseBody);
     }
     lost.add(write);
     response.destroy();

@@ -6,11 +6,11 @@ import { exchangePoll } from './exchange-poll.ts';
 import {
   ExchangeError,
   exchange,
-  type HttpAnswer,
   type HttpRequest,
+  type HttpResponse,
   userAgent,
 } from './http-exchange.ts';
-import type { MessageAnswer, MessageCall, SocketTry } from './message-call.ts';
+import type { MessageCall, MessageResponse, SocketTry } from './message-call.ts';
 import type { Node } from './node.ts';
 import type { NodeList } from './node-list.ts';
 import { type Result, readResponse } from './read-response.ts';
@@ -18,7 +18,7 @@ import { type Failure, lostRule } from './retry-rules.ts';
 
 /** Observes successes and failures of nodes. */
 export interface NodeWatcher {
-  answered(): void;
+  responded(): void;
   /** Called when the cluster's members or leaders may have changed, as when a node fails. */
   lost(): void;
 }
@@ -33,12 +33,14 @@ export interface FirstTry {
   readonly node: Node;
   readonly token: string;
   readonly begun: number;
-  /** The node's refusal, or the reason why no answer came. Undefined if no socket took the call. */
-  readonly outcome: HttpAnswer | ExchangeError | undefined;
+  /**
+   * The node's refusal, or the reason why no response came. Undefined if no socket took the call.
+   */
+  readonly outcome: HttpResponse | ExchangeError | undefined;
 }
 
 /** Continues a call that got no result on the socket. */
-export type CarryOn = (call: MessageCall, first?: FirstTry) => Promise<MessageAnswer>;
+export type CarryOn = (call: MessageCall, first?: FirstTry) => Promise<MessageResponse>;
 
 /** Timeout of one try of a call at one node. A long-poll's wait is added to it. */
 const attemptTimeoutMs = 10_000;
@@ -64,8 +66,8 @@ export class Attempts {
   wasServed = false;
   readonly #nodes: NodeList;
   /**
-   * Whether a node has answered this client. Until then, another server's answer suggests a wrong
-   * address.
+   * Whether a node has responded to this client. Until then, another server's response suggests a
+   * wrong address.
    */
   #hasMetNode = false;
 
@@ -85,7 +87,7 @@ export class Attempts {
     token: string,
     leftMs: number,
     carryOn: CarryOn,
-  ): Promise<MessageAnswer> {
+  ): Promise<MessageResponse> {
     return new Promise((resolve) => {
       const begun = performance.now();
       const goOn = (outcome?: FirstTry['outcome']) =>
@@ -100,7 +102,7 @@ export class Attempts {
         onFailure: goOn,
         onResult: (body, requestId) => {
           resolve({ body, requestId, repeated: false, node: node.url });
-          this.#answered(node);
+          this.#recordResponse(node);
         },
       };
       const isOnSocket = node.pool.callOnSocket?.(attempt);
@@ -133,15 +135,15 @@ export class Attempts {
         await node.admit(call, timeoutMs);
       }
 
-      const answer =
+      const response =
         (await this.#onSocket(node, call, token, deadline)) ??
         (await this.#overRest(node, call, token, deadline));
-      if (!('result' in answer)) {
-        return this.#read(node, call, answer, performance.now() - begun);
+      if (!('result' in response)) {
+        return this.#read(node, call, response, performance.now() - begun);
       }
 
-      this.#answered(node);
-      const { result: body, requestId } = answer;
+      this.#recordResponse(node);
+      const { result: body, requestId } = response;
       return { status: 200, body, bytes: new Uint8Array(), sentAt: undefined, requestId };
     } catch (error) {
       return this.#lost(node, error, begun, timeoutMs);
@@ -178,14 +180,14 @@ export class Attempts {
       onSent: call.onSent,
       onSilence: this.#onSilence(node, call),
     };
-    const answer = await (call.leases && call.signal
+    const response = await (call.leases && call.signal
       ? exchangePoll(node, request)
       : exchange(node.pool, request));
 
-    node.noteAnswer(answer);
-    node.pool.noteAnswer?.(answer);
-    this.takesProcess ||= answer.header(takesProcessHeader.name) === takesProcessHeader.value;
-    return answer;
+    node.noteAnswer(response);
+    node.pool.noteAnswer?.(response);
+    this.takesProcess ||= response.header(takesProcessHeader.name) === takesProcessHeader.value;
+    return response;
   }
 
   /**
@@ -204,8 +206,8 @@ export class Attempts {
   }
 
   /** Reads a response, and records what it shows about the node. */
-  #read(node: Node, call: RestCall, answer: HttpAnswer, tookMs: number): Result | Failure {
-    const { kind, outcome } = readResponse(call, answer, tookMs, this.#hasMetNode);
+  #read(node: Node, call: RestCall, response: HttpResponse, tookMs: number): Result | Failure {
+    const { kind, outcome } = readResponse(call, response, tookMs, this.#hasMetNode);
     this.#hasMetNode ||= kind === 'result' || kind === 'refusal';
 
     if (kind === 'cut poll') {
@@ -213,7 +215,7 @@ export class Attempts {
     }
     if (kind === 'result') {
       this.wasServed = true;
-      this.#answered(node);
+      this.#recordResponse(node);
       return outcome;
     }
 
@@ -223,7 +225,7 @@ export class Attempts {
     if (outcome.rule?.avoidsNode) {
       this.#failed(node, outcome.error);
     } else {
-      this.#answered(node);
+      this.#recordResponse(node);
     }
     return outcome;
   }
@@ -253,9 +255,9 @@ export class Attempts {
     return { error, rule: lostRule(lost.wasSent) };
   }
 
-  #answered(node: Node): void {
-    node.health.answered();
-    this.watcher?.answered();
+  #recordResponse(node: Node): void {
+    node.health.responded();
+    this.watcher?.responded();
   }
 
   #failed(node: Node, { retryAfterMs, message }: ChasquiError, why = message): void {
@@ -270,7 +272,7 @@ export async function getOnce(
   call: RestCall,
   token: string | undefined,
   deadline: number,
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   if (token !== undefined) {
     await node.admit(call, deadline - performance.now());
   }

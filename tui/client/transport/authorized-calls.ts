@@ -4,10 +4,10 @@ import { printThrow } from '../callbacks.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import type { CarriedCall, FirstTry } from './attempts.ts';
-import { isReceive, type MessageAnswer, type MessageCall, restCallOf } from './message-call.ts';
+import { isReceive, type MessageCall, type MessageResponse, restCallOf } from './message-call.ts';
 import { isExpiryInDoubt } from './retry-rules.ts';
 import type { TokenSource } from './token-source.ts';
-import type { Answer, RestCall, Transport } from './transport.ts';
+import type { CallResponse, RestCall, Transport } from './transport.ts';
 
 /**
  * Errors that a new token may fix: the token expired, or the user logged in again in another
@@ -47,7 +47,7 @@ export class AuthorizedCalls {
    * Makes a send, receive or settle.
    * @throws (rejects with) ChasquiError, or the reason of the call's signal.
    */
-  carry(call: MessageCall): Promise<MessageAnswer> {
+  carry(call: MessageCall): Promise<MessageResponse> {
     const token = this.#tokens.fresh;
     return token === undefined
       ? this.#carryOn(call)
@@ -59,7 +59,7 @@ export class AuthorizedCalls {
     this.#transport.refusedBy(url);
   }
 
-  readonly #carryOn = async (call: MessageCall, first?: FirstTry): Promise<MessageAnswer> => {
+  readonly #carryOn = async (call: MessageCall, first?: FirstTry): Promise<MessageResponse> => {
     if (!isReceive(call)) {
       return this.call({ ...restCallOf(call), onSocket: call }, first);
     }
@@ -69,15 +69,15 @@ export class AuthorizedCalls {
       ...restCallOf(call, waitMs),
       onSocket: waitMs === (call.waitMs ?? 0) ? call : undefined,
     });
-    const answer = await this.#poll(call.waitMs ?? 0, callFor, isEmpty, first);
-    return { ...answer, requestId: undefined };
+    const response = await this.#poll(call.waitMs ?? 0, callFor, isEmpty, first);
+    return { ...response, requestId: undefined };
   };
 
   /**
    * Makes a REST call with the access token. If the token is refused, renews it and retries once.
    * @throws ChasquiError, or the reason of the call's signal.
    */
-  async call(call: CarriedCall, first?: FirstTry): Promise<Answer> {
+  async call(call: CarriedCall, first?: FirstTry): Promise<CallResponse> {
     if (call.path.includes(missingNameSegment)) {
       throw missingNameError();
     }
@@ -99,7 +99,7 @@ export class AuthorizedCalls {
     }
   }
 
-  async #callWithToken(call: RestCall, first?: FirstTry): Promise<Answer> {
+  async #callWithToken(call: RestCall, first?: FirstTry): Promise<CallResponse> {
     const token = first?.token ?? (await this.#tokens.current());
     const { canRenew } = this.#tokens;
     try {
@@ -146,9 +146,9 @@ export class AuthorizedCalls {
     for (;;) {
       const pollMs = Math.min(leftMs, this.#longestPollMs);
       const begun = performance.now();
-      const answer = await this.call({ ...callFor(pollMs), waitMs: pollMs }, first);
-      const { status, body, bytes } = answer;
-      repeated ||= answer.repeated;
+      const response = await this.call({ ...callFor(pollMs), waitMs: pollMs }, first);
+      const { status, body, bytes } = response;
+      repeated ||= response.repeated;
       first = undefined;
 
       if (status === 504) {

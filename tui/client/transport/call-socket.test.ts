@@ -49,7 +49,7 @@ function open({ echoes = true } = {}) {
     socket.read(reused);
     reused.fill(0);
   };
-  const answer = (id: number, body: string, status = 200) =>
+  const respond = (id: number, body: string, status = 200) =>
     arrive(encodeFrame('node', frameKinds.answer, id, '', body, status));
   const call = (own: Partial<MessageCall> = {}, more: Partial<SocketTry> = {}) => {
     const outcomes: ReturnType<typeof JSON.parse>[] = [];
@@ -65,10 +65,10 @@ function open({ echoes = true } = {}) {
     return { isTaken, outcomes };
   };
   if (echoes) {
-    answer(1, '');
+    respond(1, '');
   }
   written.length = 0;
-  return { socket, seen, written, call, arrive, answer };
+  return { socket, seen, written, call, arrive, respond };
 }
 
 test('calls arrive as frames, and the token is repeated only when it changes', () => {
@@ -82,9 +82,9 @@ test('calls arrive as frames, and the token is repeated only when it changes', (
 });
 
 test('a call before the echo, a large call and one too many are left to REST', () => {
-  const { socket, call, answer } = open({ echoes: false });
+  const { socket, call, respond } = open({ echoes: false });
   assert.not(call().isTaken);
-  answer(1, '');
+  respond(1, '');
   assert.not(call({ body: 'é'.repeat(33_000) }).isTaken);
   assert.not(call({ requestId: '€'.repeat(30_000) }).isTaken);
   assert.is(Array.from({ length: 200 }, () => call()).filter(({ isTaken }) => isTaken).length, 128);
@@ -104,19 +104,19 @@ test('a settle shares its write with the receive that follows it, and leaves alo
   socket.destroy();
 });
 
-test('payloads and refusals outlive the read buffer, and calls use REST while a large answer arrives', () => {
-  const { socket, call, arrive, answer } = open();
+test('payloads and refusals outlive the read buffer, and calls use REST while a large response arrives', () => {
+  const { socket, call, arrive, respond } = open();
   const small = call(receive);
   const refused = call();
   const large = call(receive);
-  answer(2, '{"messages":[{"payload":2}]}\nhi');
-  answer(3, '{"code":"forbidden"}', 403);
+  respond(2, '{"messages":[{"payload":2}]}\nhi');
+  respond(3, '{"code":"forbidden"}', 403);
   const parts = ['{"messages":[{"payload":12}]}\n', ...'123456789'];
   for (const part of parts) {
     arrive(encodeFrame('node', frameKinds.part, 4, '', part));
   }
   assert.not(call().isTaken);
-  answer(4, 'end');
+  respond(4, 'end');
   assert.is(String(small.outcomes[0].messages[0].payload), 'hi');
   assert.equal(
     [refused.outcomes[0].status, String(refused.outcomes[0].body)],
@@ -127,15 +127,15 @@ test('payloads and refusals outlive the read buffer, and calls use REST while a 
   socket.destroy();
 });
 
-test('an aborted send ends at once, and an aborted receive is cancelled and still gets its answer', () => {
-  const { socket, call, written, answer } = open();
+test('an aborted send ends at once, and an aborted receive is cancelled and still gets its response', () => {
+  const { socket, call, written, respond } = open();
   const stop = new AbortController();
   const sent = call({ signal: stop.signal });
   const polled = call({ ...receive, signal: stop.signal });
   stop.abort();
   assert.equal([sent.outcomes, polled.outcomes, written.at(-1)], [['aborted'], [], 'cancel 3']);
-  answer(2, '{}');
-  answer(3, '{"messages":[]}\n');
+  respond(2, '{}');
+  respond(3, '{"messages":[]}\n');
   assert.equal(
     [sent.outcomes, polled.outcomes, socket.isUsable],
     [['aborted'], [{ messages: [] }], true],
@@ -188,7 +188,7 @@ test('a socket that stays silent after a timeout is closed in the end', () =>
 
 test('only a call that lasts is watched for a silent node', () =>
   withClock(async (pass) => {
-    const { call, answer } = open();
+    const { call, respond } = open();
     const watches: (() => void)[] = [];
     const onSilence = (callback: () => void) => {
       watches.push(callback);
@@ -196,7 +196,7 @@ test('only a call that lasts is watched for a silent node', () =>
     };
     call({}, { onSilence });
     const lasting = call({}, { onSilence });
-    answer(2, '{}');
+    respond(2, '{}');
     await pass(250);
     assert.is(watches.length, 1);
     watches[0]!();
@@ -205,10 +205,10 @@ test('only a call that lasts is watched for a silent node', () =>
 
 test('an idle socket stays open and does not keep the process alive', () =>
   withClock(async (pass) => {
-    const { socket, call, answer, seen, written, arrive } = open();
+    const { socket, call, respond, seen, written, arrive } = open();
     call();
     assert.ok(seen.holdsProcess);
-    answer(2, '{}');
+    respond(2, '{}');
     assert.not(seen.holdsProcess);
     arrive(frameOf('node', opcodes.ping, 'hi', ''));
     await pass(callSocket.keepAliveMs * 2);
@@ -224,12 +224,12 @@ test('a socket takes no call after its process was suspended', () => {
   assert.not(socket.isOpen);
 });
 
-test('a socket that the node retires answers its open calls, takes no more, and closes', async () => {
-  const { socket, call, arrive, answer } = open();
+test('a socket that the node retires completes its open calls, takes no more, and closes', async () => {
+  const { socket, call, arrive, respond } = open();
   const first = call();
   arrive(encodeFrame('node', frameKinds.retire, 0));
   assert.not(call().isTaken);
-  answer(2, '{}', 201);
+  respond(2, '{}', 201);
   assert.equal([await socket.closed, first.outcomes], [false, [{}]]);
 });
 

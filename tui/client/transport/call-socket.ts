@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { AnswerReader } from '../../../proto/calls/answer-reader.ts';
+import { CallResponseReader } from '../../../proto/calls/answer-reader.ts';
 import { decodeFrame, encodeFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
 import { callSocket, frameOf, MessageReader, opcodes } from '../../../proto/calls/call-socket.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
@@ -8,14 +8,14 @@ import { ExchangeError } from './http-exchange.ts';
 import { isReceive, type MessageCall, type SocketTry } from './message-call.ts';
 import { after, onAbort } from './timers.ts';
 
-/** A call without an answer. */
+/** A call without a response. */
 interface OpenCall {
   /**
    * Undefined once the try has ended. The map's discarded tables would keep its messages through
    * two collections.
    */
   attempt: SocketTry | undefined;
-  /** Whether the answer may carry leased messages. */
+  /** Whether the response may carry leased messages. */
   readonly leases: boolean;
   readonly stopListening: (() => void) | undefined;
   /** Stops the call's timers. Only a call that lasts until a sweep has any. */
@@ -29,9 +29,9 @@ const sweepMs = 250;
  */
 const unusedMsMax = 15 * 60_000;
 /**
- * While an answer has this many parts, new calls use REST, so that they need not wait behind it.
+ * While a response has this many parts, new calls use REST, so that they need not wait behind it.
  */
-const largeAnswerParts = 8;
+const largeResponseParts = 8;
 /** A shorter silence casts no doubt on a socket, whatever timeout a call has. */
 const doubtfulMs = 1_000;
 /** A socket is closed after this long in doubt. */
@@ -43,8 +43,9 @@ const normalClosure = new Uint8Array([0x03, 0xe8]);
 
 /**
  * The client's end of a WebSocket that carries calls. It keeps the process alive only while a try
- * waits. A call without an answer does not close it: the node may just be slow, and new connections
- * would slow it further. If the whole socket is silent, it takes no calls until it hears the node.
+ * waits. A call without a response does not close it: the node may just be slow, and new
+ * connections would slow it further. If the whole socket is silent, it takes no calls until it
+ * receives data from the node.
  */
 export class CallSocket {
   /** Resolves with whether the echo has come, so that the socket takes calls. */
@@ -60,7 +61,7 @@ export class CallSocket {
     this.#take(...message),
   );
   /**
-   * The calls without an answer, by id. A call that was given up keeps its place, because the node
+   * The calls without a response, by id. A call that was given up keeps its slot, because the node
    * still counts it.
    */
   readonly #calls = new Map<number, OpenCall>();
@@ -77,8 +78,8 @@ export class CallSocket {
   #onEcho!: (hasCome: boolean) => void;
   #isRetired = false;
   #isSweepDue = false;
-  /** The answer whose parts are arriving. */
-  #arriving: AnswerReader | undefined;
+  /** The response whose parts are arriving. */
+  #arriving: CallResponseReader | undefined;
   /** A settle's frame that waits for the next frame of this turn. */
   #held: Buffer | undefined;
 
@@ -118,7 +119,7 @@ export class CallSocket {
     return !this.#socket.destroyed;
   }
 
-  /** Whether a call waits for its answer. The node then sends heartbeats. */
+  /** Whether a call waits for its response. The node then sends heartbeats. */
   get isWaiting(): boolean {
     return this.#calls.size > 0;
   }
@@ -129,7 +130,7 @@ export class CallSocket {
   }
 
   /**
-   * Whether half of the node's limit of calls is open. The node counts a call until its answer is
+   * Whether half of the node's limit of calls is open. The node counts a call until its response is
    * written, and may read the next call before.
    */
   get isFull(): boolean {
@@ -142,7 +143,7 @@ export class CallSocket {
     this.#retireIfStale(begun);
 
     const parts = this.#arriving?.parts ?? 0;
-    if (!this.isUsable || this.isFull || parts >= largeAnswerParts) {
+    if (!this.isUsable || this.isFull || parts >= largeResponseParts) {
       return false;
     }
     const head = headOf(call);
@@ -222,7 +223,7 @@ export class CallSocket {
     }
   }
 
-  /** Takes no more calls, and closes once the open ones are answered. */
+  /** Takes no more calls, and closes once the open ones have their responses. */
   retire(): Promise<unknown> {
     this.#isRetired = true;
     if (this.#waiting === 0) {
@@ -291,7 +292,7 @@ export class CallSocket {
     }
   }
 
-  /** Gives timers to the calls that are still open. Most calls are answered before. */
+  /** Gives timers to the calls that are still open. Most calls get a response before. */
   readonly #sweep = (): void => {
     this.#isSweepDue = false;
     for (const [id, open] of this.#calls) {
@@ -315,7 +316,7 @@ export class CallSocket {
   }
 
   /**
-   * Ends an aborted call. A receive still waits for its answer, which may already carry leased
+   * Ends an aborted call. A receive still waits for its response, which may already carry leased
    * messages.
    */
   #abort(id: number, open: OpenCall): void {
@@ -397,7 +398,7 @@ export class CallSocket {
       this.#onEcho(true);
       this.#socket.setTimeout(0);
     } else {
-      this.#takeAnswer(id, status, head.requestId, body);
+      this.#handleResponse(id, status, head.requestId, body);
     }
 
     if (this.#isRetired) {
@@ -405,33 +406,40 @@ export class CallSocket {
     }
   }
 
-  #addPart(id: number, part: Buffer): AnswerReader {
-    this.#arriving ??= new AnswerReader(this.#calls.get(id)?.attempt?.call.kind === 'receive');
+  #addPart(id: number, part: Buffer): CallResponseReader {
+    this.#arriving ??= new CallResponseReader(
+      this.#calls.get(id)?.attempt?.call.kind === 'receive',
+    );
     this.#arriving.add(part);
     return this.#arriving;
   }
 
-  #takeAnswer(id: number, status: number, requestId: string | undefined, lastPart: Buffer): void {
-    const answer = this.#addPart(id, lastPart);
+  #handleResponse(
+    id: number,
+    status: number,
+    requestId: string | undefined,
+    lastPart: Buffer,
+  ): void {
+    const response = this.#addPart(id, lastPart);
     this.#arriving = undefined;
 
     const open = this.#calls.get(id);
     if (open?.attempt !== undefined && status < 300) {
-      const result = parseResult(open.attempt.call, answer);
+      const result = parseResult(open.attempt.call, response);
       this.#end(open)!.onResult(result, requestId);
     } else if (open !== undefined) {
-      this.#end(open)?.onFailure({ status, body: answer.body(), header: () => undefined });
+      this.#end(open)?.onFailure({ status, body: response.body(), header: () => undefined });
     }
     this.#calls.delete(id);
   }
 }
 
-function parseResult({ kind }: MessageCall, answer: AnswerReader): unknown {
+function parseResult({ kind }: MessageCall, response: CallResponseReader): unknown {
   if (kind === 'receive') {
-    return { messages: answer.deliveries() };
+    return { messages: response.deliveries() };
   }
 
-  const body = answer.body();
+  const body = response.body();
   const result = JSON.parse(body.toString());
   if (kind === 'receiveJson') {
     keepPayloadText(body, result);

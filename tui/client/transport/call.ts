@@ -37,11 +37,11 @@ export interface RestCall extends OwnCallOptions {
   /** Duration of a long-poll, in ms. */
   readonly waitMs?: number | undefined;
   /**
-   * Whether a healthy node may need long for the answer. A try then lasts until the call's
+   * Whether a healthy node may need long for the response. A try then lasts until the call's
    * deadline, because another try would begin the work again.
    */
   readonly isSlowRead?: boolean | undefined;
-  /** Whether the answer may carry leased messages. An abort then waits for it. */
+  /** Whether the response may carry leased messages. An abort then waits for it. */
   readonly leases?: boolean | undefined;
   /**
    * The queue or partition that the call concerns. Its leader is tried first, which saves a hop.
@@ -89,7 +89,7 @@ export const callFields: Record<keyof RestCall | 'onSocket', true> = {
   onSocket: true,
 };
 
-export interface Answer {
+export interface CallResponse {
   readonly status: number;
   /**
    * The parsed JSON. Undefined for an empty body, and for a long-poll that a proxy cut off (status

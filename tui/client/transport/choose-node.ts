@@ -37,7 +37,7 @@ export function bestNode(usable: readonly Node[], tried: ReadonlySet<Node>): Nod
   return best ?? choice.reduce((first, node) => (isSooner(node, first) ? node : first));
 }
 
-/** Whether a call should wait for probes, because no address that it could try has answered. */
+/** Whether a call should wait for probes, because no address that it could try has responded. */
 export function needsProbes(nodes: readonly Node[], tried: ReadonlySet<Node>): boolean {
   const isReady = (node: Node) => node.isReachable && !node.isSpare && !tried.has(node);
   return !nodes.some(isReady) && nodes.some(isUndecided);

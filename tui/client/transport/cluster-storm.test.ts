@@ -43,7 +43,7 @@ class StormyCluster {
     }
   }
 
-  answer(asked: Asked, nodes: readonly MemberNode[]): Scripted | Promise<Scripted> {
+  respond(asked: Asked, nodes: readonly MemberNode[]): Scripted | Promise<Scripted> {
     if (asked.path === clusterPaths.readyz) {
       return { body: { status: 'ok' } };
     }
@@ -153,7 +153,7 @@ async function storm(seed: number): Promise<number> {
   let nodes: ClusterRig['nodes'] = [];
   await withCluster(
     3,
-    (asked) => cluster.answer(asked, nodes),
+    (asked) => cluster.respond(asked, nodes),
     async (rig) => {
       nodes = rig.nodes;
       for (const node of nodes) {

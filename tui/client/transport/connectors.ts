@@ -8,7 +8,7 @@ export type Connector = (...given: Parameters<buildConnector.connector>) => Sock
 export const connectTimeoutMs = { usual: 3_000, slowNode: 60_000 };
 
 /**
- * The connectors to one node. The system answers a TCP handshake at once, but the TLS handshake
+ * The connectors to one node. The system completes a TCP handshake at once, but the TLS handshake
  * waits until the node accepts the connection. If an overloaded node needs longer than the timeout,
  * it only ever meets abandoned connections. So a slow handshake gives the next one more time.
  */

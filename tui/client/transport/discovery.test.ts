@@ -24,7 +24,7 @@ async function learned(client: Chasqui, nodes: readonly string[]): Promise<void>
   await waitUntil('it knows them', () => [...client.nodes].sort().join() === wanted);
 }
 
-test('after the first answer of one node a client knows and uses all', () =>
+test('after the first response of one node a client knows and uses all', () =>
   withCluster(3, serve, async (rig) => {
     const client = await rig.connect();
     assert.equal(client.nodes, [rig.nodes[0]!.url]);
@@ -42,7 +42,7 @@ test('after the first answer of one node a client knows and uses all', () =>
     );
   }));
 
-test('a client names a node that answers, not one that went away', () =>
+test('a client names a node that responds, not one that went away', () =>
   withCluster(2, serve, async (rig) => {
     const client = await rig.connect();
     await learned(client, urlsOf(rig));
@@ -229,7 +229,7 @@ test('a discovery that has failed slowly is not repeated soon, whatever else fai
     const fetchesAfter = async (ms: number) => {
       discovery.lost();
       await pass(ms);
-      discovery.answered();
+      discovery.responded();
       return fetches;
     };
 

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { ExchangeError, type HttpAnswer } from './http-exchange.ts';
+import { ExchangeError, type HttpResponse } from './http-exchange.ts';
 import type { NodePool, SocketTry } from './message-call.ts';
 import { after, onAbort } from './timers.ts';
 
@@ -19,7 +19,7 @@ type PlannedTry = Omit<SocketTry, 'onResult' | 'onFailure'>;
 export function exchangeOnSocket(
   pool: NodePool,
   planned: PlannedTry,
-): Promise<SocketResult | HttpAnswer | undefined> {
+): Promise<SocketResult | HttpResponse | undefined> {
   return new Promise((resolve, reject) => {
     const attempt: SocketTry = {
       ...planned,
@@ -50,7 +50,7 @@ async function write(pool: NodePool, attempt: SocketTry): Promise<boolean> {
   return false;
 }
 
-/** Waits for an upgrade, but no longer than the try would wait for its answer. */
+/** Waits for an upgrade, but no longer than the try would wait for its response. */
 function withinTry(opening: Promise<boolean>, attempt: PlannedTry): Promise<boolean> {
   const { call, begun, timeoutMs, onSilence } = attempt;
   const stops: ((() => void) | undefined)[] = [];

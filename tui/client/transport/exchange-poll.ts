@@ -1,12 +1,13 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 import { Aborter, type Signal } from './aborter.ts';
-import { exchange, type HttpAnswer, type HttpRequest } from './http-exchange.ts';
+import { exchange, type HttpRequest, type HttpResponse } from './http-exchange.ts';
 import type { Node } from './node.ts';
 import { onAbort, sleep } from './timers.ts';
 
 /**
- * How long an aborted poll waits for its answer. The wait is shorter if the node cannot end polls.
+ * How long an aborted poll waits for its response. The wait is shorter if the node cannot end
+ * polls.
  */
 export const patienceMs = { usual: 3_000, olderNode: 500 };
 const askAgainMs = 100;
@@ -16,10 +17,10 @@ let polls = 0;
 
 /**
  * Sends a receive request. When its signal aborts, asks the node to end the poll and still waits
- * for the answer, which may already carry leased messages.
+ * for the response, which may already carry leased messages.
  * @throws (rejects with) ExchangeError
  */
-export async function exchangePoll(node: Node, request: HttpRequest): Promise<HttpAnswer> {
+export async function exchangePoll(node: Node, request: HttpRequest): Promise<HttpResponse> {
   const id = `${processName}-${++polls}`;
   const over = new Aborter();
   const giveUp = () => over.abort(undefined);
@@ -61,7 +62,7 @@ async function askToEnd(
   const { 'content-type': _, ...headers } = poll.headers;
   const path = address.prefix + pollPaths.one(id);
   for (;;) {
-    const answer = await exchange(pool, {
+    const response = await exchange(pool, {
       method: 'DELETE',
       path,
       headers,
@@ -69,10 +70,10 @@ async function askToEnd(
       timeoutMs: patienceMs.usual,
       signal,
     });
-    if (answer.status !== 200) {
-      throw new Error(`The node responded with status ${answer.status}.`);
+    if (response.status !== 200) {
+      throw new Error(`The node responded with status ${response.status}.`);
     }
-    if (JSON.parse(decodeUtf8(answer.body)).ended) {
+    if (JSON.parse(decodeUtf8(response.body)).ended) {
       return;
     }
     await sleep(askAgainMs, signal);

@@ -20,9 +20,9 @@ const read = (client: Chasqui) => client.users.me();
 const write = (client: Chasqui) => client.queues.create({ name: 'q' });
 
 /**
- * Gives `answer` to the first request and success to later ones. Returns how the client reacted.
+ * Gives `response` to the first request and success to later ones. Returns how the client reacted.
  */
-async function afterFirst(answer: Scripted, ask: (client: Chasqui) => Promise<unknown>) {
+async function afterFirst(response: Scripted, ask: (client: Chasqui) => Promise<unknown>) {
   const retries: Retry[] = [];
   const asked: number[] = [];
   let outcome = '';
@@ -31,7 +31,7 @@ async function afterFirst(answer: Scripted, ask: (client: Chasqui) => Promise<un
       return fine;
     }
     asked.push(index);
-    return asked.length === 1 ? answer : fine;
+    return asked.length === 1 ? response : fine;
   };
   await withCluster(2, script, async (rig) => {
     const nodes = rig.nodes.map(({ url }) => url);
@@ -100,7 +100,7 @@ test('the Retry-After of a stopping node applies to that node only', async () =>
   }
 });
 
-test('an answer that is cut in its middle is a lost one: reads go elsewhere, of writes the outcome is unknown', async () => {
+test('a response that is cut in its middle is a lost one: reads go elsewhere, of writes the outcome is unknown', async () => {
   const cut: Scripted = { body: { a: 'long enough to be cut' }, cut: true };
   const reading = await afterFirst(cut, read);
   assert.equal(reading, { outcome: 'done', again: 'at once', elsewhere: true });
@@ -116,7 +116,7 @@ test('an unknown temporary error code becomes outcome_unknown', async () => {
   assert.is((await afterFirst(newer, write)).outcome, 'outcome_unknown');
 });
 
-test('a call fails over when a foreign server answers', async () => {
+test('a call fails over when a foreign server responds', async () => {
   const others: Scripted[] = [
     { status: 200, body: 'a page', headers: { 'content-type': 'text/html' } },
     { status: 404, body: 'not here' },
@@ -278,11 +278,11 @@ async function withLeavingNode(action: (rig: LeavingRig) => Promise<void>): Prom
   const waiting = new Map<number, () => void>();
   const accept = (asked: Asked): Scripted => {
     const before = log.accepted.length;
-    const answer = log.accept(asked);
+    const response = log.accept(asked);
     for (const { payload } of log.accepted.slice(before)) {
       push(payload as number);
     }
-    return answer;
+    return response;
   };
   const script: MemberScript = async (asked, index) => {
     if (asked.path === clusterPaths.readyz) {

@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import type { HttpAnswer } from './http-exchange.ts';
+import type { HttpResponse } from './http-exchange.ts';
 import type { Failure } from './retry-rules.ts';
 
 /**
@@ -18,18 +18,24 @@ const refusalsOfRequest = [413, 414, 415, 431];
 const refusalsOfPath = [401, 403, 404, 405];
 const doubts = new WeakSet<ChasquiError>();
 
-/** Whether an error says that another server answered a client that no node has answered yet. */
+/**
+ * Whether an error says that another server responded, and no node has responded to the client yet.
+ */
 export const doubtsAddress = (error: unknown): boolean => doubts.has(error as ChasquiError);
 
 /**
  * Converts a response from a proxy or another server into the nearest error code. The message says
- * which server answered. Once a node has answered the client (`hasMetNode`), its address is right,
- * and such a response is an outage.
+ * which server responded. Once a node has responded to the client (`hasMetNode`), its address is
+ * correct, and such a response is an outage.
  */
-export function foreignFailure(answer: HttpAnswer, about: string, hasMetNode: boolean): Failure {
-  const { status } = answer;
-  const retryAfterMs = secondsOf(answer.header('retry-after'));
-  const options = { status, about, retryAfterMs, detail: sentenceOf(answer, hasMetNode) };
+export function foreignFailure(
+  response: HttpResponse,
+  about: string,
+  hasMetNode: boolean,
+): Failure {
+  const { status } = response;
+  const retryAfterMs = secondsOf(response.header('retry-after'));
+  const options = { status, about, retryAfterMs, detail: sentenceOf(response, hasMetNode) };
   const code = codeOf(status);
   if (refusalsOfRequest.includes(status)) {
     return { error: new ChasquiError(code, options), rule: undefined };
@@ -38,7 +44,7 @@ export function foreignFailure(answer: HttpAnswer, about: string, hasMetNode: bo
   if (!error.retryable) {
     doubts.add(error);
   }
-  // A proxy that answers 408 or 5xx may have passed the request on to the node.
+  // A proxy that responds with 408 or 5xx may have passed the request on to the node.
   const done = status === 408 || status >= 500 ? 'maybe' : 'no';
   return {
     error,
@@ -52,23 +58,23 @@ export function foreignFailure(answer: HttpAnswer, about: string, hasMetNode: bo
  * write may have reached the node.
  */
 export function unknownPathFailure(
-  answer: HttpAnswer,
+  response: HttpResponse,
   about: string,
   isRead: boolean,
 ): Failure | undefined {
-  const { status } = answer;
+  const { status } = response;
   const isRefusal = refusalsOfPath.includes(status) || (isRead && status < 400);
   if (!isRefusal) {
     return undefined;
   }
 
-  const detail = sentenceOf(answer, true);
+  const detail = sentenceOf(response, true);
   return { error: new ChasquiError('route_not_found', { status, about, detail }), rule: undefined };
 }
 
 /**
- * Maps the HTTP status from a proxy or another server to an error code. Proxies answer 502 to 504
- * by themselves, so the request may or may not have reached a node.
+ * Maps the HTTP status from a proxy or another server to an error code. Proxies respond with 502 to
+ * 504 by themselves, so the request may or may not have reached a node.
  */
 function codeOf(status: number): ErrorCode {
   if (status === 413) {
@@ -86,7 +92,7 @@ function codeOf(status: number): ErrorCode {
   return 'internal';
 }
 
-function sentenceOf({ status, header, body }: HttpAnswer, hasMetNode: boolean): string {
+function sentenceOf({ status, header, body }: HttpResponse, hasMetNode: boolean): string {
   const name = shown(header('server') ?? '');
   const location = header('location');
   const proxy = name === '' ? 'A proxy' : `A proxy (${name})`;

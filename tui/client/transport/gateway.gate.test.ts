@@ -10,7 +10,7 @@ import { withLedger } from '../test/with-ledger.ts';
 const inMemory = { store: 'memory:' };
 const oneAttempt = { name: 'jobs', maxAttempts: 1 };
 
-test("a worker and its sends outlast a gateway's own answers, and no job loses its only attempt", () =>
+test("a worker and its sends outlast a gateway's own responses, and no job loses its only attempt", () =>
   withNode(inMemory, (node) =>
     withLedger(
       node,
@@ -18,16 +18,16 @@ test("a worker and its sends outlast a gateway's own answers, and no job loses i
       async ({ gateway, pass, sendDirectly }) => {
         await pass(1);
         const statuses = [404, 403, 408, 421, 302, 500, 503, 200].map((status) => ({ status }));
-        for (const answer of [...statuses, { status: 404, text: '{"code":"NotFound"}' }]) {
-          gateway.answer = answer;
-          // The worker's poll ends with a job, so its ack and its next poll meet the answer too.
+        for (const response of [...statuses, { status: 404, text: '{"code":"NotFound"}' }]) {
+          gateway.ownResponse = response;
+          // The worker's poll ends with a job, so its ack and its next poll meet the response too.
           const passed = Promise.all([sendDirectly(), pass(2)]);
           const refusals = gateway.seen.refusals + 4;
           await Promise.race([
             passed,
             waitUntil('calls are refused', () => gateway.seen.refusals >= refusals),
           ]);
-          gateway.answer = undefined;
+          gateway.ownResponse = undefined;
           await passed;
         }
       },
@@ -35,11 +35,11 @@ test("a worker and its sends outlast a gateway's own answers, and no job loses i
   ));
 
 for (const status of [401, 403, 404, 405]) {
-  test(`programs work behind a gateway that answers ${status} to the paths that 0.7.0 lacks`, () =>
+  test(`programs work behind a gateway that responds with ${status} to the paths that 0.7.0 lacks`, () =>
     withNode(inMemory, ({ address, token }) =>
       withGateway(address, async (gateway) => {
-        gateway.answer = { status };
-        gateway.answeredPaths = /\/(definition|copy)$/;
+        gateway.ownResponse = { status };
+        gateway.interceptedPaths = /\/(definition|copy)$/;
         await using client = await connect({ nodes: gateway.url, token, learnNodes: false });
         await client.topics.create({ name: 'news' });
         await client.queues.create({ name: 'jobs' });
@@ -64,12 +64,12 @@ const ownPages = [
   { status: 204, text: '' },
   { status: 302, text: '' },
 ];
-for (const answer of ownPages) {
-  test(`programs start if a gateway answers ${JSON.stringify(answer)} for a definition, but a copy has no fallback`, () =>
+for (const response of ownPages) {
+  test(`programs start if a gateway responds with ${JSON.stringify(response)} for a definition, but a copy has no fallback`, () =>
     withNode(inMemory, ({ address, token }) =>
       withGateway(address, async (gateway) => {
-        gateway.answer = answer;
-        gateway.answeredPaths = /\/definition$/;
+        gateway.ownResponse = response;
+        gateway.interceptedPaths = /\/definition$/;
         await using client = await connect({ nodes: gateway.url, token, learnNodes: false });
         await client.topics.create({ name: 'news' });
         await client.subscriptions.put('reader', { filter: 'news/#' });
@@ -82,7 +82,7 @@ for (const answer of ownPages) {
         assert.is(gateway.seen.refusals, 3);
 
         // The copy may be stored, so `queue move` must not send it in another way.
-        gateway.answeredPaths = /\/copy$/;
+        gateway.interceptedPaths = /\/copy$/;
         const copied = client.queues.copyMessages(
           'jobs',
           { to: 'b', ids: ['1-1'] },
@@ -106,19 +106,19 @@ for (const status of [408, 429, 500, 503]) {
           onOutage() {},
         });
         await client.queues.create({ name: 'jobs' });
-        gateway.answer = { status };
-        gateway.answeredPaths = /\/definition$/;
+        gateway.ownResponse = { status };
+        gateway.interceptedPaths = /\/definition$/;
 
         void client.queue('jobs').work(() => 'done', { results: true });
         await waitUntil('it has asked again', () => gateway.seen.refusals >= 3);
 
-        gateway.answer = undefined;
+        gateway.ownResponse = undefined;
         assert.is(await client.queue('jobs').request({ payload: 1 }), 'done');
       }),
     ));
 }
 
-test('a worker takes no JSON of another server for the answer of a node', () =>
+test('a worker takes no JSON of another server for the response of a node', () =>
   withNode(inMemory, ({ address, token }) =>
     withGateway(address, async (gateway) => {
       await using client = await connect({
@@ -132,14 +132,14 @@ test('a worker takes no JSON of another server for the answer of a node', () =>
       const next = client.queue('q').receive({ waitMs: 10 }).next();
       await waitUntil('it polls', async () => (await client.queue('q').consumers()).length > 0);
       for (const text of ['', '{"maintenance":true}']) {
-        gateway.answer = { status: 200, text };
+        gateway.ownResponse = { status: 200, text };
         const refusals = gateway.seen.refusals + 2;
         await Promise.race([
           next,
           waitUntil('polls are refused', () => gateway.seen.refusals >= refusals),
         ]);
       }
-      gateway.answer = undefined;
+      gateway.ownResponse = undefined;
       await client.queue('q').send({ payload: 1 });
       assert.is((await next).value?.json(), 1);
     }),
@@ -151,7 +151,7 @@ test('a worker waits for a gateway that has no route yet, while a single call sa
       await using direct = await connect({ nodes: address, token });
       await direct.queues.create({ name: 'q' });
       await direct.queue('q').send({ payload: 1 });
-      gateway.answer = { status: 404 };
+      gateway.ownResponse = { status: 404 };
       await using client = await connect({
         nodes: gateway.url,
         token,
@@ -166,7 +166,7 @@ test('a worker waits for a gateway that has no route yet, while a single call sa
       const stop = new AbortController();
       const work = client.queue('q').work(() => stop.abort(), { signal: stop.signal });
       await Promise.race([work, waitUntil('it has tried again', () => gateway.seen.refusals > 3)]);
-      gateway.answer = undefined;
+      gateway.ownResponse = undefined;
       await work;
       assert.is((await direct.queue('q').info()).counts.acked, 1);
     }),
@@ -230,7 +230,7 @@ test('sends and acks are split for a gateway that limits bodies, and a message t
         'body_too_large',
       );
       for (const status of [414, 431]) {
-        gateway.answer = { status };
+        gateway.ownResponse = { status };
         assert.is((await rejection(queue.work(() => {}))).code, 'headers_too_large');
       }
     }),

@@ -16,11 +16,11 @@ async function throughFaults({ gateway, pass, outages }: Ledger): Promise<void> 
   gateway.delayMs = 0;
 
   const before = outages.length;
-  gateway.answer = { status: 404 };
+  gateway.ownResponse = { status: 404 };
   gateway.cut();
   const refused = pass(3);
   await waitUntil('the outage is reported', () => outages.length > before);
-  gateway.answer = undefined;
+  gateway.ownResponse = undefined;
   await refused;
   assert.equal(
     outages.slice(before, before + 2).map(({ isOver }) => isOver),
@@ -37,7 +37,7 @@ async function throughSilence({ gateway, pass }: Ledger): Promise<void> {
   await pass(3);
 }
 
-test('every confirmed job runs behind a gateway that goes silent, drops messages, delays, cuts and answers 404', () =>
+test('every confirmed job runs behind a gateway that goes silent, drops messages, delays, cuts and responds with 404', () =>
   withNode({ store: 'memory:' }, async (node) => {
     await Promise.all([
       withLedger(node, { queue: queueOf('socket') }, async (ledger) => {

@@ -64,7 +64,7 @@ test('a throw of onRetry ends a refused send with that error, and the next send 
     { onRetry },
   ));
 
-test('a send that is given up after a lost answer says that it may be stored', () =>
+test('a send that is given up after a lost response says that it may be stored', () =>
   withClient(
     () => ({ drop: true }),
     async ({ client, sends }) => {

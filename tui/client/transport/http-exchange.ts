@@ -5,7 +5,7 @@ import type { Pool, PoolRequest } from './pool.ts';
 import { after, onAbort } from './timers.ts';
 
 export interface HttpRequest extends PoolRequest {
-  /** How long the answer may take, in ms. The timer keeps the process alive. */
+  /** How long the response may take, in ms. The timer keeps the process alive. */
   readonly timeoutMs?: number;
   /**
    * The end of the whole call, in `performance.now()` ms. Until then, the wait for a connection does
@@ -23,7 +23,7 @@ export interface HttpRequest extends PoolRequest {
   readonly onSilence?: ((callback: () => void) => () => void) | undefined;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   /** Returns a header's value. `name` must be lower case. */
   header(name: string): string | undefined;
@@ -57,7 +57,7 @@ export const userAgent = `chasqui-client (${globalThis.process?.pid})`;
 export function exchange(
   dispatcher: Pick<Pool, 'dispatch'>,
   request: HttpRequest,
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   const { method, path, headers, body, isPoll, isProbe } = request;
   return new Promise((resolve, reject) => {
     const running = new Exchange(request, resolve, reject);
@@ -74,7 +74,7 @@ export function exchange(
 class Exchange implements Dispatcher.DispatchHandler {
   readonly #stopListening: (() => void) | undefined;
   readonly #onSent: HttpRequest['onSent'];
-  readonly #resolve: (answer: HttpAnswer) => void;
+  readonly #resolve: (response: HttpResponse) => void;
   readonly #reject: (error: ExchangeError) => void;
   readonly #times: { timeoutMs: number | undefined; deadline: number | undefined };
   #cancelTimeout: (() => void) | undefined;
@@ -88,7 +88,7 @@ class Exchange implements Dispatcher.DispatchHandler {
 
   constructor(
     { signal, timeoutMs, deadline, onSent, onSilence }: HttpRequest,
-    resolve: (answer: HttpAnswer) => void,
+    resolve: (response: HttpResponse) => void,
     reject: (error: ExchangeError) => void,
   ) {
     this.#stopListening = signal && onAbort(signal, this.#onAbort);

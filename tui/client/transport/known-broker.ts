@@ -32,7 +32,7 @@ export class KnownBroker {
     }
   }
 
-  /** The identity as text. Undefined until a configured address has answered. */
+  /** The identity as text. Undefined until a configured address has responded. */
   get text(): string | undefined {
     return this.#text;
   }

@@ -8,7 +8,7 @@ import { type ClusterRig, meetAllNodes, withCluster } from '../test/with-cluster
 const partition = partitionOfQueue('jobs', 32);
 const other = partitionOfQueue('mail', 32);
 const receipt = { id: '1-1', partition: 1, offset: 1, copies: 3 };
-/** Accepts every send and answers every receive with no messages. */
+/** Accepts every send and responds to every receive with no messages. */
 const serve = ({ path, body }: Asked) =>
   path === messagePaths.all
     ? { status: 201, body: { results: body.messages.map(() => receipt) } }

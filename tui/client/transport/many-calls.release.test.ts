@@ -54,8 +54,8 @@ test('a client with 1,000 workers stays on a few sockets, also after they all br
   ));
 
 test('calls beyond the limit of connections wait, and one that is aborted meanwhile is never sent', async () => {
-  const answers = gate();
-  const script = () => answers.opened.then(() => ({ body: { name: 'q' } }));
+  const responses = gate();
+  const script = () => responses.opened.then(() => ({ body: { name: 'q' } }));
   await withClient(script, async ({ client, node }) => {
     using sockets = watchConnections();
     const calls = times(300, () => client.queues.info('q'));
@@ -65,7 +65,7 @@ test('calls beyond the limit of connections wait, and one that is aborted meanwh
     stop.abort();
     assert.is(await aborted, 'aborted');
 
-    answers.open();
+    responses.open();
     await Promise.all(calls);
     assert.equal([node.asked.length, sockets.length], [300, limits.clientRequestsMax]);
   });
@@ -87,13 +87,13 @@ const overloads = {
   'refuses calls': () => problem('too_many_requests'),
   'answers nothing': () => gate().opened.then(() => ({})),
 };
-for (const [what, answer] of Object.entries(overloads)) {
+for (const [what, response] of Object.entries(overloads)) {
   test(`a starting worker outlasts a node that ${what} for longer than the client's timeout`, () => {
     const queue = new ScriptedQueue('jobs');
     queue.push('one');
     const timeoutMs = 500;
     const until = performance.now() + 2.5 * timeoutMs;
-    const script = (asked: Asked) => (performance.now() < until ? answer() : queue.script(asked));
+    const script = (asked: Asked) => (performance.now() < until ? response() : queue.script(asked));
     return withClient(
       script,
       async ({ client }) => {

@@ -1,8 +1,8 @@
 import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
-import type { Answer, OwnCallOptions, RestCall } from './call.ts';
-import type { ExchangeError, HttpAnswer, HttpRequest } from './http-exchange.ts';
+import type { CallResponse, OwnCallOptions, RestCall } from './call.ts';
+import type { ExchangeError, HttpRequest, HttpResponse } from './http-exchange.ts';
 import type { Pool } from './pool.ts';
 
 /** The queue or subscription of a receive or settle. */
@@ -13,8 +13,8 @@ export interface MessageCall
   extends OwnCallOptions,
     Pick<RestCall, 'repeatable' | 'waitMs' | 'place' | 'onSent' | 'onRetry' | 'isOfWorker'> {
   /**
-   * `send` has a packed batch as its body. The answer to `receive` has raw payloads if it comes on
-   * the socket.
+   * `send` has a packed batch as its body. The response to `receive` has raw payloads if it comes
+   * on the socket.
    */
   readonly kind: 'send' | 'sendJson' | 'receive' | 'receiveJson' | 'settle';
   readonly body: string | Uint8Array;
@@ -22,7 +22,7 @@ export interface MessageCall
   readonly idempotencyKey?: string | undefined;
 }
 
-export type MessageAnswer = Pick<Answer, 'body' | 'repeated' | 'requestId'> & {
+export type MessageResponse = Pick<CallResponse, 'body' | 'repeated' | 'requestId'> & {
   readonly node?: string | undefined;
 };
 
@@ -34,14 +34,14 @@ export interface SocketTry extends Pick<HttpRequest, 'onSilence'> {
   readonly begun: number;
   readonly timeoutMs: number;
   onResult(body: unknown, requestId: string | undefined): void;
-  /** Gets the node's refusal, or the reason why no answer came. */
-  onFailure(outcome: HttpAnswer | ExchangeError): void;
+  /** Gets the node's refusal, or the reason why no response came. */
+  onFailure(outcome: HttpResponse | ExchangeError): void;
 }
 
 /** The connections to one node. In Node.js, they may include sockets. */
 export interface NodePool extends Pool {
   /** Notes whether a REST answer announces a socket. */
-  noteAnswer?(answer: HttpAnswer): void;
+  noteAnswer?(response: HttpResponse): void;
   /** Writes a call to the node's socket. Returns false if no socket can carry it. */
   callOnSocket?(attempt: SocketTry): boolean;
   /**

@@ -29,7 +29,7 @@ const whileUnsettled: Backoff = { baseMs: 2_000, maxMs: 15_000 };
 const learnTimeoutMs = 5_000;
 /**
  * After a failed background fetch, the next one waits this many times as long as it took. An
- * overloaded node must still accept and answer each abandoned one.
+ * overloaded node must still accept and handle each abandoned one.
  */
 const restFactor = 5;
 /**
@@ -89,7 +89,7 @@ export class NodeDiscovery implements NodeWatcher {
     }
   }
 
-  answered(): void {
+  responded(): void {
     // Nodes describe the cluster only to authenticated clients.
     if (!this.#calls.hasToken) {
       return;

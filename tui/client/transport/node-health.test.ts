@@ -16,7 +16,7 @@ import { NodeHealth } from './node-health.ts';
 async function askedAt(
   path: string,
   ask: (client: Chasqui) => Promise<unknown>,
-  meanwhile: (pass: Pass, answered: Promise<unknown>) => Promise<unknown>,
+  meanwhile: (pass: Pass, pending: Promise<unknown>) => Promise<unknown>,
 ): Promise<number[]> {
   const end = gate();
   const nodes: number[] = [];
@@ -35,11 +35,11 @@ async function askedAt(
         nodes: rig.nodes.map(({ url }) => url),
         learnNodes: false,
       });
-      const answered = ask(client);
+      const pending = ask(client);
       await waitUntil('a node has the request', () => nodes.length > 0);
-      await meanwhile(pass, answered);
+      await meanwhile(pass, pending);
       end.open();
-      await answered;
+      await pending;
     }),
   );
   return nodes;
@@ -50,13 +50,13 @@ const read = (client: Chasqui) => client.users.me();
 const receive = (client: Chasqui) => client.queue('q').receiveBatch({ waitMs: 20_000 });
 
 test('a call and a long-poll at a frozen node go on at another one within seconds', async () => {
-  const within = (ms: number) => (pass: Pass, answered: Promise<unknown>) =>
-    pass(ms).then(() => answered);
+  const within = (ms: number) => (pass: Pass, pending: Promise<unknown>) =>
+    pass(ms).then(() => pending);
   assert.equal((await askedAt(userPaths.me, read, within(2_000))).sort(), [0, 1]);
   assert.equal((await askedAt(queuePaths.receive('q'), receive, within(3_000))).sort(), [0, 1]);
 });
 
-test('a slow call is not given up while its node answers probes, ready or not, and calls share the probes', () =>
+test('a slow call is not given up while its node responds to probes, ready or not, and calls share the probes', () =>
   withClock(async (pass) => {
     let probes = 0;
     let givenUp = 0;

@@ -13,7 +13,7 @@ const stepMs = 250;
  * The client's own judgement of one node, from the outcomes of calls and from one probe that all
  * calls share.
  *
- *     up ──a call fails, or waits while the probe gets no answer──▶ down
+ *     up ──a call fails, or waits while the probe gets no response──▶ down
  *     up ◀──a call succeeds, or after a cooldown the probe says "ready"── down
  *
  * Calls try a node that is down only if no other node is left.
@@ -30,12 +30,12 @@ export class NodeHealth {
   #failures = 0;
   #heardAt = Number.NEGATIVE_INFINITY;
   #refusedAt: number | undefined;
-  /** The running probe. It resolves with whether the node has answered. */
+  /** The running probe. It resolves with whether the node has responded. */
   #probing: Promise<boolean> | undefined;
 
   /**
-   * `askReady` sends the probe. `onChange` is called at each failure, and at the first answer after
-   * one.
+   * `askReady` sends the probe. `onChange` is called at each failure, and at the first response
+   * after one.
    */
   constructor(askReady: () => Promise<{ readonly status: number }>, onChange: () => void) {
     this.#askReady = askReady;
@@ -75,7 +75,7 @@ export class NodeHealth {
     this.#onChange();
   }
 
-  answered(): void {
+  responded(): void {
     this.#heardAt = performance.now();
     if (!this.isDown) {
       return;
@@ -96,7 +96,7 @@ export class NodeHealth {
 
   /**
    * Watches the node while a call waits. A slow call proves nothing, so the node is probed after
-   * each `quietMs` without any answer. Calls back once if the probe gets none either. Returns a
+   * each `quietMs` without any response. Calls back once if the probe gets none either. Returns a
    * function that stops watching.
    */
   watch(quietMs: number, onSilence: () => void): () => void {
@@ -104,11 +104,11 @@ export class NodeHealth {
     let timer: NodeJS.Timeout;
     const leftMs = () => this.#heardAt + quietMs - performance.now();
     const look = async () => {
-      const answers = leftMs() > 0 || (await this.#answersSoon());
+      const isResponsive = leftMs() > 0 || (await this.#respondsSoon());
       if (isOver) {
         return;
       }
-      if (answers) {
+      if (isResponsive) {
         lookAgain();
       } else {
         onSilence();
@@ -126,14 +126,14 @@ export class NodeHealth {
     };
   }
 
-  async #answersSoon(): Promise<boolean> {
+  async #respondsSoon(): Promise<boolean> {
     const probing = this.#probe();
     // Wait in steps: if our own event loop was blocked, only one step is lost and the response is
     // still read.
     for (let step = 0; step < steps; step++) {
-      const answers = await Promise.race([probing, sleep(stepMs)]);
-      if (answers !== undefined) {
-        return answers;
+      const isResponsive = await Promise.race([probing, sleep(stepMs)]);
+      if (isResponsive !== undefined) {
+        return isResponsive;
       }
     }
     return false;
@@ -152,7 +152,7 @@ export class NodeHealth {
       const { status } = await this.#askReady();
       this.#heardAt = performance.now();
       if (wasDown && status === 200) {
-        this.answered();
+        this.responded();
       } else if (wasDown) {
         this.failed(`not ready (status ${status})`);
       }

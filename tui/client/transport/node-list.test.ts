@@ -29,7 +29,7 @@ test('the leaders that a refusing node reports are not believed, even if it reac
   await list.close();
 });
 
-test('a dead node is asked at its configured address, and not at a private one that never answered', async () => {
+test('a dead node is asked at its configured address, and not at a private one that never responded', async () => {
   const advertised = 'http://public.invalid';
   const list = new NodeList({ nodes: [advertised], openPool: undiciPools() });
   const member = { name: 'n1', address: 'http://private.invalid', advertised, live: true };

@@ -126,7 +126,7 @@ export class NodeList {
   }
 
   /** The address of a node that is believed to be up. If all are down, the first address. */
-  get answering(): string {
+  get respondingNode(): string {
     return (this.#nodes.find(({ isReachable }) => isReachable) ?? this.#nodes[0]!).url;
   }
 
@@ -272,7 +272,7 @@ export class NodeList {
 
   readonly #onChange = (node: Node): void => {
     if (!node.isDown) {
-      this.#outage?.answered();
+      this.#outage?.recordResponse();
       return;
     }
 
@@ -285,7 +285,7 @@ export class NodeList {
     }
   };
 
-  /** Keeps calls from a failed node's other address until it answers: the node may be frozen. */
+  /** Keeps calls from a failed node's other address until it responds: the node may be frozen. */
   #doubtSpareOf(failed: Node): void {
     const spare = this.#nodes.find(({ primary }) => primary === failed);
     if (spare !== undefined && !failed.awaitsProbe) {

@@ -1,7 +1,7 @@
 import { distrustReasons, identityHeader } from '../../../proto/http/broker-identity.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import type { RestCall } from './call.ts';
-import { ExchangeError, exchange, type HttpAnswer, userAgent } from './http-exchange.ts';
+import { ExchangeError, exchange, type HttpResponse, userAgent } from './http-exchange.ts';
 import { isTrusted, type KnownBroker } from './known-broker.ts';
 import type { NodePool } from './message-call.ts';
 import { hasVerifiedTls, type NodeAddress } from './node-address.ts';
@@ -18,7 +18,7 @@ export const noPasswordReason =
 export interface NodeTools {
   readonly openPool: OpenPool;
   readonly broker: KnownBroker;
-  /** Called at each failure, and at the first answer after one. */
+  /** Called at each failure, and at the first response after one. */
   readonly onChange: (node: Node) => void;
 }
 
@@ -35,11 +35,11 @@ export class Node {
   primary: Node | undefined;
   /** Whether the cluster reports the node as up and not draining. */
   isPreferred = true;
-  /** Whether calls avoid the address until it answers a probe. */
+  /** Whether calls avoid the address until it responds to a probe. */
   awaitsProbe: boolean;
   readonly #broker: KnownBroker;
   #identity: string | undefined;
-  /** Whether a probe was answered, and since then no connection has closed or failed. */
+  /** Whether a probe got a response, and since then no connection has closed or failed. */
   #isChecked = false;
   #checking: Promise<boolean> | undefined;
 
@@ -59,7 +59,7 @@ export class Node {
       origin: address.origin,
       prefix: address.prefix,
       probePath: address.prefix + clusterPaths.healthz,
-      onHeard: () => this.isDown && this.health.answered(),
+      onHeard: () => this.isDown && this.health.responded(),
       onSilent: () => this.health.failed('does not answer'),
       onDisconnect: () => {
         this.#isChecked = false;
@@ -86,7 +86,7 @@ export class Node {
     return !this.isDown && !this.awaitsProbe;
   }
 
-  /** Whether the address is configured or has answered. Any other may drop all packets. */
+  /** Whether the address is configured or has responded. Any other may drop all packets. */
   get isWorthTrying(): boolean {
     return !this.isLearned || !this.awaitsProbe;
   }
@@ -120,8 +120,8 @@ export class Node {
   }
 
   /** Notes the identity in a response. */
-  noteAnswer(answer: HttpAnswer): void {
-    this.#identity = answer.header(identityHeader);
+  noteAnswer(response: HttpResponse): void {
+    this.#identity = response.header(identityHeader);
     if (this.isLearned) {
       return;
     }
@@ -171,8 +171,8 @@ export class Node {
   }
 
   /** Makes a request without credentials. Rejects if a learned address shows another broker. */
-  async #probe(path: string): Promise<HttpAnswer> {
-    const answer = await exchange(this.pool, {
+  async #probe(path: string): Promise<HttpResponse> {
+    const response = await exchange(this.pool, {
       method: 'GET',
       path: this.address.prefix + path,
       headers: { 'user-agent': userAgent },
@@ -181,16 +181,16 @@ export class Node {
       timeoutMs: probeTimeoutMs,
       signal: undefined,
     });
-    this.noteAnswer(answer);
+    this.noteAnswer(response);
 
     const verdict = this.isLearned ? this.#broker.judge(this.#identity) : 'proven';
     if (!isTrusted(verdict)) {
-      // A proxy answers for a node that is down.
-      const isProxyError = !this.showsIdentity && answer.status >= 400;
-      throw new Error(isProxyError ? `status ${answer.status}` : distrustReasons[verdict]);
+      // A proxy responds for a node that is down.
+      const isProxyError = !this.showsIdentity && response.status >= 400;
+      throw new Error(isProxyError ? `status ${response.status}` : distrustReasons[verdict]);
     }
     this.#isChecked = true;
     this.awaitsProbe = false;
-    return answer;
+    return response;
   }
 }

@@ -13,8 +13,8 @@ test('an outage and its end are one line each, and a short failure is none', () 
           report.failed('http://a: connection refused');
           await pass(1_000);
         }
-        report.answered();
-        report.answered();
+        report.recordResponse();
+        report.recordResponse();
       }
     });
     assert.equal(lines, [

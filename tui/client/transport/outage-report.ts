@@ -37,7 +37,7 @@ export class OutageReport {
     this.#tell({ isOver: false, error: this.#error, lastedMs: Math.round(now - this.#since) });
   }
 
-  answered(): void {
+  recordResponse(): void {
     const error = this.#error;
     if (error) {
       this.#tell({ isOver: true, error, lastedMs: Math.round(performance.now() - this.#since!) });

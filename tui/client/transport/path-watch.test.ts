@@ -4,7 +4,7 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { PathWatch, type WatchedPath } from './path-watch.ts';
 
 const never = () => new Promise<number>(() => {});
-const answers = async () => 200;
+const responds = async () => 200;
 const fails = (code: string) => () => Promise.reject(Object.assign(new Error(code), { code }));
 
 /** A watch with short steps, and the counts of its calls. */
@@ -25,16 +25,16 @@ function watchOf(probeOld: WatchedPath['probeOld'], probeNew: WatchedPath['probe
 
 test('a long-poll is given up when an old connection is silent or reset, and new ones work', async () => {
   for (const probeOld of [never, fails('ECONNRESET')]) {
-    const { seen, watch } = watchOf(probeOld, answers);
+    const { seen, watch } = watchOf(probeOld, responds);
     const end = watch.addPoll();
     await waitUntil('it is given up', () => seen.givenUp > 0);
     end();
   }
 });
 
-test('a long-poll stays while its node answers, or is only closing connections', async () => {
-  for (const probeOld of [answers, fails('ECONNREFUSED')]) {
-    const { seen, watch } = watchOf(probeOld, answers);
+test('a long-poll stays while its node responds, or is only closing connections', async () => {
+  for (const probeOld of [responds, fails('ECONNREFUSED')]) {
+    const { seen, watch } = watchOf(probeOld, responds);
     const end = watch.addPoll();
     await waitUntil('it was probed often', () => seen.probes > 5);
     end();
@@ -47,7 +47,7 @@ test('a frozen node is reported, but its calls are kept, and go on when it wakes
   let isFrozen = true;
   const { seen, watch } = watchOf(
     () => woken.promise,
-    () => (isFrozen ? fails('ETIMEDOUT')() : answers()),
+    () => (isFrozen ? fails('ETIMEDOUT')() : responds()),
   );
   const socket = { isOpen: true, isWaiting: true, heard: 0 };
   let isDead: boolean | undefined;
@@ -67,7 +67,7 @@ test('a frozen node is reported, but its calls are kept, and go on when it wakes
 
 test('a socket with open calls and no heartbeat is dead if new connections work', async () => {
   let isDead = false;
-  const { watch } = watchOf(answers, answers);
+  const { watch } = watchOf(responds, responds);
   void watch
     .findsDead({ isOpen: true, isWaiting: true, heard: 0 })
     .then((found) => (isDead = found));

@@ -10,9 +10,9 @@ export interface WatchedPath {
   probeNew(signal: AbortSignal): Promise<number>;
   /** Breaks the REST connections, so that their calls are retried on new ones. */
   giveUp(): void;
-  /** Called when the node answers a probe while it holds a long-poll. */
+  /** Called when the node responds to a probe while it holds a long-poll. */
   onHeard(): void;
-  /** Called when a new connection gets no answer either. */
+  /** Called when a new connection gets no response either. */
   onSilent(): void;
   /** Called when the last long-poll has ended. */
   onIdle?(): void;
@@ -22,7 +22,7 @@ export interface WatchedPath {
 const steps = {
   firstProbe: 0.1,
   betweenProbes: 3,
-  answer: 2,
+  response: 2,
   heartbeat: 3,
   inFlight: 0.25,
   silentSocket: 4,
@@ -91,7 +91,7 @@ export class PathWatch {
 
   /**
    * Resolves with whether an upgrade hangs, as in a proxy that cannot carry it. A node accepts its
-   * connections in their order, so even a slow one answers the upgrade before a later probe.
+   * connections in their order, so even a slow one responds to the upgrade before a later probe.
    */
   async findsStuck(opening: Promise<unknown>): Promise<boolean> {
     const begun = performance.now();
@@ -99,7 +99,7 @@ export class PathWatch {
     void opening.then(() => over.abort());
 
     await this.#wait(steps.upgrade);
-    if (over.signal.aborted || !(await this.#answersAnew(over.signal))) {
+    if (over.signal.aborted || !(await this.#respondsOnNewConnection(over.signal))) {
       return false;
     }
 
@@ -125,18 +125,18 @@ export class PathWatch {
   async #probeBeside(poll: object): Promise<void> {
     const over = new AbortController();
     let isLost = true;
-    const onAnswer = (status: number) => {
+    const onResponse = (status: number) => {
       isLost = false;
       if (status === 200 && this.#polls.has(poll)) {
         this.#path.onHeard();
       }
     };
-    // A NAT answers a connection that it has forgotten with a reset. The long-poll sends nothing,
-    // so it gets none.
+    // A NAT responds to a connection that it has forgotten with a reset. The long-poll sends
+    // nothing, so it gets none.
     const onError = ({ code }: NodeJS.ErrnoException) => (isLost = code === 'ECONNRESET');
     await Promise.race([
-      this.#path.probeOld(over.signal).then(onAnswer, onError),
-      this.#wait(steps.answer),
+      this.#path.probeOld(over.signal).then(onResponse, onError),
+      this.#wait(steps.response),
     ]);
     if (await this.#isDead(() => isLost && this.#polls.has(poll))) {
       this.#path.giveUp();
@@ -145,20 +145,20 @@ export class PathWatch {
   }
 
   /**
-   * Whether a connection stays silent for a whole heartbeat, while the node answers before and
+   * Whether a connection stays silent for a whole heartbeat, while the node responds before and
    * after it.
    */
   async #isDead(isSilent: () => boolean): Promise<boolean> {
     let pause = steps.inFlight;
-    for (let answers = 0; isSilent(); ) {
-      if (answers === 2) {
+    for (let responseCount = 0; isSilent(); ) {
+      if (responseCount === 2) {
         return true;
       }
-      if (await this.#answersAnew()) {
-        answers += 1;
-        await this.#wait(answers === 1 ? steps.heartbeat : steps.inFlight);
+      if (await this.#respondsOnNewConnection()) {
+        responseCount += 1;
+        await this.#wait(responseCount === 1 ? steps.heartbeat : steps.inFlight);
       } else {
-        answers = 0;
+        responseCount = 0;
         if (isSilent()) {
           this.#path.onSilent();
         }
@@ -170,7 +170,9 @@ export class PathWatch {
     return false;
   }
 
-  #answersAnew(signal = AbortSignal.timeout(steps.answer * this.#stepMs)): Promise<boolean> {
+  #respondsOnNewConnection(
+    signal = AbortSignal.timeout(steps.response * this.#stepMs),
+  ): Promise<boolean> {
     return this.#path.probeNew(signal).then(
       () => true,
       () => false,

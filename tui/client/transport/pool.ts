@@ -6,7 +6,7 @@ export interface Pool {
   readonly proxy?: string | undefined;
   dispatch(request: PoolRequest, handler: ResponseHandler): boolean;
   /**
-   * Makes the next requests on new connections, because one has brought no answer since
+   * Makes the next requests on new connections, because one has brought no response since
    * `silentSince`, in `performance.now()` ms. The running requests finish on theirs.
    */
   renew?(silentSince: number): void;
@@ -21,11 +21,11 @@ export interface NodePath {
   readonly origin: string;
   /** The path before `/v1`. */
   readonly prefix: string;
-  /** A path that the node answers at once. */
+  /** A path that the node responds to at once. */
   readonly probePath: string;
-  /** Called when the node answers a probe while it holds a long-poll. */
+  /** Called when the node responds to a probe while it holds a long-poll. */
   onHeard(): void;
-  /** Called when the node answers neither its open calls nor a probe. */
+  /** Called when the node responds to neither its open calls nor a probe. */
   onSilent(): void;
   /** Called when a connection has closed, if the pool can tell. */
   onDisconnect?(): void;

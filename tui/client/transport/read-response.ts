@@ -1,12 +1,12 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { errorOfProblem, isProblem } from '../chasqui-error.ts';
-import type { Answer, RestCall } from './call.ts';
+import type { CallResponse, RestCall } from './call.ts';
 import { foreignFailure, unknownPathFailure } from './foreign-answer.ts';
-import type { HttpAnswer } from './http-exchange.ts';
+import type { HttpResponse } from './http-exchange.ts';
 import { type Failure, retryRules } from './retry-rules.ts';
 
 /** The result of a successful attempt. */
-export type Result = Omit<Answer, 'repeated' | 'node'>;
+export type Result = Omit<CallResponse, 'repeated' | 'node'>;
 
 /** The meaning of a response. The first two kinds come from a node, the others from another server. */
 type Reading =
@@ -18,29 +18,29 @@ type Reading =
 /** Turns the response to a call into a result, or into an error with its retry rule. */
 export function readResponse(
   call: RestCall,
-  answer: HttpAnswer,
+  response: HttpResponse,
   tookMs: number,
   hasMetNode: boolean,
 ): Reading {
-  const { status, body: bytes } = answer;
+  const { status, body: bytes } = response;
   const isOptionalRead = call.hasFallback === true && call.method === 'GET';
-  const body = isOptionalRead ? parseOrSkip(answer) : parseBody(answer);
-  const sentAt = answer.header('date');
-  const requestId = answer.header('x-request-id');
+  const body = isOptionalRead ? parseOrSkip(response) : parseBody(response);
+  const sentAt = response.header('date');
+  const requestId = response.header('x-request-id');
 
   if (isSuccess(status, body, call)) {
     return { kind: 'result', outcome: { status, body, bytes, sentAt, requestId } };
   }
-  if (isCutPoll(answer, body, call, tookMs)) {
+  if (isCutPoll(response, body, call, tookMs)) {
     return { kind: 'cut poll', outcome: { status, body: undefined, bytes, sentAt, requestId } };
   }
 
   const about = `${call.method} ${call.path}`;
   if (!isProblem(body)) {
     const unknownPath = call.hasFallback
-      ? unknownPathFailure(answer, about, isOptionalRead)
+      ? unknownPathFailure(response, about, isOptionalRead)
       : undefined;
-    return { kind: 'foreign', outcome: unknownPath ?? foreignFailure(answer, about, hasMetNode) };
+    return { kind: 'foreign', outcome: unknownPath ?? foreignFailure(response, about, hasMetNode) };
   }
 
   const error = errorOfProblem(status, body, about);
@@ -61,7 +61,7 @@ export function isSuccess(status: number, body: unknown, call: RestCall): boolea
 
 /** Whether a proxy ended a long-poll with status 504 before its wait was over. */
 function isCutPoll(
-  { status }: HttpAnswer,
+  { status }: HttpResponse,
   body: unknown,
   { waitMs = 0 }: RestCall,
   tookMs: number,
@@ -75,8 +75,8 @@ function isCutPoll(
  * undefined for none.
  * @throws SyntaxError for truncated JSON, which then counts as a lost response.
  */
-export function parseBody(answer: HttpAnswer): unknown {
-  const text = decodeUtf8(answer.body);
+export function parseBody(response: HttpResponse): unknown {
+  const text = decodeUtf8(response.body);
   if (text === '') {
     return undefined;
   }
@@ -85,9 +85,9 @@ export function parseBody(answer: HttpAnswer): unknown {
 }
 
 /** Parses like `parseBody`, but takes broken JSON for no body. A proxy's page may begin like JSON. */
-function parseOrSkip(answer: HttpAnswer): unknown {
+function parseOrSkip(response: HttpResponse): unknown {
   try {
-    return parseBody(answer);
+    return parseBody(response);
   } catch {
     return undefined;
   }

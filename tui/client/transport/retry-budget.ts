@@ -28,15 +28,15 @@ export class RetryBudget {
   #failures = 0;
   #triedSince = performance.now();
   #askedSince = this.#triedSince;
-  #answered = false;
+  #hasHadResponse = false;
   #hasMetOverload = false;
 
   constructor(options: RetryBudgetOptions) {
     this.#options = options;
   }
 
-  answered(): void {
-    this.#answered = true;
+  recordResponse(): void {
+    this.#hasHadResponse = true;
     this.#askedSince = performance.now();
     this.#failures = 0;
   }
@@ -44,7 +44,7 @@ export class RetryBudget {
   /** Whether a node is known to work, or to be only overloaded, so that waiting can help. */
   knowsNode(error: unknown): boolean {
     this.#hasMetOverload ||= error instanceof ChasquiError && overloadCodes.includes(error.code);
-    return this.#answered || this.#hasMetOverload || this.#options.wasServed?.() === true;
+    return this.#hasHadResponse || this.#hasMetOverload || this.#options.wasServed?.() === true;
   }
 
   /**
@@ -61,7 +61,7 @@ export class RetryBudget {
     if (error.code === 'outcome_unknown') {
       this.#triedSince += performance.now() - this.#askedSince;
     }
-    if (this.#failures++ === 0 && this.#answered) {
+    if (this.#failures++ === 0 && this.#hasHadResponse) {
       this.#triedSince = performance.now();
     }
     const delayMs = Math.max(backoffMs(backoff, this.#failures), error.retryAfterMs ?? 0);

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { CallSocket } from './call-socket.ts';
-import type { HttpAnswer } from './http-exchange.ts';
+import type { HttpResponse } from './http-exchange.ts';
 import type { NodePool, SocketTry } from './message-call.ts';
 import type { PoolRequest, ResponseHandler } from './pool.ts';
 import { hasFakeTimers, type RestPool } from './rest-pool.ts';
@@ -14,7 +14,7 @@ const crowdSize = 8;
 /** An upgrade that fails only after this long has met silence, and not a refusal. */
 const silenceMs = 2_000;
 /**
- * An upgrade without an answer is repeated after this long, because its connection may be lost. It
+ * An upgrade without a response is repeated after this long, because its connection may be lost. It
  * goes on too, because it may only wait for an overloaded node, and would lose its place in line.
  * Each upgrade that still waits doubles the time.
  */
@@ -36,7 +36,7 @@ export class SocketPool implements NodePool {
   readonly #sockets = new Set<CallSocket>();
   #isUpgrading = false;
   #hasLastUpgradeFailed = false;
-  /** The upgrades without an answer, also the overdue ones. */
+  /** The upgrades without a response, also the overdue ones. */
   #openUpgrades = 0;
   /** Whether a socket has worked, or a call has timed out. */
   #avoidsRest = false;
@@ -45,7 +45,7 @@ export class SocketPool implements NodePool {
   #resolveNews: ((isWorthTrying: boolean) => void) | undefined;
   /**
    * What the node has shown since the client last lost its sockets. A failed upgrade counts as
-   * refused only if the node answers otherwise.
+   * refused only if the node responds otherwise.
    */
   #shown: 'nothing' | 'answers' | 'announcement' | 'socket' = 'nothing';
   /** The earliest time of the next upgrade, in `performance.now()` ms. 0 while upgrades work. */
@@ -67,7 +67,7 @@ export class SocketPool implements NodePool {
     return this.#rest.dispatch(request, handler);
   }
 
-  noteAnswer({ status, header }: HttpAnswer): void {
+  noteAnswer({ status, header }: HttpResponse): void {
     const protocols = header(callSocket.protocolsHeader)?.split(',');
     const announces = protocols?.some((one) => one.trim() === callSocket.framesProtocol);
     if (announces && this.#shown !== 'socket') {

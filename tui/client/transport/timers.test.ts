@@ -9,12 +9,12 @@ import { withClient } from '../test/with-client.ts';
 
 const thirtyDaysMs = 30 * 86_400_000;
 
-test('a call that may take 30 days waits for its answer', async () => {
+test('a call that may take 30 days waits for its response', async () => {
   const log = new ScriptedLog();
-  const answer = gate();
+  const response = gate();
   await withClient(
     async (asked) => {
-      await answer.opened;
+      await response.opened;
       return log.accept(asked);
     },
     async ({ client }) => {
@@ -24,7 +24,7 @@ test('a call that may take 30 days waits for its answer', async () => {
         timeoutMs: thirtyDaysMs,
       });
       await late;
-      answer.open();
+      response.open();
       await patient;
       await single;
     },

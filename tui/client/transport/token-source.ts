@@ -1,7 +1,7 @@
 import type { Tokens } from '../../../proto/http/users.ts';
 import { callSafely } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import type { Answer } from './transport.ts';
+import type { CallResponse } from './transport.ts';
 
 /** Supplies the access token for each call. */
 export interface TokenSource {
@@ -67,7 +67,7 @@ const clockErrorMs = 5_000;
  * Returns the tokens of a response, with `expiresAt` converted from the node's clock to this
  * machine's.
  */
-export function tokensOf({ body, sentAt = '' }: Pick<Answer, 'body' | 'sentAt'>): Tokens {
+export function tokensOf({ body, sentAt = '' }: Pick<CallResponse, 'body' | 'sentAt'>): Tokens {
   const tokens = body as Tokens;
   const aheadMs = Date.now() - Date.parse(sentAt);
   if (!(Math.abs(aheadMs) > clockErrorMs)) {

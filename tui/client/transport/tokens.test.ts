@@ -72,8 +72,10 @@ test('an access token that a node refuses as expired is renewed, and the call ma
 test('after a log-out and a new log-in elsewhere a client of the context goes on', async () => {
   const sessions = new ScriptedSessions();
   const script = (one: Asked): Scripted => {
-    const answer = sessions.script(one);
-    return 'body' in answer || one.path === userPaths.refresh ? answer : problem('invalid_token');
+    const response = sessions.script(one);
+    return 'body' in response || one.path === userPaths.refresh
+      ? response
+      : problem('invalid_token');
   };
   await withScriptedNode(script, (node) =>
     withTemporaryDirectory((directory) =>
@@ -105,14 +107,14 @@ test('an access token is renewed before its end', async () => {
   });
 });
 
-test('a refresh is asked again after a lost answer', async () => {
+test('a refresh is asked again after a lost response', async () => {
   const sessions = new ScriptedSessions();
   let lost = true;
   await withScriptedNode(
     (asked) => {
-      const answer = sessions.script(asked);
+      const response = sessions.script(asked);
       if (!lost) {
-        return answer;
+        return response;
       }
       lost = false;
       return { drop: true };
@@ -162,15 +164,15 @@ class StrictSessions {
   }
 }
 
-test('a refresh that two nodes are asked for logs nobody out: not after a lost answer, not by two programs at once', () => {
+test('a refresh that two nodes are asked for logs nobody out: not after a lost response, not by two programs at once', () => {
   const sessions = new StrictSessions();
   let asked = 0;
   const script = (one: Asked): Scripted => {
     if (one.path !== userPaths.refresh) {
       return one.headers.authorization === 'Bearer stale' ? problem('token_expired') : { body: {} };
     }
-    const answer = sessions.refresh(one);
-    return asked++ % 2 === 0 ? { ...answer, drop: true } : answer;
+    const response = sessions.refresh(one);
+    return asked++ % 2 === 0 ? { ...response, drop: true } : response;
   };
   return withCluster(3, script, async (rig) => {
     const nodes = rig.nodes.map(({ url }) => url);

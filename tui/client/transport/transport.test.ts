@@ -270,7 +270,7 @@ test('a limit is retried only when the node says when', async () => {
   );
 });
 
-test('no answer before the deadline: a read has timed out, of a write the outcome is unknown', () =>
+test('no response before the deadline: a read has timed out, of a write the outcome is unknown', () =>
   withClock(async (pass) => {
     const never = gate();
     await withClient(
@@ -305,17 +305,17 @@ test('a comparison or a search gets its whole timeout in one try', () =>
       async ({ client, node }) => {
         const call = { timeoutMs: 60_000 };
         const query = { search: 'yen' };
-        const answers = [
+        const responses = [
           client.queues.why('q', { ...call, compare: true }),
           client.why({}, call),
           client.queues.messages.browse('q', query, call),
           client.queues.messages.matches.page('q', query, call),
         ];
-        await waitUntil('the node has all calls', () => node.asked.length === answers.length);
+        await waitUntil('the node has all calls', () => node.asked.length === responses.length);
         await pass(50_000);
         read.open();
-        await Promise.all(answers);
-        assert.is(node.asked.length, answers.length);
+        await Promise.all(responses);
+        assert.is(node.asked.length, responses.length);
       },
     );
   }));
@@ -412,8 +412,8 @@ test('a refusal carries what the node said', async () => {
   );
 });
 
-test('answers of a later version, and of something that is no node, become the nearest code', async () => {
-  const answers: [Awaited<ReturnType<Script>>, string][] = [
+test('responses of a later version, and of something that is no node, become the nearest code', async () => {
+  const responses: [Awaited<ReturnType<Script>>, string][] = [
     [
       { status: 418, body: { type: 'about:blank', code: 'no_tea', detail: 'Only coffee.' } },
       'invalid_request',
@@ -423,9 +423,9 @@ test('answers of a later version, and of something that is no node, become the n
     [{ status: 404, body: 'not found' }, 'internal'],
     [{ status: 502, body: '<html>' }, 'unreachable'],
   ];
-  for (const [answer, code] of answers) {
+  for (const [response, code] of responses) {
     await withClient(
-      () => answer,
+      () => response,
       async ({ client }) => {
         const error = await rejection(client.users.me());
         assert.is(error.code, code);
@@ -438,9 +438,9 @@ test('answers of a later version, and of something that is no node, become the n
   }
 });
 
-test('an error says what answered in the place of a node', async () => {
+test('an error says what responded instead of a node', async () => {
   const page = '<html><head><title>Log in\u0007 \u2013 Hotel</title></head></html>';
-  const answers: [Awaited<ReturnType<Script>>, string, RegExp][] = [
+  const responses: [Awaited<ReturnType<Script>>, string, RegExp][] = [
     [
       { status: 413, headers: { server: 'nginx' } },
       'body_too_large',
@@ -455,9 +455,9 @@ test('an error says what answered in the place of a node', async () => {
       /status 302 and leads to https:\/\/sso\. /,
     ],
   ];
-  for (const [answer, code, message] of answers) {
+  for (const [response, code, message] of responses) {
     await withClient(
-      () => answer,
+      () => response,
       async ({ client }) => {
         const error = await rejection(client.users.me());
         assert.is(error.code, code);
@@ -468,7 +468,7 @@ test('an error says what answered in the place of a node', async () => {
   }
 });
 
-test('an answer to a send that has no results leaves its outcome open', async () => {
+test('a response to a send that has no results leaves its outcome open', async () => {
   await withClient(
     () => ({ body: {} }),
     async ({ client }) =>

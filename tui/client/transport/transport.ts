@@ -9,22 +9,23 @@
 //     silence    2 s   1 s without a response, then 1 s for a probe (`node-health.ts`)
 //     sweep   250 ms   a faster send or socket call never needs a timer of its own
 //
-// Each step must stay well below the one above it, or that one would end first. A long poll adds its
-// wait to the call and the attempt. A call that cannot be repeated spends all its time on one attempt.
+// Each step must stay well below the one above it, or that one would end first. A long poll adds
+// its wait to the call and the attempt. A call that cannot be repeated spends all its time on one
+// attempt.
 //
 // One second separates a fast node from a suspect one. After it, the node is probed, a timeout
 // counts against the node and its socket, and sends to other partitions leave a stalled lane
-// (`send-lanes.ts`). A node that answers its probe is only slow, and keeps the call.
+// (`send-lanes.ts`). A node that responds to its probe is only slow, and keeps the call.
 //
 // A dead node must be left quickly. The call goes to the next node at once, and waits only when it
-// has tried all: from 50 ms to 5 s, or to 2 s during an election (`backoff.ts`). Other calls avoid the
-// node for 0.5 to 10 s, or for 5 s if it only refused. An outage is reported after 2 s, because a
-// retry hides a shorter one.
+// has tried all: from 50 ms to 5 s, or to 2 s during an election (`backoff.ts`). Other calls avoid
+// the node for 0.5 to 10 s, or for 5 s if it only refused. An outage is reported after 2 s, because
+// a retry hides a shorter one.
 //
 // An overloaded node needs the opposite, because each new connection starts at the end of its line.
-// So a new client's retry may take 30 s. A slow TLS handshake, a socket's upgrade and a silent socket
-// each get 60 s, which outlasts the call and serves the next one. Meanwhile a lane sends less
-// (`lane-pace.ts`).
+// So a new client's retry may take 30 s. A slow TLS handshake, a socket's upgrade and a silent
+// socket each get 60 s, which outlasts the call and serves the next one. Meanwhile a lane sends
+// less (`lane-pace.ts`).
 //
 // The remaining times are independent of these. They renew a token before it expires, refresh the
 // list of nodes, and end polls and sockets that are no longer needed.
@@ -41,18 +42,18 @@ import {
   type NodeWatcher,
 } from './attempts.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
-import { type Answer, callFields, type RestCall } from './call.ts';
+import { type CallResponse, callFields, type RestCall } from './call.ts';
 import { awaitProbes, needsProbes } from './choose-node.ts';
 import { ExchangeError } from './http-exchange.ts';
 import { Leaders } from './leaders.ts';
-import type { MessageAnswer, MessageCall } from './message-call.ts';
+import type { MessageCall, MessageResponse } from './message-call.ts';
 import type { Node } from './node.ts';
 import { type KnownNodes, type LearnedNodes, NodeList } from './node-list.ts';
 import { isSuccess, parseBody } from './read-response.ts';
 import { type Failure, isExpiryInDoubt } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
-export type { Answer, CallOptions, RestCall } from './call.ts';
+export type { CallOptions, CallResponse, RestCall } from './call.ts';
 
 /** A failed request, passed to `onRetry` before it is retried. */
 export interface Retry {
@@ -117,8 +118,8 @@ export class Transport {
   }
 
   /** The address of a node that is believed to be up. */
-  get answering(): string {
-    return this.#nodes.answering;
+  get respondingNode(): string {
+    return this.#nodes.respondingNode;
   }
 
   /** Whether the last call to each node failed. */
@@ -162,7 +163,7 @@ export class Transport {
    * Makes the first try of a call on the socket. If that brings no result, `carryOn` goes on with
    * the call.
    */
-  tryOnSocket(call: MessageCall, token: string, carryOn: CarryOn): Promise<MessageAnswer> {
+  tryOnSocket(call: MessageCall, token: string, carryOn: CarryOn): Promise<MessageResponse> {
     if (this.#closed || call.signal?.aborted || needsProbes(this.#nodes.all, noNodes)) {
       return carryOn(call);
     }
@@ -182,7 +183,7 @@ export class Transport {
     token?: string,
     first?: FirstTry,
     canRenew = false,
-  ): Promise<Answer> {
+  ): Promise<CallResponse> {
     warnOfUnknownOptions(call);
 
     const retry: RetryState = {
@@ -213,7 +214,7 @@ export class Transport {
       const { error, rule } = outcome;
       repeated ||= rule?.done === 'maybe';
       const delayMs = this.#delayMs(node, outcome, call, retry);
-      if (delayMs === undefined || earliestAnswer(error, begun) + delayMs >= retry.deadline) {
+      if (delayMs === undefined || earliestResponseAt(error, begun) + delayMs >= retry.deadline) {
         throw this.#finalError(call, error, before, repeated);
       }
 
@@ -233,9 +234,9 @@ export class Transport {
   async askEach(call: RestCall, token: string | undefined): Promise<Map<string, unknown>> {
     const deadline = performance.now() + this.#timeoutMs(call);
     const ask = async (node: Node) => {
-      const answer = await getOnce(node, call, token, deadline);
-      const body = parseBody(answer);
-      return isSuccess(answer.status, body, call) ? [[node.url, body] as const] : [];
+      const response = await getOnce(node, call, token, deadline);
+      const body = parseBody(response);
+      return isSuccess(response.status, body, call) ? [[node.url, body] as const] : [];
     };
     const asked = this.#nodes.byMember.map((addresses) => Promise.any(addresses.map(ask)));
 
@@ -253,7 +254,7 @@ export class Transport {
 
   /**
    * Calls the program's `onRetry`, which may throw to give up a call that the program made.
-   * @throws the program's error, or `outcome_unknown` if the call is a write that lost an answer
+   * @throws the program's error, or `outcome_unknown` if the call is a write that lost a response
    * (`repeated`).
    */
   #announceRetry(call: RestCall, retry: Retry, repeated: boolean): void {
@@ -263,7 +264,7 @@ export class Transport {
       if (call.isOfWorker) {
         printThrow('onRetry', thrown);
       } else if (repeated && call.method !== 'GET') {
-        throw lostAnswer(retry.error, thrown);
+        throw lostResponseError(retry.error, thrown);
       } else {
         throw thrown;
       }
@@ -362,7 +363,7 @@ export class Transport {
     const options = { cause: error, requestId: error.requestId };
 
     if (repeated && call.method !== 'GET') {
-      return error.code === 'outcome_unknown' ? error : lostAnswer(error, error);
+      return error.code === 'outcome_unknown' ? error : lostResponseError(error, error);
     }
     if (error.code === 'outcome_unknown') {
       return new ChasquiError('unreachable', { ...options, detail: error.message });
@@ -379,19 +380,19 @@ export class Transport {
 }
 
 /**
- * The error of a write that is given up after an answer was lost. `last` is the error of its last
+ * The error of a write that is given up after a response was lost. `last` is the error of its last
  * try.
  */
-function lostAnswer(last: ChasquiError, cause: unknown): ChasquiError {
+function lostResponseError(last: ChasquiError, cause: unknown): ChasquiError {
   const detail = `The response was lost, so it may have taken effect (${last.message})`;
   return new ChasquiError('outcome_unknown', { cause, requestId: last.requestId, detail });
 }
 
 /**
- * The earliest time at which an immediate retry would have its answer. An overloaded node may take
- * as long again, and a retry that is cut short would turn its refusal into an unknown outcome.
+ * The earliest time at which an immediate retry would have its response. An overloaded node may
+ * take as long again, and a retry that is cut short would turn its refusal into an unknown outcome.
  */
-function earliestAnswer({ code }: ChasquiError, lastBegun: number): number {
+function earliestResponseAt({ code }: ChasquiError, lastBegun: number): number {
   const now = performance.now();
   return code === 'too_many_requests' ? now + (now - lastBegun) : now;
 }

@@ -103,7 +103,7 @@ test('many workers and calls with one signal cause no warning of too many listen
 test('a node on another machine is reached through HTTP_PROXY, a local one directly, and errors name the proxy', () =>
   withNode(({ url }) =>
     withGateway(url, async (gateway) => {
-      gateway.answer = { status: 200, text: '{"status":"proxied"}' };
+      gateway.ownResponse = { status: 200, text: '{"status":"proxied"}' };
       const closed = `127.0.0.1:${(await freePorts(1))[0]}`;
       const program = `const ask = async (nodes, options) => (await connect({ nodes })).ready(options);
         for (const nodes of ['${url}', 'http://node.invalid']) console.log((await ask(nodes)).status);

@@ -29,7 +29,7 @@ function grantOf(request: string): string {
   return `HTTP/1.1 101 Switching Protocols\r\n${headers}\r\nSec-WebSocket-Protocol: ${callSocket.framesProtocol}\r\n\r\n`;
 }
 
-test('an upgrade counts only if its answer is what RFC 6455 demands', async () => {
+test('an upgrade counts only if its response is what RFC 6455 demands', async () => {
   let change: readonly [string, string] = ['', ''];
   const server = createServer((socket) => {
     socket

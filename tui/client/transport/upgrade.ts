@@ -7,7 +7,7 @@ import { userAgent } from './http-exchange.ts';
 
 /** How long the upgrade and the echo after it may stall. */
 const stallMs = 60_000;
-const answerBytesMax = 16_384;
+const responseBytesMax = 16_384;
 /**
  * All sockets read into this buffer, which saves an allocation for each read. No reader keeps a
  * part of it.
@@ -28,27 +28,27 @@ export function upgrade(url: URL, connectors: Connectors, token: string): Promis
     const key = randomBytes(16).toString('base64');
     let socket: Socket;
     let calls: CallSocket | undefined;
-    let answer = '';
+    let response = '';
 
-    const readAnswer = (chunk: Buffer) => {
-      answer += chunk.toString('latin1');
-      const end = answer.indexOf('\r\n\r\n');
-      if (end < 0 && answer.length < answerBytesMax) {
+    const readResponse = (chunk: Buffer) => {
+      response += chunk.toString('latin1');
+      const end = response.indexOf('\r\n\r\n');
+      if (end < 0 && response.length < responseBytesMax) {
         return;
       }
-      if (end < 0 || !isGranted(answer.slice(0, end), key)) {
+      if (end < 0 || !isGranted(response.slice(0, end), key)) {
         socket.destroy();
         return;
       }
 
       calls = new CallSocket(socket, token);
       resolve(calls);
-      calls.read(Buffer.from(answer.slice(end + 4), 'latin1'));
+      calls.read(Buffer.from(response.slice(end + 4), 'latin1'));
     };
 
     const callback = (size: number) => {
       if (calls === undefined) {
-        readAnswer(readBuffer.subarray(0, size));
+        readResponse(readBuffer.subarray(0, size));
       } else {
         calls.read(readBuffer.subarray(0, size));
       }
@@ -86,12 +86,12 @@ function requestOf({ host, pathname }: URL, key: string, token: string): string 
   return `${lines.join('\r\n')}\r\n\r\n`;
 }
 
-/** Checks the answer to an upgrade, as section 4.1 of RFC 6455 demands. */
-function isGranted(answer: string, key: string): boolean {
-  const header = (name: string) => new RegExp(`^${name}:(.*)`, 'im').exec(answer)?.[1]?.trim();
+/** Checks the response to an upgrade, as section 4.1 of RFC 6455 demands. */
+function isGranted(response: string, key: string): boolean {
+  const header = (name: string) => new RegExp(`^${name}:(.*)`, 'im').exec(response)?.[1]?.trim();
   const accept = acceptKeyOf(key, createHash);
   return (
-    /^HTTP\/1\.1 101\b/.test(answer) &&
+    /^HTTP\/1\.1 101\b/.test(response) &&
     header('upgrade')?.toLowerCase() === 'websocket' &&
     /(^|,)\s*upgrade\s*(,|$)/i.test(header('connection') ?? '') &&
     header('sec-websocket-accept') === accept &&

@@ -60,7 +60,7 @@ interface Told {
   readonly where: string;
 }
 
-/** Runs `body` with a node that answers with a made-up status, and counts the calls that drain. */
+/** Runs `body` with a node that responds with a made-up status, and counts the calls that drain. */
 async function withStatus(
   cluster: ClusterReport,
   body: (node: Told) => Promise<void>,

@@ -22,7 +22,7 @@ const event = (id: string): ClusterEvents['events'][number] => {
 
 /**
  * Runs a node that serves these pages of events, with the page number as cursor. An undefined page
- * gets no answer.
+ * gets no response.
  */
 async function withTellingNode(
   pages: readonly (readonly string[] | undefined)[],
@@ -61,7 +61,7 @@ test('events are a table at a terminal, and JSON lines in a pipe', () =>
     assert.equal((await runCommandLine(command)).rows, [event('n2')]);
   }));
 
-test('--follow shows each event once, and goes on when a node does not answer for a while', () =>
+test('--follow shows each event once, and goes on when a node does not respond for a while', () =>
   withTellingNode([['n2'], undefined, ['n2', 'n3']], async (command) => {
     const { shell, ended } = startCommandLine(`${command} --follow`);
     await waitUntil('the last event is shown', () => shell.out().includes('n3'));

@@ -5,7 +5,7 @@ import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { namingCommands, type TableView, table, text } from '../print/view.ts';
-import { untilAnswered } from './until-answered.ts';
+import { retryUntilResponse } from './until-answered.ts';
 
 type ClusterEvent = ClusterEvents['events'][number];
 
@@ -45,7 +45,9 @@ export const events = defineCommand({
     let cursor: string | undefined;
     for (;;) {
       const ask = (options: CallOptions) => client.clusterEvents(defined({ cursor }), options);
-      const page = await (cursor === undefined ? ask(context.call) : untilAnswered(context, ask));
+      const page = await (cursor === undefined
+        ? ask(context.call)
+        : retryUntilResponse(context, ask));
       for (const event of page.events) {
         if (shown.has(event.id)) {
           continue;

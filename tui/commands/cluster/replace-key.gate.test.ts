@@ -121,8 +121,8 @@ test('streams, MQTT connections, leases and unfinished requests of signed tokens
       await run(`login --data ${directory}/data`);
       await run(replace);
 
-      const [answer] = await once(unfinished.end('{"messages":[{"payload":2}]}'), 'response');
-      assert.is(answer.resume().statusCode, 401);
+      const [response] = await once(unfinished.end('{"messages":[{"payload":2}]}'), 'response');
+      assert.is(response.resume().statusCode, 401);
       await waitUntil('the stream ends', () => endingStream.hasEnded);
       assert.is(await endingDevice!.closed(), 0x87);
       for (const one of devices) {

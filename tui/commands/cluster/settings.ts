@@ -12,7 +12,7 @@ import { details, namingCommands, text } from '../print/view.ts';
 import { canAsk } from '../shell/shell.ts';
 
 const yesOrNo = (describe: string) => choice('yes|no', ['no', 'yes'], describe);
-const answersOf = ({
+const typedValuesOf = ({
   closed,
   dropsAbsentQos0,
   historyMs,
@@ -62,7 +62,7 @@ export const settings = defineCommand({
   ],
   client: true,
   current: async (_values, { client, call }) =>
-    answersOf(await (await client()).clusterSettings(call)),
+    typedValuesOf(await (await client()).clusterSettings(call)),
   view: () => namingCommands(text(settingsText)),
   async question({ options, context }) {
     const warning = await raiseWarning(options.copies, context);
@@ -162,7 +162,7 @@ function settingsText(settings: ClusterSettings): string {
     history = 'unknown',
     historyBytes = 'unknown',
     copies = 'unknown',
-  } = answersOf(settings);
+  } = typedValuesOf(settings);
   const lists = Object.entries(settings.stillPublic ?? {}).map(
     ([kinds, { count, names }]): [string, string] => {
       const more = count > names.length ? ` and ${count - names.length} more` : '';

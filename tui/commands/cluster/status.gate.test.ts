@@ -11,7 +11,7 @@ interface Told {
   readonly command: string;
   lacking: number;
   asked: number;
-  /** Number of calls that get no answer before the first answer. */
+  /** Number of calls that get no response before the first response. */
   silences: number;
 }
 
@@ -67,7 +67,7 @@ test('with --wait nothing is shown before every partition has its copies, and it
     );
   }));
 
-test('with --wait a node that does not answer in time is asked again', () =>
+test('with --wait a node that does not respond in time is asked again', () =>
   withToldNode(async (node) => {
     node.lacking = 0;
     node.silences = 2;

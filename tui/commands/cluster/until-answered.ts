@@ -6,17 +6,17 @@ import type { CommandContext } from '../command.ts';
 /**
  * Default timeout of each call of a command that watches the cluster. The call is then repeated.
  */
-const answerMs = 5_000;
+const responseTimeoutMs = 5_000;
 
 /**
  * Repeats a call while nodes are slow, down or starting, for commands that watch a cluster in
  * trouble.
  */
-export function untilAnswered<T>(
+export function retryUntilResponse<T>(
   { common, call, signal }: CommandContext,
   ask: (options: CallOptions) => Promise<T>,
 ): Promise<T> {
-  const timeoutMs = common.timeout ?? answerMs;
+  const timeoutMs = common.timeout ?? responseTimeoutMs;
   const pause = {
     now: () => performance.now(),
     wait: (ms: number) => wait(ms, undefined, { signal }),

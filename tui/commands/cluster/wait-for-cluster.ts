@@ -16,7 +16,7 @@ import {
 import { counted } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { hasCopiesToMove, isLive, leftText, nodesAwaitedByDrain } from './drain-progress.ts';
-import { untilAnswered } from './until-answered.ts';
+import { retryUntilResponse } from './until-answered.ts';
 
 const againMs = 1_000;
 /** The remaining bytes change all the time, so a wait prints them only once in so many looks. */
@@ -26,7 +26,7 @@ const looksPerProgress = 5;
 export async function* watchCluster(context: CommandContext): AsyncGenerator<ClusterReport, never> {
   const client = await context.client();
   for (;;) {
-    yield await untilAnswered(context, (options) => clusterReport(client, options));
+    yield await retryUntilResponse(context, (options) => clusterReport(client, options));
     await wait(againMs, undefined, { signal: context.signal });
   }
 }

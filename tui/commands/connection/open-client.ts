@@ -15,7 +15,7 @@ import type { Env } from '../shell/shell.ts';
 
 type Where = Pick<CommonValues, 'url' | 'ca' | 'token' | 'context'>;
 
-/** How long a command waits for an answer unless --timeout says otherwise. */
+/** How long a command waits for a response unless --timeout says otherwise. */
 const timeoutMsDefault = 10_000;
 
 type Note = (sentence: string) => void;

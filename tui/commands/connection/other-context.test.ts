@@ -14,7 +14,7 @@ const useDeadContext = async () =>
     { makeCurrent: true },
   );
 
-test('while the current context does not answer, a command names one that does, at once and in its error', () =>
+test('while the current context does not respond, a command names one that does, at once and in its error', () =>
   withCommands(async () => {
     await useDeadContext();
     const { shell, ended } = startCommandLine('queue ls --timeout 1h');
@@ -27,7 +27,7 @@ test('while the current context does not answer, a command names one that does, 
     assert.not.match(err, 'chasqui up');
   }));
 
-test('no other context is named if the user chose the connection, or if none answers', () =>
+test('no other context is named if the user chose the connection, or if none responds', () =>
   withCommands(async () => {
     await useDeadContext();
     assert.match(

@@ -9,8 +9,8 @@ const isOnThisMachine = (url: string): boolean =>
   URL.canParse(url) && /^(?:127(?:\.\d+){3}|localhost|\[::1\])$/.test(new URL(url).hostname);
 
 /**
- * Names a saved context of this machine that answers, for a command whose current context does not.
- * Returns nothing if the user chose the connection. The probes carry no token.
+ * Names a saved context of this machine that responds, for a command whose current context does
+ * not. Returns nothing if the user chose the connection. The probes carry no token.
  */
 export async function adviseOtherContext(
   common: CommonValues,

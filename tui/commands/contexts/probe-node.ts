@@ -5,7 +5,7 @@ const notNode = 'A server that is not a Chasqui node responded.';
 
 /**
  * Asks an address once, without credentials. Returns the failure, or undefined if a
- * node answers.
+ * node responds.
  */
 export async function probeNode(
   url: string,
@@ -23,7 +23,7 @@ export async function probeNode(
     },
   });
 
-  // Many servers answer a health check, but only a node refuses this call in our error format.
+  // Many servers respond to a health check, but only a node refuses this call in our error format.
   try {
     await client.users.me({ signal, timeoutMs: probeMs });
     return new Error(notNode);

@@ -61,7 +61,7 @@ export async function fetchVerdicts(ranked: readonly AffectedGroup[], context: C
   const verdicts = new Map<string, readonly Reason[]>();
   const ask = async (group: AffectedGroup) => {
     const calls = group.kind === 'queue' ? queues : subscriptions;
-    // The cause is still listed if its queue has just been deleted, or does not answer.
+    // The cause is still listed if its queue has just been deleted, or does not respond.
     verdicts.set(
       groupKey(group),
       await comparedVerdict(calls, group.name, { ...context.call, recorded: true }).catch(() => []),

@@ -161,10 +161,10 @@ test('a node asks workers for their process only at feature level 7', async () =
     await withCommands(
       async ({ url, run }) => {
         await run('queue create q');
-        const answer = await fetch(`${url}/v1/queues/q`, {
+        const response = await fetch(`${url}/v1/queues/q`, {
           headers: { authorization: `Bearer ${await tokenOf(run)}` },
         });
-        assert.is(answer.headers.get('chasqui-takes'), maxFeatureLevel === 7 ? 'process' : null);
+        assert.is(response.headers.get('chasqui-takes'), maxFeatureLevel === 7 ? 'process' : null);
       },
       { maxFeatureLevel },
     );
@@ -176,13 +176,13 @@ const tokenOf = async (run: (line: string) => Promise<{ out: string }>): Promise
 
 test('if the comparison takes too long, why prints the causes without it, and says so', () => {
   const reason = { cause: 'falling_behind', severity: 'warning', sentence: 'Late.', facts: {} };
-  const answer = ({ path }: Asked) => {
+  const respond = ({ path }: Asked) => {
     if (path.includes('rights') || path.includes('incidents')) {
       return problem('route_not_found');
     }
     return path.includes('compare') ? problem('timed_out') : { body: [reason] };
   };
-  return withCluster(1, answer, async ({ nodes: [node] }) => {
+  return withCluster(1, respond, async ({ nodes: [node] }) => {
     const { exitCode, rows, err } = await runCommandLine(
       `queue why q --url ${node!.url} --token x`,
     );
@@ -204,9 +204,9 @@ test('the advised timeout is longer than the given one', () => {
 
 test('why does not wait for a node that cannot tell the rights of the user', () => {
   const reason = { cause: 'no_consumers', severity: 'warning', sentence: 'None.', facts: {} };
-  const answer = ({ path }: Asked) =>
+  const respond = ({ path }: Asked) =>
     path.includes('rights') ? problem('catalog_unavailable') : { body: [reason] };
-  return withCluster(1, answer, async ({ nodes: [node] }) => {
+  return withCluster(1, respond, async ({ nodes: [node] }) => {
     const { exitCode, rows, err } = await runCommandLine(
       `queue why q --url ${node!.url} --token x`,
     );
@@ -222,10 +222,10 @@ test('why tells only a user who may browse to do so', async () => {
     facts: { postponed: 1 },
   };
   const mustAdvise = (actions: readonly string[], command: RegExp) => {
-    const answer = ({ path }: Asked) => ({
+    const respond = ({ path }: Asked) => ({
       body: path.includes('rights') ? { actions } : [reason],
     });
-    return withCluster(1, answer, async ({ nodes: [node] }) => {
+    return withCluster(1, respond, async ({ nodes: [node] }) => {
       const { rows } = await runCommandLine(`queue why q --url ${node!.url} --token x`);
       assert.match(rows[0].command ?? 'none', command);
     });

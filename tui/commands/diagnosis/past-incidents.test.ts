@@ -27,15 +27,15 @@ const keepsUp = { cause: 'keeping_up', since: null, facts: {}, sentence: numbers
 type Run = (line: string, isTerminal?: boolean) => ReturnType<typeof runCommandLine>;
 
 /** Runs commands in UTC, against a node that has only the routes for which `bodyOf` has a body. */
-function withAnswers(
+function withResponses(
   bodyOf: (path: string) => unknown,
   body: (run: Run, url: string) => Promise<void>,
 ) {
-  const answer = ({ path }: Asked) => {
+  const respond = ({ path }: Asked) => {
     const found = bodyOf(path);
     return typeof found === 'string' ? problem(found as 'timed_out') : { body: found };
   };
-  return withCluster(1, answer, async ({ nodes: [node] }) => {
+  return withCluster(1, respond, async ({ nodes: [node] }) => {
     using _ = inTimeZone('UTC');
     const run: Run = (line, stdout = true) =>
       runCommandLine(`${line} --url ${node!.url} --token x`, { terminal: { stdout } });
@@ -66,7 +66,7 @@ test("an incident has the times of the user's zone, and the day unless it is tod
 });
 
 test('why mentions the last incident, escapes its values, and ends with 0', () =>
-  withAnswers(
+  withResponses(
     (path) => (path.includes('/why') ? [{ ...keepsUp, lastIncident: flood }] : 'route_not_found'),
     async (run) => {
       const { exitCode, out } = await run('queue why q');
@@ -77,7 +77,7 @@ test('why mentions the last incident, escapes its values, and ends with 0', () =
 test('--past lists the incidents with their findings, for a subscription and for the broker', () => {
   const incident = { ...flood, group: { kind: 'subscription', name: 's' } };
   const ofBroker = { incidents: [incident], total: 3, missingPartitions: 1 };
-  return withAnswers(
+  return withResponses(
     (path) => (path.startsWith('/v1/incidents') ? ofBroker : { incidents: [flood] }),
     async (run) => {
       const lines = `Late ${floodWords}\n  As seen at 2020-01-31 03:05:\n    All\ufffd do.\n`;
@@ -95,7 +95,7 @@ test('--past lists the incidents with their findings, for a subscription and for
 test('a finding from a record has its age', () => {
   const examinedAt = new Date(Date.now() - 7_230_000).toISOString();
   const late = { ...keepsUp, cause: 'falling_behind', findings: flood.findings, examinedAt };
-  return withAnswers(
+  return withResponses(
     (path) => (path.includes('/why') ? [late] : 'route_not_found'),
     async (run) =>
       assert.match((await run('queue why q')).out, /do\.\n.*\n {2}This finding is 2h old\.\n/s),
@@ -119,7 +119,7 @@ test('a node of release 0.5.0 still compares, and --past asks for an upgrade', (
     }
     return path.includes('compare') ? [keepsUp] : 'route_not_found';
   };
-  return withAnswers(bodyOf, async (run, url) => {
+  return withResponses(bodyOf, async (run, url) => {
     await using client = await connect({ nodes: url, token: 'x' });
     assert.equal(await client.queues.why('q', { compare: true, recorded: true }), [keepsUp]);
     assert.is((await run('queue why q')).out, `${numbers}\n`);
@@ -151,7 +151,7 @@ test('why shows each recorded culprit of an older node, however many causes come
     const late = { ...keepsUp, cause: 'falling_behind', examinedAt, findings };
     return path.includes('/why') ? [late] : 'route_not_found';
   };
-  return withAnswers(bodyOf, async (run) => {
+  return withResponses(bodyOf, async (run) => {
     for (const line of ['why', 'why --by-cause']) {
       const { out, err } = await run(line);
       assert.is(out.match(/ do\.\n/g)?.length, 3, out + err);

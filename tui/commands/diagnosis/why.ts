@@ -61,11 +61,11 @@ export const why = defineCommand({
       return;
     }
 
-    const answer = await askCauses(query, context);
-    yield* await withFindings(answer.causes, context);
-    noteUnlisted(answer.total - answer.causes.length, 'cause', context);
-    if (answer.causes.every(({ severity }) => severity === 'fine')) {
-      noteCalm(answer, context);
+    const response = await askCauses(query, context);
+    yield* await withFindings(response.causes, context);
+    noteUnlisted(response.total - response.causes.length, 'cause', context);
+    if (response.causes.every(({ severity }) => severity === 'fine')) {
+      noteCalm(response, context);
     }
   },
 });
@@ -79,14 +79,14 @@ function rowText(row: AdvisedCause | BrokerIncident | { readonly lines: string }
 
 async function* listIncidents(limit: number, context: CommandContext) {
   const asked = currentIncidents(await context.client(), limit, context.call);
-  const { incidents, ...answer } = await checked(asked, context);
+  const { incidents, ...response } = await checked(asked, context);
   for (const lines of await incidentTexts(incidents, context)) {
     yield { lines };
   }
 
-  noteUnlisted(answer.total - incidents.length, 'incident', context);
+  noteUnlisted(response.total - incidents.length, 'incident', context);
   if (incidents.every(({ harm }) => harm === 'none')) {
-    noteCalm(answer, context);
+    noteCalm(response, context);
   } else {
     context.note('--by-cause shows all findings and commands.');
   }
@@ -111,7 +111,7 @@ const askCauses = async (query: BrokerCausesQuery, context: CommandContext) =>
 
 /** Awaits a list. Explains its failure, or notes what its totals leave out. */
 async function checked<List extends Gaps>(asked: Promise<List>, context: CommandContext) {
-  const answer = await asked.catch((error: unknown) => {
+  const response = await asked.catch((error: unknown) => {
     if (hasCode(error, 'timed_out')) {
       const advice = moreTimeText(context.common);
       throw new CommandError('timed_out', `The node did not list the causes in time. ${advice}`);
@@ -123,7 +123,7 @@ async function checked<List extends Gaps>(asked: Promise<List>, context: Command
     throw new CommandError('upgrade_needed', sentence);
   });
 
-  const { missingPartitions, sampled } = answer;
+  const { missingPartitions, sampled } = response;
   if (missingPartitions > 0) {
     context.note(
       `${counted(missingPartitions, 'partition')} did not respond, so the totals may be too low.`,
@@ -134,7 +134,7 @@ async function checked<List extends Gaps>(asked: Promise<List>, context: Command
       `Errors were sampled in ${counted(sampled, 'queue')}, so a rare cause may be missing.`,
     );
   }
-  return answer;
+  return response;
 }
 
 /**

@@ -16,11 +16,11 @@ const one: Scripted = { body: { messages: [message] } };
 /** The transport does not retry this error without a `Retry-After`, so it reaches the command. */
 const outage = problem('storage_full');
 
-/** Runs `queue receive` against a node that gives these answers in turn. */
-async function receiveFrom(answers: Scripted[], options: string) {
+/** Runs `queue receive` against a node that gives these responses in order. */
+async function receiveFrom(responses: Scripted[], options: string) {
   let result!: Awaited<ReturnType<typeof startCommandLine>['ended']>;
   await withScriptedNode(
-    () => answers.shift()!,
+    () => responses.shift()!,
     async ({ url }) => {
       result = await startCommandLine(`queue receive q --raw ${options} --url ${url} --token x`)
         .ended;
@@ -29,7 +29,7 @@ async function receiveFrom(answers: Scripted[], options: string) {
   return result;
 }
 
-test('receive retries during an outage once a node has answered, and says so once', async () => {
+test('receive retries during an outage once a node has responded, and says so once', async () => {
   const { exitCode, out, err } = await receiveFrom(
     [one, outage, outage, one],
     '--count 2 --timeout 1h',
@@ -38,7 +38,7 @@ test('receive retries during an outage once a node has answered, and says so onc
   assert.match(err, /^[^\n]*; trying again\n$/);
 });
 
-test('receive fails at once if no node has answered, or if a retry would come after --timeout', async () => {
+test('receive fails at once if no node has responded, or if a retry would come after --timeout', async () => {
   for (const { err } of [
     await receiveFrom([outage, one], '--timeout 1h'),
     await receiveFrom([one, outage, one], '--count 2 --timeout 0'),

@@ -15,7 +15,7 @@ import { OutputAcker } from './output-acker.ts';
 const waitMsDefault = 5_000;
 /** The maximum number of messages to fetch at a time. */
 const batchMax = 100;
-/** The command retries during an outage only after a node has answered it. */
+/** The command retries during an outage only after a node has responded to it. */
 const retrying = { timeoutMs: 0, backoff: { baseMs: 200, maxMs: 5_000 } };
 
 export const receive = (kind: GroupKind) =>
@@ -87,8 +87,8 @@ export const receive = (kind: GroupKind) =>
     },
   });
 
-function nothingReceived(waitMs: number, { hasLostAnswer }: Fetcher): CommandError {
-  const doubt = hasLostAnswer
+function nothingReceived(waitMs: number, { hasLostResponse }: Fetcher): CommandError {
+  const doubt = hasLostResponse
     ? ' A response was lost. If it had messages, they come again when their leases expire.'
     : '';
   return new CommandError(

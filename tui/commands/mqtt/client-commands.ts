@@ -80,11 +80,11 @@ export const ls = defineCommand({
     const query = defined({ owner: user, search, connected: state && state === 'connected' });
     const { clients } = await context.client();
     const ask = countingHidden(context, 'MQTT client', async (page) => {
-      const answer = await clients.list({ ...query, ...page }, context.call);
-      if (answer.downNodes.length > 0 && page.cursor === undefined) {
-        context.note(downText(answer.downNodes));
+      const response = await clients.list({ ...query, ...page }, context.call);
+      if (response.downNodes.length > 0 && page.cursor === undefined) {
+        context.note(downText(response.downNodes));
       }
-      return answer;
+      return response;
     });
     yield* pageByPage(count, 'clients', ask);
   },

@@ -25,7 +25,7 @@ test('an error says what is special about this case, and which command helps', (
   assert.is(said('queue_exists'), 'A queue of this name exists already.');
 });
 
-test('a broker on other machines is not answered with the advice to start one here', () => {
+test('a broker on other machines does not get the advice to start one here', () => {
   const refused = 'https://203.0.113.1:7470: connection refused';
   assert.match(said('unreachable', { detail: refused }), /refused\. Check that .* its port\.$/);
   assert.match(

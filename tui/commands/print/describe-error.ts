@@ -90,7 +90,7 @@ function refusalSentence(code: string, detail: string | undefined, reader: Reade
   const isEnough =
     hasManyReasons.has(code) ||
     isAboutName(detail) ||
-    isAboutLostAnswer(detail) ||
+    isAboutLostResponse(detail) ||
     detail?.startsWith(/^There is no \w+/.exec(sentence)?.[0] ?? sentence.replace(/\.$/, ''));
   const said = detail && isEnough ? detail : `${sentence} ${detail ?? ''}`.trimEnd();
   const next = reader === 'shell' || needShell.has(code) ? nextStep(code, detail) : undefined;
@@ -100,7 +100,7 @@ function refusalSentence(code: string, detail: string | undefined, reader: Reade
 // These details say all that the standard sentence would.
 const isAboutName = (detail = ''): boolean =>
   /\bA (?:\w+ )?name (?:has 1 to|cannot be ")/.test(detail);
-const isAboutLostAnswer = (detail = ''): boolean =>
+const isAboutLostResponse = (detail = ''): boolean =>
   /^(?:\w+ response was lost|The login got no)/.test(detail);
 
 /** The codes whose standard sentence fits only some of their reasons. A detail replaces it. */
@@ -150,7 +150,7 @@ function nextStep(code: ErrorCode, detail: string | undefined): string | undefin
   return code === 'unreachable' ? outageAdvice(detail ?? '') : nextSteps[code];
 }
 
-/** Suggests a step when no node answers. `troubles` begins with the configured addresses. */
+/** Suggests a step when no node responds. `troubles` begins with the configured addresses. */
 function outageAdvice(troubles: string): string | undefined {
   const { otherBroker, otherTimeline, nothingKnown } = distrustReasons;
   if ([otherBroker, otherTimeline, nothingKnown].some((reason) => troubles.includes(reason))) {

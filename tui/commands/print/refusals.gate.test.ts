@@ -82,14 +82,14 @@ test('no error repeats a secret from a wrong option, address or header', () =>
 
 test('a node does not quote a broken body that has a password', () =>
   withCommands(async ({ url }) => {
-    const answer = await fetch(`${url}/v1/sessions`, {
+    const response = await fetch(`${url}/v1/sessions`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: '{"username":"ana","password":s3cret}',
     });
 
-    assert.is(answer.status, 400);
-    assert.not.match(await answer.text(), 's3cret');
+    assert.is(response.status, 400);
+    assert.not.match(await response.text(), 's3cret');
   }));
 
 test.run();

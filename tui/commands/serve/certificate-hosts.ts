@@ -20,7 +20,7 @@ export function lacksHost(file: string, host: string): boolean {
 
 /**
  * A warning for a node whose certificate lacks its advertised host. The node still starts, because
- * a proxy with another certificate may answer there.
+ * a proxy with another certificate may respond there.
  */
 export function advertiseWarning({ advertise, tls }: ServeSettings): string | undefined {
   if (tls === undefined || !advertise?.startsWith('https:')) {

@@ -18,7 +18,7 @@ export interface PasswordReader {
    */
   read(question: string): Promise<string>;
   /**
-   * Reads a password that may be omitted. Returns undefined for an empty answer, or if stdin has
+   * Reads a password that may be omitted. Returns undefined for an empty response, or if stdin has
    * only one line: that line is left for the next read.
    */
   readOptional(question: string): Promise<string | undefined>;

@@ -28,14 +28,14 @@ export const stats = defineCommand({
         : { scope: 'names' as const, names: [...names] };
     let cursor: string | undefined;
     do {
-      const answer = await client.stats(
+      const response = await client.stats(
         { ...scope, ...defined({ cursor }), ...(cursor === undefined ? {} : { waitMs }) },
         context.call,
       );
-      if (answer.cursor !== cursor) {
-        yield answer;
+      if (response.cursor !== cursor) {
+        yield response;
       }
-      cursor = answer.cursor;
+      cursor = response.cursor;
     } while (follow);
   },
 });

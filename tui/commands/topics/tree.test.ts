@@ -15,7 +15,7 @@ test('topic tree shows the latest values, and topic clear removes a retained one
     assert.match(await tree(), /VALUE.*\nhome\/lamp .* 2\n$/);
   }));
 
-test('the address tree waits until every node can answer for it', () =>
+test('the address tree waits until every node can respond for it', () =>
   withCommands(
     async ({ run }) => assert.match((await run('topic tree --json')).err, 'upgrade_needed'),
     {

@@ -55,19 +55,21 @@ export const tree = defineCommand({
     const query = defined({ under: address && storedForm(address).replace(/\/#?$/, ''), search });
     const { topics } = await context.client();
     const ask = async (page: PageRequest) => {
-      let answer = await topics.addresses({ ...query, ...page }, context.call);
+      let response = await topics.addresses({ ...query, ...page }, context.call);
       // A very busy topic is never read to its end.
       for (
         let tries = 0;
-        page.cursor === undefined && answer.incomplete === 'reading' && tries < 20;
+        page.cursor === undefined && response.incomplete === 'reading' && tries < 20;
         tries++
       ) {
-        answer = await pause(300).then(() => topics.addresses({ ...query, ...page }, context.call));
+        response = await pause(300).then(() =>
+          topics.addresses({ ...query, ...page }, context.call),
+        );
       }
-      if (answer.incomplete && page.cursor === undefined) {
-        context.note(incompleteText[answer.incomplete]);
+      if (response.incomplete && page.cursor === undefined) {
+        context.note(incompleteText[response.incomplete]);
       }
-      return answer;
+      return response;
     };
     yield* pageByPage(count, 'rows', ask, limits.pageLimitMax);
   },

@@ -6,7 +6,7 @@ import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { ContextStore } from '../../client/contexts/context-store.ts';
 import { closedUrl, withCommands } from '../test/with-commands.ts';
 
-test('up takes the context local only if no other broker answers there', () =>
+test('up takes the context local only if no other broker responds there', () =>
   withCommands(
     async ({ url, directory, run }) => {
       const up = async (name: string) =>

@@ -98,7 +98,7 @@ export async function localContextFor({
 
 /**
  * Chooses the context of a single node for `up`. The node takes `local`, unless another broker
- * still answers there.
+ * still responds there.
  */
 export async function contextForUp(address: string, data: string): Promise<string> {
   const { local } = (await new ContextStore().read()).contexts;

@@ -104,9 +104,9 @@ async function probeNode(address: string, ca: string | undefined): Promise<Probe
       signal: AbortSignal.timeout(probeMs),
       ...(ca === undefined ? {} : { ca }),
     };
-    const request = get(`${address}/readyz`, options, (answer) => {
-      answer.destroy();
-      resolve({ state: answer.statusCode === 200 ? 'ready' : 'not ready' });
+    const request = get(`${address}/readyz`, options, (response) => {
+      response.destroy();
+      resolve({ state: response.statusCode === 200 ? 'ready' : 'not ready' });
     });
     request.on('error', ({ code, message }: NodeJS.ErrnoException) => {
       if ((request.socket as TLSSocket | null)?.authorizationError) {

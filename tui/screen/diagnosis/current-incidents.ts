@@ -41,10 +41,10 @@ const groupsPerSecond = 2_000;
 export const isOfCluster = ({ kind }: BrokerCause): boolean =>
   nodeRowOf(kind) !== undefined && kind !== 'token_expires';
 
-/** The last result of `readIncidents`, and the answers from which it was made. */
+/** The last result of `readIncidents`, and the responses from which it was made. */
 const lastResult = (): { sources?: readonly unknown[]; value?: Incidents } => ({});
 
-/** Reads the incidents, the worst first. The value is a new object only after a new answer. */
+/** Reads the incidents, the worst first. The value is a new object only after a new response. */
 export function readIncidents(screen: Screen): Reading<Incidents> {
   const reading = readListed(screen);
   const { value, error } = reading;
@@ -66,8 +66,8 @@ export function readIncidents(screen: Screen): Reading<Incidents> {
 }
 
 /**
- * Reads the node's list of incidents. A busy node may need long for it, because it reads the errors of
- * all queues. Until its first answer, the findings of the worst queues stand in for it.
+ * Reads the node's list of incidents. A busy node may need long for it, because it reads the errors
+ * of all queues. Until its first response, the findings of the worst queues stand in for it.
  */
 function readListed(screen: Screen): Reading<Incidents> {
   const options = { ...paceOf(screen), isSlow: true };
@@ -89,7 +89,7 @@ const lastRound = () => ({ at: Date.now() });
 
 /**
  * Asks a large broker less often, and still less often while only the window's title needs the
- * answer.
+ * response.
  */
 function paceOf(screen: Screen): PollOptions {
   const { queues = 0, subscriptions = 0 } = screen.connection.totals().value ?? {};

@@ -27,8 +27,8 @@ const dayMs = 86_400_000;
 export class IncidentList extends List<IncidentRow> {
   readonly #screen: Screen;
   #shown: readonly IncidentRow[] = [];
-  /** The answer from which the rows were made. */
-  #answer: Incidents | undefined;
+  /** The response from which the rows were made. */
+  #response: Incidents | undefined;
   #cursor: string | undefined;
   /**
    * The row that followed the cursor at the user's last key. A repair may sink the cursor's row.
@@ -84,7 +84,7 @@ export class IncidentList extends List<IncidentRow> {
 
   /** Whether the rows only stand in for the node's list, which is still loading. */
   get isStandIn(): boolean {
-    return this.#answer?.isStandIn === true;
+    return this.#response?.isStandIn === true;
   }
 
   /** Whether the pane is needed: there are incidents, or nobody knows that there are none. */
@@ -104,7 +104,7 @@ export class IncidentList extends List<IncidentRow> {
 
   /** Sorts the rows anew, and puts the cursor on the worst. */
   reset(): void {
-    this.#answer = undefined;
+    this.#response = undefined;
     this.#shown = [];
     this.#room = { rows: 0, at: 0 };
     this.#isUsed = false;
@@ -158,20 +158,24 @@ export class IncidentList extends List<IncidentRow> {
     const { value, ...reading } = readIncidents(this.#screen);
     // A dialog such as the help can run an action on the row that was selected when it opened.
     const isFrozen = this.#screen.page.isDialog && this.#shown.length > 0;
-    if (value !== this.#answer && !isFrozen) {
+    if (value !== this.#response && !isFrozen) {
       this.#take(value);
     }
 
     const hasFailed = this.#shown.length === 0 && reading.error !== undefined;
-    const isUnknown = this.#answer === undefined || hasFailed;
+    const isUnknown = this.#response === undefined || hasFailed;
     return { ...reading, value: isUnknown ? undefined : this.#shown };
   }
 
-  #take(answer: Incidents | undefined): void {
+  #take(response: Incidents | undefined): void {
     // A stand-in lacks some incidents, so its first row may not be the worst.
-    const startsAfresh = this.isStandIn && !answer?.isStandIn && !this.#isUsed;
-    this.#shown = rowsAfter(startsAfresh ? [] : this.#shown, answer?.incidents ?? [], this.#cursor);
-    this.#answer = answer;
+    const startsAfresh = this.isStandIn && !response?.isStandIn && !this.#isUsed;
+    this.#shown = rowsAfter(
+      startsAfresh ? [] : this.#shown,
+      response?.incidents ?? [],
+      this.#cursor,
+    );
+    this.#response = response;
     this.#leaveEndedRow();
 
     const now = this.#screen.steadyNow();

@@ -21,7 +21,7 @@ async function pay(client: Chasqui, name: string, error: string, bad = 'JPY'): P
   await Promise.all(messages.map((message, n) => (n % 3 ? message.ack() : message.reject(error))));
 }
 
-/** Keeps the node from recording findings in a slow run. The answers would use those instead. */
+/** Keeps the node from recording findings in a slow run. The responses would use those instead. */
 const stopRecording = () => mock.method(Timetable.prototype, 'isSurveyDue', () => false);
 
 test.after.each(() => mock.restoreAll());
@@ -77,16 +77,16 @@ test('a culprit gives up its count if a message failed between two readings', ()
     stopRecording();
     await using client = await connect({ context: 'ana' });
     await pay(client, 'pay', 'amount is not valid');
-    // The first reading of each answer counts one dead letter less than the comparison.
+    // The first reading of each response counts one dead letter less than the comparison.
     const { ask } = LeaderSurvey.prototype;
     mock.method(
       LeaderSurvey.prototype,
       'ask',
       async function (this: LeaderSurvey, ...given: Parameters<typeof ask>) {
-        const answer = await ask.apply(this, given);
+        const response = await ask.apply(this, given);
         return 'symptoms' in given[1]
-          ? JSON.parse(JSON.stringify(answer).replaceAll('"dead":32', '"dead":31'))
-          : answer;
+          ? JSON.parse(JSON.stringify(response).replaceAll('"dead":32', '"dead":31'))
+          : response;
       },
     );
     assert.is((await client.why()).causes[0]!.dead, 31);

@@ -16,7 +16,7 @@ const onlyInShells: Readonly<Record<string, RegExp>> = {
   'blocks a script, while the screen shows the life of a message as it goes on': /^message wait$/,
 };
 
-/** The name of the entry that the open `:` offers first. Commands need no answer of the node. */
+/** The name of the entry that the open `:` offers first. Commands need no response of the node. */
 function firstFor(ui: TestScreen, typed: string): string {
   ui.session.input([...keyEvents('<ctrl-u>'), { pasted: typed }]);
   return /▸ (.+?) {2}/.exec(ui.text.split(' > ')[1]!)?.[1] ?? '';

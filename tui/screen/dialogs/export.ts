@@ -11,7 +11,7 @@ import { wrapText } from '../terminal/text-width.ts';
 
 /** A payload or a token that the user can take out of the screen. */
 export interface Exported {
-  /** The name in answers. For a payload, it is the id of the message. */
+  /** The name in status messages. For a payload, it is the id of the message. */
   readonly name: string;
   readonly fileName: string;
   /** Whether only the user may read the file. */

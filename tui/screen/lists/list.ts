@@ -66,7 +66,10 @@ export type ListSpec<Row> = ListSource<Row> & {
    */
   empty(): readonly string[];
   actions?(row: Row | undefined): readonly Action[];
-  /** The content that `y` copies, and its name in the answer. The default for both is the id. */
+  /**
+   * The content that `y` copies, and its name in the status message. The default for both is the
+   * id.
+   */
   copy?(row: Row): readonly [content: string | Uint8Array, name: string];
   /** Names the subject of the list, such as a queue. When it changes, the list starts afresh. */
   scope?(): string;
@@ -104,11 +107,11 @@ export class List<Row> implements Pane {
   #search = '';
   #order: Column<Row> | undefined;
   #window: ListWindow<Row> = noRows;
-  /** The source's answer that `#window` was made from. */
-  #answer: unknown;
+  /** The source's response that `#window` was made from. */
+  #response: unknown;
   /** Identifies the poll of a window. A new number fetches the window again. */
   #request = ++requestCount;
-  /** The row to select when the next answer arrives. */
+  /** The row to select when the next response arrives. */
   #target: RowsQuery['at'] | undefined = 'first';
   /** The cursor, as an index into the window's items. */
   #index = 0;
@@ -331,7 +334,7 @@ export class List<Row> implements Pane {
     return typeof columns === 'function' ? columns(this.#visible) : columns;
   }
 
-  /** Reads the source, and takes over its answer if that is new. */
+  /** Reads the source, and takes over its response if that is new. */
   #load(): Reading<unknown> {
     const scope = this.#spec.scope?.();
     if (scope !== this.#scope) {
@@ -344,11 +347,11 @@ export class List<Row> implements Pane {
     }
     const reading = this.#read();
     const { value, error, isLoading } = reading;
-    // A target is looked up only in a fresh answer: the row may just have been created.
+    // A target is looked up only in a fresh response: the row may just have been created.
     const isTooEarly = isLoading && typeof this.#target === 'object';
-    if (value !== undefined && value !== this.#answer && !isTooEarly) {
-      this.#answer = value;
-      this.#takeAnswer(value, reading.isUnasked);
+    if (value !== undefined && value !== this.#response && !isTooEarly) {
+      this.#response = value;
+      this.#applyResponse(value, reading.isUnasked);
       if (this.#target !== undefined) {
         return this.#load();
       }
@@ -366,11 +369,11 @@ export class List<Row> implements Pane {
    * Takes the source's rows. A ranking also notes a jump of the cursor, and keeps an unused one on
    * the first page.
    */
-  #takeAnswer(answer: ListWindow<Row> | readonly Row[], isUnasked = false): void {
+  #applyResponse(response: ListWindow<Row> | readonly Row[], isUnasked = false): void {
     const { id, isRanking, isUrgent } = this.#spec;
     const expected =
       isUnasked && this.#target === undefined ? this.#window.items[this.#index] : undefined;
-    this.#take('items' in answer ? answer : this.#arrange(answer));
+    this.#take('items' in response ? response : this.#arrange(response));
     if (!isRanking) {
       return;
     }
@@ -450,7 +453,7 @@ export class List<Row> implements Pane {
   #reload(target: RowsQuery['at']): void {
     this.#target = target;
     this.#isHeld = target !== 'first';
-    this.#answer = undefined;
+    this.#response = undefined;
     this.#request = ++requestCount;
   }
 

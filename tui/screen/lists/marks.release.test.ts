@@ -74,12 +74,12 @@ const withMarks = (
     await body(ui);
   });
 
-/** Presses a key, and returns its dialog or else its answer. */
+/** Presses a key, and returns its dialog or else its status message. */
 async function outcomeOf(ui: TestScreen, key: Meaning): Promise<string> {
   const name = keysOf(key)[0]!;
   await ui.press(name.length === 1 ? name : `<${name}>`);
   if (!ui.screen.page.isDialog) {
-    return ui.screen.activity.answer?.text ?? '';
+    return ui.screen.activity.feedback?.text ?? '';
   }
   const { title, lines } = ui.frame.picture.panes.find(({ isFocused }) => isFocused)!;
   return [title, ...lines].map(lineText).join(' ');

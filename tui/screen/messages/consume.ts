@@ -20,8 +20,8 @@ const heldMax = 20;
 /** The most messages that stay in the list after an automatic ack. */
 const ackedMax = 100;
 /**
- * The length of a long poll. It is never aborted, because messages in a lost answer would each cost
- * an attempt.
+ * The length of a long poll. It is never aborted, because messages in a lost response would each
+ * cost an attempt.
  */
 const waitMs = 1_000;
 

@@ -109,11 +109,11 @@ const withFlow = (
       // Rates fade with time, and the test must not depend on that.
       const read = ui.screen.read.bind(ui.screen);
       const rates = { inPerSecond: 1_000, outPerSecond: 1_000 };
-      const flowing = (answer: unknown) => {
-        for (const row of (answer as { items?: object[] } | undefined)?.items ?? []) {
+      const flowing = (response: unknown) => {
+        for (const row of (response as { items?: object[] } | undefined)?.items ?? []) {
           Object.assign(row, { rates, why });
         }
-        return answer as never;
+        return response as never;
       };
       const why = [{ cause: 'keeping_up', since: null, facts: {}, sentence: 'Keeps up.' }];
       ui.screen.read = (key, fetch, options) =>

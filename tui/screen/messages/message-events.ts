@@ -109,8 +109,8 @@ function eventLines(
 }
 
 /**
- * The MQTT clients that get the messages of an address, or of `TOPIC/#`. An older node answers with
- * an `error`.
+ * The MQTT clients that get the messages of an address, or of `TOPIC/#`. An older node responds
+ * with an `error`.
  */
 export function mqttReceivers(screen: Screen, receives: string, limit: number) {
   const fetch = (call: PollCall) =>

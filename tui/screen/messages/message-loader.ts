@@ -105,9 +105,9 @@ export class MessageLoader {
           ...(search && { search }),
           ...(cursor && { cursor }),
         };
-        const answer = await pageToSave(query, { signal });
-        yield answer.messages.map(toMessage).filter(isListed ?? Boolean);
-        cursor = answer.cursor;
+        const response = await pageToSave(query, { signal });
+        yield response.messages.map(toMessage).filter(isListed ?? Boolean);
+        cursor = response.cursor;
       } while (cursor);
     };
   }
@@ -120,14 +120,14 @@ export class MessageLoader {
     this.#partial = undefined;
     do {
       const limit = Math.min(limits.browsePayloadsMax, isListed ? Infinity : wanted - found.length);
-      const answer = await page(
+      const response = await page(
         { limit, ...(search && { search }), ...(cursor && { cursor }) },
         call,
       );
       call.signal?.throwIfAborted();
-      found = found.concat(answer.messages.map(toMessage).filter(isListed ?? Boolean));
-      looked += answer.looked ?? answer.messages.length;
-      cursor = answer.cursor;
+      found = found.concat(response.messages.map(toMessage).filter(isListed ?? Boolean));
+      looked += response.looked ?? response.messages.length;
+      cursor = response.cursor;
       if (search !== '') {
         this.#partial = { key, found, looked };
       }

@@ -53,7 +53,7 @@ test('the frames of two keys need no receipt, but a held key does not fill the l
     assert.equal(drawn, ['data', '1', '2']);
   }));
 
-test('a terminal that never answers is asked once, gets every frame, and does not delay the end', () =>
+test('a terminal that never responds is asked once, gets every frame, and does not delay the end', () =>
   withClock(async (pass) => {
     const { pacer, output, drawn, offer } = startPacer();
     for (const name of ['a', 'b', 'c']) {
@@ -81,7 +81,7 @@ test('a frame that changes nothing needs no receipt, and a lost receipt is asked
     assert.is(drawn.at(-1), 'b');
   }));
 
-test('a terminal that has stopped answering gets every frame again', () =>
+test('a terminal that has stopped responding gets every frame again', () =>
   withClock(async (pass) => {
     const { pacer, drawn, offer } = startPacer();
     pacer.confirm();

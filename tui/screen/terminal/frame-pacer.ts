@@ -4,9 +4,9 @@ import type { Frame } from '../frame.ts';
 const frameWaitMs = {
   /** The result of a key waits only until its requests have left. */
   key: 2,
-  /** A node nearby answers within this time, so that "Loading" does not flash. */
+  /** A node nearby responds within this time, so that "Loading" does not flash. */
   keyThatLoads: 20,
-  /** The answers of several polls share one frame. */
+  /** The responses of several polls share one frame. */
   newData: 35,
 };
 
@@ -17,13 +17,13 @@ const frameWaitMs = {
 const onLineMax = { key: 3, keyThatLoads: 3, newData: 1 };
 
 /**
- * Asks for the terminal's status. The terminal answers when it has drawn everything before the
- * question.
+ * Asks for the terminal's status. The terminal responds when it has drawn everything before the
+ * query.
  */
 const askForReceipt = '\u001b[5n';
 /** The time after which a receipt counts as lost. */
 const receiptLostMs = 10_000;
-/** A terminal that has not answered the first question within this time is not waited for. */
+/** A terminal that has not responded to the first query within this time is not waited for. */
 const firstReceiptMs = 3_000;
 
 type PacedFrame = Pick<Frame, 'moment' | 'isLoading'>;
@@ -38,8 +38,8 @@ interface Output {
  *
  * Waiting until a write has finished does not help: ssh and the kernel accept megabytes at once,
  * and the frame for a key would queue behind them. Only the terminal knows what has arrived. So
- * each frame is followed by a question, and the answer is its receipt. While receipts are missing,
- * only the latest frame is kept. A terminal that has never answered gets every frame.
+ * each frame is followed by a query, and the response is its receipt. While receipts are missing,
+ * only the latest frame is kept. A terminal that has never responded gets every frame.
  */
 export class FramePacer<T extends PacedFrame = Frame> {
   readonly #output: Output;
@@ -50,7 +50,7 @@ export class FramePacer<T extends PacedFrame = Frame> {
   #dueTimer: NodeJS.Timeout | undefined;
   #startedAt = 0;
   #isRunning = false;
-  /** Whether the terminal has answered since the start. */
+  /** Whether the terminal has responded since the start. */
   #givesReceipts = false;
   /** The frames and questions without a receipt. */
   #onLine = 0;
@@ -63,7 +63,7 @@ export class FramePacer<T extends PacedFrame = Frame> {
     this.#draw = draw;
   }
 
-  /** Starts to draw, and finds out whether the terminal answers. */
+  /** Starts to draw, and finds out whether the terminal responds. */
   start(): void {
     this.#startedAt = performance.now();
     this.#isRunning = true;
@@ -91,7 +91,7 @@ export class FramePacer<T extends PacedFrame = Frame> {
     clearTimeout(this.#lostTimer);
   }
 
-  /** Expects no more receipts, because the terminal has gone or has stopped answering. */
+  /** Expects no more receipts, because the terminal has gone or has stopped responding. */
   forgetTerminal(): void {
     this.#givesReceipts = false;
     this.#onLine = 0;

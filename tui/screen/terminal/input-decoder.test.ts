@@ -6,12 +6,12 @@ import { InputDecoder } from './input-decoder.ts';
 /** Decodes chunks that arrive `gapMs` apart. `^` stands for Esc. */
 function decode(chunks: readonly string[], gapMs = 300) {
   const inputs: Input[] = [];
-  const answers: string[] = [];
+  const responses: string[] = [];
   const decoder = new InputDecoder({
     onInput: (more) => inputs.push(...more),
-    onReceipt: () => answers.push('receipt'),
-    onBackground: (brightness) => answers.push(`background ${Math.round(brightness)}`),
-    onKeyboardProtocol: () => answers.push('protocol'),
+    onReceipt: () => responses.push('receipt'),
+    onBackground: (brightness) => responses.push(`background ${Math.round(brightness)}`),
+    onKeyboardProtocol: () => responses.push('protocol'),
   });
   for (const [index, chunk] of chunks.entries()) {
     decoder.write(chunk.replaceAll('^', '\u001b'), index * gapMs);
@@ -20,7 +20,7 @@ function decode(chunks: readonly string[], gapMs = 300) {
     }
   }
   decoder.reset();
-  return { inputs, answers, names: inputs.map(nameOf).join(' ') };
+  return { inputs, responses, names: inputs.map(nameOf).join(' ') };
 }
 
 function nameOf(input: Input): string {
@@ -56,7 +56,7 @@ const sequences = {
   '^[9;2u': 'shift-tab',
   '^[127;2u': 'backspace',
   '^[57414u': 'enter',
-  // F1 in two terminals, F5, Super-Q, a released button, and the three answers.
+  // F1 in two terminals, F5, Super-Q, a released button, and the three responses.
   '^OP': '',
   '^[[A': '',
   '^[15~': '',
@@ -115,12 +115,12 @@ test('a grapheme is one key that types itself, and a key with a modifier types n
   ]);
 });
 
-test('the answers of the terminal are passed on', () => {
-  const { answers } = decode([
+test('the responses of the terminal are passed on', () => {
+  const { responses } = decode([
     '^]11;rgb:ffff/ffff/ffff^\\^[?1u^[0n',
     '^]11;rgba:00/00/00/dd\u0007',
   ]);
-  assert.equal(answers, ['background 255', 'protocol', 'receipt', 'background 0']);
+  assert.equal(responses, ['background 255', 'protocol', 'receipt', 'background 0']);
 });
 
 test('a paste whose end mark is lost does not swallow later keys', () => {

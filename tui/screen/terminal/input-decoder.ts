@@ -3,7 +3,7 @@ import { type Input, undoEscape } from './input.ts';
 import { eventOf, keyOf } from './key-sequences.ts';
 import { graphemes } from './text-width.ts';
 
-/** The receiver of a terminal's input, and of its answers to the screen's questions. */
+/** The receiver of a terminal's input, and of its responses to the screen's queries. */
 export interface InputListener {
   onInput(inputs: readonly Input[]): void;
   /** The terminal has drawn everything up to a question of `FramePacer`. */
@@ -18,7 +18,7 @@ const esc = '\u001b';
 const pasteStart = `${esc}[200~`;
 const pasteEnd = `${esc}[201~`;
 
-const answers = /\u001b\[0n|\u001b\[\?\d+u|\u001b\]11;[\w:/#]*(?:\u0007|\u001b\\)/g;
+const responses = /\u001b\[0n|\u001b\[\?\d+u|\u001b\]11;[\w:/#]*(?:\u0007|\u001b\\)/g;
 const wholeSequence = /^\u001b(?:\[\[[A-E]|\[\d\$|\[(?!\[)[ -?]*[@-~]|O\d*[A-FHMP-Sa-d])/;
 const startOfSequence = /^\u001b(?:\[\[|\[[ -?]{0,64}|O\d?|\](?:1|11|11;[\w:/#]{0,64}\u001b?)?)?$/;
 /** rxvt sends Alt with an arrow as Esc and the arrow. */
@@ -64,7 +64,7 @@ export class InputDecoder {
     if (this.#pasted !== undefined && now - this.#writtenAt > pasteWaitMs) {
       this.#rest += pasteEnd;
     }
-    if (chunk.replace(answers, '') !== '') {
+    if (chunk.replace(responses, '') !== '') {
       this.#writtenAt = now;
     }
     if (this.#continuesEscape(chunk, now)) {
@@ -72,8 +72,9 @@ export class InputDecoder {
       this.#rest = esc;
       inputs.push(undoEscape);
     }
-    // A multiplexer can put an answer between the parts of a key, so answers are taken out first.
-    this.#rest = (this.#rest + chunk).replace(answers, (answer) => this.#hear(answer));
+    // A multiplexer can put a response between the parts of a key, so responses are taken out
+    // first.
+    this.#rest = (this.#rest + chunk).replace(responses, (response) => this.#hear(response));
     if (this.#rest !== '') {
       this.#escapeAt = undefined;
     }
@@ -130,14 +131,14 @@ export class InputDecoder {
     this.#timer = timer;
   }
 
-  /** Passes an answer on. Returns the empty text that replaces it. */
-  #hear(answer: string): string {
-    if (answer.endsWith('n')) {
+  /** Passes a response on. Returns the empty text that replaces it. */
+  #hear(response: string): string {
+    if (response.endsWith('n')) {
       this.#listener.onReceipt();
-    } else if (answer.endsWith('u')) {
+    } else if (response.endsWith('u')) {
       this.#listener.onKeyboardProtocol();
     } else {
-      const [red, green, blue] = (answer.match(/(?<=[:/])[\da-f]{2}/gi) ?? []).map((hex) =>
+      const [red, green, blue] = (response.match(/(?<=[:/])[\da-f]{2}/gi) ?? []).map((hex) =>
         Number.parseInt(hex, 16),
       );
       if (blue !== undefined) {

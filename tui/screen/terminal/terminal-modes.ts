@@ -19,7 +19,7 @@ type Mode = keyof typeof modes;
 
 /**
  * Asks for the background colour and for kitty's protocol. The screen does not wait, because many
- * never answer.
+ * never respond.
  */
 const questions = '\u001b]11;?\u001b\\\u001b[?u';
 /** Erases keys that the terminal has echoed before the screen took it. */

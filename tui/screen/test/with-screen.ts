@@ -17,7 +17,9 @@ import { inTimeZone } from './in-time-zone.ts';
 
 export interface Setup extends Partial<ScreenOptions> {
   readonly views?: readonly ScreenView[];
-  /** Replaces times, rates and ports in the node's answers with fixed ones, for recorded frames. */
+  /**
+   * Replaces times, rates and ports in the node's responses with fixed ones, for recorded frames.
+   */
   readonly isSteady?: boolean;
 }
 
@@ -267,8 +269,8 @@ function makeSteady(screen: Screen): void {
 }
 
 /**
- * Copies an answer. Past times become 90 seconds ago, future ones lie 25 seconds ahead, and traffic
- * is a wave.
+ * Copies a response. Past times become 90 seconds ago, future ones lie 25 seconds ahead, and
+ * traffic is a wave.
  */
 function steady(value: unknown, key = ''): unknown {
   const wave = (shift: number, length = 100) =>

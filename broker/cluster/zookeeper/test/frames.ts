@@ -36,22 +36,22 @@ export function zxidOfConnect(sent: readonly Buffer[]): bigint {
   return framesOf(sent)[0]!.bytes.readBigInt64BE(4);
 }
 
-/** Replaces the error code of an answer; undefined for other frames. */
-export function withErrorCode(answer: Buffer, code: number): Buffer | undefined {
-  if (answer.length < 20 || answer.readInt32BE(4) <= 0) {
+/** Replaces the error code of a response; undefined for other frames. */
+export function withErrorCode(response: Buffer, code: number): Buffer | undefined {
+  if (response.length < 20 || response.readInt32BE(4) <= 0) {
     return undefined;
   }
-  const changed = Buffer.from(answer);
+  const changed = Buffer.from(response);
   changed.writeInt32BE(code, 16);
   return changed;
 }
 
 /** Replaces the type of a watch event; undefined for other frames. */
-export function withEventType(answer: Buffer, type: number): Buffer | undefined {
-  if (answer.length < 24 || answer.readInt32BE(4) !== -1) {
+export function withEventType(response: Buffer, type: number): Buffer | undefined {
+  if (response.length < 24 || response.readInt32BE(4) !== -1) {
     return undefined;
   }
-  const changed = Buffer.from(answer);
+  const changed = Buffer.from(response);
   changed.writeInt32BE(type, 20);
   return changed;
 }

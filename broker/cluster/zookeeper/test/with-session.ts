@@ -7,7 +7,8 @@ import { ZooKeeperConnection } from '../zookeeper-connection.ts';
 import { type SessionNews, ZooKeeperSession } from '../zookeeper-session.ts';
 
 /**
- * All tests share one server. A new JVM answers its first requests too slowly for short sessions.
+ * All tests share one server. A new JVM responds to its first requests too slowly for short
+ * sessions.
  */
 export const zookeeper = new SharedServer<ZooKeeperEnsemble>((body) => withZooKeeper({}, body));
 

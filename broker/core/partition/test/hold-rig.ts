@@ -22,9 +22,9 @@ export function nack(
   grants?: readonly Grant[],
 ) {
   const action = { kind: 'nack', temporary: true, error: '', delayMs, hold } as const;
-  const answer = leader.settle(grants ?? leader.receive(1), action);
+  const response = leader.settle(grants ?? leader.receive(1), action);
   leader.pass(0);
-  return Object(answer.type === 'settled' && answer.outcomes.at(-1));
+  return Object(response.type === 'settled' && response.outcomes.at(-1));
 }
 
 export const keysOf = (grants: readonly Grant[]) =>
@@ -35,9 +35,9 @@ export function expectWait(leader: OneQueueLeader, ms: number): void {
   const wanted = { max: 1, waitMs: ms + 1_000, leaseMs: undefined, consumer: 'c', user: 'u' };
   const id = leader.request({ type: 'receive', group: 1, ...wanted });
   leader.pass(ms - 1);
-  assert.is(leader.answers[id], undefined, 'a message came early');
+  assert.is(leader.responses[id], undefined, 'a message came early');
   leader.pass(10);
-  assert.is(Object(leader.answers[id]).grants?.length, 1, 'no message came');
+  assert.is(Object(leader.responses[id]).grants?.length, 1, 'no message came');
 }
 
 /** Each scope of a hold, with the options of a queue that allows it. */

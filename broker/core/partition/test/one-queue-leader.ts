@@ -47,7 +47,7 @@ export class OneQueueLeader extends TestLeader {
 
   /** All grants of all leaders so far, oldest first. */
   get leased(): readonly Grant[] {
-    return this.answers.flatMap((value) => (value?.type === 'received' ? value.grants : []));
+    return this.responses.flatMap((value) => (value?.type === 'received' ? value.grants : []));
   }
 
   define(options: Partial<GroupOptions>): void {
@@ -113,8 +113,8 @@ export class OneQueueLeader extends TestLeader {
 
   receive(max: number): readonly Grant[] {
     const wanted = { max, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u' };
-    // If every message that was read had expired, the next tick answers.
-    const value = this.ask({ type: 'receive', group, ...wanted }) ?? this.#answerAfter(64);
+    // If every message that was read had expired, the next tick responds.
+    const value = this.ask({ type: 'receive', group, ...wanted }) ?? this.#responseAfter(64);
     return value.type === 'received' ? value.grants : [];
   }
 
@@ -199,9 +199,9 @@ export class OneQueueLeader extends TestLeader {
     super.read(rowsMax);
   }
 
-  #answerAfter(ms: number): ReplyValue {
+  #responseAfter(ms: number): ReplyValue {
     this.pass(ms);
-    return this.answer!;
+    return this.response!;
   }
 }
 

@@ -53,7 +53,7 @@ export function runWorkers(
   const start = leader.now;
   let running: Grant[] = [];
   let polls = 0;
-  const received = (reply: (typeof leader.answers)[number]) => {
+  const received = (reply: (typeof leader.responses)[number]) => {
     polls -= 1;
     for (const grant of reply?.type === 'received' ? reply.grants : []) {
       running.push(grant);

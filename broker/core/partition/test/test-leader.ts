@@ -39,10 +39,10 @@ export class TestLeader {
   readonly rows: Uint8Array[] = [];
   /** Batches that are appended and not stored yet. */
   writes: Uint8Array[][] = [];
-  /** Reads that are not answered yet. */
+  /** Reads that are pending. */
   reads: EffectOf<'scan' | 'rows' | 'readLog'>[] = [];
   /** The reply to each request, by its id; undefined while the request is open. */
-  readonly answers: (ReplyValue | undefined)[] = [];
+  readonly responses: (ReplyValue | undefined)[] = [];
   /** The blocks of the message index that checkpoints have stored. */
   readonly indexBlocks: OffsetBlock[] = [];
   readonly #options: Options;
@@ -76,8 +76,8 @@ export class TestLeader {
   }
 
   /** The reply to the latest request. */
-  get answer(): ReplyValue | undefined {
-    return this.answers.at(-1);
+  get response(): ReplyValue | undefined {
+    return this.responses.at(-1);
   }
 
   /** Whether a store that prunes at once would still have the entry at this offset. */
@@ -91,7 +91,7 @@ export class TestLeader {
 
   /** Sends a request and returns its id. */
   request(input: Request, callback?: (value: ReplyValue) => void): number {
-    const id = this.answers.push(undefined) - 1;
+    const id = this.responses.push(undefined) - 1;
     if (callback) {
       this.#callbacks.set(id, callback);
     }
@@ -101,7 +101,7 @@ export class TestLeader {
 
   /** Sends a request and returns its reply, if that comes at once. */
   ask(input: Request): ReplyValue {
-    return this.answers[this.request(input)]!;
+    return this.responses[this.request(input)]!;
   }
 
   tell(input: PartitionInput): void {
@@ -147,7 +147,7 @@ export class TestLeader {
     }
   }
 
-  /** Answers the waiting reads, each with at most `rowsMax` rows. */
+  /** Completes the waiting reads, each with at most `rowsMax` rows. */
   read(rowsMax?: number): void {
     for (const effect of this.reads.splice(0)) {
       this.tell(this.#resultOf(effect, rowsMax));
@@ -184,7 +184,7 @@ export class TestLeader {
 
   /**
    * The leader crashes, and a new one starts from the store. The first `kept` waiting entries
-   * survive. Nobody is answered.
+   * survive. No request gets a response.
    */
   restart(kept = 0): void {
     this.#write(this.writes.splice(0).flat().slice(0, kept));
@@ -202,7 +202,7 @@ export class TestLeader {
     this.#perform(this.partition.becomeLeader(this.now, this.doubtMs));
   }
 
-  /** Like `restart`, but the old leader steps down and answers its open requests. */
+  /** Like `restart`, but the old leader steps down and responds to its open requests. */
   failOver(kept = 0): void {
     this.#write(this.writes.splice(0).flat().slice(0, kept));
     this.#perform(this.partition.stepDown());
@@ -279,8 +279,8 @@ export class TestLeader {
   }
 
   #reply(id: number, value: ReplyValue): void {
-    assert(this.answers[id] === undefined, `request ${id} is answered twice`);
-    this.answers[id] = value;
+    assert(this.responses[id] === undefined, `request ${id} is answered twice`);
+    this.responses[id] = value;
     this.#callbacks.get(id)?.(value);
   }
 

@@ -7,7 +7,7 @@ import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { bytesTaken } from '../../read-progress.ts';
 import { deliveryEvent } from '../message-json.ts';
-import { turnToBuild, UnsentAnswers } from '../unsent-answers.ts';
+import { turnToBuild, UnsentResponses } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat } from './event-format.ts';
 import type { SentEvent, SentEvents } from './sent-events.ts';
@@ -66,7 +66,7 @@ export class EventStream {
   #isHandedOver = false;
   /** The memory of the messages that are leased and not written yet. */
   readonly #room: Reservation;
-  readonly #unsent: UnsentAnswers;
+  readonly #unsent: UnsentResponses;
   #woken = Promise.withResolvers<void>();
   #wroteAt: number;
   /**
@@ -83,7 +83,7 @@ export class EventStream {
     this.#raw = raw;
     this.#signal = signal;
     this.#room = edge.router.memory.answers.open(options.identity.user);
-    this.#unsent = UnsentAnswers.of(edge.router.memory.answers, raw.req.socket);
+    this.#unsent = UnsentResponses.of(edge.router.memory.answers, raw.req.socket);
     this.#wroteAt = edge.clock.steady();
     this.#drainedAt = edge.clock.steady();
     sent.onEnd = () => this.#wake();

@@ -195,7 +195,7 @@ test('a ticket opens its feed and nothing else, and is never logged', () =>
     await ann('POST', '/v1/queues', { json: { name: 'other' } });
     await ann('POST', '/v1/topics', { json: { name: 'q' } });
     const ticket = await ticketOf(ann);
-    const answers = [
+    const responses = [
       await call('GET', `/v1/feed?queue=other&waitMs=0&ticket=${ticket}`, asStream),
       await call('GET', `/v1/feed?topic=q&waitMs=0&ticket=${ticket}`, asStream),
       await call('GET', `/v1/feed?queue=q&ticket=${ticket.slice(1)}`, asStream),
@@ -205,10 +205,10 @@ test('a ticket opens its feed and nothing else, and is never logged', () =>
       await call('POST', `/v1/feed/tickets?ticket=${ticket}`, { json: { queue: 'q' } }),
       await call('GET', '/v1/feed?queue=q', { token: ticket }),
     ];
-    for (const { status, text } of answers) {
+    for (const { status, text } of responses) {
       assert.is(status, 401, text);
     }
-    assert.not.match(JSON.stringify([logged, audited, answers]), ticket.slice(1));
+    assert.not.match(JSON.stringify([logged, audited, responses]), ticket.slice(1));
   }));
 
 test('a wrong request for a stream or a ticket gets a normal error', () =>

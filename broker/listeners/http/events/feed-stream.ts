@@ -9,7 +9,7 @@ import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import { feedEvent } from '../message-json.ts';
 import type { HttpEdge } from '../request-handling.ts';
-import { turnToBuild, UnsentAnswers } from '../unsent-answers.ts';
+import { turnToBuild, UnsentResponses } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat, streamHeaders } from './event-format.ts';
 import type { Viewer } from './feed-viewers.ts';
@@ -195,7 +195,7 @@ class FeedStream {
 
   /** Builds and writes the event of a message, and counts it in `room` until then. */
   async #writeMessage(id: string, message: FeedMessage, room: Reservation): Promise<void> {
-    const unsent = UnsentAnswers.of(this.#edge.router.memory.answers, this.#raw.req.socket);
+    const unsent = UnsentResponses.of(this.#edge.router.memory.answers, this.#raw.req.socket);
     try {
       room.resize(message.payload.length);
       await turnToBuild(room);

@@ -14,7 +14,7 @@ export const accessRoutes = [
     description:
       'With `kind` and `name`, the list includes the actions on that queue, subscription or topic.',
     querystring: RightsQuery,
-    answers: { 200: { description: 'Your permissions', schema: Rights } },
+    responses: { 200: { description: 'Your permissions', schema: Rights } },
     errors: ['invalid_name', 'queue_not_found', 'subscription_not_found', 'topic_not_found'],
     handle: ({ router }, { identity, query }) => router.overview.rights(identity, query),
   }),
@@ -23,7 +23,7 @@ export const accessRoutes = [
     summary: 'Check whether a user may perform an action, and by which rule',
     permission: 'an admin, a user for their own `username`, or an owner for a `name` that they own',
     querystring: schemas.AccessQuery,
-    answers: { 200: { description: 'The decisions', schema: schemas.AccessExplanation } },
+    responses: { 200: { description: 'The decisions', schema: schemas.AccessExplanation } },
     errors: ['user_not_found'],
     handle: ({ auth }, { identity, query }) => auth.grants.explain(identity, query),
   }),
@@ -34,7 +34,7 @@ export const accessRoutes = [
       'With `name`, lists the grants that apply to the queue, topic or subscription of that name.',
     permission: 'an admin, a user for their own `username`, or an owner for a `name` that they own',
     querystring: schemas.ListGrantsQuery,
-    answers: { 200: { description: 'A page', schema: schemas.GrantPage } },
+    responses: { 200: { description: 'A page', schema: schemas.GrantPage } },
     errors: ['invalid_name', 'invalid_cursor'],
     handle: ({ auth }, { identity, query: { username, ...query } }) =>
       toListJson(
@@ -51,7 +51,7 @@ export const accessRoutes = [
       'an admin, or an owner for an exact name that they own or for addresses in their topic',
     params: schemas.GrantParams,
     body: schemas.GrantRequest,
-    answers: { 200: { description: 'Granted', schema: schemas.Grant } },
+    responses: { 200: { description: 'Granted', schema: schemas.Grant } },
     errors: ['user_not_found', 'limit_reached'],
     handle: async ({ auth }, { identity, params, body }) =>
       withInstants(
@@ -66,7 +66,7 @@ export const accessRoutes = [
     permission:
       'an admin, or an owner for an exact name that they own or for addresses in their topic',
     params: schemas.GrantParams,
-    answers: { 204: { description: 'Revoked, or there was no such grant' } },
+    responses: { 204: { description: 'Revoked, or there was no such grant' } },
     handle: ({ auth }, { identity, params }) =>
       auth.grants.remove(identity, params.username, params.pattern),
   }),
@@ -74,7 +74,7 @@ export const accessRoutes = [
   route('GET /v1/tokens', 'listServiceTokens', {
     summary: 'List your service tokens',
     permission: 'any signed-in user, but not with a service token',
-    answers: {
+    responses: {
       200: { description: 'All your tokens, oldest first', schema: schemas.ServiceTokenList },
     },
     handle: ({ auth }, { identity }) => ({
@@ -86,7 +86,7 @@ export const accessRoutes = [
     summary: "List a user's service tokens",
     permission: 'an admin',
     params: UserParams,
-    answers: {
+    responses: {
       200: {
         description: 'All tokens of the user, oldest first',
         schema: schemas.ServiceTokenList,
@@ -105,7 +105,7 @@ export const accessRoutes = [
       'The token acts as you, limited to its permissions and its pattern. It is valid until it expires or is deleted. It is also revoked when an admin disables you or resets your password.',
     permission: 'any signed-in user, but not with a service token',
     body: schemas.CreateServiceToken,
-    answers: {
+    responses: {
       201: { description: 'The token. It is shown only once', schema: schemas.NewServiceToken },
     },
     errors: ['invalid_name', 'limit_reached'],
@@ -120,7 +120,7 @@ export const accessRoutes = [
     description: 'Name it by its `id` or its `accessKeyId`.',
     permission: 'the user who created it, but not with a service token',
     params: schemas.ServiceTokenParams,
-    answers: { 204: { description: 'Deleted' } },
+    responses: { 204: { description: 'Deleted' } },
     errors: ['token_not_found'],
     handle: ({ auth }, { identity, params }) => auth.serviceTokens.remove(identity, params.token),
   }),

@@ -11,7 +11,7 @@ export const brokerCauseRoutes = [
     description:
       'The worst cause comes first, with its totals and the queues and subscriptions that it affects most. The response covers what you may see, and names the errors only of messages that you may read. It also works while nodes are down.',
     querystring: BrokerCausesQuery,
-    answers: {
+    responses: {
       200: {
         description: 'The causes. The list is empty if nothing is wrong',
         schema: BrokerCauses,
@@ -26,7 +26,7 @@ export const brokerCauseRoutes = [
     description:
       'The response covers what you may see, and has values and errors only of messages that you may read. It also works while nodes are down.',
     querystring: BrokerIncidentsQuery,
-    answers: { 200: { description: 'The incidents', schema: BrokerIncidents } },
+    responses: { 200: { description: 'The incidents', schema: BrokerIncidents } },
     errors: ['upgrade_needed'],
     handle: ({ router }, { identity, query }, reply) =>
       router.overview.brokerIncidents(identity, query, whenClientLeaves(reply)),

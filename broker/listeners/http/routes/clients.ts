@@ -23,7 +23,7 @@ export const clientRoutes = [
     permission:
       'any signed-in user for their own clients, an admin for all; not with a service token',
     querystring: schemas.ListClientsQuery,
-    answers: { 200: { description: 'A page', schema: schemas.MqttClientPage } },
+    responses: { 200: { description: 'A page', schema: schemas.MqttClientPage } },
     errors: ['invalid_cursor'],
     async handle(
       { router },
@@ -43,7 +43,7 @@ export const clientRoutes = [
     summary: 'An MQTT client: connection, filters, counts, and why it gets no messages',
     description:
       'Unlike in a list, `why` also compares the filters with the latest messages of their topics.',
-    answers: { 200: { description: 'The client', schema: schemas.MqttClient } },
+    responses: { 200: { description: 'The client', schema: schemas.MqttClient } },
     handle: async ({ router }, { identity, params }) =>
       toJson(await router.clients.get(identity, params.username, params.client)),
   }),
@@ -53,7 +53,9 @@ export const clientRoutes = [
     summary: 'Close the connection of an MQTT client',
     description:
       'Its will is published, and a persistent session stays. The client may connect again.',
-    answers: { 200: { description: 'Whether it was connected', schema: schemas.DisconnectResult } },
+    responses: {
+      200: { description: 'Whether it was connected', schema: schemas.DisconnectResult },
+    },
     handle: async ({ router }, { identity, params }) => ({
       disconnected: await router.clients.disconnect(identity, params.username, params.client),
     }),
@@ -63,7 +65,7 @@ export const clientRoutes = [
     ...ofOne,
     summary:
       'Disconnect an MQTT client, and delete its session with its filters and waiting messages',
-    answers: { 204: { description: 'Deleted' } },
+    responses: { 204: { description: 'Deleted' } },
     handle: ({ router }, { identity, params }) =>
       router.clients.remove(identity, params.username, params.client),
   }),

@@ -36,7 +36,7 @@ const drainFacts = {
 export const clusterRoutes = [
   route('GET /v1/cluster', 'cluster', {
     summary: 'Nodes, partitions and storage',
-    answers: { 200: { description: 'The cluster as this node sees it', schema: Cluster } },
+    responses: { 200: { description: 'The cluster as this node sees it', schema: Cluster } },
     handle: async ({ router }, { identity }) => toClusterJson(await router.cluster(identity)),
   }),
 
@@ -44,7 +44,7 @@ export const clusterRoutes = [
     summary: 'The queues and topics of each partition',
     description: 'Queues and topics that you may not see are only counted.',
     querystring: PartitionContentsQuery,
-    answers: {
+    responses: {
       200: { description: 'The partitions, without the catalog', schema: PartitionContents },
     },
     handle: ({ router }, { identity, query }) => router.overview.partitionContents(identity, query),
@@ -52,7 +52,7 @@ export const clusterRoutes = [
 
   route('GET /v1/cluster/settings', 'clusterSettings', {
     summary: 'The cluster-wide settings',
-    answers: { 200: { description: 'The settings', schema: ClusterSettings } },
+    responses: { 200: { description: 'The settings', schema: ClusterSettings } },
     handle: ({ router }, { identity }) => router.settings(identity),
   }),
 
@@ -62,7 +62,7 @@ export const clusterRoutes = [
       'Omitted settings keep their values. Closing a broker changes nothing that exists. New replicas are created in the background: watch them with `GET /v1/cluster`.',
     permission: 'an admin',
     body: ClusterSettingsPatch,
-    answers: { 200: { description: 'The new settings', schema: ClusterSettings } },
+    responses: { 200: { description: 'The new settings', schema: ClusterSettings } },
     errors: ['upgrade_needed'],
     handle: ({ router }, { identity, body }) => router.updateSettings(identity, body),
   }),
@@ -72,7 +72,7 @@ export const clusterRoutes = [
     description:
       'The deepest queues, or those that `names` lists. With the `cursor` of the last response the call waits up to `waitMs` for a change (long polling). Unknown names are left out. The totals cover what you may see.',
     querystring: StatsQuery,
-    answers: { 200: { description: 'The current statistics', schema: Stats } },
+    responses: { 200: { description: 'The current statistics', schema: Stats } },
     errors: ['invalid_name', 'invalid_cursor'],
     handle: async ({ router, waiting, programs, metrics }, request, reply) => {
       const {
@@ -106,7 +106,7 @@ export const clusterRoutes = [
       'The newest thousand events of each reachable node, oldest first. A restart keeps the events of the last day. Pass the `cursor` of the last response to get only newer events.',
     permission: 'an admin',
     querystring: ClusterEventsQuery,
-    answers: { 200: { description: 'The events of all reachable nodes', schema: ClusterEvents } },
+    responses: { 200: { description: 'The events of all reachable nodes', schema: ClusterEvents } },
     errors: ['invalid_cursor'],
     handle: async ({ router }, { identity, query }) => {
       const { events, cursor } = await router.events(identity, query.cursor);
@@ -119,14 +119,14 @@ export const clusterRoutes = [
     summary: 'Drain a node',
     description:
       'Other nodes take over as leaders at once, and leases stay valid. After a minute the replicas move too. Draining lasts until it is cancelled, even across restarts. Draining a node that is down tells the cluster to stop expecting it. Watch it with `GET /v1/cluster`.',
-    answers: { 204: { description: 'The node is draining' } },
+    responses: { 204: { description: 'The node is draining' } },
     handle: ({ router }, { identity, params }) => router.setDraining(identity, params.name, true),
   }),
 
   route('DELETE /v1/cluster/nodes/:name/drain', 'undrainNode', {
     ...drainFacts,
     summary: 'Stop draining a node',
-    answers: { 204: { description: 'The node is no longer draining' } },
+    responses: { 204: { description: 'The node is no longer draining' } },
     handle: ({ router }, { identity, params }) => router.setDraining(identity, params.name, false),
   }),
 
@@ -139,7 +139,7 @@ export const clusterRoutes = [
       partition: Type.Integer({ minimum: 0, maximum: limits.partitionsMax, examples: [5] }),
     }),
     body: LeaderWish,
-    answers: { 204: { description: 'The node is the leader' } },
+    responses: { 204: { description: 'The node is the leader' } },
     errors: [
       'partition_not_found',
       'node_not_found',
@@ -157,7 +157,7 @@ export const clusterRoutes = [
     description:
       "All login sessions, signed service tokens and feed tickets are revoked at once, including the caller's. Passwords and short tokens stay valid.",
     permission: 'an admin',
-    answers: { 200: { description: 'The key is replaced', schema: KeyReplacement } },
+    responses: { 200: { description: 'The key is replaced', schema: KeyReplacement } },
     errors: ['upgrade_needed'],
     handle: ({ auth }, { identity }) => auth.replaceSigningKey(identity),
   }),

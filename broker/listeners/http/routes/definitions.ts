@@ -7,7 +7,7 @@ export const definitionRoutes = namedKinds.map(({ noun, Noun, tag }) =>
   routesOf(tag)(`GET /v1/${tag}/:name/definition`, `get${Noun}Definition`, {
     summary: `The owner, options and partitions of a ${noun}`,
     description: 'The response has no counts, so it also comes while partitions are unavailable.',
-    answers: {
+    responses: {
       200: {
         description: 'The definition',
         schema: noun === 'topic' ? DefinedTopic : DefinedGroup,

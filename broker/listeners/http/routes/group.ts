@@ -25,7 +25,7 @@ import { withInstants } from '../instant.ts';
 import { messageLimit } from '../list-query.ts';
 import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
 import { browsePageJson, finishedPageJson } from '../message-json.ts';
-import { answerBytesMax, countReserved, readWithRoom } from '../read-with-room.ts';
+import { countReserved, readWithRoom, responseBytesMax } from '../read-with-room.ts';
 import type { HttpEdge, RestRoute } from '../request-handling.ts';
 
 /**
@@ -69,7 +69,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       description:
         'Pull delivery with long polling: waits up to `waitMs` for at least one message. An empty list means that none arrived in time, that the session or token is no longer valid, or that the node is shutting down. If the consumer disconnects before the response is sent, its messages go to the next consumer without counting an attempt. To stop without losing a response that is in flight, use `DELETE /v1/polls/{id}`.',
       body: schemas.ReceiveRequest,
-      answers: {
+      responses: {
         200: {
           description:
             'At most `max` messages, leased to the caller. Other consumers do not get them during the lease (the visibility timeout)',
@@ -85,8 +85,8 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
         announceProcess(edge.router[tag], reply);
         onUnsent(reply, () => call.onLeave?.());
 
-        const answer = await receive(edge, call);
-        return countReserved(edge, identity.user, reply, answer.body as Buffer);
+        const response = await receive(edge, call);
+        return countReserved(edge, identity.user, reply, response.body as Buffer);
       },
     }),
 
@@ -97,11 +97,11 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       permission: 'the holder of the leases',
       body: schemas.SettleRequest,
       takesHeartbeats: true,
-      answers: { 200: { description: 'A result per lease', schema: schemas.SettleResults } },
+      responses: { 200: { description: 'A result per lease', schema: schemas.SettleResults } },
       errors: noun === 'queue' ? ['result_too_large', 'batch_too_large'] : [],
       handle: async (edge, { identity, params, body }) => {
-        const answer = await settle(edge, { identity, body, groups: tag, name: params.name });
-        return answer.body;
+        const response = await settle(edge, { identity, body, groups: tag, name: params.name });
+        return response.body;
       },
     }),
 
@@ -110,7 +110,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       description: streamDescription,
       querystring: EventsQuery,
       headers: EventsHeaders,
-      answers: {
+      responses: {
         200: {
           description: 'An endless stream of events',
           schema: Events,
@@ -151,7 +151,7 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       summary: `Browse the messages of a ${noun} without consuming them`,
       description: `Selects messages by \`state\` (default \`ready\`) and by content (\`search\`). A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page. Finished messages are at \`GET /v1/${tag}/{name}/finished\`.`,
       querystring: schemas.BrowseQuery,
-      answers: { 200: { description: 'A page', schema: schemas.BrowsePage } },
+      responses: { 200: { description: 'A page', schema: schemas.BrowsePage } },
       errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
       handle: (
         edge,
@@ -164,7 +164,7 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
             await edge.router[tag].browse(identity, params.name, query, signal),
             payloadText,
           );
-        return readWithRoom({ edge, identity, reply }, answerBytesMax.page, read);
+        return readWithRoom({ edge, identity, reply }, responseBytesMax.page, read);
       },
     }),
 
@@ -173,7 +173,7 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       description:
         'Lists the acked, expired and dropped messages with their results, newest first within each partition. `since` says how far back the history goes. Continue while there is a cursor, even after an empty page.',
       querystring: FinishedQuery,
-      answers: { 200: { description: 'A page', schema: FinishedPage } },
+      responses: { 200: { description: 'A page', schema: FinishedPage } },
       errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
       handle: (edge, { identity, params, query: { limit, payloadText, ...rest } }, reply) => {
         const query = { ...rest, limit: messageLimit(limit) };
@@ -182,7 +182,7 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
             await edge.router[tag].finished(identity, params.name, query, signal),
             payloadText,
           );
-        return readWithRoom({ edge, identity, reply }, answerBytesMax.page, read);
+        return readWithRoom({ edge, identity, reply }, responseBytesMax.page, read);
       },
     }),
   ];
@@ -202,7 +202,7 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       permission: owner,
       params: exact({ name: QueueName, id: MessageId }),
       body: schemas.TakeBackRequest,
-      answers: { 200: { description: 'Taken back', schema: schemas.TakeBackResult } },
+      responses: { 200: { description: 'Taken back', schema: schemas.TakeBackResult } },
       errors: [
         'invalid_message_id',
         'message_not_found',
@@ -218,7 +218,7 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       summary: `Drop one message of a ${noun}`,
       permission: owner,
       params: exact({ name: QueueName, id: MessageId }),
-      answers: { 204: { description: 'Dropped' } },
+      responses: { 204: { description: 'Dropped' } },
       errors: ['invalid_message_id', 'message_not_found', 'message_gone'],
       handle: ({ router }, { identity, params }) =>
         router[tag].deleteMessage(identity, params.name, params.id),
@@ -230,7 +230,7 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
         'Redrives the dead letters in `ids`, or all of them. They are ready at once, even if they were not due yet.',
       permission: owner,
       body: schemas.RedriveRequest,
-      answers: { 200: { description: 'The number of messages', schema: schemas.RedriveResult } },
+      responses: { 200: { description: 'The number of messages', schema: schemas.RedriveResult } },
       errors: ['invalid_message_id', 'message_not_found', 'not_dead', ...busy],
       handle: ({ router }, { identity, params, body }) =>
         router[tag].redrive(identity, params.name, body.ids),
@@ -242,7 +242,7 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
         'Applies to the messages in `ids` that wait for a retry, or to all of them. Key order and attempts are kept.',
       permission: owner,
       body: schemas.RetryRequest,
-      answers: { 200: { description: 'The number of messages', schema: schemas.RetryResult } },
+      responses: { 200: { description: 'The number of messages', schema: schemas.RetryResult } },
       errors: ['invalid_message_id', 'message_not_found'],
       handle: ({ router }, { identity, params, body }) =>
         router[tag].retry(identity, params.name, body),
@@ -252,7 +252,7 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       summary: `Drop all messages of a ${noun}`,
       permission: owner,
       body: PurgeRequest,
-      answers: { 200: { description: 'The number of messages', schema: PurgeResult } },
+      responses: { 200: { description: 'The number of messages', schema: PurgeResult } },
       handle: ({ router }, { identity, params, body }) =>
         router[tag].purge(identity, params.name, body.scope ?? 'waiting'),
     }),
@@ -269,7 +269,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       description:
         'Also works while the partition has no leader. Errors and keys are shown only to callers who may read the messages.',
       querystring: WhyQuery,
-      answers: {
+      responses: {
         200: { description: 'At least one finding, worst first', schema: ComparedVerdict },
       },
       handle: ({ router }, { identity, params, query }, reply) =>
@@ -279,7 +279,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
     route(`GET /v1/${tag}/:name/incidents`, `list${Noun}Incidents`, {
       summary: `List incidents: periods in which a ${noun} was late or failed`,
       description: `A ${noun} keeps its last ${limits.incidentsKept} incidents, for three days. Values and errors are shown only to callers who may read the messages.`,
-      answers: { 200: { description: 'The incidents', schema: IncidentList } },
+      responses: { 200: { description: 'The incidents', schema: IncidentList } },
       errors: ['upgrade_needed'],
       handle: async ({ router }, { identity, params }) => ({
         incidents: await router.overview.incidents(identity, noun, params.name),
@@ -288,7 +288,9 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
 
     route(`GET /v1/${tag}/:name/consumers`, `list${Noun}Consumers`, {
       summary: `List the consumers of a ${noun}`,
-      answers: { 200: { description: 'Consumers that wait or have leases', schema: ConsumerList } },
+      responses: {
+        200: { description: 'Consumers that wait or have leases', schema: ConsumerList },
+      },
       handle: async ({ router }, { identity, params }) => ({
         consumers: (await router[tag].consumers(identity, params.name)).map(withInstants),
       }),
@@ -298,7 +300,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       summary: `List the workers of a ${noun}, including those that have left`,
       description:
         'Each process of a consumer is one worker. The counts reset when the leader changes.',
-      answers: {
+      responses: {
         200: { description: 'The workers, most failures first', schema: WorkerList },
       },
       errors: ['upgrade_needed'],
@@ -311,7 +313,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       permission: owner,
       summary: `Pause delivery from a ${noun}`,
       description: 'Sending and settling still work. Consumers wait.',
-      answers: { 204: { description: 'Paused' } },
+      responses: { 204: { description: 'Paused' } },
       handle: ({ router }, { identity, params }) => router[tag].pause(identity, params.name, true),
     }),
 
@@ -319,7 +321,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       permission: owner,
       summary: `Resume delivery from a ${noun}`,
       description: 'Ends a pause, and all holds that workers have asked for.',
-      answers: { 204: { description: 'Resumed' } },
+      responses: { 204: { description: 'Resumed' } },
       handle: ({ router }, { identity, params }) => router[tag].pause(identity, params.name, false),
     }),
   ];

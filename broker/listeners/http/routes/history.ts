@@ -3,7 +3,7 @@ import { routesOf } from '../describe-route.ts';
 
 const facts = {
   querystring: HistoryQuery,
-  answers: { 200: { description: 'A value for each step, oldest first', schema: History } },
+  responses: { 200: { description: 'A value for each step, oldest first', schema: History } },
 };
 
 /** The routes for the chart data of queues, subscriptions, topics and the whole broker. */

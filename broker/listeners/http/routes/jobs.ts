@@ -17,7 +17,7 @@ export const jobRoutes = [
       'Finds an unfinished unique job at once, every dead letter, and any other job as far as the history reaches. The response has no `job` if there is none, or if the caller may not read its result.',
     permission: 'the sender of the job, or a user who may read the messages of its queue',
     querystring: schemas.JobQuery,
-    answers: { 200: { description: 'The job, if there is one', schema: schemas.FoundJob } },
+    responses: { 200: { description: 'The job, if there is one', schema: schemas.FoundJob } },
     errors: ['upgrade_needed'],
     handle: async ({ router }, { identity, params, query: { dedupId, base64 } }, reply) => {
       const job = await router.findJob(identity, params.name, dedupId, whenClientLeaves(reply));
@@ -37,7 +37,7 @@ export const jobRoutes = [
     permission:
       'the owner of the queue, an admin, or the sender of a waiting job; with `sendersCancel`, also of a running one',
     body: schemas.CancelRequest,
-    answers: { 200: { description: 'The jobs that were dropped', schema: schemas.CancelResult } },
+    responses: { 200: { description: 'The jobs that were dropped', schema: schemas.CancelResult } },
     errors: ['invalid_options', 'upgrade_needed'],
     handle: async ({ router }, { identity, params, body }, reply) => {
       const result = await router.cancelJob(identity, params.name, body.dedupId);
@@ -51,7 +51,7 @@ export const jobRoutes = [
     description: 'Shows the jobs that `cancel-prefix` would drop.',
     permission: prefixPermission,
     querystring: schemas.PrefixQuery,
-    answers: { 200: { description: 'The number of jobs', schema: schemas.PrefixCount } },
+    responses: { 200: { description: 'The number of jobs', schema: schemas.PrefixCount } },
     errors: ['invalid_options', 'upgrade_needed'],
     handle: ({ router }, { identity, params, query }, reply) =>
       router.jobsByPrefix.count(identity, params.name, query.prefix, whenClientLeaves(reply)),
@@ -63,7 +63,7 @@ export const jobRoutes = [
       'Drops them in batches, oldest first. Jobs that are sent meanwhile stay. The queue must have `dedupUntil: end`.',
     permission: prefixPermission,
     body: schemas.CancelPrefixRequest,
-    answers: {
+    responses: {
       200: { description: 'The number of dropped jobs', schema: schemas.CancelPrefixResult },
     },
     errors: ['invalid_options', 'upgrade_needed'],

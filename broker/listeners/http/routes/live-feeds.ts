@@ -21,7 +21,7 @@ import { routesOf } from '../describe-route.ts';
 import { streamFeed } from '../events/feed-stream.ts';
 import { withInstants } from '../instant.ts';
 import { feedPageJson, latestMessagesJson } from '../message-json.ts';
-import { answerBytesMax, pollWithRoom, readWithRoom } from '../read-with-room.ts';
+import { pollWithRoom, readWithRoom, responseBytesMax } from '../read-with-room.ts';
 import type { HttpEdge } from '../request-handling.ts';
 
 const route = routesOf('messages');
@@ -44,7 +44,7 @@ export const feedRoutes = [
     ].join('\n\n'),
     querystring: FeedQuery,
     headers: FeedHeaders,
-    answers: {
+    responses: {
       200: {
         description: 'The new messages',
         schema: FeedPage,
@@ -91,7 +91,7 @@ export const feedRoutes = [
       'The list is shorter than `limit` if its payloads reach 1 MiB. Without a name, it covers the last 2,000 log entries of each reachable partition. For a queue or subscription, it ends where about 16,000 entries of others lie between two finished messages; the list of finished messages has no such limit.',
     ].join('\n\n'),
     querystring: LatestQuery,
-    answers: { 200: { description: 'The latest messages', schema: LatestMessages } },
+    responses: { 200: { description: 'The latest messages', schema: LatestMessages } },
     errors: ['invalid_name', 'upgrade_needed', ...notFound],
     handle: (edge, { identity, query: { since, limit = 20, payloadText, ...of } }, reply) => {
       if (Object.keys(of).length > 1) {
@@ -106,7 +106,7 @@ export const feedRoutes = [
           await edge.router.latest(identity, { ...of, since: from, limit }, signal),
           payloadText,
         );
-      return readWithRoom({ edge, identity, reply }, answerBytesMax.message, read);
+      return readWithRoom({ edge, identity, reply }, responseBytesMax.message, read);
     },
   }),
 
@@ -115,7 +115,7 @@ export const feedRoutes = [
     description: `A visitor's page needs no token if it puts a ticket into the URL of \`GET /v1/feed\`. Give exactly one of \`queue\`, \`subscription\`, \`topic\` and \`filter\`, as in that URL. The ticket opens that feed for ${limits.feedTicketMs / 1000} s, and nothing else. An open stream lasts until your token, session or permission ends.`,
     body: FeedTicketRequest,
     writes: false,
-    answers: { 201: { description: 'The ticket', schema: FeedTicket } },
+    responses: { 201: { description: 'The ticket', schema: FeedTicket } },
     errors: ['invalid_name', 'invalid_filter', 'limit_reached', ...notFound],
     handle: async ({ router, auth, waiting }, { identity, body }, reply) => {
       const feed = exactlyOne(body, '/body');

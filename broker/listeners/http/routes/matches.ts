@@ -18,7 +18,7 @@ function deleteRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       summary: `List the ids of the messages of a ${noun} that match a search`,
       description: `A page has at most ${limits.matchesMax} ids. Continue while there is a cursor, even after an empty page.`,
       querystring: schemas.MatchesQuery,
-      answers: { 200: { description: 'A page', schema: schemas.MatchesPage } },
+      responses: { 200: { description: 'A page', schema: schemas.MatchesPage } },
       errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
       handle: ({ router }, { identity, params, query }, reply) =>
         router[tag].matches.list(identity, params.name, query, whenClientLeaves(reply)),
@@ -29,7 +29,7 @@ function deleteRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       description: `Takes a page of \`GET /v1/${tag}/{name}/matches\`, so that only counted messages are deleted. A message stays if it has left the state, is leased, or no longer matches. An empty search is refused.`,
       permission: readingOwner(noun),
       body: schemas.DeleteMatchesRequest,
-      answers: {
+      responses: {
         200: { description: 'The number of messages', schema: schemas.DeleteMatchesResult },
       },
       errors: ['invalid_search', 'invalid_message_id'],
@@ -47,7 +47,7 @@ function postponeRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       description: `Sets the one rule of the ${noun}. It covers the ready messages, and those that become ready during \`forMs\`. The response comes once the rule is stored. The counts are complete when \`GET /v1/${tag}/{name}/postponement\` says \`caughtUp\`.`,
       permission: readingOwner(noun),
       body: schemas.PostponeRequest,
-      answers: { 200: { description: 'The rule', schema: schemas.Postponement } },
+      responses: { 200: { description: 'The rule', schema: schemas.Postponement } },
       errors: ['invalid_search'],
       handle: ({ router }, { identity, params, body }) =>
         router[tag].matches.postpone(identity, params.name, body),
@@ -56,7 +56,7 @@ function postponeRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
     route(`GET /v1/${tag}/:name/postponement`, `get${Noun}Postponement`, {
       summary: `Get the rule by which a ${noun} postpones messages`,
       description: 'The counts of matches that were left ready reset when the leader changes.',
-      answers: {
+      responses: {
         200: {
           description: 'The counts, and the rule if there is one',
           schema: schemas.Postponement,
@@ -71,7 +71,7 @@ function postponeRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       summary: `End the postponement of a ${noun}, and make its postponed messages ready`,
       description: 'Delayed and retrying messages stay. Call again while the response says `more`.',
       permission: readingOwner(noun),
-      answers: {
+      responses: {
         200: { description: 'The number of messages', schema: schemas.RetryPostponedResult },
       },
       handle: ({ router }, { identity, params }) =>

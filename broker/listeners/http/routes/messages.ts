@@ -6,7 +6,7 @@ import { sumOf } from '../../../../proto/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { MessageId, messageIdPattern, routesOf } from '../describe-route.ts';
 import { messageStatusJson } from '../message-json.ts';
-import { answerBytesMax, pollWithRoom, readWithRoom } from '../read-with-room.ts';
+import { pollWithRoom, readWithRoom, responseBytesMax } from '../read-with-room.ts';
 import { endJson, endsJson } from '../result-json.ts';
 
 const route = routesOf('messages');
@@ -23,10 +23,10 @@ export const messageRoutes = [
     summary: 'A message and its state in each group',
     params: exact({ id: MessageIdOrUuid }),
     querystring: MessageStatusQuery,
-    answers: { 200: { description: 'The message', schema: MessageStatus } },
+    responses: { 200: { description: 'The message', schema: MessageStatus } },
     errors: ['invalid_message_id', 'message_not_found', 'message_gone'],
     handle: (edge, { identity, params, query: { history = false, payloadText } }, reply) =>
-      readWithRoom({ edge, identity, reply }, answerBytesMax.message, async (signal) =>
+      readWithRoom({ edge, identity, reply }, responseBytesMax.message, async (signal) =>
         messageStatusJson(
           await edge.router.messageStatus(identity, params.id, { history }, signal),
           payloadText,
@@ -41,7 +41,7 @@ export const messageRoutes = [
     permission: resultReaders,
     params: exact({ id: MessageId }),
     querystring: EndQuery,
-    answers: {
+    responses: {
       200: { description: 'It has ended', schema: MessageEnd },
       204: { description: 'It has not ended yet' },
     },
@@ -80,7 +80,7 @@ export const messageRoutes = [
       'Returns the messages that have ended. If none has, waits up to `waitMs` for one. `refused` lists the ids with `message_not_found` or `result_gone`. Ask again for the ids that are in neither list.',
     permission: resultReaders,
     body: EndsRequest,
-    answers: { 200: { description: 'The messages that have ended', schema: MessageEnds } },
+    responses: { 200: { description: 'The messages that have ended', schema: MessageEnds } },
     errors: ['invalid_message_id', 'limit_reached', 'upgrade_needed'],
     writes: false,
     handle: async (edge, { identity, body: { base64, waitMs = 0, ...query } }, reply) => {
@@ -103,7 +103,7 @@ export const messageRoutes = [
       'The id is the header `Chasqui-Poll` of the receive call, or else its `X-Request-Id`. Ask the node that got that call. Then read its response, and release the messages in it: they were already in flight.',
     permission: 'any signed-in user, for the calls of the same session or token',
     params: exact({ id: Type.String({ minLength: 1, maxLength: 100, examples: ['poll-1'] }) }),
-    answers: {
+    responses: {
       200: { description: 'Whether such a call was waiting at this node', schema: EndedPoll },
     },
     writes: false,

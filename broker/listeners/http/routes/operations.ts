@@ -11,19 +11,19 @@ const OpenApi = Type.Record(Type.String(), Type.Unknown(), { examples: [{ openap
 /** The serialised OpenAPI document of each listener. It is large, and anyone may ask for it. */
 const documents = new WeakMap<FastifyInstance, Buffer>();
 
-/** The HTTP routes for supervisors, load balancers and tools. They also answer during shutdown. */
+/** The HTTP routes for supervisors, load balancers and tools. They also respond during shutdown. */
 export const operationRoutes = [
   route('GET /healthz', 'healthz', {
     ...open,
     summary: 'Check that the process is alive',
-    answers: { 200: { description: 'The check passed', schema: Health } },
+    responses: { 200: { description: 'The check passed', schema: Health } },
     handle: () => ({ status: 'ok' }),
   }),
 
   route('GET /readyz', 'readyz', {
     ...open,
     summary: 'Check that the node is ready',
-    answers: {
+    responses: {
       200: { description: 'The check passed', schema: Health },
       503: { description: 'Not ready; `reason` says why', schema: Health },
     },
@@ -46,7 +46,7 @@ export const operationRoutes = [
     // meant for a proxy.
     token: 'ifBearer',
     querystring: exact({ match: ListQuery.match }),
-    answers: {
+    responses: {
       200: {
         description: 'The Prometheus text format; docs/codes.md#metrics lists all metrics',
         schema: Type.String({
@@ -67,7 +67,7 @@ export const operationRoutes = [
     summary: 'This document',
     permission: 'anyone',
     token: 'none',
-    answers: { 200: { description: 'OpenAPI 3.1', schema: OpenApi } },
+    responses: { 200: { description: 'OpenAPI 3.1', schema: OpenApi } },
     handle: (_edge, { server }) => {
       if (!documents.has(server)) {
         documents.set(server, Buffer.from(JSON.stringify(server.swagger())));

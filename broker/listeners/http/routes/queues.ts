@@ -12,7 +12,7 @@ export const queueRoutes = [
     summary: 'Create a queue',
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.CreateQueue,
-    answers: { 201: { description: 'Created', schema: schemas.Queue } },
+    responses: { 201: { description: 'Created', schema: schemas.Queue } },
     errors: [
       'invalid_name',
       'invalid_options',
@@ -29,7 +29,7 @@ export const queueRoutes = [
     summary: 'List queues',
     description: 'The default order is by name, ascending. Other sort keys default to descending.',
     querystring: schemas.ListQueuesQuery,
-    answers: { 200: { description: 'A page', schema: schemas.QueuePage } },
+    responses: { 200: { description: 'A page', schema: schemas.QueuePage } },
     errors: ['invalid_search', 'invalid_cursor'],
     handle: async ({ router }, { identity, query }) => {
       const { sort = 'name', order = sort === 'name' ? 'asc' : 'desc' } = query;
@@ -42,7 +42,7 @@ export const queueRoutes = [
 
   route('GET /v1/queues/:name', 'getQueue', {
     summary: 'A queue: options, counts, rates',
-    answers: { 200: { description: 'The queue', schema: schemas.Queue } },
+    responses: { 200: { description: 'The queue', schema: schemas.Queue } },
     handle: async ({ router }, { identity, params }, reply) => {
       announceProcess(router.queues, reply);
       return withInstants(await router.getQueue(identity, params.name));
@@ -53,7 +53,7 @@ export const queueRoutes = [
     summary: 'Change options of a queue',
     permission: 'the owner of the queue or an admin',
     body: schemas.QueueOptionsPatch,
-    answers: { 200: { description: 'The updated queue', schema: schemas.Queue } },
+    responses: { 200: { description: 'The updated queue', schema: schemas.Queue } },
     errors: ['invalid_options', 'forbidden_address', 'limit_reached', 'quota_exceeded'],
     handle: async ({ router }, { identity, params, body }) =>
       withInstants(await router.updateQueue(identity, params.name, body)),
@@ -65,7 +65,7 @@ export const queueRoutes = [
       'Its messages are dropped. With `ifEmpty=true`, a queue that has messages is not deleted.',
     permission: 'the owner of the queue or an admin',
     querystring: schemas.DeleteQueueQuery,
-    answers: { 204: { description: 'Deleted' } },
+    responses: { 204: { description: 'Deleted' } },
     errors: ['queue_not_empty'],
     handle: ({ router }, { identity, params, query: { ifEmpty = false } }) =>
       router.deleteQueue(identity, params.name, { ifEmpty }),

@@ -32,7 +32,7 @@ export const scheduleRoutes = [
       'any user who may send to the queue; a token needs `publish` and `admin` for the queue',
     body: schemas.CreateSchedule,
     options,
-    answers: { 201: { description: 'Created', schema: schemas.Schedule } },
+    responses: { 201: { description: 'Created', schema: schemas.Schedule } },
     errors: [
       'invalid_name',
       'schedule_exists',
@@ -51,7 +51,7 @@ export const scheduleRoutes = [
     permission:
       'any signed-in user, for their own schedules and those of queues that they may read',
     querystring: schemas.ListSchedulesQuery,
-    answers: { 200: { description: 'A page', schema: schemas.SchedulePage } },
+    responses: { 200: { description: 'A page', schema: schemas.SchedulePage } },
     errors: ['invalid_cursor'],
     async handle({ router }, { identity, query }) {
       const { items, cursor, place, hidden } = await router.schedules.list(
@@ -71,7 +71,7 @@ export const scheduleRoutes = [
   route('GET /v1/schedule-times', 'scheduleTimes', {
     summary: 'Check a cron expression or an interval, and list its next three times',
     querystring: schemas.ScheduleTiming,
-    answers: { 200: { description: 'The times', schema: schemas.ScheduleTimes } },
+    responses: { 200: { description: 'The times', schema: schemas.ScheduleTimes } },
     errors: ['invalid_cron', 'invalid_timezone', 'invalid_options'],
     handle: async ({ router }, { query }) => ({
       nextTimes: router.schedules.firstTimes({ ...query }).map(toInstant),
@@ -81,7 +81,7 @@ export const scheduleRoutes = [
   route('GET /v1/schedules/:name', 'getSchedule', {
     summary: 'A schedule: definition, next time, last run',
     permission: 'its owner, an admin, or a user who may read its queue',
-    answers: { 200: { description: 'The schedule', schema: schemas.Schedule } },
+    responses: { 200: { description: 'The schedule', schema: schemas.Schedule } },
     errors: ofOne,
     handle: async ({ router }, { identity, params }) =>
       scheduleJson(await router.schedules.get(identity, params.name)),
@@ -95,7 +95,7 @@ export const scheduleRoutes = [
       'its owner or an admin; for `paused` alone, also a user with the `admin` permission on its queue',
     body: schemas.SchedulePatch,
     options,
-    answers: { 200: { description: 'The updated schedule', schema: schemas.Schedule } },
+    responses: { 200: { description: 'The updated schedule', schema: schemas.Schedule } },
     errors: [...ofOne, ...definitionErrors],
     async handle({ router }, { identity, params, body: { message, ...rest } }) {
       const patch = { ...rest, ...(message && { message: toMessage(message) }) };
@@ -107,7 +107,7 @@ export const scheduleRoutes = [
     summary: 'Delete a schedule',
     description: 'The messages that it has sent stay in the queue.',
     permission: operators,
-    answers: { 204: { description: 'Deleted' } },
+    responses: { 204: { description: 'Deleted' } },
     errors: ofOne,
     handle: ({ router }, { identity, params }) => router.schedules.delete(identity, params.name),
   }),
@@ -117,7 +117,7 @@ export const scheduleRoutes = [
     description:
       'This works while it is paused, and does not change its next time. Each call sends a message.',
     permission: `${operators}; the caller must be allowed to send to the queue`,
-    answers: { 201: { description: 'The receipt of the message', schema: Receipt } },
+    responses: { 201: { description: 'The receipt of the message', schema: Receipt } },
     errors: [...ofOne, 'queue_not_found', ...fullErrors, 'payload_too_large', 'expires_before_due'],
     async handle({ router }, { identity, params }) {
       const { duplicate: _, ...receipt } = await router.schedules.run(identity, params.name);

@@ -89,7 +89,7 @@ const others = { [receiptRunsType]: { schema: { ...PackedResults, examples } } }
 const facts = {
   description,
   headers: SendHeaders,
-  answers: {
+  responses: {
     201: { description: 'All were accepted', schema: SendResults, others },
     207: { description: 'Some were accepted', schema: SendResults, others },
   },
@@ -133,7 +133,7 @@ export const sendRoutes = [
     params: exact({ name: QueueName, id: MessageId }),
     headers: Type.Pick(SendHeaders, ['idempotency-key']),
     body: CorrectRequest,
-    answers: { 201: { description: 'Corrected', schema: CorrectResult } },
+    responses: { 201: { description: 'Corrected', schema: CorrectResult } },
     errors: [
       ...limitErrors,
       'invalid_message_id',
@@ -165,7 +165,7 @@ export const sendRoutes = [
       'The middle step of a move: receive the messages first, and ack them afterwards. A unique job that returns to its own queue gets its dedup id back if that is free. Repeating the call stores nothing twice. An id without an unfinished message gets the result `message_gone`.',
     permission: 'a user who may receive from the queue, and send to the other one',
     body: CopyRequest,
-    answers: { 200: { description: 'One result for each id, in order', schema: CopyResults } },
+    responses: { 200: { description: 'One result for each id, in order', schema: CopyResults } },
     errors: ['invalid_message_id', 'upgrade_needed'],
     handle: async ({ router }, { identity, params, body }) => ({
       results: await router.copy(identity, params.name, body),
@@ -180,7 +180,7 @@ async function sendByRest(
   target?: BatchTarget,
 ) {
   const { identity, body, headers } = request;
-  const answer = await send(edge, {
+  const response = await send(edge, {
     identity,
     origin: restOrigin(request),
     body,
@@ -193,6 +193,6 @@ async function sendByRest(
   if (isPacked(body)) {
     reply.type(receiptRunsType);
   }
-  reply.code(answer.status);
-  return answer.body;
+  reply.code(response.status);
+  return response.body;
 }

@@ -23,7 +23,7 @@ export const subscriptionRoutes = [
       'The subscription gets every matching message that is accepted after the response. If the filter begins with a name, that topic must exist. If it begins with a wildcard, it covers all present and future topics except private ones. A subscription to a private topic is always private.',
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.PutSubscription,
-    answers: {
+    responses: {
       200: {
         description: 'The subscription existed, and its options were updated',
         schema: schemas.Subscription,
@@ -59,7 +59,7 @@ export const subscriptionRoutes = [
   route('GET /v1/subscriptions', 'listSubscriptions', {
     summary: 'List subscriptions',
     querystring: schemas.ListSubscriptionsQuery,
-    answers: { 200: { description: 'A page', schema: schemas.SubscriptionPage } },
+    responses: { 200: { description: 'A page', schema: schemas.SubscriptionPage } },
     errors: ['invalid_search', 'invalid_cursor'],
     handle: async ({ router }, { identity, query }) =>
       toListJson(
@@ -71,7 +71,7 @@ export const subscriptionRoutes = [
 
   route('GET /v1/subscriptions/:name', 'getSubscription', {
     summary: 'A subscription: filter, options, counts, rates',
-    answers: { 200: { description: 'The subscription', schema: schemas.Subscription } },
+    responses: { 200: { description: 'The subscription', schema: schemas.Subscription } },
     handle: async ({ router }, { identity, params }, reply) => {
       announceProcess(router.subscriptions, reply);
       return toJson(await router.subscriptions.get(identity, params.name));
@@ -82,7 +82,7 @@ export const subscriptionRoutes = [
     summary: 'Change options of a subscription',
     permission: owner,
     body: schemas.SubscriptionOptionsPatch,
-    answers: { 200: { description: 'The updated subscription', schema: schemas.Subscription } },
+    responses: { 200: { description: 'The updated subscription', schema: schemas.Subscription } },
     errors: ['invalid_options', 'forbidden_address', 'limit_reached', 'quota_exceeded'],
     handle: async ({ router }, { identity, params, body }) =>
       toJson(await router.subscriptions.update(identity, params.name, body)),
@@ -94,7 +94,7 @@ export const subscriptionRoutes = [
       'Unsettled messages before the position are dropped with the reason `seek`, even leased ones. Settled messages after it are delivered again, ahead of later ones. Each counts as a new message: its attempts start again, and any deadline counts from its original publish time. Dead letters stay. The call returns when the seek is done. A partition that `offsets` does not name is not moved.',
     permission: owner,
     body: schemas.SeekRequest,
-    answers: {
+    responses: {
       200: {
         description: 'The number of dropped and redelivered messages',
         schema: schemas.SeekResult,
@@ -109,7 +109,7 @@ export const subscriptionRoutes = [
     summary: 'Cancel a subscription',
     description: 'Its messages are dropped.',
     permission: owner,
-    answers: { 204: { description: 'Cancelled' } },
+    responses: { 204: { description: 'Cancelled' } },
     handle: ({ router }, { identity, params }) =>
       router.subscriptions.delete(identity, params.name),
   }),

@@ -11,7 +11,7 @@ import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
 import { topicMessagesJson } from '../message-json.ts';
-import { answerBytesMax, readWithRoom } from '../read-with-room.ts';
+import { readWithRoom, responseBytesMax } from '../read-with-room.ts';
 
 const route = routesOf('topics');
 const owner = 'the owner of the topic or an admin';
@@ -24,7 +24,7 @@ export const topicRoutes = [
       'If MQTT clients have created the topic automatically, its first user or an admin adopts it with its messages. Only an admin creates `@mqtt`. On a closed broker, other users need a grant with the `admin` permission on the name.',
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.CreateTopic,
-    answers: { 201: { description: 'Created', schema: schemas.Topic } },
+    responses: { 201: { description: 'Created', schema: schemas.Topic } },
     errors: ['invalid_name', 'topic_exists', 'limit_reached', 'quota_exceeded'],
     handle: async ({ router }, { identity, body: { name, ...options } }) =>
       withInstants(await router.topics.create(identity, name, options)),
@@ -33,7 +33,7 @@ export const topicRoutes = [
   route('GET /v1/topics', 'listTopics', {
     summary: 'List topics',
     querystring: schemas.ListNamesQuery,
-    answers: { 200: { description: 'A page', schema: schemas.TopicPage } },
+    responses: { 200: { description: 'A page', schema: schemas.TopicPage } },
     errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
     handle: async ({ router }, { identity, query }) =>
       toListJson('topics', await router.topics.list(identity, toListQuery(query, identity))),
@@ -41,7 +41,7 @@ export const topicRoutes = [
 
   route('GET /v1/topics/:name', 'getTopic', {
     summary: 'A topic: options, partitions, rate',
-    answers: { 200: { description: 'The topic', schema: schemas.Topic } },
+    responses: { 200: { description: 'The topic', schema: schemas.Topic } },
     handle: async ({ router }, { identity, params }) =>
       withInstants(await router.topics.get(identity, params.name)),
   }),
@@ -50,7 +50,7 @@ export const topicRoutes = [
     summary: 'Change options of a topic',
     permission: owner,
     body: schemas.TopicOptionsPatch,
-    answers: { 200: { description: 'The updated topic', schema: schemas.Topic } },
+    responses: { 200: { description: 'The updated topic', schema: schemas.Topic } },
     handle: async ({ router }, { identity, params, body }) =>
       withInstants(await router.topics.update(identity, params.name, body)),
   }),
@@ -61,7 +61,7 @@ export const topicRoutes = [
       "Refused while the filter of a subscription names this topic, unless `withSubscriptions` is true. Only the logged-in owner or an admin may delete other users' subscriptions that way: no token and no grant allows it. A subscription whose owner may no longer read the topic is always deleted with it. Subscriptions whose filter begins with a wildcard stay, and keep their messages.",
     permission: owner,
     querystring: schemas.DeleteTopicQuery,
-    answers: { 204: { description: 'Deleted' } },
+    responses: { 204: { description: 'Deleted' } },
     errors: ['topic_in_use'],
     handle: ({ router }, { identity, params, query }) =>
       router.topics.delete(identity, params.name, query),
@@ -71,7 +71,7 @@ export const topicRoutes = [
     summary: 'Count the subscriptions that would be deleted with a topic',
     description: 'Nothing is deleted.',
     permission: owner,
-    answers: { 200: { description: 'The preview', schema: schemas.TopicDeletion } },
+    responses: { 200: { description: 'The preview', schema: schemas.TopicDeletion } },
     handle: ({ router }, { identity, params }) =>
       router.topics.previewDeletion(identity, params.name),
   }),
@@ -81,7 +81,7 @@ export const topicRoutes = [
     description:
       'The messages can no longer be read from the topic or replayed to a subscription. Subscriptions keep the messages that they have. If a subscription is being filled or moved, the purge waits for it.',
     permission: owner,
-    answers: { 200: { description: 'The number of dropped messages', schema: PurgeResult } },
+    responses: { 200: { description: 'The number of dropped messages', schema: PurgeResult } },
     handle: ({ router }, { identity, params }) => router.topics.purge(identity, params.name),
   }),
 
@@ -89,10 +89,10 @@ export const topicRoutes = [
     summary: 'Read the messages of a topic',
     description: `Reads in order within each partition, or newest first with \`order=newest\`. Nothing is consumed. A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page.`,
     querystring: schemas.ReadTopicQuery,
-    answers: { 200: { description: 'A page', schema: schemas.TopicMessages } },
+    responses: { 200: { description: 'A page', schema: schemas.TopicMessages } },
     errors: ['invalid_filter', 'invalid_search', 'invalid_cursor'],
     handle: (edge, { identity, params, query }, reply) =>
-      readWithRoom({ edge, identity, reply }, answerBytesMax.page, async (signal) => {
+      readWithRoom({ edge, identity, reply }, responseBytesMax.page, async (signal) => {
         const page = await edge.router.topics.read(
           identity,
           params.name,
@@ -107,10 +107,10 @@ export const topicRoutes = [
     summary: 'Read the retained message of each address that matches a filter',
     description: `Sorted by address within each topic and partition. A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page.`,
     querystring: schemas.RetainedQuery,
-    answers: { 200: { description: 'A page', schema: schemas.TopicMessages } },
+    responses: { 200: { description: 'A page', schema: schemas.TopicMessages } },
     errors: ['invalid_filter', 'invalid_cursor', 'topic_not_found', 'upgrade_needed'],
     handle: (edge, { identity, query: { payloadText, ...query } }, reply) =>
-      readWithRoom({ edge, identity, reply }, answerBytesMax.page, async () => {
+      readWithRoom({ edge, identity, reply }, responseBytesMax.page, async () => {
         const page = await edge.router.topics.latest(identity, {
           ...query,
           limit: messageLimit(query.limit),
@@ -127,7 +127,7 @@ export const topicRoutes = [
     description:
       'Only addresses that the caller may read. While `incomplete` is `reading`, a later call finds more.',
     querystring: schemas.AddressesQuery,
-    answers: {
+    responses: {
       200: { description: 'A page of the rows of the tree', schema: schemas.AddressPage },
     },
     errors: ['invalid_cursor', 'topic_not_found', 'upgrade_needed'],
@@ -140,7 +140,7 @@ export const topicRoutes = [
     description:
       'Nothing is published. Subscriptions and MQTT clients that the caller may not see are only counted.',
     querystring: ExplainQuery,
-    answers: { 200: { description: 'The explanation', schema: RouteExplanation } },
+    responses: { 200: { description: 'The explanation', schema: RouteExplanation } },
     errors: ['invalid_address'],
     handle: ({ router }, { identity, query }) => router.explainRoute(identity, query),
   }),

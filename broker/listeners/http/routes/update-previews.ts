@@ -14,7 +14,7 @@ export const updatePreviewRoutes = namedKinds.map(({ noun, Noun, tag }) =>
       'Nothing is changed. A message counts if the new options would delete it within a minute, or before it is due. For a large backlog the response is a range.',
     permission: `the owner of the ${noun} or an admin`,
     querystring: noun === 'topic' ? TopicUpdateQuery : GroupUpdateQuery,
-    answers: { 200: { description: 'The preview', schema: UpdatePreview } },
+    responses: { 200: { description: 'The preview', schema: UpdatePreview } },
     errors: ['invalid_options'],
     handle: ({ router }, { identity, params: { name }, query }) =>
       router.previewChange(identity, { kind: noun, name, patch: query }),

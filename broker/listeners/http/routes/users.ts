@@ -21,7 +21,7 @@ export const userRoutes = [
     permission: 'anyone while registration is open; otherwise an admin, for others',
     token: 'optional',
     body: schemas.Credentials,
-    answers: { 201: { description: 'Registered', schema: schemas.User } },
+    responses: { 201: { description: 'Registered', schema: schemas.User } },
     errors: ['weak_password', 'registration_closed', 'user_exists', 'limit_reached'],
     options: smallBody,
     handle: async ({ auth }, { identity, body }) =>
@@ -34,7 +34,7 @@ export const userRoutes = [
       'An existing user is never changed. A password under 8 bytes works only over MQTT.',
     permission: 'an admin',
     body: schemas.ImportedUser,
-    answers: { 201: { description: 'Created', schema: schemas.User } },
+    responses: { 201: { description: 'Created', schema: schemas.User } },
     errors: ['user_exists', 'limit_reached', 'upgrade_needed'],
     options: smallBody,
     handle: async ({ auth }, { identity, body }) =>
@@ -46,7 +46,7 @@ export const userRoutes = [
     permission: 'anyone with a user name and its password',
     token: 'none',
     body: schemas.Credentials,
-    answers: { 201: { description: 'A session', schema: schemas.Tokens } },
+    responses: { 201: { description: 'A session', schema: schemas.Tokens } },
     errors: ['invalid_credentials'],
     options: smallBody,
     async handle({ auth, router }, { body, ip }) {
@@ -63,7 +63,7 @@ export const userRoutes = [
     permission: 'anyone with a refresh token',
     token: 'none',
     body: schemas.RefreshRequest,
-    answers: { 200: { description: 'New tokens', schema: schemas.Tokens } },
+    responses: { 200: { description: 'New tokens', schema: schemas.Tokens } },
     errors: ['invalid_refresh_token'],
     options: smallBody,
     async handle({ auth }, { body, headers }) {
@@ -75,13 +75,13 @@ export const userRoutes = [
   route('DELETE /v1/sessions', 'logOut', {
     summary: 'Log out: the session of this token ends at once',
     permission: 'any signed-in user, not with a token',
-    answers: { 204: { description: 'Logged out' } },
+    responses: { 204: { description: 'Logged out' } },
     handle: ({ auth }, { identity }) => auth.logOut(identity),
   }),
 
   route('GET /v1/me', 'me', {
     summary: 'Get the current user',
-    answers: { 200: { description: 'The caller', schema: schemas.User } },
+    responses: { 200: { description: 'The caller', schema: schemas.User } },
     handle: ({ auth }, { identity }) => withInstants(auth.user(identity)),
   }),
 
@@ -91,7 +91,7 @@ export const userRoutes = [
       'Your other sessions end. Service tokens stay: the header `Kept-Tokens` says how many. `GET /v1/tokens` lists them.',
     permission: 'any signed-in user with the current password, or an admin, not with a token',
     body: schemas.PasswordChange,
-    answers: { 204: { description: 'Changed' } },
+    responses: { 204: { description: 'Changed' } },
     errors: ['weak_password', 'invalid_credentials'],
     options: smallBody,
     handle: async ({ auth }, { identity, body }, reply) => {
@@ -104,7 +104,7 @@ export const userRoutes = [
     summary: 'List users by name',
     permission: 'an admin',
     querystring: schemas.ListUsersQuery,
-    answers: { 200: { description: 'A page', schema: schemas.UserPage } },
+    responses: { 200: { description: 'A page', schema: schemas.UserPage } },
     errors: ['invalid_cursor'],
     handle: async ({ auth, router }, { identity, query: { used, deleted, ...query } }) => {
       const page = auth.listUsers(identity, toListQuery(query, identity), deleted);
@@ -120,7 +120,7 @@ export const userRoutes = [
     description: 'The name `me` stands for the caller.',
     permission: 'an admin, or the user; not with a service token',
     params: schemas.UserParams,
-    answers: { 200: { description: 'The user', schema: schemas.User } },
+    responses: { 200: { description: 'The user', schema: schemas.User } },
     errors: ['user_not_found'],
     handle: async ({ router }, { identity, params }) =>
       withInstants(await router.quotas.user(identity, params.name)),
@@ -133,7 +133,7 @@ export const userRoutes = [
     permission: 'an admin',
     params: schemas.UserParams,
     body: schemas.Handover,
-    answers: {
+    responses: {
       200: { description: 'How many changed their owner', schema: schemas.HandoverCounts },
     },
     errors: ['user_not_found'],
@@ -147,7 +147,7 @@ export const userRoutes = [
       "The user's sessions, tokens, grants and MQTT sessions end, and their wills are published. The name stays reserved.",
     permission: 'an admin; admins cannot delete themselves',
     params: schemas.UserParams,
-    answers: { 200: { description: 'What ended with the user', schema: schemas.RemovedUser } },
+    responses: { 200: { description: 'What ended with the user', schema: schemas.RemovedUser } },
     errors: ['user_not_found', 'user_in_use', 'upgrade_needed'],
     handle: ({ auth, router }, { identity, params }) =>
       auth.removeUser(identity, params.name, (user, client) =>
@@ -161,7 +161,7 @@ export const userRoutes = [
       'The call may take five seconds, because the deletion must be that old. Grants with `%u` let a new user of this name read the data that the deleted user left at those addresses. Old client certificates with this name log in as the new user.',
     permission: 'an admin',
     params: schemas.UserParams,
-    answers: { 204: { description: 'The name is free' } },
+    responses: { 204: { description: 'The name is free' } },
     errors: ['user_not_found', 'user_exists', 'user_in_use'],
     handle: ({ auth }, { identity, params }) => auth.freeName(identity, params.name),
   }),
@@ -173,7 +173,7 @@ export const userRoutes = [
     permission: 'an admin; admins cannot demote or disable themselves',
     params: schemas.UserParams,
     body: schemas.UserPatch,
-    answers: { 200: { description: 'The updated user', schema: schemas.AlteredUser } },
+    responses: { 200: { description: 'The updated user', schema: schemas.AlteredUser } },
     errors: ['user_not_found', 'weak_password'],
     options: smallBody,
     handle: async ({ auth, router }, { identity, params, body }) => {

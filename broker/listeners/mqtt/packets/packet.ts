@@ -95,7 +95,7 @@ export interface PropertyRule {
 }
 
 const messages = ['publish', 'will'] as const;
-const answers = ['puback', 'pubrec', 'pubrel', 'pubcomp', 'disconnect'] as const;
+const responseTypes = ['puback', 'pubrec', 'pubrel', 'pubcomp', 'disconnect'] as const;
 
 /** All MQTT 5 properties (§2.2.2.2). Intervals are in seconds. */
 export const propertyTable = {
@@ -115,7 +115,7 @@ export const propertyTable = {
   requestResponseInformation: { id: 0x19, type: 'flag', from: ['connect'] },
   responseInformation: { id: 0x1a, type: 'text', from: [] },
   serverReference: { id: 0x1c, type: 'text', from: ['disconnect'] },
-  reasonString: { id: 0x1f, type: 'text', from: answers },
+  reasonString: { id: 0x1f, type: 'text', from: responseTypes },
   receiveMaximum: { id: 0x21, type: 'uint16', from: ['connect'] },
   topicAliasMaximum: { id: 0x22, type: 'uint16', from: ['connect'] },
   topicAlias: { id: 0x23, type: 'uint16', from: ['publish'] },
@@ -124,7 +124,7 @@ export const propertyTable = {
   userProperties: {
     id: 0x26,
     type: 'pair',
-    from: [...messages, ...answers, 'connect', 'subscribe', 'unsubscribe'],
+    from: [...messages, ...responseTypes, 'connect', 'subscribe', 'unsubscribe'],
     isList: true,
   },
   maximumPacketSize: { id: 0x27, type: 'uint32', from: ['connect'] },

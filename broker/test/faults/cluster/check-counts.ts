@@ -13,16 +13,16 @@ export function* checkCounts({ groups, deliveries, finalCounts }: History): Gene
   const said = Map.groupBy(finalCounts, ({ group }) => group);
   for (const { name } of groups) {
     const messages = new Set(seen.get(name)?.map(({ id }) => id)).size;
-    const answers = said.get(name) ?? [];
-    if (answers.length === 0) {
+    const responses = said.get(name) ?? [];
+    if (responses.length === 0) {
       yield { kind: 'miscounted', text: `no node says what ${name} counts` };
     }
-    for (const answer of answers) {
-      yield* checkAnswer(answer, messages);
+    for (const response of responses) {
+      yield* checkResponse(response, messages);
     }
-    const different = new Set(answers.map(({ counts }) => JSON.stringify(counts)));
+    const different = new Set(responses.map(({ counts }) => JSON.stringify(counts)));
     if (different.size > 1) {
-      yield { kind: 'miscounted', text: `${name} differs: ${answers.map(tell).join('; ')}` };
+      yield { kind: 'miscounted', text: `${name} differs: ${responses.map(tell).join('; ')}` };
     }
   }
 }
@@ -50,17 +50,17 @@ function nodeLogs(directory: string): string[] {
   return globSync(join(directory, 'n*.log')).map((file) => readFileSync(file, 'utf8'));
 }
 
-function* checkAnswer(answer: FinalCounts, messages: number): Generator<Anomaly> {
-  const { accepted, acked, dead, expired, dropped } = answer.counts;
-  const waiting = waitingOf(answer.counts);
+function* checkResponse(response: FinalCounts, messages: number): Generator<Anomaly> {
+  const { accepted, acked, dead, expired, dropped } = response.counts;
+  const waiting = waitingOf(response.counts);
   const sum = waiting + acked + dead + expired + dropped;
   if (accepted !== sum) {
-    yield { kind: 'miscounted', text: `${tell(answer)}: accepted is not the sum ${sum}` };
+    yield { kind: 'miscounted', text: `${tell(response)}: accepted is not the sum ${sum}` };
   }
   if (waiting > 0) {
-    yield { kind: 'undrained', text: tell(answer) };
+    yield { kind: 'undrained', text: tell(response) };
   } else if (accepted !== messages || acked !== messages) {
-    yield { kind: 'miscounted', text: `${tell(answer)}: the clients saw ${messages} messages` };
+    yield { kind: 'miscounted', text: `${tell(response)}: the clients saw ${messages} messages` };
   }
 }
 

@@ -33,7 +33,7 @@ class Story extends History {
   }
 
   sent(payload: string, changes: Partial<Send> = {}): this {
-    const times = { askedAt: this.#tick(), answeredAt: this.#tick() };
+    const times = { askedAt: this.#tick(), respondedAt: this.#tick() };
     this.sends.push({
       payload,
       groups: ['q'],
@@ -70,7 +70,7 @@ class Story extends History {
   }
 
   settled({ id, lease }: Delivery, changes: Partial<Settlement> = {}): this {
-    const times = { askedAt: this.#tick(), answeredAt: this.#tick() };
+    const times = { askedAt: this.#tick(), respondedAt: this.#tick() };
     this.settlements.push({
       group: 'q',
       id,
@@ -134,7 +134,7 @@ test('sent, repeated, delivered again after a lost lease, given back, acked by t
   assert.equal(story.ended(1), []);
 });
 
-test('a send without an answer may have happened or not', () => {
+test('a send without a response may have happened or not', () => {
   const story = confirmedOne().sent('a-2', { outcome: 'open' }).sent('a-3', { outcome: 'open' });
   story.settled(story.came('a-1', 1)).settled(story.came('a-2', 2));
   assert.equal(story.ended(2), []);
@@ -267,13 +267,13 @@ test('what a receive that failed may have been given is in no order, until its n
   const late = (via: string) =>
     new Story().failedReceive('n1').sent('a-0', { via, outcome: 'open' }).later();
   assert.equal(overtaken(late('n1')), [], 'nobody knows whether it goes on');
-  const answered = (via: string) => {
+  const anomaliesVia = (via: string) => {
     const story = new Story().failedReceive('n1').sent('a-0', { via, id: '7-0' });
     story.settled(story.came('a-0', 0));
     return story.later();
   };
-  assert.equal(overtaken(answered('n1'), 3), ['disordered']);
-  assert.equal(overtaken(answered('n2'), 3), []);
+  assert.equal(overtaken(anomaliesVia('n1'), 3), ['disordered']);
+  assert.equal(overtaken(anomaliesVia('n2'), 3), []);
 });
 
 /** Delivers the second of two messages before the first, and returns the anomalies found. */
@@ -283,7 +283,7 @@ function overtaken(story: Story, messages = 2): string[] {
   return story.settled(second).settled(story.came('a-1', 1)).ended(messages);
 }
 
-test('the order within one answer counts', () => {
+test('the order within one response counts', () => {
   const story = new Story().sent('a-1', { id: '7-1' }).sent('a-2', { id: '7-2' });
   const later = story.came('a-2', 2);
   const { askedAt, receivedAt } = later;

@@ -27,10 +27,10 @@ function* findResurrected(
 ): Generator<Anomaly> {
   const acked = settled.find(({ kind, outcome }) => kind === 'ack' && outcome === 'done');
   for (const delivery of acked === undefined ? [] : deliveries) {
-    if (delivery.askedAt <= acked!.answeredAt) {
+    if (delivery.askedAt <= acked!.respondedAt) {
       continue;
     }
-    const text = `${placeOf(delivery)} was acked, and came again ${ms(delivery.askedAt - acked!.answeredAt)} later`;
+    const text = `${placeOf(delivery)} was acked, and came again ${ms(delivery.askedAt - acked!.respondedAt)} later`;
     yield { kind: 'resurrected', text };
   }
 }
@@ -99,7 +99,7 @@ function* findDeposedSettlement(
   if (deliveries.length < 2) {
     return;
   }
-  for (const { lease, kind, askedAt, answeredAt, outcome } of settled) {
+  for (const { lease, kind, askedAt, respondedAt, outcome } of settled) {
     if (outcome !== 'done') {
       continue;
     }
@@ -111,7 +111,7 @@ function* findDeposedSettlement(
       }
       const stillLed = deliveries.some(
         (later) =>
-          leaseOrigin(later.lease).leaderEpoch === newerEpoch && later.askedAt > answeredAt,
+          leaseOrigin(later.lease).leaderEpoch === newerEpoch && later.askedAt > respondedAt,
       );
       if (!stillLed) {
         continue;

@@ -125,8 +125,8 @@ function* withOvertakers(firsts: readonly First[]): Generator<[First, First | un
 }
 
 function isBefore(a: Delivery, b: Delivery): boolean {
-  const isSameAnswer = a.askedAt === b.askedAt && a.receivedAt === b.receivedAt;
-  return isSameAnswer ? a.place < b.place : a.receivedAt < b.askedAt;
+  const isSameResponse = a.askedAt === b.askedAt && a.receivedAt === b.receivedAt;
+  return isSameResponse ? a.place < b.place : a.receivedAt < b.askedAt;
 }
 
 /**
@@ -137,10 +137,10 @@ function withTheirEnds({ failedReceives, sends }: History): FailedReceive[] {
   const confirmed = sends
     .filter(({ outcome }) => outcome === 'confirmed')
     .sort((a, b) => a.askedAt - b.askedAt);
-  const answers = Map.groupBy(confirmed, ({ via }) => via);
+  const responses = Map.groupBy(confirmed, ({ via }) => via);
   return failedReceives.map((failed) => {
-    const answer = answers.get(failed.via)?.find(({ askedAt }) => askedAt >= failed.endedAt);
-    return { ...failed, endedAt: (answer?.answeredAt ?? Number.POSITIVE_INFINITY) + lateMs };
+    const response = responses.get(failed.via)?.find(({ askedAt }) => askedAt >= failed.endedAt);
+    return { ...failed, endedAt: (response?.respondedAt ?? Number.POSITIVE_INFINITY) + lateMs };
   });
 }
 

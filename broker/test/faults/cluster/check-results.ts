@@ -3,7 +3,7 @@ import type { History } from './history.ts';
 
 /**
  * Checks that each result is the lease token of the ack that counted, and that it never changes.
- * `result_gone` is a correct answer, because a node that got its copy from a snapshot has no
+ * `result_gone` is a correct response, because a node that got its replica from a snapshot has no
  * history.
  */
 export function* checkResults({ ends, settlements }: History): Generator<Anomaly> {

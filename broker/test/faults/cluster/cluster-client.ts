@@ -19,7 +19,7 @@ export interface Ask {
   readonly timeoutMs: number;
 }
 
-export interface Answer {
+export interface RestResponse {
   readonly status: number;
   // biome-ignore lint/suspicious/noExplicitAny: the response body depends on the call
   readonly body: any;
@@ -31,7 +31,7 @@ interface AdminSession {
   readonly until: number;
 }
 
-/** How long the client avoids a node that did not answer. */
+/** How long the client avoids a node that did not respond. */
 const avoidMs = 1_000;
 const credentials = { username: 'storm', password: 'correct horse battery' };
 export const mqttLogin = { ...credentials, password: Buffer.from(credentials.password) };
@@ -46,7 +46,7 @@ export function now(): number {
 
 /**
  * A plain HTTP client for fault tests. It never retries by itself, so the checks of the data see
- * every answer.
+ * every response.
  */
 export class ClusterClient {
   readonly #nodes: () => readonly ServedNode[];
@@ -70,7 +70,7 @@ export class ClusterClient {
     await waitUntil(
       'the test user is logged in',
       async () => {
-        // An earlier try may have registered the user without an answer.
+        // An earlier try may have registered the user without a response.
         await this.#post(userPaths.users, credentials).catch(() => {});
         return this.#logIn().then(() => true);
       },
@@ -80,7 +80,7 @@ export class ClusterClient {
   }
 
   /**
-   * Picks a listening node round-robin. Avoids nodes that recently failed to answer, unless all
+   * Picks a listening node round-robin. Avoids nodes that recently failed to respond, unless all
    * did.
    */
   nodeFor(turn: number): ServedNode | undefined {
@@ -94,7 +94,7 @@ export class ClusterClient {
    * Sends one request to one node as the test user, without retry. Rejects on a timeout or
    * connection error.
    */
-  async ask(node: ServedNode, ask: Ask, signal?: AbortSignal): Promise<Answer> {
+  async ask(node: ServedNode, ask: Ask, signal?: AbortSignal): Promise<RestResponse> {
     const { address } = node;
     if (address === undefined) {
       throw new Error(`${node.name} does not serve`);
@@ -103,11 +103,11 @@ export class ClusterClient {
       await this.#logInOnce();
     }
     try {
-      const answer = await request(address, ask, this.#token, signal);
-      if (answer.status === 401) {
+      const response = await request(address, ask, this.#token, signal);
+      if (response.status === 401) {
         this.#tokenUntil = 0;
       }
-      return answer;
+      return response;
     } catch (error) {
       if (!signal?.aborted) {
         this.#avoidUntil.set(node.name, now() + avoidMs);
@@ -119,16 +119,16 @@ export class ClusterClient {
   /**
    * Tries the request on one node after another until it succeeds. Rejects with the last failure.
    */
-  insist(ask: Ask): Promise<Answer> {
+  insist(ask: Ask): Promise<RestResponse> {
     let tries = 0;
     return waitUntil(`${ask.method} ${ask.path} succeeds`, async () => {
       const node = this.#nodes()[tries++ % this.#nodes().length]!;
-      const answer = await this.ask(node, ask);
-      // An earlier try may have created the resource without an answer.
-      if (answer.status < 300 || (answer.status === 409 && tries > 1)) {
-        return answer;
+      const response = await this.ask(node, ask);
+      // An earlier try may have created the resource without a response.
+      if (response.status < 300 || (response.status === 409 && tries > 1)) {
+        return response;
       }
-      throw new Error(`${node.name}: ${answer.status} ${JSON.stringify(answer.body)}`);
+      throw new Error(`${node.name}: ${response.status} ${JSON.stringify(response.body)}`);
     });
   }
 
@@ -141,11 +141,11 @@ export class ClusterClient {
   }
 
   /** Fetches one node's view of the cluster: nodes, partitions and leaders. */
-  cluster(node: ServedNode): Promise<Answer> {
+  cluster(node: ServedNode): Promise<RestResponse> {
     return this.ask(node, { method: 'GET', path: clusterPaths.cluster, timeoutMs: patienceMs });
   }
 
-  groupInfo(node: ServedNode, kind: 'queue' | 'subscription', name: string): Promise<Answer> {
+  groupInfo(node: ServedNode, kind: 'queue' | 'subscription', name: string): Promise<RestResponse> {
     const paths = kind === 'queue' ? queuePaths : subscriptionPaths;
     return this.ask(node, { method: 'GET', path: paths.one(name), timeoutMs: patienceMs });
   }
@@ -171,10 +171,10 @@ export class ClusterClient {
       if (address === undefined) {
         continue;
       }
-      const answer = await this.#adminToken()
+      const response = await this.#adminToken()
         .then((token) => request(address, ask, token))
         .catch(() => undefined);
-      if (answer?.status === 204) {
+      if (response?.status === 204) {
         return true;
       }
     }
@@ -216,22 +216,22 @@ export class ClusterClient {
     this.#tokenUntil = now() + tokenMs;
   }
 
-  async #post(path: string, body: unknown): Promise<Answer> {
+  async #post(path: string, body: unknown): Promise<RestResponse> {
     let failure = 'nobody serves';
     for (const { address } of this.#nodes()) {
       if (address === undefined) {
         continue;
       }
-      const answer = await request(address, {
+      const response = await request(address, {
         method: 'POST',
         path,
         body,
         timeoutMs: patienceMs,
       }).catch(String);
-      if (typeof answer !== 'string' && answer.status < 300) {
-        return answer;
+      if (typeof response !== 'string' && response.status < 300) {
+        return response;
       }
-      failure = typeof answer === 'string' ? answer : JSON.stringify(answer.body);
+      failure = typeof response === 'string' ? response : JSON.stringify(response.body);
     }
     throw new Error(`POST ${path}: ${failure}`);
   }
@@ -243,7 +243,7 @@ export async function request(
   { method, path, body, timeoutMs }: Ask,
   token?: string,
   signal?: AbortSignal,
-): Promise<Answer> {
+): Promise<RestResponse> {
   const timeout = AbortSignal.timeout(timeoutMs);
   // `fetch` would take several times the CPU.
   const response = await httpRequest(`${address}${path}`, {
@@ -256,14 +256,14 @@ export async function request(
     signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
   });
   const text = await response.body.text();
-  const answer: Answer = {
+  const result: RestResponse = {
     status: response.statusCode,
     body: response.statusCode === 204 ? undefined : JSON.parse(text),
   };
   // The first release sends this error on an idle connection, but still executes a request that is
   // in flight.
-  if (answer.body?.detail === 'The request did not come in whole in time.') {
+  if (result.body?.detail === 'The request did not come in whole in time.') {
     throw new Error('the connection timed out');
   }
-  return answer;
+  return result;
 }

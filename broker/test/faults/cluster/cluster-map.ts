@@ -33,11 +33,11 @@ export class ClusterMap {
     if (node === undefined) {
       return;
     }
-    const answer = await this.#client.cluster(node).catch(() => undefined);
-    if (answer?.status !== 200) {
+    const response = await this.#client.cluster(node).catch(() => undefined);
+    if (response?.status !== 200) {
       return;
     }
-    const { partitions, controller } = answer.body;
+    const { partitions, controller } = response.body;
     const known = new Map(this.#partitions.map((one) => [one.partition, one]));
     // A leaderless partition keeps its last known leader.
     this.#partitions = partitions.map((one: PartitionJson) =>

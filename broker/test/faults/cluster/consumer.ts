@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { queuePaths, subscriptionPaths } from '../../../../proto/http/paths.ts';
 import { longPatienceMs } from '../../rig/wait-until.ts';
 import type { Random } from '../../simulation/random.ts';
-import { type Answer, type ClusterClient, now } from './cluster-client.ts';
+import { type ClusterClient, now, type RestResponse } from './cluster-client.ts';
 import type { Delivery, Group, History, Settlement } from './history.ts';
 import type { ServedNode } from './served-node.ts';
 
@@ -88,12 +88,12 @@ export class Consumer {
     const path = pathsOf(group).receive(group.name);
     const askedAt = now();
     const ask = { method: 'POST', path, body, timeoutMs: waitMs + receiveMarginMs } as const;
-    const answer = await client.ask(node, ask).catch(() => undefined);
+    const response = await client.ask(node, ask).catch(() => undefined);
     const receivedAt = now();
-    // A node that stops answers with no messages, and releases those that the leader has leased to
+    // A node that stops responds with no messages, and releases those that the leader has leased to
     // it meanwhile.
-    const isCutShort = answer?.body.messages?.length === 0 && node.address === undefined;
-    if (answer?.status !== 200 || isCutShort) {
+    const isCutShort = response?.body.messages?.length === 0 && node.address === undefined;
+    if (response?.status !== 200 || isCutShort) {
       history.failedReceives.push({
         group: group.name,
         via: node.name,
@@ -103,7 +103,7 @@ export class Consumer {
       this.#busyAt = receivedAt;
       return false;
     }
-    const deliveries = deliveriesOf(answer, group.name, { via: node.name, askedAt, receivedAt });
+    const deliveries = deliveriesOf(response, group.name, { via: node.name, askedAt, receivedAt });
     history.deliveries.push(...deliveries);
     if (deliveries.length === 0) {
       this.#emptyAt = askedAt;
@@ -151,26 +151,26 @@ export class Consumer {
     };
     const path = pathsOf(group).settle(group.name);
     const askedAt = now();
-    const answer = await client
+    const response = await client
       .ask(node, { method: 'POST', path, body, timeoutMs })
       .catch(() => undefined);
-    const answeredAt = now();
-    const inAnswerOrder = group.hasResults ? [...nack, ...ack] : [...ack, ...nack];
-    for (const [index, delivery] of inAnswerOrder.entries()) {
+    const respondedAt = now();
+    const inResponseOrder = group.hasResults ? [...nack, ...ack] : [...ack, ...nack];
+    for (const [index, delivery] of inResponseOrder.entries()) {
       const { id, lease } = delivery;
       const kind = ack.includes(delivery) ? 'ack' : 'nack';
-      const outcome = outcomeOf(answer, index);
+      const outcome = outcomeOf(response, index);
       history.settlements.push({
         group: group.name,
         id,
         lease,
         kind,
         askedAt,
-        answeredAt,
+        respondedAt,
         outcome,
       });
     }
-    if (answer?.status !== 200) {
+    if (response?.status !== 200) {
       this.#turn += 1;
     }
   }
@@ -190,7 +190,7 @@ interface DeliveryJson {
 }
 
 function deliveriesOf(
-  { body }: Answer,
+  { body }: RestResponse,
   group: string,
   call: Pick<Delivery, 'via' | 'askedAt' | 'receivedAt'>,
 ): Delivery[] {
@@ -210,8 +210,8 @@ function deliveriesOf(
  * Classifies the result of one ack or nack. Any failure but `stale_lease` is `open`: it may have
  * taken effect.
  */
-function outcomeOf(answer: Answer | undefined, index: number): Settlement['outcome'] {
-  const result = answer?.status === 200 ? answer.body.results[index] : undefined;
+function outcomeOf(response: RestResponse | undefined, index: number): Settlement['outcome'] {
+  const result = response?.status === 200 ? response.body.results[index] : undefined;
   if (result === undefined) {
     return 'open';
   }

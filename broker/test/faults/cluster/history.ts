@@ -23,7 +23,7 @@ export interface Send {
   /** The node that the request was sent to. */
   readonly via: string;
   readonly askedAt: number;
-  readonly answeredAt: number;
+  readonly respondedAt: number;
   /**
    * The result of the send. `open` is unknown, so the same message is retried. `refused` is
    * permanent.
@@ -56,7 +56,7 @@ export interface Settlement {
   readonly lease: string;
   readonly kind: 'ack' | 'nack';
   readonly askedAt: number;
-  readonly answeredAt: number;
+  readonly respondedAt: number;
   readonly outcome: 'done' | 'refused' | 'open';
 }
 
@@ -91,7 +91,7 @@ export interface FinalCounts {
   readonly counts: Counts;
 }
 
-/** A node's answer to the question how a message has ended. */
+/** A node's response to the question how a message has ended. */
 export interface End {
   readonly id: string;
   /** The state, or the error code. */

@@ -16,9 +16,9 @@ export interface LeaseOverlaps {
  */
 export function leaseOverlaps({ deliveries, settlements }: History): LeaseOverlaps {
   const endedAt = new Map<string, number>();
-  for (const { lease, answeredAt, outcome } of settlements) {
+  for (const { lease, respondedAt, outcome } of settlements) {
     if (outcome === 'done') {
-      endedAt.set(lease, answeredAt);
+      endedAt.set(lease, respondedAt);
     }
   }
   const isGood = ({ lease, leaseUntil }: Delivery, at: number) =>

@@ -8,10 +8,10 @@ const fault: FaultRecord = { kind: 'kill', detail: 'n1', at: 1_000, affected: [1
 function send(
   id: string,
   askedAt: number,
-  answeredAt: number,
+  respondedAt: number,
   outcome: Send['outcome'] = 'confirmed',
 ): Send {
-  return { payload: 'a-1', groups: [], via: 'n1', id, askedAt, answeredAt, outcome };
+  return { payload: 'a-1', groups: [], via: 'n1', id, askedAt, respondedAt, outcome };
 }
 
 test('an outage ends with the first confirmed send into the partition that began after the fault', () => {

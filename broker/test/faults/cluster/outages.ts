@@ -26,7 +26,7 @@ export function outagesOf(faults: readonly FaultRecord[], sends: readonly Send[]
     affected.map((partition) => {
       const after = (byPartition.get(partition) ?? []).filter(({ askedAt }) => askedAt >= at);
       const first = after.reduce(
-        (least, { answeredAt }) => Math.min(least, answeredAt),
+        (least, { respondedAt }) => Math.min(least, respondedAt),
         Number.POSITIVE_INFINITY,
       );
       return { kind, partition, ms: Number.isFinite(first) ? first - at : undefined };

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { errorCatalogue, isErrorCode } from '../../../../proto/error-catalogue.ts';
 import { messagePaths } from '../../../../proto/http/paths.ts';
 import type { Random } from '../../simulation/random.ts';
-import { type Answer, type ClusterClient, now } from './cluster-client.ts';
+import { type ClusterClient, now, type RestResponse } from './cluster-client.ts';
 import type { History, Send } from './history.ts';
 
 /**
@@ -35,7 +35,7 @@ interface Batch {
   readonly messages: readonly { readonly payload: string; readonly sequence: number }[];
 }
 
-/** The timeout of a send, after which another node is tried. A frozen node never answers. */
+/** The timeout of a send, after which another node is tried. A frozen node never responds. */
 const timeoutMs = 2_500;
 const pauseMs = { failed: 60, nobody: 100 };
 let producers = 0;
@@ -119,18 +119,18 @@ export class Producer {
       messages: messages.map((message) => ({ ...place.fields, ...message })),
     };
     const askedAt = now();
-    const answer = await client
+    const response = await client
       .ask(node, { method: 'POST', path: messagePaths.all, body, timeoutMs })
       .catch(codeOf);
-    const answeredAt = now();
+    const respondedAt = now();
     const sends = messages.map(({ payload }, index): Send => {
       return {
         payload,
         groups: place.groups,
         via: node.name,
         askedAt,
-        answeredAt,
-        ...outcomeOf(answer, index),
+        respondedAt,
+        ...outcomeOf(response, index),
       };
     });
     this.#options.history.sends.push(...sends);
@@ -151,16 +151,20 @@ function codeOf(error: unknown): string {
   return `no answer: ${(error as Error).name}`;
 }
 
-function outcomeOf(answer: Answer | string, index: number): Pick<Send, 'outcome' | 'id' | 'code'> {
-  if (typeof answer === 'string') {
-    return { outcome: 'open', code: answer };
+function outcomeOf(
+  response: RestResponse | string,
+  index: number,
+): Pick<Send, 'outcome' | 'id' | 'code'> {
+  if (typeof response === 'string') {
+    return { outcome: 'open', code: response };
   }
-  const result = answer.body.results?.[index];
+  const result = response.body.results?.[index];
   if (result?.id !== undefined) {
     return { outcome: 'confirmed', id: result.id };
   }
-  const code = String(result?.error?.code ?? answer.body.code);
-  const isPassing = answer.status === 401 || (isErrorCode(code) && errorCatalogue[code].retryable);
+  const code = String(result?.error?.code ?? response.body.code);
+  const isPassing =
+    response.status === 401 || (isErrorCode(code) && errorCatalogue[code].retryable);
   return { outcome: isPassing ? 'open' : 'refused', code };
 }
 

@@ -52,9 +52,9 @@ export class ResultReader {
       for (const id of ids) {
         this.#asked.add(id);
       }
-      const answer = await this.#client.ask(node, askFor(ids, 2_500)).catch(() => undefined);
-      if (answer?.status === 200) {
-        this.#record(answer.body);
+      const response = await this.#client.ask(node, askFor(ids, 2_500)).catch(() => undefined);
+      if (response?.status === 200) {
+        this.#record(response.body);
       }
     }
   }

@@ -25,7 +25,7 @@ export const willTopic = 'wills';
 /** The end of a will whose CONNECT went to a node of an earlier release. */
 export const oldNodeMark = ' at an old node';
 const windowMax = 100;
-/** A node counts as frozen after this silence. It may take longer to answer a CONNECT. */
+/** A node counts as frozen after this silence. It may take longer to respond to a CONNECT. */
 const silenceMs = { connected: 5_000, connecting: 20_000 };
 
 /**

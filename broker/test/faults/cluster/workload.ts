@@ -143,10 +143,10 @@ export class Workload {
 
   /** Records the final message counts of each queue and subscription, as each node reports them. */
   async count(): Promise<void> {
-    for (const { node, group, answer } of await this.#askAll()) {
+    for (const { node, group, response } of await this.#askAll()) {
       const { finalCounts } = this.history;
-      if (answer?.status === 200) {
-        finalCounts.push({ group, via: node, counts: answer.body.counts });
+      if (response?.status === 200) {
+        finalCounts.push({ group, via: node, counts: response.body.counts });
       }
     }
   }
@@ -156,11 +156,13 @@ export class Workload {
     const asked = groups.flatMap(({ name, kind }) =>
       this.#client.nodes.map(async (node) => {
         const info = async () => {
-          const answer = await this.#client.groupInfo(node, kind, name);
-          return answer.status !== 503 && answer;
+          const response = await this.#client.groupInfo(node, kind, name);
+          return response.status !== 503 && response;
         };
-        const answer = await waitUntil(`${node.name} counts ${name}`, info).catch(() => undefined);
-        return { node: node.name, group: name, answer };
+        const response = await waitUntil(`${node.name} counts ${name}`, info).catch(
+          () => undefined,
+        );
+        return { node: node.name, group: name, response };
       }),
     );
     return Promise.all(asked);

@@ -50,7 +50,7 @@ export const allServersRestarted: Fault = (storm, random) =>
 export const stoppedForLong: Fault = (storm, random) =>
   withoutServers(storm, 'ZooKeeper: stopped for 15 s', 3, 15_000, random);
 
-/** Freezes one ZooKeeper server with SIGSTOP. Its connections stay open but get no answers. */
+/** Freezes one ZooKeeper server with SIGSTOP. Its connections stay open but get no responses. */
 export const serverPaused: Fault = async (storm, random) => {
   const server = random.pick(storm.cluster.zookeeper.servers);
   const ms = random.between(1_000, 15_000);

@@ -15,7 +15,8 @@ import { SdkPrograms } from './sdk-programs.ts';
 export type Resources = Pick<ProgramContext, 'queues' | 'topics' | 'token'>;
 
 /**
- * The lease of a job. It is short, so that the jobs of a lost answer come again before a run ends.
+ * The lease of a job. It is short, so that the jobs of a lost response come again before a run
+ * ends.
  */
 const leaseMs = 5_000;
 

@@ -4,7 +4,7 @@ import { type Ask, request } from '../cluster/cluster-client.ts';
 import type { ProgramContext } from './program.ts';
 
 const timeoutMs = 10_000;
-/** A load balancer takes a node out when its health check gets no answer in this time. */
+/** A load balancer takes a node out when its health check gets no response in this time. */
 const healthCheckMs = 1_000;
 
 export const sendTo = (queue: string): Ask => ({
@@ -26,16 +26,16 @@ export function startRestCalls({ nodes, queues, token, track, repeat }: ProgramC
       progress: track('REST', `${ask.method} ${ask.path} through ${name}`),
     }));
     const call = async ({ ask, progress }: (typeof calls)[number]) => {
-      const answer = await request(url, ask, token).catch((error: unknown) =>
+      const response = await request(url, ask, token).catch((error: unknown) =>
         progress.failed(error),
       );
-      if (answer === undefined) {
+      if (response === undefined) {
         return;
       }
-      if (answer.status < 300) {
+      if (response.status < 300) {
         progress.succeeded();
       } else {
-        progress.failed(`${answer.status} ${answer.body.code}`);
+        progress.failed(`${response.status} ${response.body.code}`);
       }
     };
     repeat(async () => {
@@ -52,10 +52,10 @@ export function startRestCalls({ nodes, queues, token, track, repeat }: ProgramC
 
 async function isReady(url: string): Promise<boolean> {
   const check = { method: 'GET', path: clusterPaths.readyz, timeoutMs: healthCheckMs } as const;
-  // The request's own timeout does not end a connection attempt that gets no answer.
-  const answer = await Promise.race([
+  // The request's own timeout does not end a connection attempt that gets no response.
+  const response = await Promise.race([
     request(url, check).catch(() => undefined),
     sleep(healthCheckMs),
   ]);
-  return answer?.status === 200;
+  return response?.status === 200;
 }

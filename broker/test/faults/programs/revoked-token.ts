@@ -58,8 +58,8 @@ export class RevokedToken implements Disposable {
     const at = now();
     const queue = this.#queues[this.#turn++ % this.#queues.length]!;
     const sendThrough = async (node: string, url: string) => {
-      const answer = await request(url, sendTo(queue), token).catch(() => undefined);
-      if (answer?.status === 201 && at > this.lastAccepted.at) {
+      const response = await request(url, sendTo(queue), token).catch(() => undefined);
+      if (response?.status === 201 && at > this.lastAccepted.at) {
         this.lastAccepted = { at, node };
       }
     };
@@ -76,9 +76,9 @@ export class RevokedToken implements Disposable {
       timeoutMs: 5_000,
     } as const;
     const tries = this.#client.nodes.map(async (node) => {
-      const answer = await this.#client.ask(node, removal).catch(() => undefined);
-      // An earlier try may have removed the token without an answer.
-      if (answer?.status === 204 || answer?.body.code === 'token_not_found') {
+      const response = await this.#client.ask(node, removal).catch(() => undefined);
+      // An earlier try may have removed the token without a response.
+      if (response?.status === 204 || response?.body.code === 'token_not_found') {
         this.revokedAt ??= now();
       }
     });

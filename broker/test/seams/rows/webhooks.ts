@@ -5,7 +5,7 @@ import type { Row } from '../row.ts';
 
 /**
  * The target drops repeated ids, as the manual asks. It leaves its last request before the mishap
- * without an answer.
+ * without a response.
  */
 export const webhook: Row = {
   name: 'webhook',
@@ -14,7 +14,7 @@ export const webhook: Row = {
     await target.listen('127.0.0.1', 0);
     cell.cleanup.defer(async () => void (await target.close()));
     const seen = new Set<string>();
-    target.answer = ({ headers, body }) => {
+    target.respond = ({ headers, body }) => {
       const id = headers['webhook-id']!;
       const payload: Payload = JSON.parse(String(body));
       cell.named(payload, id);

@@ -3,7 +3,7 @@ import { GroupFold } from '../../../core/groups/group-fold.ts';
 import type { Router } from '../../../router/router.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
-import { AnswerLost, codeOf } from '../world.ts';
+import { codeOf, ResponseLost } from '../world.ts';
 import { auditContents, auditListing, isSettled } from './audit-contents.ts';
 import { auditFold } from './audit-fold.ts';
 import type { Audited, AuditedCluster } from './audited.ts';
@@ -19,7 +19,7 @@ const passing: ReadonlySet<string> = new Set([
   'outcome_unknown',
 ]);
 
-/** Checks that every node of an idle cluster answers as the log says. Then drains all messages. */
+/** Checks that every node of an idle cluster responds as the log says. Then drains all messages. */
 export async function auditCluster(simulation: AuditedCluster, random: Random): Promise<void> {
   const { ledger } = simulation;
   const nodes = [...simulation.nodes.values()];
@@ -142,7 +142,7 @@ function asked(
       try {
         return await simulation.clientCalls.call(what, work, random, nodeToAsk());
       } catch (error) {
-        const isPassing = error instanceof AnswerLost || passing.has(codeOf(error) ?? '');
+        const isPassing = error instanceof ResponseLost || passing.has(codeOf(error) ?? '');
         if (!isPassing || times >= timesMax) {
           throw error;
         }

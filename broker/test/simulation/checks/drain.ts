@@ -113,7 +113,7 @@ async function acknowledge(
   const again: string[] = [];
   for (const [index, result] of (results ?? []).entries()) {
     if (!('error' in result)) {
-      ledger.settleAnswered(ack[index]!, result, time.now);
+      ledger.recordSettleResult(ack[index]!, result, time.now);
     } else if (result.error.code === 'partition_unavailable') {
       again.push(ack[index]!);
     } else {

@@ -76,7 +76,7 @@ export class Ledger extends SendLedger {
   #allUnseenUntil = 0;
   readonly #messages = new Map<NaiveMessage, MessageRecord>();
   readonly #leases = new Map<string, Lease>();
-  /** Queues for which the answer to a receive was lost during this boot. */
+  /** Queues for which the response to a receive was lost during this boot. */
   readonly #forgotten = new Set<string>();
   /**
    * Queue name → tick of the boot before which a message may have had an unseen lease. Such a lease
@@ -88,7 +88,7 @@ export class Ledger extends SendLedger {
   readonly #pauses = new Map<NaiveQueue, Pause>();
   /** Group → tick at which its deletion was confirmed. */
   readonly #endConfirmed = new Map<NaiveQueue, number>();
-  readonly #firstDeliveries = new Map<NaiveQueue, { offset: number; answeredAt: number }[]>();
+  readonly #firstDeliveries = new Map<NaiveQueue, { offset: number; respondedAt: number }[]>();
   readonly #removalAsked = new Set<string>();
   readonly #purgeAsked = new Set<string>();
   readonly #seekAsked = new Set<string>();
@@ -120,7 +120,7 @@ export class Ledger extends SendLedger {
   }
 
   /**
-   * Records a receive whose answer was lost. Its messages return as a second attempt or after a
+   * Records a receive whose response was lost. Its messages return as a second attempt or after a
    * restart.
    */
   receiveForgotten(queue: string, askedAt: number): void {
@@ -139,7 +139,7 @@ export class Ledger extends SendLedger {
     }
   }
 
-  /** Checks the answer to a receive. Without `leaseMs`, the queue's lease time applies. */
+  /** Checks the response to a receive. Without `leaseMs`, the queue's lease time applies. */
   delivered(
     queue: string,
     deliveries: readonly Delivery[],
@@ -202,7 +202,7 @@ export class Ledger extends SendLedger {
     }
     this.#checkDue(found.message, send, id, now);
     const record = this.#record(found.message);
-    // A delayed answer may carry a lease that has expired or that a seek ended. Another consumer
+    // A delayed response may carry a lease that has expired or that a seek ended. Another consumer
     // may then hold or have settled the message.
     const isLive = delivery.leaseUntil > now + this.skewMs && !isVoid(found.queue, leasedAt);
     if (isLive && this.#isResurrected(record, lease, askedAt)) {
@@ -243,7 +243,7 @@ export class Ledger extends SendLedger {
   }
 
   /**
-   * Returns the earliest possible start of the lease. An answer may wait for other partitions or
+   * Returns the earliest possible start of the lease. A response may wait for other partitions or
    * for the network.
    */
   #leasedSince(
@@ -257,7 +257,7 @@ export class Ledger extends SendLedger {
   }
 
   /**
-   * Whether the delivery follows a confirmed ack. An old leader's answer may predate an ack that
+   * Whether the delivery follows a confirmed ack. An old leader's response may predate an ack that
    * its successor accepted.
    */
   #isResurrected(
@@ -314,8 +314,8 @@ export class Ledger extends SendLedger {
   }
 
   /**
-   * Checks key order. A late answer may predate a redrive or seek, which moves a message within its
-   * key.
+   * Checks key order. A late response may predate a redrive or seek, which moves a message within
+   * its key.
    */
   #checkKey({ queue, message }: Found, { id }: Delivery): void {
     if (message.wasRedriven || queue.moves > 0 || !isBlocked(queue, message)) {
@@ -398,7 +398,7 @@ export class Ledger extends SendLedger {
     known.until = Math.min(known.until, until);
   }
 
-  settleAnswered(lease: string, result: SettleResult, now: number): void {
+  recordSettleResult(lease: string, result: SettleResult, now: number): void {
     this.checks += 1;
     this.tick();
     if ('error' in result) {
@@ -619,11 +619,11 @@ export class Ledger extends SendLedger {
     const [, offset] = placeOf(id);
     const earlier = this.#firstDeliveries.get(queue) ?? [];
     this.#firstDeliveries.set(queue, earlier);
-    const ahead = earlier.find((one) => one.answeredAt < askedAt && one.offset > offset);
+    const ahead = earlier.find((one) => one.respondedAt < askedAt && one.offset > offset);
     if (ahead !== undefined) {
       this.report('out of order', `${offset} of ${queue.name} comes after ${ahead.offset}`);
     }
-    earlier.push({ offset, answeredAt: this.tick() });
+    earlier.push({ offset, respondedAt: this.tick() });
   }
 
   #record(message: NaiveMessage): MessageRecord {

@@ -34,13 +34,13 @@ interface Stored {
 }
 
 /**
- * Collects the anomalies of a run, and checks the answers to sends against the model of the log.
+ * Collects the anomalies of a run, and checks the responses to sends against the model of the log.
  */
 export class SendLedger {
   readonly anomalies: Anomaly[] = [];
   /** Set once an operator has accepted a loss: the models of the log are wrong from then on. */
   isMuted = false;
-  /** A logical clock that orders calls and answers. */
+  /** A logical clock that orders calls and responses. */
   clock = 0;
   checks = 0;
   /** The ids of the copies of moved dead letters, which `auditMoves` has checked. */
@@ -87,7 +87,7 @@ export class SendLedger {
     }
   }
 
-  sendAnswered(text: string, result: SendResult): void {
+  recordSendResult(text: string, result: SendResult): void {
     const send = this.sends.get(text)!;
     this.checks += 1;
     if ('error' in result) {
@@ -126,7 +126,7 @@ export class SendLedger {
     }
   }
 
-  /** Checks a job that the answer to a cancel lists. */
+  /** Checks a job that the response to a cancel lists. */
   jobCancelled(id: string, dedupId: string): void {
     const job = this.stored(id)?.holder;
     this.checks += 1;
@@ -140,7 +140,7 @@ export class SendLedger {
   }
 
   /**
-   * Checks that the answer to a receive has no more messages of one key than their queue allows.
+   * Checks that the response to a receive has no more messages of one key than their queue allows.
    */
   checkKeyLimit(deliveries: readonly Pick<Delivery, 'id' | 'key'>[]): void {
     for (const [key, own] of Map.groupBy(deliveries, ({ key }) => key)) {

@@ -9,7 +9,9 @@ import type { Found, Ledger } from './ledger.ts';
 
 type Models = ReadonlyMap<number, NaivePartition>;
 
-/** Checks the answers about topics and subscriptions against the log while the simulation runs. */
+/**
+ * Checks the responses about topics and subscriptions against the log while the simulation runs.
+ */
 export class TopicLedger {
   readonly #ledger: Ledger;
   readonly #models: Models;

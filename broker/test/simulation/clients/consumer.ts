@@ -1,13 +1,13 @@
 import type { Delivery, SettleRequest } from '../../../router/messages/message-types.ts';
 import type { Random } from '../random.ts';
 import {
-  AnswerLost,
   attempt,
   codeOf,
   type Habits,
   isTransient,
   type Participant,
   pause,
+  ResponseLost,
   type World,
 } from '../world.ts';
 import type { GroupKind } from './group-kind.ts';
@@ -142,12 +142,12 @@ export class Consumer implements Participant {
 
   #hearFailure(queue: string, askedAt: number, error: unknown): void {
     const { ledger } = this.#world;
-    if (!(error instanceof AnswerLost && !error.wasHeard)) {
+    if (!(error instanceof ResponseLost && !error.wasHeard)) {
       ledger.receiveForgotten(queue, askedAt);
     }
     const code = codeOf(error);
     const isExpected =
-      error instanceof AnswerLost || code === this.#kind.missing || (code && isTransient(code));
+      error instanceof ResponseLost || code === this.#kind.missing || (code && isTransient(code));
     if (!isExpected) {
       ledger.report('unexpected error', `receive: ${error instanceof Error ? error.stack : error}`);
     }
@@ -240,7 +240,7 @@ export class Consumer implements Participant {
           if (code !== undefined && code !== 'stale_lease' && !isTransient(code)) {
             ledger.report('unexpected error', `settle: ${code}`);
           }
-          ledger.settleAnswered(asked[index]!, result, time.now);
+          ledger.recordSettleResult(asked[index]!, result, time.now);
         }
       },
     );

@@ -8,7 +8,7 @@ import type { NodeRouter } from '../../../router/node-router.ts';
 import { placeOf } from '../checks/send-ledger.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
-import { AnswerLost, codeOf, isTransient, type World } from '../world.ts';
+import { codeOf, isTransient, ResponseLost, type World } from '../world.ts';
 
 /** The device's side of a connection. */
 export interface Receiver {
@@ -63,7 +63,7 @@ export class DeviceConnection {
       return await this.#node.call((router) => work(router as NodeRouter));
     } catch (error) {
       const code = codeOf(error) ?? 'internal';
-      if (!(error instanceof AnswerLost || code === 'stale_lease' || isTransient(code))) {
+      if (!(error instanceof ResponseLost || code === 'stale_lease' || isTransient(code))) {
         throw error;
       }
       return undefined;
@@ -155,7 +155,7 @@ export class DeviceConnection {
     this.#transmit(() => {
       this.#receiver.onPublish((message as StoredMessage).id, qos, packetId);
       if (qos > 0) {
-        this.#answer(packetId, qos === 1 ? 'puback' : 'pubrec');
+        this.#respond(packetId, qos === 1 ? 'puback' : 'pubrec');
       }
     });
     return true;
@@ -164,11 +164,11 @@ export class DeviceConnection {
   release(packetId: number): void {
     this.#transmit(() => {
       this.#receiver.onRelease(packetId);
-      this.#answer(packetId, 'pubcomp');
+      this.#respond(packetId, 'pubcomp');
     });
   }
 
-  #answer(packetId: number, step: AckStep): void {
+  #respond(packetId: number, step: AckStep): void {
     const acknowledge = async () =>
       this.#isClosed || this.#owners.get(packetId)!.acknowledged(packetId, step);
     this.#transmit(() => this.call(acknowledge));

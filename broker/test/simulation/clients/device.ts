@@ -209,7 +209,7 @@ export class Device implements Participant, Receiver {
       if (!connection.isOpen || result === undefined || 'error' in result) {
         return;
       }
-      this.#world.ledger.sendAnswered(outgoing.text, result);
+      this.#world.ledger.recordSendResult(outgoing.text, result);
       outgoing.isReceived = true;
       partition = result.partition;
     }

@@ -4,7 +4,7 @@ import type { NaivePartition } from '../naive-partition.ts';
 import { isAscending } from '../naive-queue.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
-import { AnswerLost, type Participant, pause, type World } from '../world.ts';
+import { type Participant, pause, ResponseLost, type World } from '../world.ts';
 
 interface Cluster {
   readonly world: World;
@@ -95,7 +95,7 @@ export class LiveClient implements Participant {
     // The model learns of a commit at the end of the step.
     await time.wait(1);
     if (!('error' in result)) {
-      ledger.sendAnswered(text, result);
+      ledger.recordSendResult(text, result);
     } else if (result.error.code !== 'shutting_down') {
       ledger.report('unexpected error', `${text}: ${result.error.code}`);
     }
@@ -119,7 +119,7 @@ export class LiveClient implements Participant {
 }
 
 function ignoreLost(error: unknown): undefined {
-  if (!(error instanceof AnswerLost)) {
+  if (!(error instanceof ResponseLost)) {
     throw error;
   }
 }

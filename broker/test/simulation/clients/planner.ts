@@ -33,7 +33,7 @@ export class Planner implements Participant {
   readonly #around: Surroundings;
   readonly #world: World;
   readonly #random: Random;
-  /** The time until which a call whose answer was lost may still take effect. */
+  /** The time until which a call whose response was lost may still take effect. */
   #unsureUntil = 0;
 
   constructor(around: Surroundings, random: Random) {

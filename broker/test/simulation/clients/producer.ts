@@ -6,13 +6,13 @@ import type {
 } from '../../../router/messages/message-types.ts';
 import type { Random } from '../random.ts';
 import {
-  AnswerLost,
   codeOf,
   type Habits,
   isTransient,
   type NameRegister,
   type Participant,
   pause,
+  ResponseLost,
   type World,
 } from '../world.ts';
 
@@ -41,7 +41,7 @@ interface Outgoing {
 }
 
 interface OpenRequest {
-  /** The messages that have no final answer yet. */
+  /** The messages that have no final response yet. */
   batch: readonly Outgoing[];
   readonly identity: SendIdentity;
 }
@@ -62,7 +62,7 @@ function decidedBelow(open: ReadonlySet<OpenRequest>): Record<number, number> {
 
 /**
  * A client that sends batches to queues or topics. With sequence numbers or an Idempotency-Key, it
- * retries a batch until it gets an answer. Otherwise it never retries.
+ * retries a batch until it gets a response. Otherwise it never retries.
  */
 export class Producer implements Participant {
   readonly name: string;
@@ -145,11 +145,11 @@ export class Producer implements Participant {
    * request.
    */
   #hearAnswer(request: OpenRequest, results: readonly SendResult[], wasLost: boolean): boolean {
-    const isAnswered = (_: unknown, index: number) => codeIn(results[index]) !== 'sequence_early';
-    if (!this.#hear(request.batch.filter(isAnswered), results.filter(isAnswered), wasLost)) {
+    const hasResponse = (_: unknown, index: number) => codeIn(results[index]) !== 'sequence_early';
+    if (!this.#hear(request.batch.filter(hasResponse), results.filter(hasResponse), wasLost)) {
       return false;
     }
-    request.batch = request.batch.filter((one, index) => !isAnswered(one, index));
+    request.batch = request.batch.filter((one, index) => !hasResponse(one, index));
     return true;
   }
 
@@ -230,7 +230,7 @@ export class Producer implements Participant {
       );
     } catch (error) {
       const code = codeOf(error);
-      if (!(error instanceof AnswerLost) && !(code !== undefined && isTransient(code))) {
+      if (!(error instanceof ResponseLost) && !(code !== undefined && isTransient(code))) {
         ledger.report(
           'unexpected error',
           `send: ${error instanceof Error ? (error.stack ?? error) : error}`,
@@ -254,7 +254,7 @@ export class Producer implements Participant {
     for (const [index, result] of results.entries()) {
       const outgoing = batch[index]!;
       if (!('error' in result)) {
-        ledger.sendAnswered(outgoing.text, result);
+        ledger.recordSendResult(outgoing.text, result);
       } else if (result.error.code === 'outcome_unknown') {
         ledger.sendUnknown(outgoing.text);
         isDecided = false;
@@ -278,9 +278,9 @@ export class Producer implements Participant {
     if (!this.#isLegitimate(outgoing, code, wasLost)) {
       ledger.report('unexpected error', `${outgoing.text} was refused: ${code} ${detail ?? ''}`);
     }
-    // A refused retry does not undo an earlier attempt whose answer was lost.
+    // A refused retry does not undo an earlier attempt whose response was lost.
     if (!wasLost) {
-      ledger.sendAnswered(outgoing.text, result);
+      ledger.recordSendResult(outgoing.text, result);
     } else {
       ledger.sendUnknown(outgoing.text);
     }

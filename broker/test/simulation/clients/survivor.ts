@@ -112,7 +112,7 @@ export class Survivor {
     }
   }
 
-  /** Resolves with whether the node answered. */
+  /** Resolves with whether the node responded. */
   async #send(count: number): Promise<boolean> {
     const { actor } = this.#world;
     const { losses } = this.#disaster;

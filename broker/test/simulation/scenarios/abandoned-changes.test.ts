@@ -13,12 +13,12 @@ class ChangingCluster {
     cluster: true,
     change: calmCluster({ nodes: 3, latecomers: 0, copies: 3, minInSync: 2, partitions: 1 }),
   });
-  /** The answers that the client got. */
-  readonly answers: string[] = [];
+  /** The responses that the client got. */
+  readonly responses: string[] = [];
   readonly client = new ScenarioClient('carol', {
     simulation: this.simulation,
     composed: new Map(),
-    tell: (line) => this.answers.push(line.split(': ')[1]!),
+    tell: (line) => this.responses.push(line.split(': ')[1]!),
   });
 
   static async start(): Promise<ChangingCluster> {
@@ -54,11 +54,11 @@ class ChangingCluster {
   }
 
   /** Gives a node's next proposals this outcome. With `takesEffect`, they are still stored. */
-  answerProposals(name: string, outcome: ProposalOutcome, takesEffect = false): void {
+  respondToProposals(name: string, outcome: ProposalOutcome, takesEffect = false): void {
     const { coordinator } = this.node(name).runtime!.membership;
     const propose = coordinator.propose.bind(coordinator);
-    coordinator.propose = (of, proposal, answer, epoch) =>
-      takesEffect ? propose(of, proposal, () => answer(outcome), epoch) : answer(outcome);
+    coordinator.propose = (of, proposal, respond, epoch) =>
+      takesEffect ? propose(of, proposal, () => respond(outcome), epoch) : respond(outcome);
   }
 
   /** Whether n1 has paused its deliveries for a change that this node proposes. */
@@ -68,13 +68,13 @@ class ChangingCluster {
 
   /** Checks that the second message arrives within this time, and that the first stays leased. */
   async deliversWithin(ms: number): Promise<void> {
-    const { simulation, client, answers } = this;
+    const { simulation, client, responses } = this;
     const begunAt = simulation.time.now;
     do {
       await simulation.wait('the receive', client.receive(9, 'orders', this.node('n1')));
-    } while (/nothing|unavailable/.test(answers.at(-1)!) && simulation.time.now < begunAt + ms);
+    } while (/nothing|unavailable/.test(responses.at(-1)!) && simulation.time.now < begunAt + ms);
 
-    assert.match(answers.at(-1)!, /^2\b/);
+    assert.match(responses.at(-1)!, /^2\b/);
     assert.ok(simulation.time.now - begunAt <= ms, `${simulation.time.now - begunAt} ms`);
     assert.equal(simulation.ledger.anomalies, []);
   }
@@ -96,15 +96,15 @@ for (const [outcome, code] of [
 ] as const) {
   test(`deliveries continue at once if the outcome of an operator's change is ${outcome}`, async () => {
     const cluster = await ChangingCluster.start();
-    cluster.answerProposals('n3', outcome);
+    cluster.respondToProposals('n3', outcome);
     assert.is(await cluster.simulation.wait('the move', cluster.move('n2', 'n3')), code);
     await cluster.deliversWithin(500);
   });
 }
 
-test('a change that succeeds keeps the leases, although its answer is lost', async () => {
+test('a change that succeeds keeps the leases, although its response is lost', async () => {
   const cluster = await ChangingCluster.start();
-  cluster.answerProposals('n3', 'unknown', true);
+  cluster.respondToProposals('n3', 'unknown', true);
   assert.is(await cluster.simulation.wait('the move', cluster.move('n2', 'n3')), 'outcome_unknown');
   await cluster.deliversWithin(1_000);
 });
@@ -113,7 +113,7 @@ test('deliveries continue at once if a drain is cancelled after its change was r
   const cluster = await ChangingCluster.start();
   const { simulation } = cluster;
   const controller = cluster.node('n1').runtime!.membership.clusterState!.seat!.node;
-  cluster.answerProposals(controller, 'refused');
+  cluster.respondToProposals(controller, 'refused');
   simulation.coordinator.drain('n1', true);
   await simulation.pass('the pause', () => cluster.isPausedFor(controller));
   simulation.coordinator.drain('n1', false);

@@ -21,7 +21,7 @@ export function calmCluster({ partitions, ...shape }: CalmShape) {
     partitions,
     queues: [],
     storage: { writeMs: 1, readMs: 1, slowRead: 0, failedAppend: 0, readRows: 4 },
-    lostAnswers: 0,
+    lostResponses: 0,
     checkpointEntries,
     checkpointMs: 0,
     historyBytes: 200,

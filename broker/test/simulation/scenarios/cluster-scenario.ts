@@ -110,7 +110,7 @@ export class ClusterScenario implements ScenarioWorld {
 
   /**
    * Client commands. With the prefix `meanwhile`, the scenario continues without waiting for the
-   * answer.
+   * response.
    */
   #ofClients(): CommandRule[] {
     const rules: { pattern: string; run: (...given: string[]) => Promise<void> }[] = [

@@ -33,9 +33,9 @@ for (const [cause, begin] of Object.entries(moves)) {
     }
     const longestMs = Math.max(...(await cluster.wait(Promise.all(waits))));
 
-    const answers = cluster.trace.filter((line) => line.startsWith('carol sends to'));
-    const unknown = answers.filter((line) => !/(confirmed|partition_unavailable)$/.test(line));
-    assert.equal([answers.length, unknown], [waits.length + 1, []]);
+    const responses = cluster.trace.filter((line) => line.startsWith('carol sends to'));
+    const unknown = responses.filter((line) => !/(confirmed|partition_unavailable)$/.test(line));
+    assert.equal([responses.length, unknown], [waits.length + 1, []]);
     assert.ok(longestMs < 500, `${longestMs} ms`);
     await cluster.audit();
   });

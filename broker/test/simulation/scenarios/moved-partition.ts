@@ -113,9 +113,9 @@ export class MovedPartition {
         return ask();
       }
       calls.askWithin = askWithin;
-      const answer = await around(ask);
+      const response = await around(ask);
       hasEnded = true;
-      return answer as number | undefined;
+      return response as number | undefined;
     };
     return () => hasEnded;
   }

@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { PeerUnreachable } from '../../../cluster/peer-network.ts';
-import type { WatchAnswer } from '../../../runtime/waiting/watch-calls.ts';
+import type { WatchResponse } from '../../../runtime/waiting/watch-calls.ts';
 import { WatchedCluster } from './watched-cluster.ts';
 
 /** The time after which the leaders know all workers, and receives rely on notices. */
@@ -160,8 +160,8 @@ scenario('a lost notice strands no message', async (cluster) => {
   await cluster.idle(settleMs);
 
   let isLost = false;
-  cluster.intercept = ({ type }, answer) => {
-    if (type === 'watch' && (answer as WatchAnswer).notices.length > 0 && !isLost) {
+  cluster.intercept = ({ type }, response) => {
+    if (type === 'watch' && (response as WatchResponse).notices.length > 0 && !isLost) {
       isLost = true;
       throw new PeerUnreachable(cluster.leader, true);
     }
@@ -171,7 +171,7 @@ scenario('a lost notice strands no message', async (cluster) => {
   assert.ok(isLost);
 });
 
-scenario('a notice that overtakes an older answer stays valid', async (cluster) => {
+scenario('a notice that overtakes an older response stays valid', async (cluster) => {
   cluster.work(cluster.followers[0]);
   await cluster.idle(settleMs);
 
@@ -213,8 +213,8 @@ scenario(
     await cluster.idle(settleMs);
 
     let notified = 0;
-    cluster.intercept = ({ type }, answer) => {
-      const hasNotice = type === 'watch' && (answer as WatchAnswer).notices.length > 0;
+    cluster.intercept = ({ type }, response) => {
+      const hasNotice = type === 'watch' && (response as WatchResponse).notices.length > 0;
       return hasNotice && ++notified === 1 ? new Promise(() => {}) : undefined;
     };
     await cluster.publish('n1', 'one');

@@ -139,8 +139,8 @@ test('a retired replica stays if the records are of another timeline', async () 
   const cluster = await afterMove();
   const calls = cluster.node('n1').runtime!.membership.coordinator.recovery!;
   const { inspect } = calls;
-  calls.inspect = (answer) =>
-    inspect((view) => answer({ ...view, history: { ...view.history, id: 'another' } }));
+  calls.inspect = (respond) =>
+    inspect((view) => respond({ ...view, history: { ...view.history, id: 'another' } }));
 
   await cluster.pass(longMs);
   assert.ok(cluster.holds('n1'));

@@ -8,7 +8,7 @@ import type { Router } from '../../../router/router.ts';
 import type { AuditedCluster } from '../checks/audited.ts';
 import { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
-import { AnswerLost, codeOf } from '../world.ts';
+import { codeOf, ResponseLost } from '../world.ts';
 
 /** Wait time of a receive, and duration of its leases. */
 const waitMs = 1_000;
@@ -42,7 +42,8 @@ export interface SharedState {
 }
 
 /**
- * A client that a scenario drives. It writes each answer to the trace and passes it to the ledger.
+ * A client that a scenario drives. It writes each response to the trace and passes it to the
+ * ledger.
  */
 export class ScenarioClient {
   /** Shorter payloads are padded to this size. */
@@ -80,7 +81,7 @@ export class ScenarioClient {
     const said = [];
     for (let sent = 0; sent < count; sent++) {
       const batch = this.#compose(1, queue, false);
-      said.push(...(await this.#answersOf(batch, node)));
+      said.push(...(await this.#responsesOf(batch, node)));
       await this.#story.simulation.world.time.wait(20);
     }
     this.#tell(`sends to ${queue} through ${node.name}`, inRuns(said));
@@ -96,9 +97,9 @@ export class ScenarioClient {
     while (taken.length < count) {
       const said = await this.#receive(Math.min(7, count - taken.length), queue, node);
       const held = this.#held.splice(0);
-      const answers = await this.#ack(held, node);
-      if (answers.some(({ said: outcome }) => outcome !== 'acked')) {
-        throw new Error(`${said}: ${inRuns(answers)}`);
+      const responses = await this.#ack(held, node);
+      if (responses.some(({ said: outcome }) => outcome !== 'acked')) {
+        throw new Error(`${said}: ${inRuns(responses)}`);
       }
       taken.push(...held);
     }
@@ -194,11 +195,11 @@ export class ScenarioClient {
   }
 
   async #sendBatch(batch: Batch, node: SimulatedNode): Promise<void> {
-    const said = await this.#answersOf(batch, node);
+    const said = await this.#responsesOf(batch, node);
     this.#tell(`sends to ${batch.queue} through ${node.name}`, inRuns(said));
   }
 
-  async #answersOf({ messages, identity }: Batch, node: SimulatedNode) {
+  async #responsesOf({ messages, identity }: Batch, node: SimulatedNode) {
     const { ledger, actor } = this.#story.simulation.world;
     const outgoing = messages.map(({ message }) => message);
     try {
@@ -206,7 +207,7 @@ export class ScenarioClient {
         router.send(actor, outgoing, identity),
       );
       for (const [index, result] of results.entries()) {
-        ledger.sendAnswered(messages[index]!.text, result);
+        ledger.recordSendResult(messages[index]!.text, result);
       }
       return results.map((result, index) => ({
         number: messages[index]!.number,
@@ -239,7 +240,7 @@ export class ScenarioClient {
       });
       return said.length === 0 ? 'nothing' : inRuns(said);
     } catch (error) {
-      if (!(error instanceof AnswerLost && !error.wasHeard)) {
+      if (!(error instanceof ResponseLost && !error.wasHeard)) {
         ledger.receiveForgotten(queue, askedAt);
       }
       return saidOfError(error);
@@ -261,7 +262,7 @@ export class ScenarioClient {
         queues.settle(actor, queue, { ack, nack: [], reject: [], extend: [], release: [] }),
       );
       for (const [index, result] of results.entries()) {
-        ledger.settleAnswered(ack[index]!, result, time.now);
+        ledger.recordSettleResult(ack[index]!, result, time.now);
       }
       return results.map((result, index) => ({
         number: held[index]!.number,
@@ -308,7 +309,7 @@ function saidOfSettling(result: SettleResult): string {
 }
 
 function saidOfError(error: unknown): string {
-  const code = error instanceof AnswerLost ? 'no answer' : codeOf(error);
+  const code = error instanceof ResponseLost ? 'no answer' : codeOf(error);
   if (code === undefined) {
     throw error;
   }

@@ -10,7 +10,7 @@ class SlowCluster {
   readonly simulation: Simulation;
   /** The time that the last send took. */
   sendMs = 0;
-  /** Under heavy load the client waits for no answer, so the leader always has new entries. */
+  /** Under heavy load the client waits for no response, so the leader always has new entries. */
   load: 'none' | 'light' | 'heavy' = 'light';
 
   constructor(shape: Partial<CalmShape>) {

@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import type { PeerAnswer, PeerCall } from '../../../cluster/peer-network.ts';
+import type { PeerCall, PeerResponse } from '../../../cluster/peer-network.ts';
 import type {
   Delivery,
   ReceiveRequest,
@@ -9,7 +9,7 @@ import type { Router } from '../../../router/router.ts';
 import { Simulation } from '../simulation.ts';
 import { calmCluster } from './calm-cluster.ts';
 
-type Intercept = (call: PeerCall, answer: PeerAnswer) => Promise<void> | void;
+type Intercept = (call: PeerCall, response: PeerResponse) => Promise<void> | void;
 const message = { payload: Buffer.from('1'), contentType: 'text/plain', headers: [], key: '' };
 
 /** Three simulated nodes with the subscription `all`, and the topics `one` and `spread`. */
@@ -19,7 +19,7 @@ export class WatchedCluster extends Simulation {
   readonly calls: string[] = [];
   /** The name of the worker of each acked message. */
   readonly done: string[] = [];
-  /** Runs before a node gets another node's answer. It may delay the answer, or throw. */
+  /** Runs before a node gets another node's response. It may delay the response, or throw. */
   intercept: Intercept = () => {};
   /** The only partition of the topic `one`. */
   partition = 0;
@@ -56,10 +56,10 @@ export class WatchedCluster extends Simulation {
   }
 
   async at<T>(node: string, work: (router: Router) => Promise<T>): Promise<T> {
-    const answer = this.nodes.get(node)!.call(work);
-    await this.wait('an answer', answer);
+    const response = this.nodes.get(node)!.call(work);
+    await this.wait('an answer', response);
     assert.equal(this.ledger.anomalies, []);
-    return answer;
+    return response;
   }
 
   async subscribe(name: string, filter: string): Promise<void> {
@@ -120,9 +120,9 @@ export class WatchedCluster extends Simulation {
         return ask(node, call, signal);
       }
       this.calls.push(call.type === 'request' ? call.input.type : call.type);
-      const answer = await ask(node, call, signal);
-      await this.intercept(call, answer);
-      return answer;
+      const response = await ask(node, call, signal);
+      await this.intercept(call, response);
+      return response;
     };
   }
 }

@@ -13,7 +13,7 @@ export interface DebianMachine {
   aptGet(args: readonly string[]): boolean;
 }
 
-/** Time limit of one apt-get call, in case a mirror does not answer. */
+/** Time limit of one apt-get call, in case a mirror does not respond. */
 const installMs = 600_000;
 
 /**

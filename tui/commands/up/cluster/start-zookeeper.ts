@@ -29,7 +29,7 @@ interface ZooKeeperPlace {
 }
 
 const startMs = 60_000;
-const answerMs = 2_000;
+const responseTimeoutMs = 2_000;
 /**
  * Number of ports to try. ZooKeeper cannot pick a free port itself, and another program may take
  * ours first.
@@ -37,14 +37,14 @@ const answerMs = 2_000;
 const startsMax = 3;
 
 /**
- * Starts ZooKeeper and waits until it answers. @throws CommandError `node_failed`, or the reason of
- * the signal
+ * Starts ZooKeeper and waits until it responds. @throws CommandError `node_failed`, or the reason
+ * of the signal
  */
 export async function startZooKeeper(place: ZooKeeperPlace): Promise<LocalZooKeeper> {
   for (let start = 1; ; start++) {
     const server = await spawnZooKeeper(place);
     try {
-      if (await answers(server, place.signal)) {
+      if (await waitUntilResponsive(server, place.signal)) {
         return server;
       }
     } catch (error) {
@@ -130,8 +130,8 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-/** Waits until ZooKeeper answers. Returns false if it exits or times out. */
-async function answers(server: LocalZooKeeper, signal: AbortSignal): Promise<boolean> {
+/** Waits until ZooKeeper responds. Returns false if it exits or times out. */
+async function waitUntilResponsive(server: LocalZooKeeper, signal: AbortSignal): Promise<boolean> {
   const isDecided = async (): Promise<boolean | undefined> => {
     if (server.hasEnded) {
       return false;
@@ -143,24 +143,24 @@ async function answers(server: LocalZooKeeper, signal: AbortSignal): Promise<boo
 }
 
 /**
- * Sends ZooKeeper the status command `srvr`. Returns its answer, or an empty text if it is not up
+ * Sends ZooKeeper the status command `srvr`. Returns its response, or an empty text if it is not up
  * yet.
  */
 async function ask(port: number): Promise<string> {
   const socket = connect(port, '127.0.0.1');
-  socket.setTimeout(answerMs, () => socket.destroy());
-  let answer = '';
+  socket.setTimeout(responseTimeoutMs, () => socket.destroy());
+  let response = '';
   try {
     socket.write('srvr');
     for await (const chunk of socket.setEncoding('utf8')) {
-      answer += chunk;
+      response += chunk;
     }
   } catch {
     return '';
   } finally {
     socket.destroy();
   }
-  return answer;
+  return response;
 }
 
 interface ZooKeeperHooks {

@@ -42,7 +42,7 @@ const addressCountText = ({ addresses }: AddressRow): string =>
 const shownValues = (screen: Screen, row: AddressRow) =>
   valuesOf(row).map((value) => withDecoding(screen, value));
 
-/** `earlier` has the rows of the answer before. A value that has changed since then flashes. */
+/** `earlier` has the rows of the response before. A value that has changed since then flashes. */
 function columnsOf(screen: Screen, earlier: readonly AddressRow[] = []): Column<AddressRow>[] {
   const { connection } = screen;
   const values = (row: AddressRow) => shownValues(screen, row);
@@ -134,8 +134,8 @@ export function addressCommands(screen: Screen, search: string): Action[] {
 /** The addresses of all topics as a tree, with the values of the selected one. */
 export class AddressesPage implements Page {
   readonly list: List<AddressRow>;
-  /** The node's last answer. */
-  answer: AddressPage | undefined;
+  /** The node's last response. */
+  response: AddressPage | undefined;
   readonly #screen: Screen;
   readonly #details = new TextPane((size) => this.#detailsBox(this.list.selected!, size));
   /** The branches that the user has opened (true) or closed, the latest last. */
@@ -152,7 +152,10 @@ export class AddressesPage implements Page {
     this.list = new List(screen, {
       title: () => [
         ...title(),
-        span(this.answer?.incomplete ? ` ${incompleteText[this.answer.incomplete]}` : '', 'warn'),
+        span(
+          this.response?.incomplete ? ` ${incompleteText[this.response.incomplete]}` : '',
+          'warn',
+        ),
       ],
       noun: 'address',
       id: ({ address }) => address,
@@ -164,21 +167,23 @@ export class AddressesPage implements Page {
           values: rhythmMessages,
           ...(typeof at === 'string' ? { part: at } : at),
         };
-        const answer = await screen.client.topics.addresses(query, call).catch((error: unknown) => {
-          if (hasCode(error, 'route_not_found') || hasCode(error, 'upgrade_needed')) {
-            onOldNode();
-          }
-          throw error;
-        });
-        this.#earlier = this.answer?.rows;
-        this.answer = answer;
-        return { ...answer, items: answer.rows };
+        const response = await screen.client.topics
+          .addresses(query, call)
+          .catch((error: unknown) => {
+            if (hasCode(error, 'route_not_found') || hasCode(error, 'upgrade_needed')) {
+              onOldNode();
+            }
+            throw error;
+          });
+        this.#earlier = this.response?.rows;
+        this.response = response;
+        return { ...response, items: response.rows };
       },
       onMove: () => {
         this.#details.top = 0;
       },
       empty: () => [
-        this.answer?.incomplete
+        this.response?.incomplete
           ? 'No addresses found so far.'
           : 'No addresses yet that you may read.',
         'An address is listed while its topic keeps a message for it, and you may read it.',
@@ -199,7 +204,7 @@ export class AddressesPage implements Page {
         ? splitColumns(area, Math.floor(area.width * 0.6))
         : splitRows(
             area,
-            Math.min(Math.max(5, this.answer!.total + 3), Math.ceil(area.height * 0.55)),
+            Math.min(Math.max(5, this.response!.total + 3), Math.ceil(area.height * 0.55)),
           );
     // A branch has no values of its own, so it shows the chart of its topic.
     const { address, values } = this.list.selected;

@@ -282,7 +282,7 @@ test('a new leader is marked for ten seconds, and the last real leader is named'
   assert.equal(seen, [undefined, 'n1', 'n1', undefined, undefined]);
 });
 
-test('the answer to a drain stays while leaders change, and a protected context asks for the name', () => {
+test('the feedback on a drain stays while leaders change, and a protected context asks for the name', () => {
   const cluster = clusterOf(3, 8);
   return withStatus(
     cluster,

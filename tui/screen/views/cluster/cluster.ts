@@ -150,7 +150,7 @@ function stopAction(screen: Screen, name: string): Action {
   return { key: 'pause', label: 'stop node', inFooter: true, refusal, run };
 }
 
-/** The action that starts a node of a local cluster again. It also works while no node answers. */
+/** The action that starts a node of a local cluster again. It also works while no node responds. */
 function startAction({ activity, connection, options }: Screen, name: string): Action {
   const { nodesHere } = connection.broker;
   const command = nodesHere?.commands.get(name);

@@ -102,7 +102,7 @@ function contextList(screen: Screen): List<ListedContext> {
   });
 }
 
-/** Contexts are files on this machine, so they can be changed while no broker answers. */
+/** Contexts are files on this machine, so they can be changed while no broker responds. */
 const local = ({ options }: Screen) => ({ changes: options.isReadOnly === true, inFooter: true });
 
 const addAction = (screen: Screen): Action => ({

@@ -90,11 +90,11 @@ async function fetchKind<N extends Noun>(
   const items = new Map([...busiest, ...first].map((item) => [item.name, item]));
   const missing = isCut ? [...new Set(shown)].filter((name) => !items.has(name)) : [];
   // A lane that was deleted, or that the user may not see any more, leaves the map.
-  for (const answer of await Promise.allSettled(
+  for (const response of await Promise.allSettled(
     missing.map((name) => fetchOne(client, noun, name, call)),
   )) {
-    if (answer.status === 'fulfilled') {
-      items.set(answer.value.name, answer.value as Listed[N]);
+    if (response.status === 'fulfilled') {
+      items.set(response.value.name, response.value as Listed[N]);
     }
   }
   return { items, total, hidden: typeof hidden === 'number' ? hidden : 0 };

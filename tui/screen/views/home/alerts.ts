@@ -9,7 +9,7 @@ const quietMs = 5 * 60_000;
 
 /**
  * The failures of this connection, each with the time at which it was last seen. Undefined until
- * the first answer.
+ * the first response.
  */
 const seenFailures = (): { seenAt?: Map<string, number> } => ({});
 

@@ -53,8 +53,8 @@ function mqttPage(screen: Screen): Page {
   const tabs = (open: typeof tab) => (): Line =>
     (['addresses', 'clients'] as const).flatMap((each) => {
       const text =
-        each === 'addresses' && each === open && tree.answer
-          ? `${each} ${thousandsText(tree.answer.addresses)}`
+        each === 'addresses' && each === open && tree.response
+          ? `${each} ${thousandsText(tree.response.addresses)}`
           : each;
       return clickable(
         [each === open ? span(`[${text}]`, 'title') : span(` ${text} `, 'muted')],
@@ -75,7 +75,7 @@ function mqttPage(screen: Screen): Page {
         return clients.layout(area);
       }
       const [first, ...others] = tree.layout(area);
-      const needed = Math.max(10, (tree.answer?.total ?? 0) + 3);
+      const needed = Math.max(10, (tree.response?.total ?? 0) + 3);
       const pane: Pane = { draw: (size) => glance.draw(size, false) };
       return [...withSpare([first!], needed, pane, 6), ...others];
     },

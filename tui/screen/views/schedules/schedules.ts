@@ -27,7 +27,7 @@ export const schedulesView: ScreenView = {
   },
 };
 
-/** A next run may have become due since the node's last answer. */
+/** A next run may have become due since the node's last response. */
 const notPast = (text: string): string => (text.endsWith(' ago') ? 'now' : text);
 
 function factsOf(screen: Screen, row: Schedule, timeText: (instant: string) => string) {

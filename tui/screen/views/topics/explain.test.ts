@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withScreen } from '../../test/with-screen.ts';
 
-test('W asks for an address and shows who would get a message, and the answer stays current', () =>
+test('W asks for an address and shows who would get a message, and the response stays current', () =>
   withScreen(
     { view: 'topics', given: (client) => client.topics.create({ name: 'shop' }) },
     async (ui, client) => {

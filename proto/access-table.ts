@@ -1,9 +1,9 @@
-/** The rights that a grant or a token can give. `consume` includes `watch`. */
-export const rights = ['publish', 'consume', 'admin', 'watch'] as const;
-export type Right = (typeof rights)[number];
+/** The permissions that a grant or a token can give. `consume` includes `watch`. */
+export const permissions = ['publish', 'consume', 'admin', 'watch'] as const;
+export type Permission = (typeof permissions)[number];
 
-/** The rights of a grant or a token, as text. A token without any right may still see. */
-export const rightsText = (given: readonly Right[], separator = ', '): string =>
+/** The permissions of a grant or a token, as text. A token without any permission may still see. */
+export const permissionsText = (given: readonly Permission[], separator = ', '): string =>
   given.join(separator) || 'see';
 
 export interface AccessRule {
@@ -15,10 +15,10 @@ export interface AccessRule {
    */
   readonly who: 'everyone' | 'owner' | 'admin';
   /**
-   * The right that a grant or token must carry to permit the action. If absent, no grant or token
-   * permits it.
+   * The permission that a grant or token must carry to permit the action. If absent, no grant or
+   * token permits it.
    */
-  readonly right?: Right | 'any';
+  readonly right?: Permission | 'any';
 }
 
 /**
@@ -89,10 +89,10 @@ export const accessTable = {
 export type Action = keyof typeof accessTable;
 
 const isAboutThings = ({ who, right }: AccessRule) => right !== undefined || who === 'owner';
-/** The rights and actions that `access explain` takes. */
+/** The permissions and actions that `access explain` takes. */
 export const explainedActions = [
   ...new Set([
-    ...rights,
+    ...permissions,
     ...(Object.keys(accessTable) as Action[]).filter((name) => isAboutThings(accessTable[name])),
   ]),
 ];

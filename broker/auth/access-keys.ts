@@ -20,8 +20,8 @@ export interface FoundKey extends AccessKey {
   /** The key's user. It proves nothing about a caller until the signature is checked. */
   readonly user: string;
   /**
-   * Returns the key's user and rights, and counts one call. Call it only after the signature is
-   * checked.
+   * Returns the key's user and permissions, and counts one call. Call it only after the signature
+   * is checked.
    */
   identify(): Identity;
 }

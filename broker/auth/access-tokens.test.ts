@@ -45,7 +45,7 @@ async function withForge(
   });
 }
 
-test('a token holds the user, the session and the expiry, but no rights', () =>
+test('a token holds the user, the session and the expiry, but no permissions', () =>
   withForge(async ({ auth, clock, catalog, token, forge }) => {
     const [session] = catalog.fold.sessions.of('ada');
     assert.equal(decode(token.split('.')[1]), {
@@ -178,7 +178,7 @@ test('a token dies with its session, also in a cache, and also when another node
     assert.is(await refusalOf(() => auth.verify(token)), 'invalid_token');
   }));
 
-test('a token of a user who was disabled is refused, and rights follow the catalog at once', () =>
+test('a token of a user who was disabled is refused, and permissions follow the catalog at once', () =>
   withForge(async ({ auth, catalog, token }) => {
     const { id, name, passwordHash } = catalog.fold.user('ada') ?? {};
     const change = (now: object) =>

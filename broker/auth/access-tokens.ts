@@ -14,8 +14,8 @@ import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
 import { mustNotBeExpired } from './token-expiry.ts';
 
 /**
- * The content of an access token. It holds no rights: they are looked up at each check, so changes
- * apply at once.
+ * The content of an access token. It holds no permissions: they are looked up at each check, so
+ * changes apply at once.
  */
 export interface AccessClaims {
   readonly user: string;

@@ -100,7 +100,7 @@ export class Accounts {
   }
 
   /**
-   * Returns the user if the password is right. An unknown user, a disabled user and a wrong
+   * Returns the user if the password is correct. An unknown user, a disabled user and a wrong
    * password all take the same time and throw `invalid_credentials`. Too many failures throw
    * `too_many_requests`.
    */

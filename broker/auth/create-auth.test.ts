@@ -197,7 +197,7 @@ test('a registration that the catalog cannot commit is refused with its code, an
     await auth.register('ada', password);
   }));
 
-test('after ten wrong passwords a name waits, known or not, and the right password is not even tried', () =>
+test('after ten wrong passwords a name waits, known or not, and the correct password is not even tried', () =>
   withAuth(async ({ auth, clock, hashed }) => {
     await auth.register('ada', password);
     for (const name of ['ada', 'nobody']) {
@@ -214,7 +214,7 @@ test('after ten wrong passwords a name waits, known or not, and the right passwo
     assert.is(await refusalOf(() => auth.logIn('ada', 'wrong')), 'invalid_credentials');
   }));
 
-test('a right password resets the throttle, unless the user is disabled', () =>
+test('a correct password resets the throttle, unless the user is disabled', () =>
   withAuth(async ({ auth, catalog }) => {
     await auth.register('ada', password);
     for (let round = 0; round < 3; round++) {
@@ -377,7 +377,7 @@ test('a log-in whose password is changed under way opens no session', () =>
     );
   }));
 
-test('the local admin is made once, has rights, and its password is nowhere', () =>
+test('the local admin is made once, has permissions, and its password is nowhere', () =>
   withAuth(async ({ auth, catalog, hashed }) => {
     assert.is(await auth.ensureAdmin(), 'admin');
     assert.is(hashed[0]?.length, 43);

@@ -451,7 +451,7 @@ export class NodeAuth implements Auth {
 
   async #changeOwner(id: number, owner: string): Promise<void> {
     const { catalog } = this.#env;
-    // A webhook from an older store would otherwise go on with the rights of the new owner.
+    // A webhook from an older store would otherwise go on with the permissions of the new owner.
     while (ownerAsSetter(catalog.fold, id)) {
       await catalog.append(ownerAsSetter(catalog.fold, id)!);
     }

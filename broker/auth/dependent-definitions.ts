@@ -34,7 +34,7 @@ export function affectedOf(
   });
 }
 
-/** The definitions with a standing order that runs on this user's rights. */
+/** The definitions with a standing order that runs on this user's permissions. */
 export const setUpBy = (catalog: CatalogFold, user: string): DefinitionRecord[] =>
   [...catalog.definitions()].filter((record) =>
     ordersOf(catalog, record).some(({ setBy }) => setBy === user),

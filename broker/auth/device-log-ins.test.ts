@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { NodeAuth } from './create-auth.ts';
 import { type AuthRig, refusalOf, withAuth } from './test/with-auth.ts';
 
-const right = 'correct horse';
+const correct = 'correct horse';
 const admin = { user: 'admin', admin: true };
 
 const logIn = (auth: NodeAuth, password: string, from = '10.0.0.1', name = 'ana') =>
@@ -13,18 +13,18 @@ const times = <T>(count: number, work: (index: number) => Promise<T>) =>
 
 const withAna = (body: (rig: AuthRig) => Promise<void>) =>
   withAuth(async (rig) => {
-    await rig.auth.register('ana', right);
+    await rig.auth.register('ana', correct);
     rig.hashed.length = 0;
     await body(rig);
   });
 
 test('a thousand devices of one user cost at most two hashes, until the account changes', () =>
   withAna(async ({ auth, hashed }) => {
-    await times(1_000, (index) => logIn(auth, right, `10.0.0.${index % 200}`));
+    await times(1_000, (index) => logIn(auth, correct, `10.0.0.${index % 200}`));
     assert.ok(hashed.length <= 2);
     for (const change of [{ disabled: true }, { disabled: false, password: 'another password' }]) {
       await auth.alterUser(admin, 'ana', change);
-      assert.is(await refusalOf(() => logIn(auth, right)), 'invalid_credentials');
+      assert.is(await refusalOf(() => logIn(auth, correct)), 'invalid_credentials');
     }
   }));
 
@@ -40,18 +40,18 @@ test('devices with their own passwords all get in, and a REST log-in goes before
       200,
       (index) =>
         (index === 0
-          ? device(0).then(() => auth.logIn('ana', right))
+          ? device(0).then(() => auth.logIn('ana', correct))
           : device(index)) as Promise<unknown>,
     );
-    assert.ok(hashed.indexOf(right) < 10);
+    assert.ok(hashed.indexOf(correct) < 10);
   }));
 
 test('a device that repeats a wrong password locks nobody out, but guessing is throttled', () =>
   withAna(async ({ auth }) => {
     await times(50, () => refusalOf(() => logIn(auth, 'an old password')));
-    await logIn(auth, right);
+    await logIn(auth, correct);
     const codes = await times(50, (index) =>
-      refusalOf(() => logIn(auth, index === 49 ? right : `guess ${index}`)),
+      refusalOf(() => logIn(auth, index === 49 ? correct : `guess ${index}`)),
     );
     assert.is(codes.at(-1), 'too_many_requests');
   }));
@@ -59,7 +59,7 @@ test('a device that repeats a wrong password locks nobody out, but guessing is t
 test('the password of a device that has left is not hashed', () =>
   withAna(async ({ auth, hashed }) => {
     await refusalOf(() =>
-      auth.connectDevice({ name: 'ana', password: right, from: '' }, () => true),
+      auth.connectDevice({ name: 'ana', password: correct, from: '' }, () => true),
     );
     assert.equal(hashed, []);
   }));
@@ -67,7 +67,7 @@ test('the password of a device that has left is not hashed', () =>
 test('a short token works at once on another node and for REST, only with its secret, until it expires', () =>
   withAna(async ({ auth, catalog, laggingNode, clock }) => {
     const other = laggingNode().auth;
-    const identity = auth.verify((await auth.logIn('ana', right)).accessToken);
+    const identity = auth.verify((await auth.logIn('ana', correct)).accessToken);
     const request = {
       name: 'lamp',
       pattern: 'home',

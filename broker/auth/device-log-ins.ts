@@ -23,9 +23,9 @@ export class DeviceLogIns {
   readonly #accounts: Accounts;
   #key: Uint8Array | undefined;
   /**
-   * Caches whether a password was right, by an HMAC of password and account. Wrong ones are cached
-   * too, so that a device that repeats an old password does not use up the log-in attempts of
-   * others at its address.
+   * Caches whether a password was correct, by an HMAC of password and account. Wrong ones are
+   * cached too, so that a device that repeats an old password does not use up the log-in attempts
+   * of others at its address.
    */
   readonly #verdicts = new Map<string, boolean>();
   readonly #turns = new JobsInOrder();
@@ -87,11 +87,11 @@ export class DeviceLogIns {
    */
   #recall(credentials: PasswordAttempt): UserRecord | undefined {
     this.#accounts.mustNotBeThrottled(credentials);
-    const isRight = this.#verdicts.get(this.#digestOf(credentials));
-    if (isRight === false) {
+    const isCorrect = this.#verdicts.get(this.#digestOf(credentials));
+    if (isCorrect === false) {
       throw new BrokerError('invalid_credentials');
     }
-    return isRight && this.#env.catalog.fold.users.find(credentials.name);
+    return isCorrect && this.#env.catalog.fold.users.find(credentials.name);
   }
 
   async #hash(credentials: PasswordAttempt, hasLeft: () => boolean): Promise<UserRecord> {

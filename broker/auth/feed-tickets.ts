@@ -33,7 +33,10 @@ export class FeedTickets {
     this.#identify = identify;
   }
 
-  /** Issues a ticket. It gives no right: the holder's rights are checked when the feed is read. */
+  /**
+   * Issues a ticket. It gives no permission: the holder's permissions are checked when the feed is
+   * read.
+   */
   issue(
     { user, sessionId, expiresAt: tokenEnd, isKeyReplaced }: Identity,
     feed: FeedOf,

@@ -19,7 +19,7 @@ import {
   type Actor,
   isNamedBy,
   may,
-  type Right,
+  type Permission,
   refusalOf,
 } from '../core/catalog/may.ts';
 import { mayShare, mayShareAll } from '../core/catalog/resource-access.ts';
@@ -40,7 +40,9 @@ interface ListGrants extends Omit<ListNames, 'owner' | 'prefix'> {
   readonly name?: string | undefined;
 }
 
-/** Lists, gives and revokes grants: a user's extra rights to queues, topics and subscriptions. */
+/**
+ * Lists, gives and revokes grants: a user's extra permissions to queues, topics and subscriptions.
+ */
 export class Grants {
   readonly #env: AuthEnvironment;
 
@@ -72,14 +74,15 @@ export class Grants {
   }
 
   /**
-   * Grants rights to a user, or to every user. It replaces the grants for the same user and pattern
-   * that the caller may revoke. An admin may name the `owner` to whose things the grant is limited.
+   * Grants permissions to a user, or to every user. It replaces the grants for the same user and
+   * pattern that the caller may revoke. An admin may name the `owner` to whose things the grant is
+   * limited.
    */
   async put(
     by: Actor,
     wanted: string,
     pattern: string,
-    rights: readonly Right[],
+    rights: readonly Permission[],
     owner?: string,
   ): Promise<GrantView> {
     const { catalog, clock } = this.#env;
@@ -109,7 +112,7 @@ export class Grants {
     return { ...viewOf(grant), ...(warning && { warning }) };
   }
 
-  /** Revokes a user's rights for a pattern. Succeeds even if nothing was granted. */
+  /** Revokes a user's permissions for a pattern. Succeeds even if nothing was granted. */
   async remove(by: Actor, username: string, pattern: string): Promise<void> {
     const { catalog } = this.#env;
     checkPattern(pattern, []);
@@ -134,9 +137,11 @@ export class Grants {
   }
 }
 
-/** Throws `invalid_request` unless a grant or a token may have this pattern with these rights. */
-export function checkPattern(pattern: string, rights: readonly Right[]): void {
-  const needsName = isAddressPattern(pattern) && rights.includes('admin');
+/**
+ * Throws `invalid_request` unless a grant or a token may have this pattern with these permissions.
+ */
+export function checkPattern(pattern: string, permissions: readonly Permission[]): void {
+  const needsName = isAddressPattern(pattern) && permissions.includes('admin');
   const detail =
     patternFault(pattern) ??
     (needsName && 'The admin permission needs a name or a prefix, not an address.');
@@ -156,7 +161,7 @@ function nameOfUser(fold: CatalogFold, wanted: string): string {
   return user.name;
 }
 
-/** Throws `forbidden` unless the caller may give rights to own things with this pattern. */
+/** Throws `forbidden` unless the caller may give permissions to own things with this pattern. */
 function mustShare(fold: CatalogFold, by: Actor, pattern: string): void {
   if (mayShare(fold, by, pattern)) {
     return;

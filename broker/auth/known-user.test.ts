@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { KnownUser } from './known-user.ts';
 import { MemoryCatalog } from './test/memory-catalog.ts';
 
-test('grants and admin rights are looked up in the catalog that the node has now, even after a snapshot replaced it', () => {
+test('grants and admin permissions are looked up in the catalog that the node has now, even after a snapshot replaced it', () => {
   const before = new MemoryCatalog();
   const after = new MemoryCatalog();
   const grant = (pattern: string) => ({

@@ -18,9 +18,9 @@ export interface Identity extends Actor {
 }
 
 /**
- * An authenticated user. Its rights are looked up in the current catalog at each use, so a revoked
- * right also affects open long-polls and streams. No definition is cached, because a snapshot can
- * replace it.
+ * An authenticated user. Its permissions are looked up in the current catalog at each use, so a
+ * revoked permission also affects open long-polls and streams. No definition is cached, because a
+ * snapshot can replace it.
  */
 export class KnownUser implements Identity {
   readonly user: string;
@@ -51,8 +51,8 @@ export class KnownUser implements Identity {
   }
 
   /**
-   * Whether the caller has admin rights. Never true for a service token, even if an admin created
-   * it.
+   * Whether the caller has admin permissions. Never true for a service token, even if an admin
+   * created it.
    */
   get admin(): boolean {
     return this.scope === undefined && this.#isAdmin;

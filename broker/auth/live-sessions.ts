@@ -193,7 +193,7 @@ export const unrecordedSessionId = (randomText: string) => unrecordedPrefix + ra
 export const isUnrecorded = (sessionId: string) => sessionId.startsWith(unrecordedPrefix);
 
 /**
- * Caches each user's password fingerprint, because every change of rights rechecks all open
+ * Caches each user's password fingerprint, because every change of permissions rechecks all open
  * connections.
  */
 const passwordMarks = new WeakMap<UserRecord, string>();

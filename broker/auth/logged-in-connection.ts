@@ -45,8 +45,8 @@ export class LoggedInConnection {
   }
 
   /**
-   * Returns the connection's user and rights for one broker operation, and counts that operation
-   * against the user's rate limit. Throws if the connection is no longer logged in.
+   * Returns the connection's user and permissions for one broker operation, and counts that
+   * operation against the user's rate limit. Throws if the connection is no longer logged in.
    */
   readonly identify = (): Identity => {
     const identity = this.identity();

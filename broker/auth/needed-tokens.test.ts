@@ -34,7 +34,7 @@ test('a token is needed for 8 days after a call, also with its SQS key, and whil
     assert.equal(needed(), []);
   }));
 
-test('the expired key of a RedrivePolicy stays without rights or warnings, until it is revoked', async () => {
+test('the expired key of a RedrivePolicy stays without permissions or warnings, until it is revoked', async () => {
   for (const how of ['removal', 'replacement', 'reset', 'disabling']) {
     await withAuth(async ({ auth, catalog, clock }) => {
       catalog.commitNow({ featureLevelRaised: { level: sqsRulesFeatureLevel } });

@@ -68,7 +68,7 @@ const orderNames = { schedule: '', webhook: 'the webhook of ', dead_to: '--dead-
 
 type AddToken = (id: string, use: string, dependent: string) => void;
 
-/** Calls `add` for each token with whose rights a definition works. */
+/** Calls `add` for each token with whose permissions a definition works. */
 function addTokensOf(catalog: CatalogFold, record: DefinitionRecord, add: AddToken): void {
   if (record.kind === 'schedule' && record.paused) {
     return;

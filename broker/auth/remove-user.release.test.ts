@@ -73,7 +73,7 @@ test("a deleted user's tokens and grants end, and the name is reserved until an 
     );
   }));
 
-test('a name is not freed while a dead-letter target would run on the rights of its next user', () =>
+test('a name is not freed while a dead-letter target would run on the permissions of its next user', () =>
   withBrokerEdge(async ({ as, clock }) => {
     const alice = await as('alice');
     const boss = await as('admin');

@@ -51,7 +51,7 @@ export async function removeUser(
     endedGrants: fold.grants.givenTo(name).length,
     endedClients: clients.length,
   };
-  // The wills go first, while the user still has the right to publish them.
+  // The wills go first, while the user still has the permission to publish them.
   for (let at = 0; at < clients.length; at += endingMax) {
     await Promise.all(
       clients

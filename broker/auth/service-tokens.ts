@@ -113,7 +113,7 @@ export class ServiceTokens {
     return this.of(by.user);
   }
 
-  /** Lists a user's tokens, oldest first. It checks no rights. */
+  /** Lists a user's tokens, oldest first. It checks no permissions. */
   of(user: string): readonly ServiceTokenView[] {
     return this.#deps.env.catalog.fold.sessions.of(user).flatMap(viewOf);
   }

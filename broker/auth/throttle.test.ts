@@ -35,7 +35,7 @@ test('after ten wrong passwords the next try waits, and one try comes back every
   throttle.check('ada');
 });
 
-test('a right password resets the count', async () => {
+test('a correct password resets the count', async () => {
   const { throttle, fail } = throttleAt(0);
   fail('ada', 10);
   throttle.forget('ada');

@@ -5,7 +5,7 @@ import { rejection } from '../../tui/client/test/rejection.ts';
 import { withBrokerEdge } from '../test/rig/with-broker-edge.ts';
 import { withNode } from '../test/rig/with-node.ts';
 
-test('below feature level 4 the right watch is not stored, and consume gets tickets', () =>
+test('below feature level 4 the permission watch is not stored, and consume gets tickets', () =>
   withNode({ maxFeatureLevel: 3 }, async ({ address, adminToken }) => {
     await using admin = await connect({ nodes: address, token: adminToken });
     await admin.queues.create({ name: 'q' });

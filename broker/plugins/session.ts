@@ -83,8 +83,8 @@ export async function openSession(
 }
 
 /**
- * A logged-in client of a listener plugin. Each call has the input checks, rights and rate limit of
- * the REST API, and rejects with `BrokerError`. A session needs no refresh.
+ * A logged-in client of a listener plugin. Each call has the input checks, permissions and rate
+ * limit of the REST API, and rejects with `BrokerError`. A session needs no refresh.
  */
 export class Session {
   readonly user: string;

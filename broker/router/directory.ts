@@ -49,7 +49,7 @@ const unknownNameCodes: readonly ErrorCode[] = [
 ];
 /**
  * Errors that a stale catalog can cause: another node may have created or deleted the name, or
- * granted a right.
+ * granted a permission.
  */
 const outdatedCodes: readonly ErrorCode[] = [
   ...unknownNameCodes,
@@ -192,8 +192,9 @@ export class CatalogService {
   }
 
   /**
-   * Finds a queue, topic or subscription by name, checks the caller's rights and runs a callback on
-   * its partitions. The callback runs a second time only if the name was deleted and created again.
+   * Finds a queue, topic or subscription by name, checks the caller's permissions and runs a
+   * callback on its partitions. The callback runs a second time only if the name was deleted and
+   * created again.
    */
   async use<K extends Kind, T>(
     actor: Actor,

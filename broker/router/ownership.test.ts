@@ -2,18 +2,18 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
 import { CatalogFold } from '../core/catalog/catalog-fold.ts';
-import type { Actor, Right } from '../core/catalog/may.ts';
+import type { Actor, Permission } from '../core/catalog/may.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
 import type { MessageToSend } from './messages/message-types.ts';
 import { ann, ben, passUntil, publish, withLimits } from './test/mqtt-calls.ts';
 
 const root = { user: 'root', admin: true };
-const granted = (actor: Actor, pattern: string, ...rights: Right[]) => ({
+const granted = (actor: Actor, pattern: string, ...rights: Permission[]) => ({
   ...actor,
   grants: [{ pattern, rights }],
 });
-const tokenOf = (actor: Actor, ...rights: Right[]) => ({
+const tokenOf = (actor: Actor, ...rights: Permission[]) => ({
   ...actor,
   scope: { pattern: '*', rights },
   token: { id: 't1', name: 'ci' },
@@ -227,10 +227,10 @@ test('a checkpoint keeps the newest names of deleted private topics, and no publ
     assert.is(Array.from(restored.topics.values(), ({ name }) => name).join(), 'a');
   }));
 
-test('a subscription whose owner lost the right to read is deleted with the private topic', () =>
+test('a subscription whose owner lost the permission to read is deleted with the private topic', () =>
   withRuntime(async (rig) => {
     const { topics, subscriptions } = rig.router;
-    const grant = (...rights: Right[]) =>
+    const grant = (...rights: Permission[]) =>
       rig.runtime.sharedCatalog.append({
         grantDefined: { user: 'ben', grant: { pattern: 'pay', rights } },
       });

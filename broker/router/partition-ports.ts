@@ -222,8 +222,8 @@ export class PartitionPorts {
 }
 
 /**
- * Copies a caller's user name and rights into a plain object, because class instances cannot be
- * sent to a peer.
+ * Copies a caller's user name and permissions into a plain object, because class instances cannot
+ * be sent to a peer.
  */
 export function plainActor({ user, admin, grants, scope }: Actor): Actor {
   return { user, admin, grants, scope };

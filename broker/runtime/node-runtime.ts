@@ -13,7 +13,7 @@ import { replicaSettings } from '../core/replica/replica-settings.ts';
 import { CallLines } from './call-line.ts';
 import { Definitions } from './catalog/definitions.ts';
 import { FeatureLevel } from './catalog/feature-level.ts';
-import { LostRights } from './catalog/lost-rights.ts';
+import { LeaseRevoker } from './catalog/lost-rights.ts';
 import { OldSeals } from './catalog/old-seals.ts';
 import { SharedCatalog } from './catalog/shared-catalog.ts';
 import { UnusedTopics } from './catalog/unused-topics.ts';
@@ -90,7 +90,7 @@ export class NodeRuntime {
   readonly definitions: Definitions;
   readonly featureLevel: FeatureLevel;
   readonly sharedCatalog: SharedCatalog = new SharedCatalog(this);
-  readonly lostRights = new LostRights(this);
+  readonly leaseRevoker = new LeaseRevoker(this);
   readonly unusedTopics: UnusedTopics = new UnusedTopics(this);
   readonly lines = new CallLines();
   readonly memory: NodeMemory = new NodeMemory(
@@ -533,7 +533,7 @@ export class NodeRuntime {
       return;
     }
     this.membership.retired?.tick(steadyNow);
-    this.lostRights.tick(this.#hosted.data);
+    this.leaseRevoker.tick(this.#hosted.data);
     this.#maintenance
       .tick(steadyNow)
       ?.catch(ignoreFullDisk)

@@ -39,7 +39,7 @@ export async function openAuth(
     propagate: () => runtime.definitions.catchUp(),
   };
   const auth = createAuth({ ...settings, catalog });
-  runtime.lostRights.onChange = () => auth.catalogChanged();
+  runtime.leaseRevoker.onChange = () => auth.catalogChanged();
   await retryUntilCommitted(runtime, async () => {
     if (catalog.fold.signingKeys().length === 0) {
       await catalog.catchUp();

@@ -52,8 +52,8 @@ export const finishMs = 4_000;
 const retryMs = 500;
 
 /**
- * Pushes one queue or subscription to its webhook. It is an ordinary consumer with the rights of
- * the owner.
+ * Pushes one queue or subscription to its webhook. It is an ordinary consumer with the permissions
+ * of the owner.
  */
 export class Pusher {
   readonly #tools: PusherTools;
@@ -208,7 +208,7 @@ export class Pusher {
       if (skipped > 0) {
         left.unshift(...left.splice(skipped % left.length, 1));
       }
-      // The target, the definition or the rights may have changed during the wait.
+      // The target, the definition or the permissions may have changed during the wait.
       const isCurrent =
         runtime.catalog.log.fold.groupById(record.id)?.catalogOffset === record.catalogOffset;
       const count =

@@ -33,7 +33,7 @@ test('a restart checks the address again, and the secret appears nowhere', () =>
     }),
   ));
 
-test('wrong headers are refused, the right ones survive a restart, and none appears in an answer or log', () =>
+test('wrong headers are refused, the correct ones survive a restart, and none appears in a response or log', () =>
   withTarget((target) =>
     withNodeProcess({ ...allowing, logLevel: 'debug' }, async (node) => {
       await using client = await connect({ nodes: [node.address], token: node.token });

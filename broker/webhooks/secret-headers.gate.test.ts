@@ -61,7 +61,7 @@ test('headers come from options or a file, stay through other changes, and are r
     assert.equal([exitCode, err.includes("'Name: value'"), err.includes(token)], [2, true, false]);
   }));
 
-test('a new URL never gets the old headers, and new headers need the rights of the URL', () =>
+test('a new URL never gets the old headers, and new headers need the permissions of the URL', () =>
   withScene(async ({ run, create, pushed, target }) => {
     await run(`${create} --private yes --webhook-header Authorization=${token}`);
     const asBob = (command: string) => run(`${command} --context bob`);

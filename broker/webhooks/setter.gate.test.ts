@@ -1,5 +1,5 @@
-// A webhook lives on the rights of the user who set its URL. Every URL here leads to a server of
-// the test.
+// A webhook lives on the permissions of the user who set its URL. Every URL here leads to a server
+// of the test.
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -67,7 +67,7 @@ async function assertPushed({ admin, target }: Scene, count: number): Promise<vo
   );
 }
 
-test('a webhook stops when the user who set it loses a right, and setting the URL again takes it over', () =>
+test('a webhook stops when the user who set it loses a permission, and setting the URL again takes it over', () =>
   withScene(async (scene) => {
     const { run, admin, target, hook } = scene;
     await run('grant add bob q --admin --consume');
@@ -161,13 +161,16 @@ test('only a caller who may set the URL sees its path', () =>
       'stats q',
       'defs export',
     ];
-    for (const right of ['--watch', '--consume', '--admin']) {
-      const [{ token }] = (await run(`token create t ${right} --json`)).rows;
+    for (const permission of ['--watch', '--consume', '--admin']) {
+      const [{ token }] = (await run(`token create t ${permission} --json`)).rows;
       const changes =
-        right === '--admin' ? ['queue update q --lease 1m', 'sub update s --lease 1m'] : [];
+        permission === '--admin' ? ['queue update q --lease 1m', 'sub update s --lease 1m'] : [];
       for (const command of [...reads, ...changes]) {
         const { out } = await run(`${command} --token ${token}`);
-        assert.ok(out.includes(short) && !out.includes('/hook'), `${command} ${right}: ${out}`);
+        assert.ok(
+          out.includes(short) && !out.includes('/hook'),
+          `${command} ${permission}: ${out}`,
+        );
       }
     }
     for (const command of reads) {

@@ -41,7 +41,7 @@ export interface SlotHolder {
   readonly owner: string;
 }
 
-/** The right to have one request open. */
+/** Allows its holder to have one request open. */
 export interface Slot {
   readonly share: Share;
   /**

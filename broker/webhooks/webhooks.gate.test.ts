@@ -184,7 +184,7 @@ test('the push stops while the owner is disabled', () =>
     await countsReach(admin, 'acked', 2);
   }));
 
-test('the push of a private topic stops when the owner loses the right to read it', () =>
+test('the push of a private topic stops when the owner loses the permission to read it', () =>
   withScene(async ({ node, client, target }) => {
     await using admin = await clientOf(node.address, node.adminToken);
     await admin.topics.create({ name: 't', private: true });

@@ -17,7 +17,7 @@ import {
 const secretFile = 'cluster.secret';
 const caFile = 'certs/ca.pem';
 const caKeyFile = 'certs/ca.key.pem';
-const rightDirectory =
+const directoryAdvice =
   'Use the directory with the certs/ and cluster.secret of this broker. If it is lost, see deploy/README.md#a-lost-laptop.';
 
 /**
@@ -29,7 +29,7 @@ export function prepareCredentials(servers: readonly Server[]): Credentials {
   const secret = prepareSecret(inUse);
 
   if (inUse.some(({ installed }) => installed.ca !== undefined)) {
-    checkCa(inUse, readBytes(caFile, rightDirectory));
+    checkCa(inUse, readBytes(caFile, directoryAdvice));
   }
   signCertificates(servers);
 
@@ -55,7 +55,7 @@ function prepareSecret(inUse: readonly Server[]): Buffer {
 
   if (!statSync(secretFile, { throwIfNoEntry: false })?.size) {
     if (withSecret.length > 0) {
-      throw new Refusal(`${secretFile} is missing. ${rightDirectory}`);
+      throw new Refusal(`${secretFile} is missing. ${directoryAdvice}`);
     }
     // An empty file would keep its mode.
     rmSync(secretFile, { force: true });
@@ -65,7 +65,7 @@ function prepareSecret(inUse: readonly Server[]): Buffer {
   const secret = readBytes(secretFile);
   const other = withSecret.find(({ checksums }) => checksums.get(secretPath) !== sha256(secret));
   if (other !== undefined) {
-    throw new Refusal(`${other.name}: ${secretPath} differs from yours. ${rightDirectory}`);
+    throw new Refusal(`${other.name}: ${secretPath} differs from yours. ${directoryAdvice}`);
   }
   return secret;
 }

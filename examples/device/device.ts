@@ -25,7 +25,10 @@ if (node?.protocol !== 'mqtt:') {
   fail(`${url} is not an address like mqtt://127.0.0.1:1883.`);
 }
 
-/** The reason codes of MQTT 5 for a wrong password and for a missing right. No retry mends them. */
+/**
+ * The reason codes of MQTT 5 for a wrong password and for a missing permission. No retry fixes
+ * them.
+ */
 const notAllowed = [0x86, 0x87];
 
 for (;;) {

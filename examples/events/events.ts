@@ -83,7 +83,7 @@ async function settle(id: string, request: object): Promise<void> {
 /** Calls the queue. Throws if a retry may help, and otherwise ends the program. */
 async function call(path: string, request: RequestInit): Promise<Response> {
   const answer = await fetch(`${url}${path}`, request);
-  // A retry cannot mend a wrong token or a missing right.
+  // A retry cannot fix a wrong token or a missing permission.
   if ([401, 403].includes(answer.status)) {
     fail(await answer.text());
   }

@@ -3,7 +3,7 @@ import { type NodeProcess, withNodeProcess } from '../../broker/test/rig/with-no
 import { type Chasqui, connect } from '../../tui/client/client.ts';
 import { RunningExample } from './running-example.ts';
 
-type Right = 'publish' | 'consume' | 'admin';
+type Permission = 'publish' | 'consume' | 'admin';
 type Addresses = [rest: string, mqtt: string];
 
 /** A program and its arguments. */
@@ -17,8 +17,8 @@ export const example = (name: string, ...args: string[]): Command => [
 ];
 
 /**
- * A closed broker on which recipes run as the user `ana`. She is no admin, and has only the rights
- * that a test allows.
+ * A closed broker on which recipes run as the user `ana`. She is no admin, and has only the
+ * permissions that a test allows.
  */
 export class BadDay {
   readonly admin: Chasqui;
@@ -34,8 +34,10 @@ export class BadDay {
     this.admin = admin;
   }
 
-  /** Grants rights to the user, and gives later recipes a token with only these rights. */
-  async allow(pattern: string, ...rights: Right[]): Promise<void> {
+  /**
+   * Grants permissions to the user, and gives later recipes a token with only these permissions.
+   */
+  async allow(pattern: string, ...rights: Permission[]): Promise<void> {
     await this.admin.grants.put('ana', pattern, rights);
     await using ana = await connect({ nodes: this.#node.address, token: this.#node.token });
     this.token = (await ana.tokens.create({ name: 'recipe', pattern, rights })).token;

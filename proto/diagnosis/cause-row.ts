@@ -80,7 +80,8 @@ export type Facts = Readonly<Record<string, string | number | undefined>>;
 
 /**
  * Says who may see each fact. Everyone who sees the cause sees a public fact. Every other fact is
- * private: it needs the right to read the queue's messages, or for a cause of the broker an admin.
+ * private: it needs the permission to read the queue's messages, or for a cause of the broker an
+ * admin.
  */
 type Visibility<Found> = { readonly [Name in keyof Found]-?: 'public' | 'private' };
 

@@ -33,7 +33,7 @@ export function permissionAdvice(facts: Facts): Advice {
   }
 
   // Any user can be refused, so a refusal is no reason to trust that user.
-  const flags = `${grantRights}`.split(',').map((right) => `--${right}`);
+  const flags = `${grantRights}`.split(',').map((permission) => `--${permission}`);
   return {
     text: `Check that ${user} should have ${wanted}.`,
     repair: { command: ['grant', 'add', `${user}`, `${name}`, ...flags], isSafe: false },

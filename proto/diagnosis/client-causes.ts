@@ -4,7 +4,7 @@
 // Each node reports the symptoms of its own clients. A client may use several nodes in turn, so the
 // rules judge the sum of these reports.
 
-import type { Right } from '../access-table.ts';
+import type { Permission } from '../access-table.ts';
 import { sumOf } from '../sum.ts';
 import type { Advice, Command, Reason } from './cause-row.ts';
 import { deviceAdvice, permissionAdvice, type RefusalReason } from './client-advice.ts';
@@ -55,7 +55,7 @@ export interface RefusedProgram {
   /** The missing permission, or `see` if the program has none at all. */
   readonly permission?: string;
   /** The limits of its refused token, if they are known. */
-  readonly scope?: { readonly pattern: string; readonly rights: readonly Right[] } | undefined;
+  readonly scope?: { readonly pattern: string; readonly rights: readonly Permission[] } | undefined;
 }
 
 /** A cause that lies in clients. Only their user and admins see all of it. */

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { explainedActions, rights } from '../access-table.ts';
+import { explainedActions, permissions } from '../access-table.ts';
 import { limits } from '../limits.ts';
 import { granteePattern } from '../text/pattern-rules.ts';
 import {
@@ -28,18 +28,18 @@ const Grantee = Type.String({
   examples: ['ann'],
 });
 const owner = 'The user to whose queues, topics and subscriptions the grant is limited';
-const rightsHelp =
+const permissionsHelp =
   'publish: send; consume: receive, settle, read, watch; admin: create, change, purge, delete; watch: read the feed';
-const Rights = Type.Array(oneOf(rights), {
+const Permissions = Type.Array(oneOf(permissions), {
   minItems: 1,
-  maxItems: rights.length,
+  maxItems: permissions.length,
   uniqueItems: true,
-  description: `${rightsHelp}. Any permission makes the resource visible`,
+  description: `${permissionsHelp}. Any permission makes the resource visible`,
 });
 
 export const GrantParams = exact({ username: Grantee, pattern: Pattern });
 export const GrantRequest = component('GrantRequest', {
-  rights: Rights,
+  rights: Permissions,
   owner: Type.Optional({
     ...Username,
     description: `${owner}. Default: you, or nobody if you are an admin`,
@@ -49,7 +49,7 @@ export type GrantRequest = Static<typeof GrantRequest>;
 export const Grant = component('Grant', {
   username: Type.String(),
   pattern: Type.String(),
-  rights: Rights,
+  rights: Permissions,
   createdAt: Instant,
   owner: optionalString({ description: owner }),
   warning: optionalString({
@@ -109,16 +109,16 @@ export const AccessExplanation = component('AccessExplanation', {
 });
 export type AccessExplanation = Static<typeof AccessExplanation>;
 
-const TokenRights = Type.Array(oneOf(rights), {
-  maxItems: rights.length,
+const TokenPermissions = Type.Array(oneOf(permissions), {
+  maxItems: permissions.length,
   uniqueItems: true,
-  description: `${rightsHelp}. A token with an empty list only sees names, options and counts, which is enough for monitoring`,
+  description: `${permissionsHelp}. A token with an empty list only sees names, options and counts, which is enough for monitoring`,
 });
 const serviceToken = {
   id: Type.String(),
   name: Type.String(),
   pattern: Type.String(),
-  rights: TokenRights,
+  rights: TokenPermissions,
   createdAt: Instant,
   expiresAt: Instant,
   accessKeyId: Type.Optional(
@@ -144,7 +144,7 @@ export type NewServiceToken = Static<typeof NewServiceToken>;
 export const CreateServiceToken = component('CreateServiceToken', {
   name: Type.String({ pattern: limits.namePattern, description: 'The purpose of the token' }),
   pattern: Type.Optional({ ...Pattern, default: '*' }),
-  rights: { ...TokenRights, examples: [['publish']] },
+  rights: { ...TokenPermissions, examples: [['publish']] },
   lifetimeMs: optionalInteger({
     minimum: 60_000,
     maximum: limits.serviceTokenMsMax,

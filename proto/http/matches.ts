@@ -81,7 +81,7 @@ export const PostponeRequest = component('PostponeRequest', {
 });
 export type PostponeRequest = Static<typeof PostponeRequest>;
 
-/** The fields of a rule of postponement that need no right to read. */
+/** The fields of a rule of postponement that need no permission to read. */
 export const shownRule = {
   by: Type.String({ description: 'The user who set the rule' }),
   since: Instant,

@@ -200,12 +200,12 @@ export const HandoverCounts = Type.Object(
 );
 export type HandoverCounts = Static<typeof HandoverCounts>;
 
-export const RightsQuery = exact({
+export const PermissionsQuery = exact({
   kind: Type.Optional(oneOf(['queue', 'subscription', 'topic'])),
   name: Type.Optional(TopicName),
 });
-export type RightsQuery = {
-  [Key in 'kind' | 'name']?: Static<typeof RightsQuery>[Key] | undefined;
+export type PermissionsQuery = {
+  [Key in 'kind' | 'name']?: Static<typeof PermissionsQuery>[Key] | undefined;
 };
 
 export const Rights = Type.Object(

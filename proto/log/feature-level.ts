@@ -41,8 +41,8 @@ export const recoveryFeatureLevel = 5;
 /** The feature level from which a partition may pack its dedup ids, and so remember a million. */
 export const packedDedupFeatureLevel = 5;
 /**
- * The feature level of address grants, quotas, cluster settings, and rights that belong to a thing
- * and not its name.
+ * The feature level of address grants, quotas, cluster settings, and permissions that belong to a
+ * thing and not its name.
  */
 export const teamsFeatureLevel = 5;
 /** The feature level of late acks, and of leases that keep their time across a stop. */

@@ -1,5 +1,5 @@
-// Address patterns give rights to a part of a topic. They are MQTT filters, in which `%u` stands
-// for the user's name and `%c` for the MQTT client id.
+// Address patterns give permissions to a part of a topic. They are MQTT filters, in which `%u`
+// stands for the user's name and `%c` for the MQTT client id.
 import { limits } from '../limits.ts';
 import { firstLevel, reservedTopic, topicOfName } from './mqtt-names.ts';
 

@@ -180,8 +180,8 @@ export class JsonReader {
   }
 
   #close(bracket: number): void {
-    const isRight = this.#mayClose && this.#closers[--this.#openCount] === bracket;
-    this.#expected = isRight ? 'comma' : 'nothing';
+    const isMatching = this.#mayClose && this.#closers[--this.#openCount] === bracket;
+    this.#expected = isMatching ? 'comma' : 'nothing';
   }
 }
 

@@ -11,7 +11,7 @@ import { withNodeAndClient } from './test/with-node.ts';
 const any = (value: unknown) => value as never;
 const aborted = AbortSignal.abort();
 
-test('an option in the wrong place gets one warning that shows the right call, and the call goes on', () =>
+test('an option in the wrong place gets one warning that shows the correct call, and the call goes on', () =>
   withNodeAndClient(async (client, { url }) => {
     await client.queues.create({ name: 'q' });
     await client.topics.create({ name: 't' });

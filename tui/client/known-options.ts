@@ -7,7 +7,7 @@ export interface Usage<Options> {
   /** The compiler checks that no option is missing here. */
   readonly takes: Readonly<Record<keyof Options, true>>;
   /**
-   * Returns the right call for an option that belongs elsewhere. The name is empty if the options
+   * Returns the correct call for an option that belongs elsewhere. The name is empty if the options
    * are no object.
    */
   readonly instead?: (name: string) => string | undefined;
@@ -101,11 +101,11 @@ function kindOf(value: unknown): string | undefined {
 function complain<Options>(
   { call, takes }: Usage<Options>,
   what: string,
-  right?: string,
+  correctCall?: string,
   isHarmful = false,
 ): void {
   const method = `${call.slice(0, call.indexOf('('))}()`;
-  const advice = `Write ${right ?? call.replace('…', `{ ${Object.keys(takes).join(', ')} }`)}.`;
+  const advice = `Write ${correctCall ?? call.replace('…', `{ ${Object.keys(takes).join(', ')} }`)}.`;
   if (isHarmful) {
     throw new ChasquiError('invalid_request', {
       detail: `${method} does not take ${what}. ${advice}`,

@@ -64,7 +64,7 @@ export interface Progress {
   readonly ids?: readonly string[] | undefined;
 }
 
-/** A right that a command needs, and the queue, subscription or topic that it applies to. */
+/** A permission that a command needs, and the queue, subscription or topic that it applies to. */
 export interface Need {
   readonly action: Action;
   readonly kind?: 'queue' | 'subscription' | 'topic';

@@ -12,7 +12,7 @@ export const confirmFlag = flag('Do not ask; needed without a terminal', {
 });
 
 /**
- * Asks the user to confirm a command, after checking the user's rights. Without a terminal,
+ * Asks the user to confirm a command, after checking the user's permissions. Without a terminal,
  * requires --yes.
  * @throws CommandError `not_confirmed`, `forbidden`
  */
@@ -58,7 +58,7 @@ export async function mustBeAllowed(need: Need, context: CommandContext): Promis
   }
 }
 
-const rightsTimeoutMs = 1_000;
+const permissionsTimeoutMs = 1_000;
 
 /**
  * Checks a permission before a command runs, and returns a sentence if the user lacks it. Returns
@@ -74,15 +74,17 @@ export async function refusalOf(
     return undefined;
   }
   const { users } = await context.client();
-  const call = { ...context.call, timeoutMs: rightsTimeoutMs };
-  const rights = await users.rights({ kind, name }, call).catch(() => undefined);
-  if (rights === undefined || rights.actions.includes(action)) {
+  const call = { ...context.call, timeoutMs: permissionsTimeoutMs };
+  const permissions = await users.rights({ kind, name }, call).catch(() => undefined);
+  if (permissions === undefined || permissions.actions.includes(action)) {
     return undefined;
   }
-  if (rights.token === undefined) {
+  if (permissions.token === undefined) {
     // The node leaves the owner out if there is none, or if the user may not see the thing.
-    const owner = rights.owner ?? (rights.actions.includes('see') ? '' : undefined);
+    const owner = permissions.owner ?? (permissions.actions.includes('see') ? '' : undefined);
     return refusalText(action, { name: name ?? '', owner });
   }
-  return right === undefined ? noTokenText(action) : `The token ${rights.token} may not do this.`;
+  return right === undefined
+    ? noTokenText(action)
+    : `The token ${permissions.token} may not do this.`;
 }

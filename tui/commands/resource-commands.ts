@@ -117,8 +117,10 @@ export const deletedView = (word: string, Word: string) =>
     deleted ? `${Word} ${name} deleted.` : `There is no ${word} ${name}.`,
   );
 
-/** Declares that a command needs a right to the queue, subscription or topic that it names. */
-export const right =
+/**
+ * Declares that a command needs a permission for the queue, subscription or topic that it names.
+ */
+export const needsPermission =
   ({ word }: ResourceKind, action: Action) =>
   (args: NamedValues): Need => ({ action, kind: word, name: nameIn(args) });
 
@@ -212,7 +214,7 @@ export const update = (kind: ResourceKind) =>
     options: forUpdate(kind.update.table, kind.update.options),
     examples: kind.update.examples ?? [`chasqui ${kind.noun} update ${kind.example} --lease 2m`],
     client: true,
-    needs: right(kind, 'alter'),
+    needs: needsPermission(kind, 'alter'),
     lossAnswer,
     async question({ args, options, context: { client, call } }) {
       const patch = readFlags(kind.update.table, options);
@@ -254,7 +256,7 @@ export const rm = (kind: ResourceKind) =>
       `chasqui ${kind.noun} rm ${kind.example} --yes --if-exists`,
     ],
     client: true,
-    needs: right(kind, 'delete'),
+    needs: needsPermission(kind, 'delete'),
     async question({ args, options, context }) {
       const name = nameIn(args);
       const view = await kind.calls(await context.client()).info(name, context.call);

@@ -143,7 +143,7 @@ test('login --data waits for a node that is starting', () =>
 test('login --data says so when the data directory may not be read', () =>
   withCommands(async ({ directory, run }) => {
     const data = join(directory, 'data');
-    const ran = await withoutRightTo(data, () => run(['login', '--data', data]));
+    const ran = await withoutAccessTo(data, () => run(['login', '--data', data]));
     assert.is(ran.exitCode, 2, ran.err);
     assert.match(
       ran.err,
@@ -156,7 +156,7 @@ test('login --data says so when the data directory may not be read', () =>
  * meanwhile. That user may be unable to read the checkout, so `body` first runs once to load its
  * code.
  */
-async function withoutRightTo<T>(directory: string, body: () => Promise<T>): Promise<T> {
+async function withoutAccessTo<T>(directory: string, body: () => Promise<T>): Promise<T> {
   const isRoot = process.getuid!() === 0;
   await chmod(directory, 0);
   if (isRoot) {

@@ -96,7 +96,7 @@ test('a form and its shell command send the same bytes, and only changed options
     assert.is((await run('whoami')).rows[0].username, 'ana', 'shells keep their context');
   }));
 
-test('a missing right is said before any question, in the same words on the screen and in a shell', () =>
+test('a missing permission is reported before any question, in the same words on the screen and in a shell', () =>
   withCommands(async ({ run, url }) => {
     await run('queue create q');
     await using bob = await connect({ context: 'bob' });

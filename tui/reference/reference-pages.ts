@@ -25,7 +25,7 @@ function withSection(file: string, section: string): string {
 
 /** The pages that are made from the tables of the program, by file. */
 export const referencePages: Readonly<Record<string, () => string | Promise<string>>> = {
-  'access.md': () => withSection('access.md', rightsSection()),
+  'access.md': () => withSection('access.md', permissionsSection()),
   'codes.md': codesPage,
   'commands.md': async () => [await commandsPage(), optionsSection(), settingsSection()].join('\n'),
   'keys.md': () => withSection('keys.md', keysSection()),
@@ -33,13 +33,13 @@ export const referencePages: Readonly<Record<string, () => string | Promise<stri
   'sdk.md': sdkPage,
 };
 
-/** The table of rights, with one row for all actions with the same rule. */
-function rightsSection(): string {
+/** The table of permissions, with one row for all actions with the same rule. */
+function permissionsSection(): string {
   const rows = Map.groupBy(
     Object.values<AccessRule>(accessTable),
     ({ who, right = 'none' }) => `${who}/${right}`,
   );
-  const rights = table(
+  const permissions = table(
     ['what', 'who may', 'if it is private', 'permission'],
     [...rows.values()].map((rules) => {
       const { who, right } = rules[0]!;
@@ -50,7 +50,7 @@ function rightsSection(): string {
       return [rules.map(({ title }) => title).join('; '), open, hidden, right ?? 'none'];
     }),
   );
-  return page(rights);
+  return page(permissions);
 }
 
 const row = (keys: readonly string[], meaning: string) => [

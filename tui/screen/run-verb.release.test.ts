@@ -52,7 +52,7 @@ test('purging is a choice within d, and u after its time only says so', () =>
     );
   }));
 
-test('protected contexts, read-only screens and missing rights stop a deletion early', () =>
+test('protected contexts, read-only screens and missing permissions stop a deletion early', () =>
   withScreen({ ...shop, mark: { protected: true } }, async (ui, admin, node) => {
     assert.match(await ui.press('d<down><enter>ledger<enter>'), '✖ Type ledger.export to confirm');
     await using reader = new TestScreen(admin, { view: 'queues', isReadOnly: true });

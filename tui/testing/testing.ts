@@ -18,7 +18,7 @@ export interface TestBroker extends AsyncDisposable {
   readonly client: Chasqui;
   /** The address of the broker's REST API. */
   readonly url: string;
-  /** A token with all rights to all queues and topics, for the program under test. */
+  /** A token with all permissions to all queues and topics, for the program under test. */
   readonly token: string;
   /** The variables with which `connect()` and the command `chasqui` find this broker. */
   readonly env: { readonly CHASQUI_URL: string; readonly CHASQUI_TOKEN: string };

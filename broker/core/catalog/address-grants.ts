@@ -12,7 +12,8 @@ interface Caller {
 }
 
 /**
- * Caches the levels of each grant's address pattern, because rights are checked for every message.
+ * Caches the levels of each grant's address pattern, because permissions are checked for every
+ * message.
  */
 const levelsByGrant = new WeakMap<Pattern, Levels | null>();
 

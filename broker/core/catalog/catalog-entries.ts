@@ -11,8 +11,8 @@ export function isClientEntry({
   return Boolean(clientAttached ?? clientDetached ?? clientSubscribed);
 }
 
-/** Whether an entry can take a right away. */
-export function mayTakeRights(entry: IEntry): boolean {
+/** Whether an entry can take a permission away. */
+export function mayRevokePermissions(entry: IEntry): boolean {
   const {
     userDefined,
     sessionRemoved,
@@ -28,7 +28,7 @@ export function mayTakeRights(entry: IEntry): boolean {
   if (userDefined?.id || sessionRemoved || grantDefined || groupDefined?.id || ownerChanged) {
     return true;
   }
-  // MQTT clients also have rights to topics that do not exist.
+  // MQTT clients also have permissions to topics that do not exist.
   return Boolean(
     topicDefined?.options?.private || topicDefined?.owner || topicRemoved || entry.settingsDefined,
   );

@@ -8,7 +8,7 @@ import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
 import { CatalogContents, type RemovableRecord } from './catalog-contents.ts';
-import { isAsExpected, isClientEntry, mayTakeRights } from './catalog-entries.ts';
+import { isAsExpected, isClientEntry, mayRevokePermissions } from './catalog-entries.ts';
 import {
   type CatalogRecord,
   type DefinitionRecord,
@@ -29,7 +29,7 @@ import {
 import { clientChangeOf, placementsFor } from './client-changes.ts';
 import { changedUser } from './quotas.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';
-import { clientsOf, isLastAdmin, reservedName, rightsOf } from './removed-user.ts';
+import { accessRecordsOf, clientsOf, isLastAdmin, reservedName } from './removed-user.ts';
 
 /**
  * How many recent changes of queues, topics and subscriptions are cached, so that partitions catch
@@ -62,7 +62,7 @@ export class CatalogFold extends CatalogContents implements Fold {
    * An object that is replaced whenever a permission may have been revoked. Compare it to detect
    * that. Not stored.
    */
-  rightsMark: object = {};
+  permissionsVersion: object = {};
 
   /**
    * `recentMax` is how many recent changes of queues, topics and subscriptions to cache. Tests
@@ -96,8 +96,8 @@ export class CatalogFold extends CatalogContents implements Fold {
   apply(offset: number, entry: IEntry): void {
     this.#recent.noteOffset(offset);
     this.clientChanges.noteOffset(offset);
-    if (mayTakeRights(entry)) {
-      this.rightsMark = {};
+    if (mayRevokePermissions(entry)) {
+      this.permissionsVersion = {};
     }
     if (entry.groupDefined) {
       this.#applyGroup(offset, entry.groupDefined);
@@ -328,7 +328,7 @@ export class CatalogFold extends CatalogContents implements Fold {
       return;
     }
     // Freeing the name does this again, for what a racing writer added after the deletion.
-    for (const record of rightsOf(this, user.name)) {
+    for (const record of accessRecordsOf(this, user.name)) {
       this.#remove(record);
     }
     for (const client of clientsOf(this, user.name)) {
@@ -376,7 +376,7 @@ export class CatalogFold extends CatalogContents implements Fold {
       ]) {
         this.#remove(old);
       }
-      this.rightsMark = {};
+      this.permissionsVersion = {};
     }
     this.#put(signingKeyOf(definition, offset));
   }
@@ -415,7 +415,7 @@ export class CatalogFold extends CatalogContents implements Fold {
       this.grants.delete(grant);
       this.#put(grantOf(grantEntry({ ...grant, owner }).grantDefined, grant.id));
     }
-    this.rightsMark = {};
+    this.permissionsVersion = {};
   }
 
   #define(record: DefinitionRecord): void {
@@ -446,7 +446,7 @@ export class CatalogFold extends CatalogContents implements Fold {
     this.clearIndex();
     this.#dirty.clear();
     this.#forgetChanges();
-    this.rightsMark = {};
+    this.permissionsVersion = {};
   }
 }
 

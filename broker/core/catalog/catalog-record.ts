@@ -6,7 +6,7 @@ import { type DefinitionIdentity, identityOf } from '../groups/group-definition.
 import { decodeGroupOptions, type GroupOptions } from '../groups/group-options.ts';
 import { type ClientRecord, clientOf, clientState } from '../mqtt/client-record.ts';
 import { type ScheduleRecord, scheduleOf } from '../schedules/schedule-record.ts';
-import { type AccessGrant, isRight } from './may.ts';
+import { type AccessGrant, isPermission } from './may.ts';
 
 /** The definition of a queue or subscription. */
 export interface GroupRecord extends DefinitionIdentity {
@@ -131,7 +131,7 @@ export interface Claimant {
 export const endsWithKey = ({ token, form }: SessionRecord): boolean =>
   token === undefined || form === 'signed' || form === 'sqs';
 
-/** A user's extra rights to the names that match a pattern. */
+/** A user's extra permissions to the names that match a pattern. */
 export interface GrantRecord extends AccessGrant {
   readonly kind: 'grant';
   readonly id: number;
@@ -321,7 +321,7 @@ export function grantName(user: string, pattern: string, owner = ''): string {
   return `${user}/${pattern}${owner && `\n${owner}`}`;
 }
 
-/** Builds the entry that stores a grant. Without rights it revokes the grant. */
+/** Builds the entry that stores a grant. Without permissions it revokes the grant. */
 export function grantEntry({
   user,
   pattern,
@@ -340,7 +340,7 @@ export function grantEntry({
 }
 
 function grantFrom({ pattern, rights }: IGrant): AccessGrant {
-  return { pattern: pattern ?? '', rights: (rights ?? []).filter(isRight) };
+  return { pattern: pattern ?? '', rights: (rights ?? []).filter(isPermission) };
 }
 
 export function signingKeyOf(

@@ -9,8 +9,8 @@ import type { TopicRecord } from './catalog-record.ts';
 import { type Actor, may, type Thing } from './may.ts';
 
 /**
- * Whether the actor's user is an admin, or has a grant with the `admin` right to this name. Ignores
- * a token's limits.
+ * Whether the actor's user is an admin, or has a grant with the `admin` permission to this name.
+ * Ignores a token's limits.
  */
 function controlsName({ user, admin, grants }: Actor, name: string): boolean {
   return may({ user, admin, grants }, 'create', { name, owner: '', options: { private: true } });
@@ -58,7 +58,7 @@ export function topicToBe(catalog: CatalogFold, name: string, publisher?: Actor)
 
 /**
  * Whether the actor may adopt an automatic topic. Everybody may until the cluster can record first
- * users. A grant to publish to a private topic does not give its first user that right.
+ * users. A grant to publish to a private topic does not give its first user that permission.
  */
 export function mayAdopt(
   { featureLevel }: CatalogFold,

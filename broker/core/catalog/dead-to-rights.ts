@@ -10,7 +10,7 @@ import { maySetWebhook } from './webhook-rights.ts';
 
 /**
  * Whether the actor may move dead letters to `target`. That passes messages on, so it needs the
- * rights of a webhook too.
+ * permissions of a webhook too.
  */
 const maySetDeadTo = (
   catalog: CatalogFold,
@@ -33,8 +33,8 @@ export function deadTargetOf(catalog: CatalogFold, record: GroupRecord, now: num
   if (!target || (target.id !== deadRoute?.queueId && target.owner !== record.owner)) {
     return 'queue_not_found';
   }
-  const hasRights = (setter: Actor) => maySetDeadTo(catalog, setter, record, target);
-  if (setterFault(catalog, orderOf(catalog, record, 'dead_to')!, now, hasRights)) {
+  const hasPermissions = (setter: Actor) => maySetDeadTo(catalog, setter, record, target);
+  if (setterFault(catalog, orderOf(catalog, record, 'dead_to')!, now, hasPermissions)) {
     return 'setter_has_no_right';
   }
   const owner = storedActor(catalog, record.owner);
@@ -73,7 +73,7 @@ export function isDeadToOutdated(
 }
 
 /**
- * Whether a record has a `deadTo` that cannot move letters, because a right or the target is
+ * Whether a record has a `deadTo` that cannot move letters, because a permission or the target is
  * missing.
  */
 export const isDeadToStopped = (catalog: CatalogFold, record: GroupRecord, now: number): boolean =>

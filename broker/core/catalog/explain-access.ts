@@ -3,8 +3,8 @@ import {
   type AccessRule,
   type Action,
   accessTable,
-  type Right,
-  rightsText,
+  type Permission,
+  permissionsText,
 } from '../../../proto/access-table.ts';
 import type { AccessDecision, AccessExplanation, AccessQuery } from '../../../proto/http/access.ts';
 import { isAddressPattern } from '../../../proto/text/address-pattern.ts';
@@ -23,8 +23,8 @@ import { type Actor, may, refusalOf, ruleFor, type Thing } from './may.ts';
 import { readableParts } from './readers.ts';
 import { allowed, mayCreate, storedActor, withTopicPrivacy } from './resource-access.ts';
 
-/** The action that a question about a right stands for. */
-const actionOfRight: Record<Right, Action> = {
+/** The action that a question about a permission stands for. */
+const actionOfPermission: Record<Permission, Action> = {
   publish: 'send',
   consume: 'receive',
   admin: 'alter',
@@ -39,7 +39,7 @@ export function explainAccess(
   by: Actor,
   query: AccessQuery,
 ): AccessExplanation {
-  const action = actionOfRight[query.action as Right] ?? (query.action as Action);
+  const action = actionOfPermission[query.action as Permission] ?? (query.action as Action);
   const user = catalog.users.find(query.username)?.name;
   const address = addressOf(query.name);
   const name = firstLevel(address ?? query.name);
@@ -190,6 +190,6 @@ function refusalOfCall(check: () => unknown): string | undefined {
 }
 
 const describe = ({ rights, pattern }: NonNullable<Actor['scope']>) =>
-  `${rightsText(rights)} for ${pattern}`;
+  `${permissionsText(rights)} for ${pattern}`;
 const yes = (rule: string, sentence: string): Verdict => ({ allowed: true, rule, sentence });
 const no = (rule: string, sentence: string): Verdict => ({ allowed: false, rule, sentence });

@@ -1,13 +1,16 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type AccessGrant, type Action, type Actor, may, type Right } from './may.ts';
+import { type AccessGrant, type Action, type Actor, may, type Permission } from './may.ts';
 
 const open = { name: 'orders.eu', owner: 'ada', options: { private: false } };
 const hidden = { ...open, options: { private: true } };
 const owner = { user: 'ada', admin: false };
 const other = { user: 'bob', admin: false };
 const admin = { user: 'root', admin: true };
-const only = (right: Right): AccessGrant => ({ pattern: 'orders.*', rights: [right] });
+const only = (permission: Permission): AccessGrant => ({
+  pattern: 'orders.*',
+  rights: [permission],
+});
 const all: AccessGrant = { pattern: '*', rights: ['publish', 'consume', 'admin'] };
 
 /** Capital letters are people, small ones are tokens. */
@@ -61,7 +64,7 @@ const expected: Readonly<Record<Action, readonly string[]>> = {
 };
 
 for (const [action, [toOpen, toPrivate]] of Object.entries(expected) as [Action, string[]][]) {
-  test(`${action} is permitted to those who are in the table of rights, and to nobody else`, () => {
+  test(`${action} is permitted to those who are in the table of permissions, and to nobody else`, () => {
     const permitted = (thing?: typeof open) =>
       Object.keys(callers).filter((letter) => may(callers[letter]!, action, thing));
     if (/^(manage|changePassword|seeOwn)/.test(action)) {

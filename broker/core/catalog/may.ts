@@ -2,8 +2,8 @@ import {
   type AccessRule,
   type Action,
   accessTable,
-  type Right,
-  rights,
+  type Permission,
+  permissions,
 } from '../../../proto/access-table.ts';
 import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import { noTokenText, refusalText } from '../../../proto/text/refusal-text.ts';
@@ -11,18 +11,18 @@ import { BrokerError } from '../broker-error.ts';
 import type { Levels } from '../routing/filter.ts';
 import { covers, overlap, patternLevels } from './address-grants.ts';
 
-export type { Action, Right } from '../../../proto/access-table.ts';
+export type { Action, Permission } from '../../../proto/access-table.ts';
 
-export const isRight = (text: string): text is Right =>
-  (rights as readonly string[]).includes(text);
+export const isPermission = (text: string): text is Permission =>
+  (permissions as readonly string[]).includes(text);
 
 /**
- * Rights to one name, to all names with a prefix (`orders*`), or to a part of a topic
+ * Permissions to one name, to all names with a prefix (`orders*`), or to a part of a topic
  * (`fleet/%u/#`).
  */
 export interface AccessGrant {
   readonly pattern: string;
-  readonly rights: readonly Right[];
+  readonly rights: readonly Permission[];
   /**
    * The user to whose queues, topics and subscriptions the grant is limited. Absent if an admin
    * gave it.
@@ -31,14 +31,14 @@ export interface AccessGrant {
 }
 
 /**
- * The caller whose permissions are checked. It is read at each check, so a revoked right ends at
- * once.
+ * The caller whose permissions are checked. It is read at each check, so a revoked permission ends
+ * at once.
  */
 export interface Actor {
   readonly user: string;
   readonly admin: boolean;
   readonly grants?: readonly AccessGrant[] | undefined;
-  /** The limit of a service token's rights. Undefined for a logged-in user. */
+  /** The limit of a service token's permissions. Undefined for a logged-in user. */
   readonly scope?: AccessGrant | undefined;
   /** Id and name of the service token. Set together with `scope`. */
   readonly token?: { readonly id: string; readonly name: string } | undefined;
@@ -69,8 +69,8 @@ export const publicTopics: Thing = {
 const cluster: Thing = { name: '', owner: '', options: { private: false } };
 
 /**
- * Decides by the access table whether the actor may do the action. Every check of rights ends here.
- * `part` is an address or filter, if the action concerns only that part of a topic.
+ * Decides by the access table whether the actor may do the action. Every check of permissions ends
+ * here. `part` is an address or filter, if the action concerns only that part of a topic.
  */
 export function may(actor: Actor, action: Action, thing: Thing = cluster, part?: string): boolean {
   if (actor.scope !== undefined && !gives(actor.scope, actor, action, thing, part)) {
@@ -124,7 +124,7 @@ function whyTokenFails(scope: AccessGrant, action: Action): string {
   if (right === undefined) {
     return noTokenText(action);
   }
-  return hasRight(scope, action)
+  return hasPermission(scope, action)
     ? `This token is only for ${scope.pattern}.`
     : `This token lacks the ${right} permission.`;
 }
@@ -139,7 +139,7 @@ export function gives(
   thing: Thing,
   part?: string,
 ): boolean {
-  if ((grant.owner && grant.owner !== thing.owner) || !hasRight(grant, action)) {
+  if ((grant.owner && grant.owner !== thing.owner) || !hasPermission(grant, action)) {
     return false;
   }
   const pattern = patternLevels(grant);
@@ -163,8 +163,8 @@ function reaches([first]: Levels, actor: Actor, topic: string): boolean {
   return level !== undefined && (topicOfMqttFilter(level) ?? topic) === topic;
 }
 
-/** Whether a grant, or the scope of a token, has the right that an action needs. */
-export function hasRight({ rights }: AccessGrant, action: Action): boolean {
+/** Whether a grant, or the scope of a token, has the permission that an action needs. */
+export function hasPermission({ rights }: AccessGrant, action: Action): boolean {
   const { right }: AccessRule = accessTable[action];
   if (right === undefined) {
     return false;

@@ -1,6 +1,6 @@
-// The rights of a single reader: an MQTT client, a feed, or a call that reads a topic. Its filter
-// may be wider than its rights, and then it gets the part that they allow. A subscription is
-// shared, so its whole filter must be allowed.
+// The permissions of a single reader: an MQTT client, a feed, or a call that reads a topic. Its
+// filter may be wider than its permissions, and then it gets the part that they allow. A
+// subscription is shared, so its whole filter must be allowed.
 import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   addressOfName,
@@ -24,7 +24,7 @@ import type { TopicRecord } from './catalog-record.ts';
 import {
   type Actor,
   gives,
-  hasRight,
+  hasPermission,
   isNamedBy,
   may,
   publicTopics,
@@ -34,7 +34,7 @@ import {
 
 export type ReadAction = 'browse' | 'watch';
 
-/** A part of a reader's filter that its rights allow. */
+/** A part of a reader's filter that its permissions allow. */
 export interface ReadablePart {
   /** An MQTT filter. */
   readonly filter: string;
@@ -66,7 +66,7 @@ export function readableParts(
   const granted = new Set<string>();
   for (const grant of actor.grants ?? []) {
     const isForeign = topic && grant.owner && grant.owner !== topic.owner;
-    const pattern = !isForeign && hasRight(grant, action) && patternLevels(grant);
+    const pattern = !isForeign && hasPermission(grant, action) && patternLevels(grant);
     const part = pattern && overlap(pattern, actor, inScope);
     if (part) {
       granted.add(formatLevels(part));
@@ -98,7 +98,7 @@ function withinScope(
   if (pattern === null) {
     return gives(scope, actor, action, topic) ? filter : undefined;
   }
-  return hasRight(scope, action) ? overlap(pattern, actor, filter) : undefined;
+  return hasPermission(scope, action) ? overlap(pattern, actor, filter) : undefined;
 }
 
 /** As `readableParts`, but throws `forbidden` if the reader may get nothing. */
@@ -112,30 +112,31 @@ export function mustReadPart(
   if (parts.length > 0) {
     return parts;
   }
-  if (actor.scope && !hasRight(actor.scope, action)) {
+  if (actor.scope && !hasPermission(actor.scope, action)) {
     throw refusalOf(actor, action);
   }
-  const right = action === 'browse' ? 'consume' : action;
+  const permission = action === 'browse' ? 'consume' : action;
   const detail = topic
-    ? `The permission to ${right} ${filter} in the topic ${topic.name} is missing. Ask the topic's owner or an admin.`
+    ? `The permission to ${permission} ${filter} in the topic ${topic.name} is missing. Ask the topic's owner or an admin.`
     : 'This token reads only what its pattern names.';
   throw new BrokerError('forbidden', { detail });
 }
 
 /**
- * Caches the private topics by owner until a right changes. The key is the catalog's `rightsMark`.
+ * Caches the private topics by owner until a permission changes. The key is the catalog's
+ * `permissionsVersion`.
  */
 const privateTopicsByMark = new WeakMap<object, ReadonlyMap<string, readonly TopicRecord[]>>();
 
-export function privateTopicsByOwner({ rightsMark, topics }: CatalogFold) {
-  if (!privateTopicsByMark.has(rightsMark)) {
+export function privateTopicsByOwner({ permissionsVersion, topics }: CatalogFold) {
+  if (!privateTopicsByMark.has(permissionsVersion)) {
     const all = [...topics.values()].filter(({ options }) => options.private);
     privateTopicsByMark.set(
-      rightsMark,
+      permissionsVersion,
       Map.groupBy(all, ({ owner }) => owner),
     );
   }
-  return privateTopicsByMark.get(rightsMark)!;
+  return privateTopicsByMark.get(permissionsVersion)!;
 }
 
 /**
@@ -147,7 +148,7 @@ export function privateNamesOf(catalog: CatalogFold, actor: Actor, action: ReadA
     return [oneLevel];
   }
   const grants = (actor.grants ?? []).filter(
-    (grant) => hasRight(grant, action) && !patternLevels(grant),
+    (grant) => hasPermission(grant, action) && !patternLevels(grant),
   );
   const prefixes = grants.map(({ pattern }) => pattern).filter((pattern) => pattern.endsWith('*'));
   const granted = grants.filter(({ pattern, owner }) => {

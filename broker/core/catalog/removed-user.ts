@@ -36,7 +36,7 @@ export function isLastAdmin({ users }: Catalog, user: UserRecord): boolean {
 }
 
 /** The log-in sessions, tokens and grants that end with a user. */
-export function rightsOf(
+export function accessRecordsOf(
   { sessions, grants }: Catalog,
   user: string,
 ): (SessionRecord | GrantRecord)[] {

@@ -8,7 +8,7 @@ import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import {
   type Action,
   type Actor,
-  hasRight,
+  hasPermission,
   may,
   mustBeAllowed,
   publicTopics,
@@ -121,7 +121,7 @@ function mustStillReadTopic(
   });
 }
 
-/** Whether the owner of a subscription has the right to read its whole filter. */
+/** Whether the owner of a subscription has permission to read its whole filter. */
 export function ownerMayRead(
   catalog: Catalog,
   { owner, filter }: GroupRecord,
@@ -132,9 +132,9 @@ export function ownerMayRead(
 }
 
 /**
- * Whether the actor may give others rights to their own queue, topic and subscription of this name,
- * or to a part of the topic. Below feature level 5 a grant applies by name alone, so all three must
- * be theirs.
+ * Whether the actor may give others permissions to their own queue, topic and subscription of this
+ * name, or to a part of the topic. Below feature level 5 a grant applies by name alone, so all
+ * three must be theirs.
  */
 export function mayShare(catalog: CatalogFold, actor: Actor, pattern: string): boolean {
   const records = catalog.namedBy(pattern);
@@ -147,8 +147,8 @@ export function mayShare(catalog: CatalogFold, actor: Actor, pattern: string): b
 }
 
 /**
- * Whether the actor has the `share` right to all these queues, topics and subscriptions, and to a
- * private topic that a subscription reads. False if there are none.
+ * Whether the actor has the `share` permission to all these queues, topics and subscriptions, and
+ * to a private topic that a subscription reads. False if there are none.
  */
 export function mayShareAll(
   catalog: CatalogFold,
@@ -172,7 +172,7 @@ export function mustReadAll(actor: Actor, topic: Thing | undefined, filter: stri
   if (may(actor, 'browse', topic ?? publicTopics, filter)) {
     return;
   }
-  if (actor.scope && !hasRight(actor.scope, 'browse')) {
+  if (actor.scope && !hasPermission(actor.scope, 'browse')) {
     throw refusalOf(actor, 'browse');
   }
   const detail = topic
@@ -186,7 +186,7 @@ export function mayCreate(actor: Actor, name: string): void {
   mustBeAllowed(actor, 'create', { name, owner: actor.user, options: { private: false } });
 }
 
-/** Whether the holder of a lease still has the right to ack or nack its message. */
+/** Whether the holder of a lease still has permission to ack or nack its message. */
 export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHolder): boolean {
   const record = catalog.groupById(group);
   // A user that the catalog does not know is an embedded program.
@@ -214,8 +214,8 @@ export function hasOtherToken(catalog: CatalogFold, holder: LeaseHolder): boolea
 }
 
 /**
- * The current rights of a user, or of one of their tokens. Undefined if the user is disabled or the
- * token is deleted.
+ * The current permissions of a user, or of one of their tokens. Undefined if the user is disabled
+ * or the token is deleted.
  */
 export function storedActor(
   catalog: CatalogFold,

@@ -1,4 +1,4 @@
-// A standing order is work that the broker does by itself, with the rights of the user or token
+// A delegation is work that the broker does by itself, with the permissions of the user or token
 // that set it up.
 import type { CatalogFold } from './catalog-fold.ts';
 import type { DefinitionRecord } from './catalog-record.ts';
@@ -11,7 +11,7 @@ export interface StandingOrder {
   readonly use: OrderUse;
   /**
    * The user who set the order up. Undefined if the store has no record of that. Then the owner's
-   * rights are enough.
+   * permissions are enough.
    */
   readonly setBy: string | undefined;
   /** The id of the token that set the order up. Undefined if a logged-in user did. */
@@ -62,14 +62,14 @@ export const hasTokenEnded = (
 ): boolean => token !== undefined && (sessions.get(token)?.expiresAt ?? 0) <= now;
 
 /**
- * The reason why the setter's rights no longer carry an order. `hasRights` says which rights the
- * order needs.
+ * The reason why the setter's permissions no longer cover a delegation. `hasPermissions` says which
+ * permissions the delegation needs.
  */
 export function setterFault(
   catalog: CatalogFold,
   { setBy, token, survivesExpiry }: StandingOrder,
   now: number,
-  hasRights: (actor: Actor) => boolean,
+  hasPermissions: (actor: Actor) => boolean,
 ): 'token_ended' | 'forbidden' | undefined {
   if (!survivesExpiry && hasTokenEnded(catalog, token, now)) {
     return 'token_ended';
@@ -78,7 +78,7 @@ export function setterFault(
     return undefined;
   }
   const setter = storedActor(catalog, setBy, token);
-  return setter && hasRights(setter) ? undefined : 'forbidden';
+  return setter && hasPermissions(setter) ? undefined : 'forbidden';
 }
 
 /**

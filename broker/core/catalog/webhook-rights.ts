@@ -1,4 +1,4 @@
-// A webhook lives on the rights of its owner and of the user or token that set its URL.
+// A webhook lives on the permissions of its owner and of the user or token that set its URL.
 
 import type { WebhookStop } from '../../../proto/diagnosis/health.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -21,8 +21,8 @@ function mayAll(
 }
 
 /**
- * Whether the actor may set the URL. Without `receive`, the right to change options would be enough
- * to read messages.
+ * Whether the actor may set the URL. Without `receive`, the permission to change options would be
+ * enough to read messages.
  */
 export const maySetWebhook = (
   catalog: CatalogFold,

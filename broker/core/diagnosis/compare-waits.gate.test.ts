@@ -94,8 +94,8 @@ test('at least 95 % of the planted floods and slow jobs are named, and nothing e
         );
       }
       const named = new Set(accusations(findings).map(({ search }) => search));
-      const isRight = named.size === 1 && named.has(mark.search);
-      return isRight
+      const isCorrect = named.size === 1 && named.has(mark.search);
+      return isCorrect
         ? undefined
         : `${mark.search}: ${findings.map(({ sentence }) => sentence).join(' ')}`;
     },

@@ -212,14 +212,14 @@ for (const [partitions, rate] of [
   [32, 1],
 ] as const) {
   test(`in ${partitions} partitions, a worker that fails ${100 * rate} % of its jobs is failing until its repair`, () => {
-    const right = shareOf(10, (random) => {
+    const correct = shareOf(10, (random) => {
       const crew = new Crew(partitions, random);
       crew.work(500, (worker) => random() < rate && sickThird(worker));
       const before = crew.failing;
       crew.work(rate === 1 ? 60 : 400);
       return before === 'web-3:1' && crew.failing === '';
     });
-    assert.ok(right >= 0.8, `${right}`);
+    assert.ok(correct >= 0.8, `${correct}`);
   });
 }
 

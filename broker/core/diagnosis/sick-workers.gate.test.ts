@@ -181,7 +181,7 @@ test('the start of a name is not accused if healthy workers have it too', () => 
 });
 
 test('any number of sick workers is found, and no healthy one with them', () => {
-  const right = shareOf(100, (random) => {
+  const correct = shareOf(100, (random) => {
     const workers = between(random, 3, 20);
     const sickCount = between(random, 1, workers - 1);
     const sick = sickAfter(40 * workers, () => {
@@ -190,7 +190,7 @@ test('any number of sick workers is found, and no healthy one with them', () => 
     });
     return sumOf(sick, ({ processes }) => processes) === sickCount;
   });
-  assert.ok(right >= 0.95, `${right}`);
+  assert.ok(correct >= 0.95, `${correct}`);
 });
 
 test('a worker is named in a queue so busy that the record is a sample, and the sentence says so', () => {

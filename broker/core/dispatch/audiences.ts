@@ -1,6 +1,6 @@
 // A `$share` group collects the messages that any of its members may read. Members with the same
-// rights form an audience. Each audience walks through the backlog by itself, so a message that it
-// may not read neither uses up an attempt nor holds up the later ones.
+// permissions form an audience. Each audience walks through the backlog by itself, so a message
+// that it may not read neither uses up an attempt nor holds up the later ones.
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isStaged } from '../groups/postponed-messages.ts';
 import { routesMatching } from '../routing/filter-trie.ts';

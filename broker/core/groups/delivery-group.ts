@@ -427,11 +427,11 @@ export class DeliveryGroup {
    * The intervals of an entry, as far as they fit the state. Undefined if the entry must be ignored
    * (miscounts.ts).
    */
-  #fitted({ intervals }: ISettled | IReturned, areCountsRight: boolean, entryOffset: number) {
+  #fitted({ intervals }: ISettled | IReturned, areCountsCorrect: boolean, entryOffset: number) {
     if (this.miscountedAt > 0) {
       return openParts(this, intervals ?? []);
     }
-    if (areCountsRight && fitsIntervals(this, intervals ?? [])) {
+    if (areCountsCorrect && fitsIntervals(this, intervals ?? [])) {
       return intervals ?? [];
     }
     this.miscountedAt = entryOffset;

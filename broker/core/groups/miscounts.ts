@@ -1,10 +1,10 @@
 // After a restore, releases before 0.3.0 accepted old leases for the new messages at their offsets.
 // So their logs may hold entries with wrong sizes or ranges, and they stopped at the first entry
-// that contradicted the group's state. That entry may be the wrong one, or a right one after it.
+// that contradicted the group's state. That entry may be the wrong one, or a correct one after it.
 //
-// The fold ignores that entry, so its messages are delivered again. From then on the group is
-// *miscounted*: its entries are applied as far as they fit, and its counts are estimates until no
-// message is left.
+// The state machine ignores that entry, so its messages are delivered again. From then on the group
+// is *miscounted*: its entries are applied as far as they fit, and its counts are estimates until
+// no message is left.
 import { type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
 import type { IntervalSet } from '../packed/interval-set.ts';
 import type { ExceptionSet } from './exception-set.ts';

@@ -306,7 +306,7 @@ test('the ack at which release 0.2.0 stopped is ignored, and its messages are de
   assert.equal([leader.group.live, leader.group.acked, leader.group.miscountedAt], [0, 3, 0]);
 });
 
-test('a right ack after a wrong one of release 0.2.0 costs one more delivery', () => {
+test('a correct ack after a wrong one of release 0.2.0 costs one more delivery', () => {
   const old = new OneQueueLeader().lease(1);
   const leader = goneBack();
   leader.send({ size: 20 }, { size: 20 });

@@ -332,7 +332,7 @@ interface Notices {
   publishAll: {
     requests: readonly (Requests['publish'] & { readonly type: 'publish'; readonly id: number })[];
   };
-  /** Ends the leases of a holder who lost the right to settle them. No attempt is counted. */
+  /** Ends the leases of a holder who lost the permission to settle them. No attempt is counted. */
   endLeases: LeaseHolder & { hasOtherToken?: boolean };
   /** Gives up these planned leader changes. Deliveries continue unless another one is open. */
   cancelHandOver: { changes: readonly PlannedChange[] };

@@ -15,7 +15,7 @@ function told(reply: ReplyValue | undefined): number | string {
 }
 
 /**
- * Cancels the job as a user without the right to delete. Returns the offsets of the dropped jobs.
+ * Cancels the job as a user without permission to delete. Returns the offsets of the dropped jobs.
  */
 function cancelAs(leader: OneQueueLeader, by: string) {
   const reply = leader.ask({ type: 'cancel', group: 1, dedupId: 'a', by, ownFrom: 0 });

@@ -35,7 +35,7 @@ test('a batch of dead letters above the limit evicts all older ones, and none of
   assert.is(leader.group.dead.count, 3, 'the next one restores the limit');
 });
 
-test('a holder who lost the right does not get the released message through a waiting call', () => {
+test('a holder who lost the permission does not get the released message through a waiting call', () => {
   const leader = new OneQueueLeader();
   leader.lease(1);
   const wait = (user: string) =>

@@ -227,8 +227,8 @@ export function leaseHoldersOf({ dispatchers }: LeaderState): LeaseHolder[] {
 }
 
 /**
- * Releases the leases of a holder who lost the right to settle them, and ends that holder's long
- * polls.
+ * Releases the leases of a holder who lost the permission to settle them, and ends that holder's
+ * long polls.
  */
 export function endLeases(
   leader: LeaderState,

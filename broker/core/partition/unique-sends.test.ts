@@ -247,7 +247,7 @@ for (const [what, fail] of Object.entries(retries)) {
   });
 }
 
-test("a replacement of another user's message needs the right, and a queue with a window refuses any", () => {
+test("a replacement of another user's message needs permission, and a queue with a window refuses any", () => {
   const leader = uniqueQueue();
   assert.is(
     told(leader.send({ ...plain, user: 'ana' }, { ...replacing, user: 'bob' }))[1],

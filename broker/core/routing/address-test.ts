@@ -3,7 +3,7 @@ import { FilterTrie } from './filter-trie.ts';
 
 /**
  * Compiles a topic filter into a predicate on addresses, or returns undefined if it is invalid.
- * Private topics match too: the caller checks rights.
+ * Private topics match too: the caller checks permissions.
  */
 export function addressTest(filter: string): ((address: string) => boolean) | undefined {
   const levels = parseFilter(filter);

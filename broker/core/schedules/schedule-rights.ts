@@ -11,8 +11,8 @@ export type ScheduleAction = 'browse' | 'alter' | 'pause' | 'delete';
 
 /**
  * Whether the actor may do an action on a schedule. The owner and admins may do everything, but
- * their tokens must cover the queue. Other users need the same right on the queue. They may never
- * alter a schedule, because it sends in the owner's name.
+ * their tokens must cover the queue. Other users need the same permission on the queue. They may
+ * never alter a schedule, because it sends in the owner's name.
  */
 export function mayUseSchedule(
   catalog: CatalogFold,

@@ -20,7 +20,7 @@ const withBills = (
 
 const statusOf = async (response: ReturnType<Call>) => (await response).status;
 
-test('an owner gives rights to exactly the name of a queue, sees who has them, and takes them back', () =>
+test('an owner gives permissions to exactly the name of a queue, sees who has them, and takes them back', () =>
   withBills(async ({ alice, bob, admin }) => {
     await admin('PUT', '/v1/grants/eve/b*', consume);
     await admin('PUT', '/v1/grants/eve/orders', consume);
@@ -41,7 +41,7 @@ test('an owner gives rights to exactly the name of a queue, sees who has them, a
     assert.is(await statusOf(bob('GET', '/v1/queues/bills')), 403);
   }));
 
-test('other users neither grant nor see rights to a name, and an owner cannot grant other names', () =>
+test('other users neither grant nor see permissions to a name, and an owner cannot grant other names', () =>
   withBills(async ({ alice, bob, admin }) => {
     const full = { json: { rights: ['publish', 'consume', 'admin'] } };
     await admin('PUT', '/v1/grants/bob/bills', full);

@@ -1,6 +1,6 @@
 // The calls send, receive and settle. REST and the socket identify the caller, check the body
-// against its schema, and then make these calls. The router below them checks rights, limits and
-// quotas.
+// against its schema, and then make these calls. The router below them checks permissions, limits
+// and quotas.
 
 import type * as schemas from '../../../proto/http/messages.ts';
 import type { Identity } from '../../auth/auth.ts';

@@ -179,7 +179,7 @@ test('an owner opens a queue to all, and closes it again', () =>
     assert.is((await eve('GET', '/v1/queues/hidden')).status, 403);
   }));
 
-test('a user who loses the right to a queue gets no more messages from an open feed or receive', () =>
+test('a user who loses the permission to a queue gets no more messages from an open feed or receive', () =>
   withSecrets(async ({ alice, eve }) => {
     await alice('POST', '/v1/queues', { json: { name: 'open' } });
     const { cursor } = (await eve('GET', '/v1/feed?queue=open')).body;
@@ -247,7 +247,7 @@ test('a demoted admin gets no more private messages from open calls', () =>
     assert.is((await boss('GET', '/v1/queues/hidden')).status, 403);
   }));
 
-test('an event stream ends with the right to its queue, without another message', () =>
+test('an event stream ends with the permission to its queue, without another message', () =>
   withBrokerEdge(async ({ app, as, call }) => {
     const alice = await as('alice');
     const admin = await as('admin');
@@ -289,9 +289,9 @@ test('leases end when their holder may not settle them any more, and no attempt 
       [bob, () => alice('PATCH', '/v1/queues/work', { json: { private: true } })],
       [bob, () => admin('PATCH', '/v1/users/bob', { json: { disabled: true } })],
     ];
-    for (const [index, [holder, loseRight]] of losses.entries()) {
+    for (const [index, [holder, losePermission]] of losses.entries()) {
       assert.is((await take(holder)).body.messages.length, 1, `holder ${index}`);
-      await loseRight();
+      await losePermission();
       await waitUntil('the lease has ended', async () => {
         clock.tick(50);
         return (await alice('GET', '/v1/queues/work')).body.counts.ready === 1;
@@ -303,7 +303,7 @@ test('leases end when their holder may not settle them any more, and no attempt 
     }
   }));
 
-test('no token changes users, passwords, grants or nodes, not even one of an admin with all rights', () =>
+test('no token changes users, passwords, grants or nodes, not even one of an admin with all permissions', () =>
   withSecrets(async ({ admin }) => {
     const wish = { name: 'ci', pattern: '*', rights: ['publish', 'consume', 'admin'] };
     const { token } = (await admin('POST', '/v1/tokens', { json: wish })).body;
@@ -368,7 +368,7 @@ test('a subscription to a private topic is private, whatever was asked for', () 
     assert.is((await receive(eve, 'subscriptions/wages')).status, 403);
   }));
 
-test('rights to exactly one name end with the queue, topic or subscription of that name', () =>
+test('permissions to exactly one name end with the queue, topic or subscription of that name', () =>
   withSecrets(async ({ alice, eve, admin }) => {
     for (const place of ['queues/hidden', 'subscriptions/mine', 'topics/quiet']) {
       const [, name] = place.split('/');

@@ -297,10 +297,10 @@ test('a later call of the same waiter ends the earlier one', () =>
 test('a result is shown to readers of the queue and to its sender, and a token is the sender only of its own messages', () =>
   withJobs(async (queue) => {
     const { edge, ann } = queue;
-    const user = async (name: string, right?: string) => {
+    const user = async (name: string, permission?: string) => {
       const call = await edge.as(name);
-      if (right) {
-        await ann('PUT', `/v1/grants/${name}/jobs`, { json: { rights: [right] } });
+      if (permission) {
+        await ann('PUT', `/v1/grants/${name}/jobs`, { json: { rights: [permission] } });
       }
       return call;
     };

@@ -136,7 +136,7 @@ test('each bound of each field gives the same response by REST and as a frame', 
     assert.ok([200, 201, 400, 404].every((status) => statuses.has(status)));
   }));
 
-test('wrong tokens, names, rights and bodies give the same answer by REST and as a frame', () =>
+test('wrong tokens, names, permissions and bodies give the same response by REST and as a frame', () =>
   withQueue(async (node) => {
     await using admin = await connect({ nodes: node.address, token: node.adminToken });
     await admin.queues.create({ name: 'secret', private: true });

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { rightsText } from '../../../proto/access-table.ts';
+import { permissionsText } from '../../../proto/access-table.ts';
 import { addressOfName } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { isAddress } from '../../core/routing/filter.ts';
@@ -121,10 +121,10 @@ export class Client implements ClientState, ConnectionHandler {
     this.login = login;
     connection.label = { client: this.id, user: login.user };
     this.actor = Object.assign(login.identity(), { client: this.id });
-    if (this.actor.scope?.rights.every((right) => right === 'watch')) {
+    if (this.actor.scope?.rights.every((permission) => permission === 'watch')) {
       throw new MqttError(
         'notAuthorized',
-        `This token may only ${rightsText(this.actor.scope.rights)}. MQTT needs the publish or consume permission.`,
+        `This token may only ${permissionsText(this.actor.scope.rights)}. MQTT needs the publish or consume permission.`,
       );
     }
     this.counts = new ClientCounts(this.context, this.actor.user, (problem) =>

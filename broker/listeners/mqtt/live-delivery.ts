@@ -42,7 +42,7 @@ export class LiveDelivery {
   readonly #all = new Set<Subscription>();
   readonly #startedAt: number;
   /**
-   * Numbers the runs of messages that arrive together and share their first level. Rights are
+   * Numbers the runs of messages that arrive together and share their first level. Permissions are
    * checked once for each run.
    */
   #run = 0;

@@ -458,7 +458,7 @@ class InboxSource implements MessageSupplier {
 
   /**
    * How to send a message again. Its delivery is completed after an UNSUBSCRIBE (§3.10.4), but not
-   * without the right.
+   * without the permission.
    */
   #repeating(
     { topic }: Publication,

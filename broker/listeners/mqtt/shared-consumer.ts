@@ -17,8 +17,8 @@ const leaseMs = 15_000;
 const retryMs = 500;
 const batchMax = 32;
 /**
- * The wait of a member that may not read all routes of its group. A new right counts from its next
- * receive.
+ * The wait of a member that may not read all routes of its group. A new permission counts from its
+ * next receive.
  */
 const partialWaitMs = 5_000;
 
@@ -57,7 +57,7 @@ export class SharedConsumer implements MessageSupplier {
   /** The memory of the last receive, which counts until all its messages are sent. */
   #unsentBytes = 0;
   /**
-   * Whether the subscription must be looked up, and the right to it checked, before the next
+   * Whether the subscription must be looked up, and the permission to it checked, before the next
    * receive.
    */
   #mustFind = true;

@@ -40,7 +40,7 @@ export interface Subscription extends Match {
    * a rise from QoS 0.
    */
   readonly liveUntil: ReadonlyMap<number, number> | undefined;
-  /** The number of the last run of live messages for which the user's rights were checked. */
+  /** The number of the last run of live messages for which the user's permissions were checked. */
   checkedRun: number;
   /** Whether the user may read all messages of that run. It saves a check for each message. */
   acceptsRun: boolean;
@@ -180,7 +180,7 @@ export class Subscriber implements MessageSupplier {
   }
 
   /**
-   * Applies the client's filters and rights to a message of its persistent session. Undefined
+   * Applies the client's filters and permissions to a message of its persistent session. Undefined
    * means: do not send it.
    */
   match(publication: Publication, position: LogPosition): Sending | undefined {
@@ -194,7 +194,7 @@ export class Subscriber implements MessageSupplier {
 
   /**
    * Whether a message whose topic fits the filter may be sent. Checks No Local, `$` topics and the
-   * user's rights.
+   * user's permissions.
    */
   accepts({ filter, noLocal }: Subscription, { topic, message }: Publication): boolean {
     const { id, actor, context, counts } = this.#client;
@@ -208,8 +208,8 @@ export class Subscriber implements MessageSupplier {
     if (context.router.mqttTopics.mayRead(actor, topic)) {
       return true;
     }
-    // A filter may be wider than the rights. Reporting the messages outside them would reveal those
-    // messages.
+    // A filter may be wider than the permissions. Reporting the messages outside them would reveal
+    // those messages.
     if (!byWildcard && context.router.mqttTopics.partsOf(actor, filter).length === 0) {
       counts.noteDrop(
         'forbidden',
@@ -332,7 +332,7 @@ export class Subscriber implements MessageSupplier {
       const { publication, how, next } = this.#first;
       this.#first = next;
       this.#count(-1, -sizeOf(publication));
-      // The filter or the right may have ended while the message waited.
+      // The filter or the permission may have ended while the message waited.
       if (!connection.isClosed && this.#subscriptionsOf(publication).length > 0) {
         this.#write(publication, how);
       }

@@ -99,7 +99,7 @@ export function chartCall(
     });
 }
 
-/** Whether the caller's right covers a whole topic, and not only some of its addresses. */
+/** Whether the caller's permission covers a whole topic, and not only some of its addresses. */
 const seesAll = (actor: Actor, record: RecordOf<Kind>): boolean =>
   record.kind !== 'topic' ||
   (['send', 'watch', 'alter'] as const).some((action) => may(actor, action, record));

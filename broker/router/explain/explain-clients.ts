@@ -1,5 +1,5 @@
 // Explains which MQTT clients would get a message. Like a delivery, it checks the filter and then
-// the right to read.
+// the permission to read.
 import type { Receiver } from '../../../proto/http/explain.ts';
 import { limits } from '../../../proto/limits.ts';
 import {

@@ -71,8 +71,8 @@ function topicNamed({ state }: CatalogService, name: string): Thing {
 }
 
 /**
- * Checks the messages of a poll again, because other nodes only know the rights that the actor had
- * when it began.
+ * Checks the messages of a poll again, because other nodes only know the permissions that the actor
+ * had when it began.
  */
 export function checkedAgain(
   catalog: CatalogService,
@@ -113,7 +113,7 @@ function visibleTo(
     const { stream, address: logged } = entry.message!;
     const address = withoutMark(logged ?? '');
     const topic = state.topicById(stream ?? 0);
-    // The rights to a private topic have ended with it.
+    // The permissions to a private topic have ended with it.
     if (logged && logged !== address && !topic?.options.private) {
       return false;
     }
@@ -158,8 +158,8 @@ export async function pollFeed(
   const hasNews = () => {
     while (page.entries.length === 0 && page.next < feed.end) {
       const { entries, next, dropped } = feed.read(page.next);
-      // Since the poll began, the actor may have lost a right, or something private may have taken
-      // the name.
+      // Since the poll began, the actor may have lost a permission, or something private may have
+      // taken the name.
       mustWatch(catalog, actor, name);
       const messages = entries.filter((entry) => entry !== gapMark);
       page.entries = messages.filter(visibleTo(catalog, actor, feed.subject));
@@ -197,7 +197,7 @@ export async function pollFeed(
 
 /**
  * Finds a cursor's position in a live message feed. Undefined without a cursor, if the node forgot
- * the feed, or if the feed lacks the private topics that the reader's rights now include.
+ * the feed, or if the feed lacks the private topics that the reader's permissions now include.
  */
 function resumeFeed(
   catalog: CatalogService,

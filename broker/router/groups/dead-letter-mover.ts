@@ -76,7 +76,7 @@ function startSweeps(catalog: CatalogService, runner: QueueRunner): void {
   }
 }
 
-/** The reason why a group's `deadTo` is stopped, if a right or the target is missing. */
+/** The reason why a group's `deadTo` is stopped, if a permission or the target is missing. */
 function stopReasonOf(
   { state, runtime }: CatalogService,
   { id }: DeliveryGroup,
@@ -123,7 +123,7 @@ async function sweep(
     }
   };
   for (let from: number | undefined = 0; from !== undefined && refused === undefined; ) {
-    // A right may have ended through another node.
+    // A permission may have ended through another node.
     await catalog.catchUp();
     const page: PageOf<BrowsedRow> = await catalog.runtime.query(runner, {
       ...browsing,

@@ -163,7 +163,7 @@ export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' 
     ...checked.options,
     deadRoute: isSqs && hasSqsRules ? { ...route, isSqsPolicy: true } : route,
   };
-  // The caller has checked the token's expiry. The owner may get the rights later, as in a
+  // The caller has checked the token's expiry. The owner may get the permissions later, as in a
   // definitions file.
   const fault = deadTargetOf(catalog.state, groupOf({ ...checked, options }, 0, 0), 0);
   if (fault === 'cycle') {

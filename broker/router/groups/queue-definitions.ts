@@ -15,7 +15,7 @@ import { groupView } from '../lists/views.ts';
 
 /** A queue or subscription without its counts and its webhook. */
 export interface QueueDefinition extends Pick<QueueView, 'name' | 'id' | 'createdAt' | 'options'> {
-  /** The option `deadTo` is set, but a right or its target is missing. */
+  /** The option `deadTo` is set, but a permission or its target is missing. */
   readonly isDeadToStopped?: boolean;
   /** The caller should set `deadTo` again, to take it over. */
   readonly deadToOutdated?: boolean;

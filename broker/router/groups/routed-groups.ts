@@ -132,8 +132,8 @@ export class RoutedGroups implements GroupCalls {
         giveBack,
       });
 
-      const lostRight = granted.length === 0 ? undefined : this.#lostRight(actor, name);
-      const keptMax = signal.aborted || lostRight ? 0 : consumer.max;
+      const lostPermission = granted.length === 0 ? undefined : this.#lostPermission(actor, name);
+      const keptMax = signal.aborted || lostPermission ? 0 : consumer.max;
       const surplus = granted.splice(keptMax);
       const released = surplus.length > 0 ? giveBack(surplus) : undefined;
       // A stopping node waits for its open calls, and so stays connected until the messages are
@@ -141,8 +141,8 @@ export class RoutedGroups implements GroupCalls {
       if (signal.aborted) {
         await released;
       }
-      if (lostRight) {
-        throw lostRight;
+      if (lostPermission) {
+        throw lostPermission;
       }
 
       // The options may have changed during the wait.
@@ -375,8 +375,10 @@ export class RoutedGroups implements GroupCalls {
     return this.#catalog.use(actor, action, this.#kind, name, work);
   }
 
-  /** Returns a `forbidden` error if the actor lost the right to receive while the call waited. */
-  #lostRight(actor: Actor, name: string): BrokerError | undefined {
+  /**
+   * Returns a `forbidden` error if the actor lost the permission to receive while the call waited.
+   */
+  #lostPermission(actor: Actor, name: string): BrokerError | undefined {
     try {
       this.#catalog.find(actor, 'receive', this.#kind, name);
     } catch (error) {
@@ -399,7 +401,7 @@ export class RoutedGroups implements GroupCalls {
     );
     while (leases.length > 0 && runtime.steadyNow < until) {
       const actions = leases.map((lease): LeaseAction => [lease, { kind: 'release' }]);
-      // Rights are not checked, because the actor may have lost them.
+      // Permissions are not checked, because the actor may have lost them.
       const results = await this.#settle(actor, target, actions).catch((error) =>
         leases.map(() => ({ error })),
       );
@@ -542,7 +544,7 @@ function redefinition(
 
 /**
  * Builds the catalog entry that applies `patch` to the options of a queue or subscription. Changing
- * `private` needs a right of its own.
+ * `private` needs a permission of its own.
  */
 export function optionsUpdate(
   catalog: CatalogService,

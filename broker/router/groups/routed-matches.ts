@@ -174,8 +174,8 @@ export class RoutedMatches {
   }
 
   /**
-   * Runs a call that needs `action` and the right to read. Its counts would tell what the messages
-   * contain.
+   * Runs a call that needs `action` and the permission to read. Its counts would reveal what the
+   * messages contain.
    */
   #use<T>(
     actor: Actor,

@@ -107,7 +107,7 @@ export function shownWebhook(webhook: Webhook | undefined): Partial<GroupOptions
 
 /**
  * Returns a definition as the actor sees it, with the state of its standing orders. A URL's path
- * and the headers need a right.
+ * and the headers need a permission.
  */
 export function seenBy<R extends GroupRecord | TopicRecord>(
   runtime: NodeRuntime,
@@ -177,7 +177,8 @@ export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' 
   }
   const record = { ...groupOf(defined, 0, 0), ...defined };
   const isNewUrl = webhook.url !== before?.url;
-  // Headers can choose the account that gets the messages, so they need the same rights as the URL.
+  // Headers can choose the account that gets the messages, so they need the same permissions as the
+  // URL.
   if (isNewUrl || patch.webhookHeaders) {
     allowed(state, actor, 'receive', record);
   }

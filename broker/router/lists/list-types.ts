@@ -7,7 +7,7 @@ import type {
   PartitionContentsQuery,
 } from '../../../proto/http/partition-contents.ts';
 import type { Traffic } from '../../../proto/http/shared.ts';
-import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
+import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
 import type { ListSort } from '../../../proto/text/list-search.ts';
 import type { Actor } from '../../core/catalog/may.ts';
@@ -117,8 +117,8 @@ export interface StatsView {
 }
 
 /**
- * Calls for user interfaces: diagnose a stuck queue, search lists and look up rights. Diagnoses and
- * lists also work while partitions have no leader.
+ * Calls for user interfaces: diagnose a stuck queue, search lists and look up permissions.
+ * Diagnoses and lists also work while partitions have no leader.
  */
 export interface OverviewCalls {
   /**
@@ -158,5 +158,5 @@ export interface OverviewCalls {
     of?: { kind: keyof ViewsByKind; name: string },
   ): Promise<History>;
   partitionContents(actor: Actor, query: PartitionContentsQuery): Promise<PartitionContents>;
-  rights(actor: Actor, query: RightsQuery): Promise<Rights>;
+  rights(actor: Actor, query: PermissionsQuery): Promise<Rights>;
 }

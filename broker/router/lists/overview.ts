@@ -2,7 +2,7 @@ import { type AccessRule, type Action, accessTable } from '../../../proto/access
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import type { PartitionContentsQuery } from '../../../proto/http/partition-contents.ts';
-import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
+import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
@@ -105,13 +105,13 @@ export class Overview implements OverviewCalls {
     return partitionContents(this.#catalog, actor, query);
   }
 
-  async rights(actor: Actor, { kind, name }: RightsQuery): Promise<Rights> {
+  async rights(actor: Actor, { kind, name }: PermissionsQuery): Promise<Rights> {
     const catalog = this.#catalog;
     catalog.mustServe();
     if (kind !== undefined && name === undefined) {
       throw invalidField('/query/name', 'is required with kind');
     }
-    // An outdated catalog could deny a right that was just granted.
+    // An outdated catalog could deny a permission that was just granted.
     await catalog.catchUp();
     const record = kind && catalog.records(kind).get(name!);
     if (kind && !record) {

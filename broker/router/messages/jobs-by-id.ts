@@ -95,8 +95,8 @@ async function describe(
 }
 
 /**
- * Drops every unfinished job with a unique id. Without the right to delete, only the actor's own
- * ones.
+ * Drops every unfinished job with a unique id. Without the permission to delete, only the actor's
+ * own ones.
  */
 export function cancelJob(
   catalog: CatalogService,

@@ -413,7 +413,7 @@ export async function messageStatus(
   };
   // Progress comes from the consumer, so it has the readers of a result and not those of the
   // message.
-  const withRights = (group: (typeof groups)[number]) => {
+  const withPermissions = (group: (typeof groups)[number]) => {
     const record = catalog.records(group.kind).get(group.name);
     const can = (action: Action) =>
       record !== undefined && isAllowed(catalog.state, actor, action, record);
@@ -421,7 +421,7 @@ export async function messageStatus(
       ? group
       : { ...group, progress: undefined };
   };
-  const shown = groups.filter(isSeen).map(withRights);
+  const shown = groups.filter(isSeen).map(withPermissions);
   const isUnique = catalog.state.queueById(stream ?? 0)?.options.dedupUntil === 'end';
   const unique = isUnique && { dedupId: entry.message!.dedupId ?? '' };
   return {

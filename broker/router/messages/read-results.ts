@@ -52,8 +52,8 @@ export async function readEnds(
   }
   await catalog.runtime.featureLevel.ensure(resultsFeatureLevel);
   const asked = { type: 'ends', offsets: places.map(({ offset }) => offset), waitMs: 0 } as const;
-  // Rights are checked twice. A wait would reveal the message's state, and a right may be revoked
-  // during the wait.
+  // Permissions are checked twice. A wait would reveal the message's state, and a permission may be
+  // revoked during the wait.
   const atOnce = await shownTo(catalog, actor, partition, await port.query(asked));
   if (waitMs === 0 || signal.aborted || atOnce.ends.length + atOnce.refused.length > 0) {
     return atOnce;

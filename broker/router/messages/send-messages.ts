@@ -149,7 +149,7 @@ function noteToken(batches: readonly PartitionBatch[], { id }: { readonly id: st
 
 /**
  * The reason why the caller may not send to a message's queue or topic. Undefined if the caller has
- * that right, or if the destination does not exist.
+ * that permission, or if the destination does not exist.
  */
 function whyForbidden(
   { state }: CatalogService,

@@ -123,7 +123,7 @@ export class ClientLog {
   }
 
   /**
-   * Publishes a will with the rights that its client has now. A will that is refused for good
+   * Publishes a will with the permissions that its client has now. A will that is refused for good
    * counts as published.
    */
   async #publishWill({ will, user, client, process, epoch }: ClientRecord): Promise<void> {

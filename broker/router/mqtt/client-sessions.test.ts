@@ -300,7 +300,7 @@ test('a will is published when its delay passes or its session expires, and an e
     assert.is(recordOf(rig), undefined);
   }));
 
-test('a will is not published after its user has lost the right', () =>
+test('a will is not published after its user has lost the permission', () =>
   withRuntime(async (rig) => {
     const session = await attach(rig, willAfter(0));
     await rig.router.topics.create(ben, 'status', { private: true });

@@ -16,7 +16,12 @@ import { InboxPort } from './inbox-port.ts';
 import type { MqttMessage, MqttTopics } from './mqtt-topics.ts';
 import { RouteUpdates } from './route-updates.ts';
 import { nodeGoneMs, SessionSweeper } from './session-sweeper.ts';
-import { claimantOf, type Holdings, mayTakeOver, type TopicRights } from './takeover-rights.ts';
+import {
+  claimantOf,
+  type Holdings,
+  mayTakeOver,
+  type TopicPermissions,
+} from './takeover-rights.ts';
 
 /** The session settings of a CONNECT packet. */
 export interface Attachment {
@@ -61,7 +66,7 @@ export class ClientSessions implements SessionHost {
   readonly devices: DeviceWatch;
   readonly #ports = new Map<number, InboxPort>();
   readonly #catalog: CatalogService;
-  readonly #topics: TopicRights;
+  readonly #topics: TopicPermissions;
   readonly #sweeper: SessionSweeper;
   readonly #routes: RouteUpdates;
   readonly #holdings = new WeakMap<ClientSession, Attachment['holdings']>();
@@ -98,7 +103,7 @@ export class ClientSessions implements SessionHost {
 
   constructor(
     catalog: CatalogService,
-    topics: Pick<MqttTopics, 'publish' | 'routesOf'> & TopicRights,
+    topics: Pick<MqttTopics, 'publish' | 'routesOf'> & TopicPermissions,
   ) {
     const { runtime } = catalog;
     this.#catalog = catalog;

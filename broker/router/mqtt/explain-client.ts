@@ -53,8 +53,8 @@ export function explainClient(
 }
 
 /**
- * Whether a client's filters and rights cover an address, or with `TOPIC/#` any address of that
- * topic.
+ * Whether a client's filters and permissions cover an address, or with `TOPIC/#` any address of
+ * that topic.
  */
 export function getsMessages(
   { state }: CatalogService,

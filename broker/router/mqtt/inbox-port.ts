@@ -14,7 +14,7 @@ import type { TopicMessage } from '../topics/topic-types.ts';
 export interface SessionMessage extends TopicMessage {
   /** When a delayed message may be delivered, in ms since 1970. 0 for at once. */
   readonly dueAt: number;
-  /** The message's topic was private and is deleted, so nobody has a right to it any more. */
+  /** The message's topic was private and is deleted, so nobody has a permission to it any more. */
   readonly isWithheld: boolean;
 }
 
@@ -158,7 +158,7 @@ export class InboxPort {
     const { fold, highWatermark } = this.#runtime.catalog.log;
     const isPrivate = address !== stored.address;
     const topic = fold.topicById(stream!);
-    // Rights cannot be checked before this node knows that the topic was created or adopted as
+    // Permissions cannot be checked before this node knows that the topic was created or adopted as
     // private.
     if (isPrivate && (stream! >= highWatermark || topic?.options.private === false)) {
       throw new BrokerError('catalog_unavailable');

@@ -15,7 +15,7 @@ const filtersPerTick = 2_000;
 export class RouteUpdates {
   readonly #log: ClientLog;
   readonly #topics: Pick<MqttTopics, 'routesOf'>;
-  /** The version of the rights with which each session was last compared. */
+  /** The version of the permissions with which each session was last compared. */
   readonly #compared = new WeakMap<ClientRecord, object>();
   #pass: Iterator<ClientRecord> | undefined;
   /** The end of the catalog when the last pass began. */
@@ -43,25 +43,28 @@ export class RouteUpdates {
       if (record === undefined) {
         this.#pass = undefined;
       } else {
-        work += this.#compared.get(record) === log.fold.rightsMark ? 0.1 : this.#update(record) + 1;
+        work +=
+          this.#compared.get(record) === log.fold.permissionsVersion
+            ? 0.1
+            : this.#update(record) + 1;
       }
     }
   }
 
   /**
-   * Logs the routes of a session that differ from its rights. Returns the number of filters that it
-   * compared.
+   * Logs the routes of a session that differ from its permissions. Returns the number of filters
+   * that it compared.
    */
   #update(record: ClientRecord): number {
     const { catalog } = this.#log;
     const { id: session, epoch, version: ifVersion, user, token, client, filters } = record;
-    this.#compared.set(record, catalog.rightsMark);
+    this.#compared.set(record, catalog.permissionsVersion);
     const actor = storedActor(catalog, user, token ?? undefined, client);
     const added = filters.flatMap((stored) => {
       const routes =
         actor && stored.routes.length > 0 ? this.#topics.routesOf(actor, stored.filter) : [];
-      // A filter without any right keeps its routes. Without them it would count as one that stores
-      // nothing.
+      // A filter without any permission keeps its routes. Without them it would count as one that
+      // stores nothing.
       return routes.length === 0 || routes.join('\n') === stored.routes.join('\n')
         ? []
         : filterOf({ ...stored, routes });

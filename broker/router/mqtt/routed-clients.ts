@@ -333,7 +333,7 @@ export class RoutedClients implements ClientCalls {
 
   /**
    * Lists, describes or closes this node's MQTT connections for a cluster-wide call. The caller
-   * checks the rights.
+   * checks the permissions.
    */
   respond(
     question: ClientsQuestion,

@@ -10,8 +10,8 @@ import { shareOwner } from '../../core/groups/group-definition.ts';
 import { coreFilters, topicOfFilter } from '../../core/routing/filter.ts';
 
 /**
- * Acts for the owner of the subscriptions behind `$share` filters, so that clients need rights only
- * to the topic.
+ * Acts for the owner of the subscriptions behind `$share` filters, so that clients need permissions
+ * only to the topic.
  */
 export const broker: Actor = { user: shareOwner, admin: true };
 

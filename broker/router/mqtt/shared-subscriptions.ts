@@ -1,14 +1,14 @@
-// The delivery of messages in a `$share` group whose members have different rights.
+// The delivery of messages in a `$share` group whose members have different permissions.
 //
 // The problem. The clients of `$share/g/#` share one backlog, which is an ordinary subscription.
-// But Ana may read the private topic `a`, and Bob the private topic `b`. The rights of the first
-// member cannot serve for the group: Bob would get Ana's messages, and never his own. Collecting
-// only what all members may read fails too: whoever joins with few rights would silently take
-// messages away from the others.
+// But Ana may read the private topic `a`, and Bob the private topic `b`. The permissions of the
+// first member cannot serve for the group: Bob would get Ana's messages, and never his own.
+// Collecting only what all members may read fails too: whoever joins with few permissions would
+// silently take messages away from the others.
 //
 // So the group collects the messages that *any* member may read, and hands each only to a member
-// who may read it. The broker owns the subscription, and a member needs rights only to the topics.
-// The rights are applied at three places:
+// who may read it. The broker owns the subscription, and a member needs permissions only to the
+// topics. The permissions are applied at three points:
 //
 //     publish ──routes──▶ backlog ──hiddenRoutes──▶ lease ──judge──▶ client
 //              #, a/#, b/#         Bob: not a/#            this topic, now
@@ -20,14 +20,14 @@
 // 2. **Leasing.** Each receive names the routes that its member may not read. The leader skips the
 //    messages that only those routes match, and reads ahead for this member (`audiences.ts`). So
 //    Ana's backlog does not block Bob.
-// 3. **Sending.** A right can end while a receive waits. So `judge` checks each message again just
-//    before it is sent. A message that is withheld goes back, and loses no attempt.
+// 3. **Sending.** A permission can end while a receive waits. So `judge` checks each message again
+//    just before it is sent. A message that is withheld goes back, and loses no attempt.
 //
 // A withheld message that no route matches any more would wait for ever, and so would one of a
 // deleted private topic. The member that meets it drops it (`dropIfAbandoned`).
 //
 // A user may also create a subscription with the group's name and filter. Members who may receive
-// from it use that one, and only its rights count (`joinedBy`).
+// from it use that one, and only its permissions count (`joinedBy`).
 import { limits } from '../../../proto/limits.ts';
 import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
@@ -74,7 +74,7 @@ export interface SharedSubscription {
 }
 
 /**
- * Maps MQTT's shared subscriptions to ordinary subscriptions, and checks the rights of their
+ * Maps MQTT's shared subscriptions to ordinary subscriptions, and checks the permissions of their
  * members.
  */
 export class SharedSubscriptions {
@@ -200,18 +200,19 @@ export class SharedSubscriptions {
 
   #hiddenRoutesOf(actor: Actor, { id }: SubscriptionRecord): () => string | undefined {
     /**
-     * The state of the rights for which `hidden` was computed. A change of routes replaces it too.
+     * The state of the permissions for which `hidden` was computed. A change of routes replaces it
+     * too.
      */
     let mark: object | undefined;
     let hidden: string | undefined;
 
     return () => {
       const { state } = this.#catalog;
-      if (mark === state.rightsMark) {
+      if (mark === state.permissionsVersion) {
         return hidden;
       }
 
-      mark = state.rightsMark;
+      mark = state.permissionsVersion;
       const routes = state.groupById(id)?.routes ?? [];
       const unreadable = routes.filter((route) => !coversRoute(state, actor, route));
       hidden = unreadable.join('\n') || undefined;

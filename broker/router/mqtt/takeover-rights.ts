@@ -2,12 +2,12 @@
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
 import { covers, patternLevels } from '../../core/catalog/address-grants.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import { type Actor, hasRight, may } from '../../core/catalog/may.ts';
+import { type Actor, hasPermission, may } from '../../core/catalog/may.ts';
 import { toMqttFilter } from '../../core/catalog/readers.ts';
 import { coreFilters, evenPrivate } from '../../core/routing/filter.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 
-export type TopicRights = Pick<MqttTopics, 'mayPublish' | 'coversFilter'>;
+export type TopicPermissions = Pick<MqttTopics, 'mayPublish' | 'coversFilter'>;
 
 /** The parts of a live or stored session that a token must cover. */
 export interface Holdings {
@@ -19,9 +19,9 @@ export interface Holdings {
 }
 
 /**
- * A token with all rights of its scope, as plain data. Undefined for a logged-in user, who may take
- * over all their sessions. The user's grants are left out, so that a revoked right locks no device
- * out of its session.
+ * A token with all permissions of its scope, as plain data. Undefined for a logged-in user, who may
+ * take over all their sessions. The user's grants are left out, so that a revoked permission locks
+ * no device out of its session.
  */
 export function claimantOf({ user, scope, token }: Actor, client: string): Actor | undefined {
   return scope && { user, admin: true, scope, grants: [scope], token, client };
@@ -29,14 +29,14 @@ export function claimantOf({ user, scope, token }: Actor, client: string): Actor
 
 export function mayTakeOver(
   catalog: CatalogFold,
-  topics: TopicRights,
+  topics: TopicPermissions,
   claimant: Actor,
   held: Holdings,
 ): boolean {
   if (held.token && held.token === claimant.token?.id) {
     return true;
   }
-  // Names below `$SYS` need no right.
+  // Names below `$SYS` need no permission.
   const isFree = (name: string) => name.startsWith('$SYS/');
   const isCovered = ({ filter: text, routes = [] }: Holdings['filters'][number]) => {
     const { group = '', filter = text } = parseShare(text) ?? {};
@@ -44,8 +44,8 @@ export function mayTakeOver(
     if (named !== undefined && named.filter === coreFilters(filter)?.[0]) {
       return may(claimant, 'receive', { ...named, kind: 'queue' });
     }
-    // A filter may be wider than the rights of its client. Its routes say what the session really
-    // collects.
+    // A filter may be wider than the permissions of its client. Its routes say what the session
+    // really collects.
     const collected = routes.map((route) =>
       toMqttFilter(route.split('/').filter((level) => level !== evenPrivate)),
     );
@@ -62,10 +62,10 @@ export function mayTakeOver(
 }
 
 /** Whether a token may consume everything that an MQTT filter matches. */
-function isInScope(topics: TopicRights, claimant: Actor, filter: string): boolean {
+function isInScope(topics: TopicPermissions, claimant: Actor, filter: string): boolean {
   const pattern = patternLevels(claimant.scope!);
   if (pattern === null) {
     return topics.coversFilter(claimant, filter);
   }
-  return hasRight(claimant.scope!, 'browse') && covers(pattern, claimant, filter.split('/'));
+  return hasPermission(claimant.scope!, 'browse') && covers(pattern, claimant, filter.split('/'));
 }

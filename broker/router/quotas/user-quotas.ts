@@ -97,7 +97,7 @@ export class UserQuotas {
     return (await this.withUse([userView(user)]))[0]!;
   }
 
-  /** Adds the use of each quota to these users. The caller checks the rights. */
+  /** Adds the use of each quota to these users. The caller checks the permissions. */
   async withUse(users: readonly UserSummary[]): Promise<UserWithUse[]> {
     const { state, runtime, ports } = this.#catalog;
     // Nodes of an older release cannot count bytes.

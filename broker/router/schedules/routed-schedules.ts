@@ -55,7 +55,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
     const { now } = catalog.runtime;
     const blank = scheduleOf({ name, queue, owner: actor.user, createdAt: now });
     const changed = changedSchedule(blank, schedule, now, catalog.state.schedules.get(name));
-    // A schedule stays after its token has ended, so the right to publish is not enough.
+    // A schedule stays after its token has ended, so the permission to publish is not enough.
     mayCreate(actor, queue);
     const queueId = catalog.find(actor, 'send', 'queue', queue).id;
     const scheduleDefined = { ...changed, ...ties(catalog, queueId, actor.token?.id) };

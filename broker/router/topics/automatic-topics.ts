@@ -31,7 +31,7 @@ export class AutomaticTopics {
   }
 
   /**
-   * The topic of this name, on which rights are checked. A missing topic counts as `publisher`
+   * The topic of this name, on which permissions are checked. A missing topic counts as `publisher`
    * would create it.
    */
   thingOf(name: string, publisher?: Actor): Thing {
@@ -40,7 +40,7 @@ export class AutomaticTopics {
 
   /**
    * Creates a missing topic if the rules allow that, and records a topic's first publisher. The
-   * caller has checked the actor's right to this use. Concurrent calls share one attempt.
+   * caller has checked the actor's permission for this use. Concurrent calls share one attempt.
    */
   async ensure(actor: Actor, name: string, use: TopicPurpose): Promise<void> {
     if (this.#catalog.state.topics.get(name) && !this.#isNeeded(actor, name, use)) {
@@ -55,8 +55,8 @@ export class AutomaticTopics {
   }
 
   /**
-   * Creates the built-in topic that holds MQTT names such as `/a/b`, if the actor has any right to
-   * it.
+   * Creates the built-in topic that holds MQTT names such as `/a/b`, if the actor has any
+   * permission to it.
    */
   async ensureReserved(actor: Actor): Promise<void> {
     if (may(actor, 'see', this.thingOf(reservedTopic))) {

@@ -60,7 +60,7 @@ type LivePage = QueryResults['live'] & {
  */
 export type Positions = readonly (number | undefined)[];
 
-interface Rights {
+interface Permissions {
   mayRead(actor: Actor, name: string): boolean;
   partsOf(actor: Actor, filter: string): ReadablePart[];
 }
@@ -95,7 +95,7 @@ const delayCheckMs = 60_000;
  */
 export class LiveReader {
   readonly #catalog: CatalogService;
-  readonly #rights: Rights;
+  readonly #permissions: Permissions;
   readonly #listener: LiveListener;
   readonly #tails: readonly PartitionTail[];
   /**
@@ -120,9 +120,9 @@ export class LiveReader {
   #topics: ReadonlySet<string> | undefined = new Set();
   #isClosed = false;
 
-  constructor(catalog: CatalogService, rights: Rights, listener: LiveListener) {
+  constructor(catalog: CatalogService, permissions: Permissions, listener: LiveListener) {
     this.#catalog = catalog;
-    this.#rights = rights;
+    this.#permissions = permissions;
     this.#listener = listener;
     this.#tails = catalog.ports.all.map(
       (port) =>
@@ -192,9 +192,9 @@ export class LiveReader {
       const name = nameOfAddress(message.address);
       return (
         message.offset < (subscribedAt[message.partition - 1] ?? Number.POSITIVE_INFINITY) &&
-        this.#hasKnownRights(message) &&
+        this.#hasKnownPermissions(message) &&
         matchesMqttFilter(filter, name) &&
-        this.#rights.mayRead(actor, name)
+        this.#permissions.mayRead(actor, name)
       );
     };
     /**
@@ -220,7 +220,7 @@ export class LiveReader {
       if (!this.#catalog.state.topics.get(topic ?? '')) {
         await this.#catalog.catchUp().catch(() => undefined);
       }
-      const parts = this.#rights.partsOf(actor, filter);
+      const parts = this.#permissions.partsOf(actor, filter);
       if (parts.length > 1) {
         seen = new Set();
       }
@@ -274,7 +274,7 @@ export class LiveReader {
       .filter(({ offset }) => offset < next)
       .map((row) => liveMessage(partition, row));
     const due = messages.filter(
-      (message) => message.dueAt <= runtime.earliest && this.#hasKnownRights(message),
+      (message) => message.dueAt <= runtime.earliest && this.#hasKnownPermissions(message),
     );
     return { messages: due, next, missed: page.missed };
   }
@@ -340,7 +340,7 @@ export class LiveReader {
     }
     const { earliest } = this.#catalog.runtime;
     const due = messages.filter(
-      (message) => message.dueAt <= earliest && this.#hasKnownRights(message),
+      (message) => message.dueAt <= earliest && this.#hasKnownPermissions(message),
     );
     const left = due.length > 0 ? this.#listener.deliver(due) : undefined;
     for (const [index, message] of messages.entries()) {
@@ -360,10 +360,10 @@ export class LiveReader {
   }
 
   /**
-   * Whether read rights can still be checked for a message. False if its private topic was deleted,
-   * because an unknown topic name would count as public.
+   * Whether read permissions can still be checked for a message. False if its private topic was
+   * deleted, because an unknown topic name would count as public.
    */
-  #hasKnownRights({ privateTopic }: LiveMessage): boolean {
+  #hasKnownPermissions({ privateTopic }: LiveMessage): boolean {
     return (
       privateTopic === 0 || this.#catalog.state.topicById(privateTopic)?.options.private === true
     );
@@ -388,7 +388,7 @@ export class LiveReader {
       }
       this.#delayed.delete(message);
       this.#delayedBytes -= bytes;
-      return this.#hasKnownRights(message) && this.#listener.deliver([message]);
+      return this.#hasKnownPermissions(message) && this.#listener.deliver([message]);
     };
     this.#delayedBytes += bytes;
     wait();

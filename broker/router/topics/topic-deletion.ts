@@ -84,7 +84,7 @@ export function deleteTopic(
 
 /**
  * The subscriptions that prevent the plain deletion of a topic. A subscription does not if it
- * serves `$share`, or if its owner has lost the right to read.
+ * serves `$share`, or if its owner has lost the permission to read.
  */
 function protectorsOf(state: CatalogFold, topic: TopicRecord): SubscriptionRecord[] {
   return state.subscriptions

@@ -5,7 +5,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { LeaseHolder } from '../../core/dispatch/lease.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
-import { LostRights } from './lost-rights.ts';
+import { LeaseRevoker } from './lost-rights.ts';
 
 const queue = { name: 'work', owner: 'ada', options: { ...defaultGroupOptions, private: true } };
 const grant = (...rights: string[]): IEntry => ({
@@ -49,22 +49,22 @@ async function withHolder(
       apply(missed);
     }
   };
-  const rights = new LostRights({
+  const revoker = new LeaseRevoker({
     catalog: { log: { fold } },
     sharedCatalog: { catchUp },
   } as never);
   let changes = 0;
-  rights.onChange = () => changes++;
+  revoker.onChange = () => changes++;
   const look = async (later?: IEntry | BrokerError) => {
     missed = later;
-    rights.tick([runner as never]);
+    revoker.tick([runner as never]);
     await new Promise((resolve) => setImmediate(resolve));
   };
   await look();
   await body({ apply, look, ended, changes: () => changes });
 }
 
-test('leases end once when their holder has lost the right, and not before', () =>
+test('leases end once when their holder has lost the permission, and not before', () =>
   withHolder(async ({ apply, look, ended, changes }) => {
     assert.equal(ended, []);
     apply(grant());

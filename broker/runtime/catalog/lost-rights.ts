@@ -10,9 +10,10 @@ interface Surroundings {
 }
 
 /** Takes leased messages back from consumers that have lost the permission to acknowledge them. */
-export class LostRights {
+export class LeaseRevoker {
   /**
-   * Called when users, sessions, grants or definitions changed in a way that may take a right away.
+   * Called when users, sessions, grants or definitions changed in a way that may remove a
+   * permission.
    */
   onChange = (): void => {};
   readonly #node: Surroundings;
@@ -28,17 +29,17 @@ export class LostRights {
   }
 
   tick(runners: readonly QueueRunner[]): void {
-    const { rightsMark } = this.#catalog;
-    if (this.#seen !== rightsMark) {
+    const { permissionsVersion } = this.#catalog;
+    if (this.#seen !== permissionsVersion) {
       this.onChange();
     }
-    this.#seen = rightsMark;
+    this.#seen = permissionsVersion;
     for (const runner of runners) {
       const { machine } = runner;
-      if (machine === undefined || this.#compared.get(machine) === rightsMark) {
+      if (machine === undefined || this.#compared.get(machine) === permissionsVersion) {
         continue;
       }
-      this.#compared.set(machine, rightsMark);
+      this.#compared.set(machine, permissionsVersion);
       const lost = machine.holders.filter((holder) => !maySettle(this.#catalog, holder));
       if (lost.length > 0) {
         this.#endLeases(runner, lost).catch(() => this.#compared.delete(machine));

@@ -17,8 +17,8 @@ import {
 } from './series.ts';
 
 /**
- * The id of the series that sums up everything deleted. Nobody has a right to it, so only admins
- * see its counts.
+ * The id of the series that sums up everything deleted. Nobody has a permission for it, so only
+ * admins see its counts.
  */
 export const deletedId = 0;
 const gapsMax = 50;

@@ -10,7 +10,7 @@ import { isOwnRow } from './history-offsets.ts';
 const examinedMax = { rows: 2_000, bytes: 512 * 1024 };
 
 /**
- * Reads a partition's latest messages, newest first. The router must still check the rights to
+ * Reads a partition's latest messages, newest first. The router must still check the permissions to
  * topics.
  */
 export async function readLatest(

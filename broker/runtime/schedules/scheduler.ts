@@ -86,7 +86,7 @@ export class Scheduler {
     const { catalog, sharedCatalog } = this.#node;
     const destination = () =>
       destinationOf(catalog.log.fold, state.definition, this.#node.earliest);
-    // The queue or the owner's right may be newer than this node's copy of the catalog.
+    // The queue or the owner's permission may be newer than this node's replica of the catalog.
     if (destination().reason) {
       await sharedCatalog.catchUp();
     }

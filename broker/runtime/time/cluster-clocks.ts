@@ -145,8 +145,8 @@ export class ClusterClocks {
     const measured = new Map([[this.#tools.name, clock.machineNow() - clock.now()]]);
     for (const [node, peer] of peers) {
       // A confirmed peer has the right time itself, so the delay of its heartbeats plays no part.
-      const rightOffset = peer.isConfirmed ? offsetOf(peer) : clock.setBy;
-      measured.set(node, Math.round(machineOffsetOf(peer) - rightOffset));
+      const correctOffset = peer.isConfirmed ? offsetOf(peer) : clock.setBy;
+      measured.set(node, Math.round(machineOffsetOf(peer) - correctOffset));
     }
     return measured;
   }

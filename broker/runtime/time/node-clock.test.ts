@@ -84,7 +84,7 @@ class Cluster {
     return machine;
   }
 
-  /** Starts all nodes with right clocks, and lets them confirm each other. */
+  /** Starts all nodes with correct clocks, and lets them confirm each other. */
   startAll(): [Machine, Machine, Machine] {
     const machines = this.names.map((name) => this.start(name));
     this.pass(1);

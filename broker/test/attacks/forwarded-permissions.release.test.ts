@@ -26,7 +26,7 @@ function asking(address: string, token: string | null): Ask {
   };
 }
 
-test('every node refuses a caller without the right, whichever node leads the partition', () =>
+test('every node refuses a caller without the permission, whichever node leads the partition', () =>
   withCluster(async ({ nodes }) => {
     const places = [...nodes.values()];
     const [first] = places as [(typeof places)[0]];
@@ -83,11 +83,11 @@ test('a token that is deleted at one node gets nothing more at the others, and i
       string,
       string,
     ];
-    await rightsEndEverywhere([second, third], asking(first, token), token);
+    await permissionsEndEverywhere([second, third], asking(first, token), token);
   }));
 
-/** Revokes a right at the first node while calls are open at the other nodes. */
-async function rightsEndEverywhere(
+/** Revokes a permission at the first node while calls are open at the other nodes. */
+async function permissionsEndEverywhere(
   [second, third]: readonly [string, string],
   owner: Ask,
   ownerToken: string,

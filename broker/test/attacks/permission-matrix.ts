@@ -1,4 +1,4 @@
-type Right = 'publish' | 'consume' | 'admin' | 'watch';
+type Permission = 'publish' | 'consume' | 'admin' | 'watch';
 /** The permission that an operation requires. */
 type Need =
   | 'nothing'
@@ -12,7 +12,7 @@ type Need =
   | 'its rule'
   /** `see` needs any right to the record. Otherwise the named right is needed. */
   | 'see'
-  | Right;
+  | Permission;
 
 /** The words by which the OpenAPI document describes each permission. */
 const sentences: Readonly<Record<Need, RegExp>> = {
@@ -103,10 +103,11 @@ const groupRows = (noun: 'Queue' | 'Subscription'): Record<string, Row> => ({
 
 const has = (needs: Need) => (caller: Caller, isPrivate: boolean) =>
   isPermitted(caller, needs, isPrivate);
-/** A token needs `admin` and another right for these operations. */
+/** A token needs `admin` and another permission for these operations. */
 const withBoth = (rule: NonNullable<Row['rule']>): Row => ({
   needs: 'its rule',
-  rule: (caller, isPrivate) => (caller.isToken ? caller.right === 'all' : rule(caller, isPrivate)),
+  rule: (caller, isPrivate) =>
+    caller.isToken ? caller.permission === 'all' : rule(caller, isPrivate),
 });
 const mayManageAnd = (needs: Need) => (caller: Caller, isPrivate: boolean) =>
   has('admin')(caller, isPrivate) && has(needs)(caller, isPrivate);
@@ -116,7 +117,7 @@ const scheduleOf = ({ queue }: Pick<Things, 'queue'>) => ({
   cron: '@yearly',
   message: { payload: 1 },
 });
-/** The rights to a schedule are those to its queue. */
+/** The permissions to a schedule are those to its queue. */
 const scheduleRows: Record<string, Row> = {
   listSchedules: { needs: 'an account' },
   scheduleTimes: { needs: 'an account', errorCode: 'invalid_options' },
@@ -124,7 +125,8 @@ const scheduleRows: Record<string, Row> = {
   getSchedule: {
     needs: 'its rule',
     rule: (caller, isPrivate) =>
-      has('consume')(caller, isPrivate) || (caller.isToken === true && caller.right === 'admin'),
+      has('consume')(caller, isPrivate) ||
+      (caller.isToken === true && caller.permission === 'admin'),
   },
   updateSchedule: {
     ...withBoth(({ is }) => is !== undefined),
@@ -269,7 +271,7 @@ const table: Readonly<Record<string, Row>> = {
   getTopicDefinition: { needs: 'see' },
   topicHistory: {
     needs: 'see',
-    rule: (caller, isPrivate) => caller.right !== 'see' && has('see')(caller, isPrivate),
+    rule: (caller, isPrivate) => caller.permission !== 'see' && has('see')(caller, isPrivate),
   },
   explainRoute: { needs: 'see', query: ({ topic }) => `?address=${topic}` },
   readRetained: { needs: 'consume', query: ({ topic }) => `?filter=${topic}` },
@@ -299,8 +301,8 @@ export interface Caller {
   readonly name: string;
   readonly ask: Ask;
   readonly is?: 'admin' | 'owner';
-  /** The right of the caller's grant or token. */
-  readonly right?: Right | 'see' | 'all';
+  /** The permission of the caller's grant or token. */
+  readonly permission?: Permission | 'see' | 'all';
   readonly isToken?: boolean;
 }
 
@@ -325,7 +327,7 @@ export interface PermissionCase {
   readonly name: string;
   readonly isPrivate: boolean;
   isPermitted(caller: Caller): boolean;
-  /** Calls the operation. `refused` means that the caller lacks a right. */
+  /** Calls the operation. `refused` means that the caller lacks a permission. */
   ask(
     caller: Caller,
     things: Things,
@@ -389,7 +391,7 @@ export function permissionCases(document: object): PermissionCase[] {
  * The expected decision. It follows the documentation and does not use the broker's access table.
  */
 function isPermitted(caller: Caller, needs: Need, isPrivate: boolean): boolean {
-  const { name, is, right, isToken } = caller;
+  const { name, is, permission, isToken } = caller;
   if (needs === 'nothing') {
     return true;
   }
@@ -400,7 +402,7 @@ function isPermitted(caller: Caller, needs: Need, isPrivate: boolean): boolean {
     return true;
   }
   if (isToken) {
-    return isPermittedToToken(right, needs);
+    return isPermittedToToken(permission, needs);
   }
   if (needs === 'to be an admin') {
     return is === 'admin';
@@ -409,23 +411,24 @@ function isPermitted(caller: Caller, needs: Need, isPrivate: boolean): boolean {
     return true;
   }
   const needed = needs === 'to subscribe' ? 'consume' : needs;
-  const hasRight = right !== undefined && (needed === 'see' || includes(right, needed));
-  return is !== undefined || hasRight || (needed !== 'admin' && !isPrivate);
+  const hasPermission =
+    permission !== undefined && (needed === 'see' || includes(permission, needed));
+  return is !== undefined || hasPermission || (needed !== 'admin' && !isPrivate);
 }
 
 /** A token of somebody who may do everything with the thing. */
-function isPermittedToToken(right: Caller['right'], needs: Need): boolean {
-  if (right === undefined || needs === 'a session' || needs === 'to be an admin') {
+function isPermittedToToken(permission: Caller['permission'], needs: Need): boolean {
+  if (permission === undefined || needs === 'a session' || needs === 'to be an admin') {
     return false;
   }
-  if (right === 'all' || needs === 'see') {
+  if (permission === 'all' || needs === 'see') {
     return true;
   }
-  return includes(right, needs) || (needs === 'to create' && right === 'admin');
+  return includes(permission, needs) || (needs === 'to create' && permission === 'admin');
 }
 
-const includes = (right: string, needs: Need): boolean =>
-  right === needs || (right === 'consume' && needs === 'watch');
+const includes = (permission: string, needs: Need): boolean =>
+  permission === needs || (permission === 'consume' && needs === 'watch');
 
 function placeOf(path: string, things: Things, name: string | undefined): string {
   // A schedule has the name of its queue.
@@ -496,24 +499,24 @@ export async function makeCallers(
     { name: 'owner', ask: owner, is: 'owner' },
     { name: 'other', ask: await as('other') },
   ];
-  for (const right of ['publish', 'consume', 'admin', 'watch'] as const) {
-    const name = `granted-${right}`;
-    callers.push({ name, ask: await as(name), right });
-    await admin('PUT', `/v1/grants/${name}/thing*`, { json: { rights: [right] } });
+  for (const permission of ['publish', 'consume', 'admin', 'watch'] as const) {
+    const name = `granted-${permission}`;
+    callers.push({ name, ask: await as(name), permission });
+    await admin('PUT', `/v1/grants/${name}/thing*`, { json: { rights: [permission] } });
   }
-  for (const right of ['publish', 'consume', 'admin', 'watch', undefined] as const) {
-    const name = `token-${right ?? 'for-others'}`;
-    const wish = right
-      ? { pattern: 'thing*', rights: [right] }
+  for (const permission of ['publish', 'consume', 'admin', 'watch', undefined] as const) {
+    const name = `token-${permission ?? 'for-others'}`;
+    const wish = permission
+      ? { pattern: 'thing*', rights: [permission] }
       : { pattern: 'others*', rights: ['publish', 'consume'] };
     const { token } = (await owner('POST', '/v1/tokens', { json: { name, ...wish } })).body;
-    callers.push({ name, ask: withToken(token), isToken: true, ...(right && { right }) });
+    callers.push({ name, ask: withToken(token), isToken: true, ...(permission && { permission }) });
   }
   const monitor = { name: 'monitor', pattern: '*', rights: [] };
   const seeing = (await admin('POST', '/v1/tokens', { json: monitor })).body.token;
-  callers.push({ name: 'token-see', ask: withToken(seeing), isToken: true, right: 'see' });
+  callers.push({ name: 'token-see', ask: withToken(seeing), isToken: true, permission: 'see' });
   const all = { name: 'everything', pattern: '*', rights: ['publish', 'consume', 'admin'] };
   const { token } = (await admin('POST', '/v1/tokens', { json: all })).body;
-  callers.push({ name: 'token-of-admin', ask: withToken(token), isToken: true, right: 'all' });
+  callers.push({ name: 'token-of-admin', ask: withToken(token), isToken: true, permission: 'all' });
   return callers;
 }

@@ -42,7 +42,7 @@ async function tryCase(
   return tried;
 }
 
-test('every route refuses exactly the callers that lack the right', () =>
+test('every route refuses exactly the callers that lack the permission', () =>
   withBrokerEdge(async ({ app, as, call }) => {
     const callers = await makeCallers(
       as,

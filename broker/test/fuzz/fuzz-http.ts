@@ -99,8 +99,8 @@ export async function fuzzHttp(
     .values();
   const worker = async (): Promise<void> => {
     for (const [drawn, isAimed] of requests) {
-      // Log-outs are skipped, because a new user would have fewer rights to the things created so
-      // far.
+      // Log-outs are skipped, because a new user would have fewer permissions to the things created
+      // so far.
       if (drawn.method === 'DELETE' && drawn.path === '/v1/sessions') {
         continue;
       }

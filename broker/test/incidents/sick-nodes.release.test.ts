@@ -115,7 +115,7 @@ async function expectNamed(
 }
 
 /**
- * Waits until all nodes have given the right answers for a whole period. A node that stalls by
+ * Waits until all nodes have given the correct diagnosis for a whole period. A node that stalls by
  * chance restarts that.
  */
 async function expectNamedEverywhere(

@@ -94,8 +94,12 @@ async function callersOf(random: Random, admin: Chasqui, node: NodeUnderTest) {
     callers.push(await callerOf(`the ${name} token of ann`, 'ann', token));
   }
 
-  const rights = ['publish', 'consume', 'admin'] as const;
-  const { token } = await admin.tokens.create({ name: 'ops', pattern: '*', rights: [...rights] });
+  const permissions = ['publish', 'consume', 'admin'] as const;
+  const { token } = await admin.tokens.create({
+    name: 'ops',
+    pattern: '*',
+    rights: [...permissions],
+  });
   const operator = await callerOf('the operator', 'admin', token);
   return { operator, operatorToken: token, callers: [...callers, operator] };
 }

@@ -108,7 +108,7 @@ scenario(
 );
 
 scenario(
-  'a device resumes its session after its right was revoked, also with a new token',
+  'a device resumes its session after its permission was revoked, also with a new token',
   async (node) => {
     await node.router.topics.create(admin, 'lent', { private: true });
     await node.call('PUT', '/grants/ana/lent', { rights: ['consume'] });
@@ -130,7 +130,7 @@ async function storedTokenOfResumed(node: MqttNode) {
   return node.router.sessions.log.catalog.clients.get('ana/lamp')!.token;
 }
 
-scenario('a token resumes its own session, whatever its rights cover', async (node) => {
+scenario('a token resumes its own session, whatever its permissions cover', async (node) => {
   assert.ok(await storedTokenOfResumed(node));
   const device = { clientId: 'own', ...persistent, ...(await tokenFor(node, 'lamps', 'consume')) };
   await (await node.connect(device)).subscribe('lamps');

@@ -238,7 +238,7 @@ scenario(
 );
 
 scenario(
-  'after a right is revoked, no waiting message is sent, whatever the kind of subscription',
+  'after a permission is revoked, no waiting message is sent, whatever the kind of subscription',
   async (node) => {
     await node.router.topics.create(admin, 'secret', { private: true });
     for (const [filter, sessionExpiryInterval] of [

@@ -18,12 +18,12 @@ test('an imported password works everywhere, a short one only over MQTT, and an 
   withAuth(async ({ auth }) => {
     const works = (attempt: Promise<unknown>) => attempt.then(Boolean, () => false);
     const outcomes = [];
-    for (const [index, [right, hash]] of Object.entries(hashes).entries()) {
+    for (const [index, [correct, hash]] of Object.entries(hashes).entries()) {
       const { username: name } = await auth.importUser(admin, `u${index}`, hash);
       const overMqtt = (password: string) =>
         works(auth.connectDevice({ name, password, from: '' }, () => false));
-      outcomes.push([await overMqtt(right), await works(auth.logIn(name, right))]);
-      for (const wrong of [`${right}x`, right + '\0'.repeat(8)]) {
+      outcomes.push([await overMqtt(correct), await works(auth.logIn(name, correct))]);
+      for (const wrong of [`${correct}x`, correct + '\0'.repeat(8)]) {
         assert.equal([await overMqtt(wrong), await works(auth.logIn(name, wrong))], [false, false]);
       }
     }

@@ -21,7 +21,7 @@ const stays = (clientId: string) => ({
   properties: { sessionExpiryInterval: 600 },
 });
 const picture = Buffer.alloc(200_000);
-const allRights = { rights: ['publish', 'consume', 'admin'] };
+const allPermissions = { rights: ['publish', 'consume', 'admin'] };
 
 /** A broker, and an admin's REST calls. In a cluster, each connection goes to the next node. */
 type Broker = Parameters<typeof signUp>[0];
@@ -93,7 +93,7 @@ const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
   async 'one bridge for both teams'({ broker, ben }) {
     const user = await signUp(broker, 'bridge');
     for (const prefix of ['shop.*', 'lab.*']) {
-      await broker.call('PUT', grantPath('bridge', prefix), allRights);
+      await broker.call('PUT', grantPath('bridge', prefix), allPermissions);
     }
     await ben.call('POST', '/topics', { name: 'lab.bridged' });
     const bridge = await user.connect({ protocolVersion: 4 });
@@ -163,9 +163,9 @@ async function makeEachMistake(broker: Broker): Promise<void> {
     signUp(broker, 'ben'),
   ]);
   for (const { name } of [eva, leo]) {
-    await broker.call('PUT', grantPath(name, 'shop.*'), allRights);
+    await broker.call('PUT', grantPath(name, 'shop.*'), allPermissions);
   }
-  await broker.call('PUT', grantPath('ben', 'lab.*'), allRights);
+  await broker.call('PUT', grantPath('ben', 'lab.*'), allPermissions);
   await ben.call('POST', '/topics', { name: 'lab.sensors' });
   await ben.call('POST', '/queues', { name: 'lab.jobs' });
   const sensor = await ben.connect();

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-/** Bugs in the socket, MQTT sessions, webhooks, results, key order, recovery and rights. */
+/** Bugs in the socket, MQTT sessions, webhooks, results, key order, recovery and permissions. */
 export const featureMutants: readonly Mutant[] = [
   {
     name: 'cut off: a node without peers stays ready',
@@ -236,8 +236,8 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: "rights: an owner's grant covers the namesakes of others",
-    find: '(grant.owner && grant.owner !== thing.owner) || !hasRight(grant, action)',
-    replace: '!hasRight(grant, action)',
+    find: '(grant.owner && grant.owner !== thing.owner) || !hasPermission(grant, action)',
+    replace: '!hasPermission(grant, action)',
     killer: { test: 'random-histories.gate' },
   },
   {

@@ -40,13 +40,13 @@ test('ids, times, ages and the width of columns may differ', () => {
   const printed =
     'ID     AGE   TRIES  PAYLOAD\n11-20  1m3s      1  42\nsent 2027-01-02T03:04:05.006Z, 1.5 MiB\n';
   assert.ok(outputFits(shown, printed));
-  for (const [right, wrong] of Object.entries({
+  for (const [correct, wrong] of Object.entries({
     ' 1  42': ' 2  42',
     '42': '43',
     '1m3s': '',
     TRIES: 'TRY',
   })) {
-    assert.not(outputFits(shown, printed.replace(right, wrong)), right);
+    assert.not(outputFits(shown, printed.replace(correct, wrong)), correct);
   }
 });
 

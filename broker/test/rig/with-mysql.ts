@@ -84,7 +84,7 @@ export class MysqlRig {
     return name;
   }
 
-  /** Creates the user for nodes. It has all rights on the stores and none on the server. */
+  /** Creates the user for nodes. It has all permissions on the stores and none on the server. */
   async createUser(): Promise<void> {
     for (const host of ['127.0.0.1', 'localhost']) {
       await this.#askAsRoot(`create user ${user}@'${host}' identified by '${password}'`);

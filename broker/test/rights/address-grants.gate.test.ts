@@ -104,8 +104,8 @@ for (const persistent of [false, true]) {
         const reader = await ben.connect(session);
         assert.is(await reader.subscribe(filter), 1);
         assert.equal((await reader.payloads(3)).sort(), names.slice(1).sort(), filter);
-        // Messages of one write reach the readers as one run, for which the node checks rights in a
-        // shorter way.
+        // Messages of one write reach the readers as one run, for which the node checks permissions
+        // in a shorter way.
         source.send(
           ...[names[1]!, names[0]!, ...names.slice(2)].map((name) =>
             source.message(`${fleet}/${name}`, `new ${name}`),
@@ -292,8 +292,8 @@ testFleet(
 testFleet(
   'a wrong pattern is refused with its cause, and only an admin grants beyond own topics',
   async ({ owner, ben }, fleet) => {
-    const detailOf = async (pattern: string, right = 'publish') =>
-      (await grant(owner, ben.name, pattern, right)).body.detail;
+    const detailOf = async (pattern: string, permission = 'publish') =>
+      (await grant(owner, ben.name, pattern, permission)).body.detail;
     assert.match(await detailOf(`${fleet}/*`), 'Write + for one level');
     assert.match(await detailOf(`${fleet}/#/x`), 'must be the last level');
     assert.match(await detailOf(`${fleet}/a+`), 'fill a whole level');

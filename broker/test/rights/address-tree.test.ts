@@ -5,7 +5,7 @@ import { type MqttNode, withMqttNode } from '../mqtt/mqtt-node.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { Random } from '../simulation/random.ts';
 import { grantPath, Person, signUp } from './people.ts';
-import { type Caller, RightsModel, type Thing } from './rights-model.ts';
+import { type Caller, PermissionsModel, type Thing } from './rights-model.ts';
 
 const stepsPerHistory = 100;
 const [from = 0, until = from + 1] = process.env.SEEDS?.split('-').map(Number) ?? [0, 3];
@@ -29,7 +29,7 @@ class TreeHistory {
   readonly steps: string[] = [];
   /** The number of trees that had some addresses of a private topic, but not all. */
   partialTrees = 0;
-  readonly #model = new RightsModel('boss');
+  readonly #model = new PermissionsModel('boss');
   /** The latest payload of each address. */
   readonly #latest = new Map<string, string>();
   readonly #node: MqttNode;

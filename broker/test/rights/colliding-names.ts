@@ -26,7 +26,8 @@ interface Member {
 }
 
 /**
- * A confirmed message in one subscription, and the members who have had the right to it ever since.
+ * A confirmed message in one subscription, and the members who have had the permission to it ever
+ * since.
  */
 interface Debt {
   readonly id: string;
@@ -210,7 +211,7 @@ export class CollidingNames {
     }
   }
 
-  /** Gives or removes the right to all addresses of a private topic. */
+  /** Gives or removes the permission to all addresses of a private topic. */
   async changeRight(person: Person, name: string): Promise<void> {
     const topic = this.#topics.get(name);
     if (!topic?.isPrivate || topic.owner === person) {
@@ -339,8 +340,8 @@ export class CollidingNames {
   }
 
   /**
-   * Whether a member of a user's subscription can stay. The owner may delete it, or lose the right
-   * to its topic.
+   * Whether a member of a user's subscription can stay. The owner may delete it, or lose the
+   * permission to its topic.
    */
   async #mayStay({ person, subscription }: Member): Promise<boolean> {
     return (await person.call('GET', `/subscriptions/${subscription}/messages?limit=1`)).ok;

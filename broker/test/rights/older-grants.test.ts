@@ -23,14 +23,14 @@ async function withNodeOn(
 
 test("at feature level 5 an older grant keeps what it was given for, and loses another owner's namesake", () =>
   withTemporaryDirectory(async (data) => {
-    const rights = { rights: ['admin'] };
+    const permissions = { rights: ['admin'] };
     await withNodeOn(data, { maxFeatureLevel: 4 }, async (node) => {
       const ana = await signUp(node, 'ana');
       const ben = await signUp(node, 'ben');
       await signUp(node, 'leo');
       await ben.call('POST', '/topics', { name: 'orders' });
-      await ben.call('PUT', grantPath('leo', 'orders'), rights);
-      await node.call('PUT', grantPath('leo', 'later'), rights);
+      await ben.call('PUT', grantPath('leo', 'orders'), permissions);
+      await node.call('PUT', grantPath('leo', 'later'), permissions);
       for (const name of ['orders', 'later']) {
         await ana.call('POST', '/queues', { name });
       }

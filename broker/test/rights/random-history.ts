@@ -5,7 +5,13 @@ import type { MqttNode } from '../mqtt/mqtt-node.ts';
 import type { PacketClient } from '../mqtt/packet-client.ts';
 import type { Random } from '../simulation/random.ts';
 import { grantPath, Person } from './people.ts';
-import { type Caller, type Kind, type Message, RightsModel, type Thing } from './rights-model.ts';
+import {
+  type Caller,
+  type Kind,
+  type Message,
+  PermissionsModel,
+  type Thing,
+} from './rights-model.ts';
 
 /** A user, or one of their tokens. */
 interface Player extends Caller {
@@ -52,7 +58,7 @@ export class RandomHistory {
   readonly #admin: Person;
   readonly #users: readonly Person[];
   readonly #names: readonly string[];
-  readonly #model: RightsModel;
+  readonly #model: PermissionsModel;
   /**
    * Counts the private messages that reached a reader other than their owner or an admin, by
    * channel.
@@ -75,7 +81,7 @@ export class RandomHistory {
     this.#admin = admin!;
     this.#users = users;
     this.#names = [`${prefix}a`, `${prefix}b`];
-    this.#model = new RightsModel(admin!.name);
+    this.#model = new PermissionsModel(admin!.name);
     this.#reached = reached;
   }
 
@@ -208,7 +214,7 @@ export class RandomHistory {
     const by = this.#user(thing);
     const pattern = isByName ? thing.name : this.#pattern(thing?.name);
     const user = this.#random.pick(['*', '*', ...this.#users.map(({ name }) => name)]);
-    const rights = this.#rights();
+    const rights = this.#permissions();
     if (!(await this.#call(by, 'PUT', grantPath(user, pattern), { rights })).ok) {
       return;
     }
@@ -246,7 +252,7 @@ export class RandomHistory {
 
   async createToken(): Promise<void> {
     const player = this.#user();
-    const scope = { pattern: this.#pattern(), rights: this.#rights() };
+    const scope = { pattern: this.#pattern(), rights: this.#permissions() };
     const { ok, body } = await this.#call(player, 'POST', '/tokens', { name: 'program', ...scope });
     if (ok) {
       this.#tokens.push({
@@ -334,18 +340,18 @@ export class RandomHistory {
   }
 
   /**
-   * Reads the charts. Their counts and marks may cover only things to which the reader has a right
-   * as a whole.
+   * Reads the charts. Their counts and marks may cover only things to which the reader has a
+   * permission as a whole.
    */
   async chart(): Promise<void> {
     const player = this.#player();
     const thing = this.#thing();
-    // The user and the token each need a right, but not the same one.
+    // The user and the token each need a permission, but not the same one.
     const callers = [{ user: player.user }, { ...player, user: this.#admin.name }];
     const mayChart = (one: Thing | undefined) =>
       callers.every((caller) =>
         ['publish', 'watch', 'admin'].some(
-          (right) => one && this.#model.has(caller, right, one, `${one.name}/any/other`),
+          (permission) => one && this.#model.has(caller, permission, one, `${one.name}/any/other`),
         ),
       );
     if (
@@ -640,7 +646,7 @@ export class RandomHistory {
     return this.#random.pick([name, name, name, `${name}*`, '#', '+/%u/#', ...inTopic]);
   }
 
-  #rights(): string[] {
+  #permissions(): string[] {
     return this.#random.pick([
       ['consume'],
       ['publish', 'consume'],

@@ -1,6 +1,6 @@
 // The rules of docs/access.md, as simply as possible. It imports nothing from the broker. Where a
-// rule has exceptions that only take rights away, the model leaves them out, so it may allow more
-// than the broker but never less.
+// rule has exceptions that only take permissions away, the model leaves them out, so it may allow
+// more than the broker but never less.
 
 export type Kind = 'queue' | 'topic' | 'subscription';
 
@@ -41,7 +41,7 @@ export interface Message {
 
 const isAddressPattern = (pattern: string) => /[/+#%]/.test(pattern);
 
-export class RightsModel {
+export class PermissionsModel {
   readonly things = new Set<Thing>();
   readonly disabled = new Set<string>();
   /** The names of private topics that were deleted, and not created again on purpose. */
@@ -57,39 +57,39 @@ export class RightsModel {
     return [...this.things].find((thing) => thing.kind === kind && thing.name === name);
   }
 
-  /** Whether the caller has a right to a thing, or to one address of a topic. */
-  has(caller: Caller, right: string, thing: Thing, address = ''): boolean {
+  /** Whether the caller has a permission to a thing, or to one address of a topic. */
+  has(caller: Caller, permission: string, thing: Thing, address = ''): boolean {
     if (this.disabled.has(caller.user)) {
       return false;
     }
-    if (caller.scope && !allows(caller.scope, caller, right, thing, address)) {
+    if (caller.scope && !allows(caller.scope, caller, permission, thing, address)) {
       return false;
     }
     if (caller.user === this.#admin || caller.user === thing.owner) {
       return true;
     }
-    if (right !== 'admin' && !this.#isPrivate(thing)) {
+    if (permission !== 'admin' && !this.#isPrivate(thing)) {
       return true;
     }
     return this.#grantsOf(caller, thing).some((grant) =>
-      allows(grant, caller, right, thing, address),
+      allows(grant, caller, permission, thing, address),
     );
   }
 
   /** Whether a reader may get a message. */
-  mayGet(reader: Caller, right: string, { source, address, wasPrivate }: Message): boolean {
+  mayGet(reader: Caller, permission: string, { source, address, wasPrivate }: Message): boolean {
     if (source.kind === 'queue') {
-      return this.has(reader, right, source);
+      return this.has(reader, permission, source);
     }
     if (!wasPrivate) {
-      return this.has(reader, right, { ...source, isPrivate: false }, address);
+      return this.has(reader, permission, { ...source, isPrivate: false }, address);
     }
-    return !source.isDeleted && this.has(reader, right, source, address);
+    return !source.isDeleted && this.has(reader, permission, source, address);
   }
 
   /**
    * Whether a consumer of a subscription may get a message. The subscription reads with its owner's
-   * rights too.
+   * permissions too.
    */
   mayGetThrough(reader: Caller, subscription: Thing, message: Message): boolean {
     if (!this.has(reader, 'consume', subscription)) {
@@ -116,7 +116,7 @@ export class RightsModel {
     subscription: Thing,
     withSubscriptions: boolean,
   ): boolean {
-    // A subscription whose owner may have lost the right to read does not protect its topic.
+    // A subscription whose owner may have lost the permission to read does not protect its topic.
     if (topic.isPrivate && ![this.#admin, topic.owner].includes(subscription.owner)) {
       return true;
     }
@@ -200,11 +200,11 @@ export class RightsModel {
 function allows(
   { pattern, rights }: Rule,
   caller: Caller,
-  right: string,
+  permission: string,
   thing: Thing,
   address: string,
 ): boolean {
-  if (!rights.includes(right) && !(right === 'watch' && rights.includes('consume'))) {
+  if (!rights.includes(permission) && !(permission === 'watch' && rights.includes('consume'))) {
     return false;
   }
   if (pattern.endsWith('*')) {

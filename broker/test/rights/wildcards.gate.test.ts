@@ -13,8 +13,8 @@ const stays = (clientId: string) => ({
 let count = 0;
 
 /**
- * Ana and Leo have every right to the names that begin with `shop`, and Ben to those that begin
- * with `lab`.
+ * Ana and Leo have every permission to the names that begin with `shop`, and Ben to those that
+ * begin with `lab`.
  */
 interface Teams extends Record<'ana' | 'leo' | 'ben' | 'admin', Person> {
   readonly node: MqttNode;
@@ -200,7 +200,7 @@ testTeams(
 );
 
 testTeams(
-  'a member that loses its right gets nothing, and the others get every message',
+  'a member that loses its permission gets nothing, and the others get every message',
   async (teams) => {
     const { node, ana, leo, shop, level, report } = teams;
     const share = `$share/${level}/#`;

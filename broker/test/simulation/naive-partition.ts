@@ -59,10 +59,10 @@ export class NaivePartition {
   /** Largest difference between the clocks of two leaders. */
   readonly #skewMs: number;
   /**
-   * The latest time that a right clock shows. It is known only if a wrong clock may have dated the
-   * entry.
+   * The latest time that a correct clock shows. It is known only if a wrong clock may have dated
+   * the entry.
    */
-  #rightTime = Number.POSITIVE_INFINITY;
+  #trueTime = Number.POSITIVE_INFINITY;
   #end = 0;
   #trimmed = 0;
 
@@ -94,11 +94,11 @@ export class NaivePartition {
   }
 
   /**
-   * Applies an entry. With `rightTime`, a message must neither expire nor come due before that
+   * Applies an entry. With `trueTime`, a message must neither expire nor come due before that
    * time.
    */
-  applyBytes(offset: number, bytes: Uint8Array, rightTime = Number.POSITIVE_INFINITY): void {
-    this.#rightTime = rightTime;
+  applyBytes(offset: number, bytes: Uint8Array, trueTime = Number.POSITIVE_INFINITY): void {
+    this.#trueTime = trueTime;
     this.apply(offset, Entry.decode(bytes));
   }
 
@@ -122,7 +122,7 @@ export class NaivePartition {
   #applyToGroup(entry: IEntry): boolean {
     const { settled, returned, due, redriven, purged } = entry;
     if (settled) {
-      this.#settle(settled, Math.min(entry.timestamp ?? 0, this.#rightTime));
+      this.#settle(settled, Math.min(entry.timestamp ?? 0, this.#trueTime));
     } else if (returned) {
       this.#giveBack(returned);
     } else if (due) {
@@ -516,8 +516,8 @@ export class NaivePartition {
       message.isPostponed = false;
       const isPause = message.hasFailed || message.attempts > 0;
       // A retry pause keeps its length when the leader's time jumps, so its date may not have come.
-      const isShifted = isPause && Number.isFinite(this.#rightTime);
-      const passed = Math.min(now, this.#rightTime);
+      const isShifted = isPause && Number.isFinite(this.#trueTime);
+      const passed = Math.min(now, this.#trueTime);
       must(
         isEarly || endsEarly || isShifted || message.dueAt <= passed,
         `${offset} is due at ${message.dueAt}, not at ${passed}`,

@@ -4,12 +4,15 @@ import type { NaiveCatalog } from './naive-catalog.ts';
 interface State {
   /** Queue or topic → its owner; undefined if it is public. */
   readonly owners: ReadonlyMap<string, string | undefined>;
-  /** User, pattern and the owner to whom the grant is limited → rights. */
+  /** User, pattern and the owner to whom the grant is limited → permissions. */
   readonly grants: ReadonlyMap<string, readonly string[]>;
 }
 
-/** A simple model of access rights at every offset of the catalog. It imports nothing from core. */
-export class NaiveRights {
+/**
+ * A simple model of access permissions at every offset of the catalog. It imports nothing from
+ * core.
+ */
+export class NaivePermissions {
   readonly #catalog: NaiveCatalog;
   /** The states, indexed by the number of applied entries. */
   readonly #states: State[] = [{ owners: new Map(), grants: new Map() }];
@@ -53,28 +56,28 @@ export class NaiveRights {
 
   /** Level 5 limits each older grant to the owner who had its name when it was given. */
   #limitToOwners(grants: Map<string, readonly string[]>): void {
-    for (const [key, rights] of [...grants]) {
+    for (const [key, permissions] of [...grants]) {
       const named = this.#catalog.definitions.find(({ name }) => name === key.split(' ')[1]);
       if (named === undefined || named.id > this.#givenAt.get(key)!) {
         continue;
       }
       grants.delete(key);
-      grants.set(`${key}${named.owner}`, rights);
+      grants.set(`${key}${named.owner}`, permissions);
     }
   }
 
   /**
-   * Whether the user had the right sometimes, and always, between two offsets. An undefined `right`
-   * means any right.
+   * Whether the user had the permission sometimes, and always, between two offsets. An undefined
+   * `permission` means any permission.
    */
   between(
     from: number,
     until: number,
     {
       user,
-      right,
+      permission,
       name,
-    }: { readonly user: string; readonly right: string | undefined; readonly name: string },
+    }: { readonly user: string; readonly permission: string | undefined; readonly name: string },
   ): { readonly sometimes: boolean; readonly always: boolean } {
     const mayAt = ({ owners, grants }: State): boolean => {
       if (!owners.has(name)) {
@@ -84,7 +87,7 @@ export class NaiveRights {
       if (owner === undefined || owner === user) {
         return true;
       }
-      return [...grants].some(([key, rights]) => {
+      return [...grants].some(([key, permissions]) => {
         const [whose, pattern] = key.split(' ') as [string, string];
         const isNamed = pattern.endsWith('*')
           ? name.startsWith(pattern.slice(0, -1))
@@ -92,7 +95,7 @@ export class NaiveRights {
         return (
           whose === user &&
           isNamed &&
-          (right === undefined ? rights.length > 0 : rights.includes(right))
+          (permission === undefined ? permissions.length > 0 : permissions.includes(permission))
         );
       });
     };

@@ -55,7 +55,7 @@ export interface Profile {
   readonly skewMs: number;
   /** Longest one-way delay between a client and a node. */
   readonly clientMs: number;
-  /** Ordinary users who try to read everything while an admin changes their rights. */
+  /** Ordinary users who try to read everything while an admin changes their permissions. */
   readonly guests: readonly string[];
   readonly durationMs: number;
   readonly partitions: number;

@@ -87,9 +87,9 @@ class Waiter {
     );
   }
 
-  #note(id: string, [kind, isRight]: readonly [kind: string, isRight: boolean]): void {
+  #note(id: string, [kind, isCorrect]: readonly [kind: string, isRight: boolean]): void {
     this.#seen.set(kind, (this.#seen.get(kind) ?? 0) + 1);
-    if (!isRight) {
+    if (!isCorrect) {
       this.#simulation.ledger.report('miscounted', `the answer for ${id} is wrong: ${kind}`);
     }
   }

@@ -35,7 +35,7 @@ import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
 import { forMovesUnderLoad, movesUnderLoad, moveUnderLoad } from './moves-under-load.ts';
 import { NaiveCatalog } from './naive-catalog.ts';
 import { NaivePartition } from './naive-partition.ts';
-import { NaiveRights } from './naive-rights.ts';
+import { NaivePermissions } from './naive-rights.ts';
 import { NaiveViolation } from './naive-violation.ts';
 import { causeOf, isExplained } from './node-failures.ts';
 import { drawProfile, type Profile } from './profile.ts';
@@ -63,7 +63,7 @@ export class Simulation {
   readonly ledger: Ledger;
   readonly models = new Map<number, NaivePartition>();
   readonly catalog = new NaiveCatalog();
-  readonly rights = new NaiveRights(this.catalog);
+  readonly permissions = new NaivePermissions(this.catalog);
   readonly history: CommittedHistory;
   readonly world: World;
   readonly clientCalls: ClientCalls;
@@ -622,16 +622,16 @@ export class Simulation {
       return;
     }
     const hasWrongClock = [...this.nodes.values()].some((node) => node.wrongAtStartMs !== 0);
-    const rightTime = hasWrongClock ? this.time.now + this.profile.skewMs : undefined;
+    const correctTime = hasWrongClock ? this.time.now + this.profile.skewMs : undefined;
     for (const { offset, bytes } of rows) {
       try {
         if (model === undefined) {
           this.catalog.applyBytes(offset, bytes);
         } else {
-          model.applyBytes(offset, bytes, rightTime);
+          model.applyBytes(offset, bytes, correctTime);
         }
         if (partition === 0) {
-          this.rights.applied(bytes);
+          this.permissions.applied(bytes);
         }
       } catch (error) {
         const kind = error instanceof NaiveViolation ? error.kind : 'unfaithful log';

@@ -97,7 +97,7 @@ sqsTest('a request that is unsigned, changed, old or from a web page is refused'
 });
 
 sqsTest(
-  "a key has its token's pattern and rights, and ends with it, also during a wait",
+  "a key has its token's pattern and permissions, and ends with it, also during a wait",
   async (node) => {
     const own = await node.queue();
     const hidden = await node.queue();

@@ -143,7 +143,7 @@ sqsTest(
   },
 );
 
-sqsTest("a policy that the queue's owner lacks a right for is refused", async (node) => {
+sqsTest("a policy that the queue's owner lacks a permission for is refused", async (node) => {
   const { at } = await node.queue();
   await node.rest('POST', '/queues', { name: 'secret', private: true }, node.node.adminToken);
   const admin = sqsClient(node.endpoint, await createKey(node.node.address, node.node.adminToken));

@@ -71,7 +71,7 @@ export class SqsNode {
   readonly node: TestNode;
   readonly key: Key;
   readonly endpoint: string;
-  /** A client with all rights of the user `ana`. */
+  /** A client with all permissions of the user `ana`. */
   readonly sqs: SQS;
   #queues = 0;
 

@@ -231,13 +231,13 @@ sqsTest('pages of any size list each queue and then each subscription once', asy
   }
 });
 
-sqsTest('a key has the rights of its pattern to a subscription', async (node) => {
+sqsTest('a key has the permissions of its pattern to a subscription', async (node) => {
   const at = await subscribe(node, 'guarded', { private: true });
   await publish(node, 'guarded', [{ payload: 1 }]);
-  const clientWith = async (pattern: string, right: string) =>
+  const clientWith = async (pattern: string, permission: string) =>
     sqsClient(
       node.endpoint,
-      await createKey(node.node.address, node.node.token, { pattern, rights: [right] }),
+      await createKey(node.node.address, node.node.token, { pattern, rights: [permission] }),
     );
   const stranger = await clientWith('other', 'consume');
   assert.is(await errorOf(stranger.getQueueUrl({ QueueName: 'guarded' })), 'QueueDoesNotExist');

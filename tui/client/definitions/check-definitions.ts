@@ -1,6 +1,6 @@
 // Checks definitions that a person wrote, and converts their values to the form of the REST API.
 
-import { rights } from '../../../proto/access-table.ts';
+import { permissions } from '../../../proto/access-table.ts';
 import { uniqueJobsFault } from '../../../proto/dedup-options.ts';
 import { type OptionSpec, unsetWord, withoutPercentSign } from '../../../proto/option-spec.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
@@ -233,9 +233,11 @@ export function readValue(
     case 'boolean':
       return { value: booleans.get(given), rule: 'true or false' };
     case 'rights': {
-      const known = rights.filter((right) => Array.isArray(given) && given.includes(right));
+      const known = permissions.filter(
+        (permission) => Array.isArray(given) && given.includes(permission),
+      );
       const isValid = known.length > 0 && known.length === (given as unknown[]).length;
-      return check(isValid, `a list with some of ${rights.join(', ')}`, known);
+      return check(isValid, `a list with some of ${permissions.join(', ')}`, known);
     }
     case 'start':
       return check(

@@ -240,7 +240,7 @@ export class Definitions {
   }
 
   async #read(options: CallOptions): Promise<BrokerState> {
-    // Asking for the rights also brings the node's catalog up to date.
+    // Asking for the permissions also brings the node's catalog up to date.
     const [{ username }, { actions, closed }] = await Promise.all([
       this.#api.users.me(options),
       this.#api.users.rights({}, options),

@@ -1,6 +1,6 @@
 // The calls that read and change each kind of definition.
 
-import { rights } from '../../../proto/access-table.ts';
+import { permissions } from '../../../proto/access-table.ts';
 import type { Grant } from '../../../proto/http/access.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
 import type { Schedule } from '../../../proto/http/schedules.ts';
@@ -192,7 +192,7 @@ function foundGrant({ username, pattern, rights: given, owner }: Grant): Found {
     item: {
       user: username,
       pattern,
-      rights: rights.filter((right) => given.includes(right)),
+      rights: permissions.filter((permission) => given.includes(permission)),
       owner,
     },
   };

@@ -338,8 +338,8 @@ function restartsOf(
     return [{ field: 'paused', from: before.paused, to: false }];
   }
   const due = new Set(fieldsToTakeOver(before));
-  // A hand-over usually takes the right from the user who set them. Another user's queue may be a
-  // new one of the old name.
+  // A hand-over usually takes the permission from the user who set them. Another user's queue may
+  // be a new one of the old name.
   if (!isSameUser(owner, before.owner)) {
     due.add('webhook');
     if (existingItem(state, 'queue', before.deadTo)?.owner === before.owner) {

@@ -1,6 +1,6 @@
 // The shape of a definitions file. The options come from the tables of proto/options.ts, so a new
 // one needs no line here.
-import type { Right } from '../../../proto/access-table.ts';
+import type { Permission } from '../../../proto/access-table.ts';
 import type { ScheduleMessage } from '../../../proto/http/schedules.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
@@ -47,7 +47,7 @@ export interface ScheduleDefinition extends Owned, OptionPatch<typeof scheduleOp
 export interface GrantDefinition {
   readonly user: string;
   readonly pattern: string;
-  readonly rights: readonly Right[];
+  readonly rights: readonly Permission[];
   /** Limits the grant to the resources of this user. */
   readonly owner?: string;
 }

@@ -10,7 +10,7 @@ const anyScheduleField = 'missed';
 /**
  * The fields that a program sets again when it declares an existing queue, subscription or
  * schedule. That changes no value, but the webhook, `deadTo` or schedule then runs on the program's
- * rights. `found` is the broker's view.
+ * permissions. `found` is the broker's view.
  */
 export function fieldsToTakeOver(found: Item): string[] {
   const fields: string[] = [];

@@ -57,7 +57,7 @@ test('a wrong progress is dropped by the SDK and refused by the node, and an ext
     assert.match(warnings[0]!, /jobs: a progress was dropped.*progress is NaN/);
   }));
 
-test('a sender who has lost the right to a private queue sees the state of the message, but not its progress', () =>
+test('a sender who has lost the permission for a private queue sees the state of the message, but not its progress', () =>
   withNodeAndClient(async (client, node) => {
     await using ana = await connect({ nodes: node.url, token: await node.tokenOf('ana') });
     await client.queues.create({ name: 'jobs' });

@@ -167,11 +167,11 @@ for (const [how, start] of Object.entries({
   test(`${how} moves webhooks and schedules to the next token, and not to an older or a short-lived one`, () =>
     withAdmin(async (admin, nodes) => {
       const ids: string[] = [];
-      const rights = ['admin', 'publish', 'consume'] as const;
+      const permissions = ['admin', 'publish', 'consume'] as const;
       const clientOf = async (name: string, days: number) => {
         const { id, token } = await admin.tokens.create({
           name,
-          rights: [...rights],
+          rights: [...permissions],
           lifetimeMs: days * 86_400_000,
         });
         ids.push(id);

@@ -7,9 +7,9 @@ import type {
   ImportedUser,
   ListUsersQuery,
   PasswordChange,
+  PermissionsQuery,
   RemovedUser,
   Rights,
-  RightsQuery,
   Tokens,
   User,
   UserPage,
@@ -73,7 +73,7 @@ export class Users extends RestCalls {
   }
 
   /** Lists your permitted actions on a queue, subscription or topic, or else on the cluster. */
-  rights(query: RightsQuery = {}, options: CallOptions = {}): Promise<Rights> {
+  rights(query: PermissionsQuery = {}, options: CallOptions = {}): Promise<Rights> {
     return this.calls.ask({
       ...options,
       method: 'GET',

@@ -43,7 +43,7 @@ test('a replaced message tells its waiting sender and its history, and a later o
     assert.equal((await jobs.info()).counts, counts);
   }));
 
-test("only the right admin replaces another user's message", () =>
+test("only the permission admin replaces another user's message", () =>
   withNodeAndClient(async (client, node) => {
     await using ana = await connect({ nodes: node.url, token: await node.tokenOf('ana') });
     await client.queues.create({ name: 'jobs', dedupUntil: 'end' });

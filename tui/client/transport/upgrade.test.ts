@@ -58,7 +58,7 @@ test('an upgrade counts only if its response is what RFC 6455 demands', async ()
   }
 });
 
-test('a socket over TLS needs a known CA and the right host name', () =>
+test('a socket over TLS needs a known CA and the correct host name', () =>
   withTemporaryDirectory(async (directory) => {
     const made = makeDevCertificates({
       directory,

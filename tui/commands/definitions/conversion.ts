@@ -1,6 +1,6 @@
 // The common part of converting another broker's file to definitions.
 
-import type { Right } from '../../../proto/access-table.ts';
+import type { Permission } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Issue } from '../../client/client.ts';
 import { type Item, type Kind, keyOf } from '../../client/internal.ts';
@@ -11,12 +11,16 @@ export const invalid = (place: string, cause: string) =>
   new CommandError('invalid_definitions', `${place}: ${cause}`);
 
 /** The sentence that says how to give a grant that the import has left out. */
-export const grantByHand = (user: string, pattern: string, rights: readonly Right[]): string =>
+export const grantByHand = (
+  user: string,
+  pattern: string,
+  permissions: readonly Permission[],
+): string =>
   `To give it anyway: ${writeCommand(
     {},
     'grant add',
     [user, pattern],
-    rights.map((right) => `--${right}`),
+    permissions.map((permission) => `--${permission}`),
   )}`;
 
 /** A part of the file that has no equivalent, or only a rough one. */
@@ -72,12 +76,12 @@ export class Conversion {
     return false;
   }
 
-  /** Adds a right to the grant for a user and a pattern. */
-  protected grant(user: unknown, pattern: string, right: Right, path: string): void {
+  /** Adds a permission to the grant for a user and a pattern. */
+  protected grant(user: unknown, pattern: string, permission: Permission, path: string): void {
     this.define('grant', { user, pattern, rights: [] }, path);
-    const rights = this.find('grant', { user, pattern })!.rights as Right[];
-    if (!rights.includes(right)) {
-      rights.push(right);
+    const permissions = this.find('grant', { user, pattern })!.rights as Permission[];
+    if (!permissions.includes(permission)) {
+      permissions.push(permission);
     }
   }
 

@@ -114,7 +114,7 @@ test("one user's deny takes a pattern only from that user, and without an ACL ev
     assert.equal(await grantsOf({ conf: `${open}\nplugin security.so` }), []);
   }));
 
-test('nobody gets # if a setting may limit rights in an unknown way, and the plan has the command instead', () =>
+test('nobody gets # if a setting may limit permissions in an unknown way, and the plan has the command instead', () =>
   withAdmin(async ({ apply }) => {
     const planWith = (lines: string) => {
       const files = { passwd: passwords('a'), acl: 'user a\ntopic #\ntopic read shop/#' };

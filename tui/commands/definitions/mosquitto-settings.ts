@@ -22,10 +22,10 @@ const reasons: Readonly<Record<string, string>> = {
 const unlisted =
   /^(?:listener|port|bind_address|protocol|(?:ca|cert|key)file|(?:listener_)?allow_anonymous|per_listener_settings|(?:acl|password|pid)_file|user|(?:log|persistence|autosave).*)$/;
 /**
- * The other settings that are known to leave rights alone: limits, details of connections, and
+ * The other settings that are known to leave permissions alone: limits, details of connections, and
  * bridges.
  */
-const withoutRights = [
+const withoutPermissions = [
   /^(?:(?:global_)?max_|tls_|ciphers|websockets_|retain_|queue_|persistent_|upgrade_|store_|set_|sys_|socket_|packet_)/,
   /^(?:memory_limit|message_size_limit|retry_interval|connection_messages|capath|dhparamfile|bind_interface|http_dir)$/,
   /^(?:allow_duplicate_messages|allow_zero_length_clientid|(?:listener_)?auto_id_prefix|check_retain_source)$/,
@@ -38,11 +38,11 @@ const lastValue = (settings: readonly MosquittoSetting[], key: string) =>
   settings.findLast((one) => one.key === key)?.value;
 const isListener = ({ key }: MosquittoSetting) => key === 'listener' || key === 'port';
 
-/** The first setting that may limit rights in a way that the import does not understand. */
+/** The first setting that may limit permissions in a way that the import does not understand. */
 export const unknownAccessSetting = (settings: readonly MosquittoSetting[]) =>
   settings.find(
     ({ key, value }) =>
-      value !== 'false' && ![unlisted, ...withoutRights].some((known) => known.test(key)),
+      value !== 'false' && ![unlisted, ...withoutPermissions].some((known) => known.test(key)),
   );
 
 /**

@@ -144,7 +144,7 @@ test('an ACL file keeps the options of existing users and topics, and its grants
     { localAdmin: true },
   ));
 
-test("an export keeps an owner's grant limited to that owner, also when its rights change", () =>
+test("an export keeps an owner's grant limited to that owner, also when its permissions change", () =>
   withCommands(
     async ({ run, directory }) => {
       await run('topic create fleet --private yes');

@@ -1,6 +1,6 @@
 // Converts the files of Mosquitto. A line without an exact equivalent is left out, so that it never
 // allows more.
-import type { Right } from '../../../proto/access-table.ts';
+import type { Permission } from '../../../proto/access-table.ts';
 import {
   addressPatternFault,
   everyUser,
@@ -61,8 +61,8 @@ export const fromMosquitto = (files: MosquittoFiles, broker: DefinitionSet): Con
 class MosquittoConversion extends Conversion {
   readonly #files: MosquittoFiles;
   /**
-   * A setting that may limit rights in an unknown way. If there is one, nobody gets a grant for
-   * `#`.
+   * A setting that may limit permissions in an unknown way. If there is one, nobody gets a grant
+   * for `#`.
    */
   readonly #doubt: MosquittoSetting | undefined;
   readonly #existing = new Map<string, Item>();
@@ -292,11 +292,11 @@ class MosquittoConversion extends Conversion {
   }
 
   #grant({ user, access, filter, at }: Omit<Rule, 'kind'>): void {
-    const rights: Right[] =
+    const permissions: Permission[] =
       access === 'readwrite' ? ['publish', 'consume'] : [access === 'read' ? 'consume' : 'publish'];
     if (!this.#isWithheld(filter)) {
-      for (const right of rights) {
-        this.grant(user, filter, right, at);
+      for (const permission of permissions) {
+        this.grant(user, filter, permission, at);
       }
       return;
     }
@@ -305,11 +305,11 @@ class MosquittoConversion extends Conversion {
       'grant',
       `${user}/${filter}`,
       this.#doubt!.at,
-      `${cause} ${grantByHand(user!, filter, rights)}`,
+      `${cause} ${grantByHand(user!, filter, permissions)}`,
     );
   }
 
-  /** Whether a filter stands for all topics, and the files leave a doubt about rights. */
+  /** Whether a filter stands for all topics, and the files leave a doubt about permissions. */
   #isWithheld(filter: string): boolean {
     return this.#doubt !== undefined && /^(?:\+\/)*#$/.test(filter);
   }
@@ -347,9 +347,9 @@ function overlap(a: string, b: string): boolean {
     return false;
   }
   const left = a.split('/');
-  const right = b.split('/');
-  for (let index = 0; index < Math.max(left.length, right.length); index++) {
-    const pair = [left[index], right[index]];
+  const permission = b.split('/');
+  for (let index = 0; index < Math.max(left.length, permission.length); index++) {
+    const pair = [left[index], permission[index]];
     if (pair.includes('#')) {
       return true;
     }

@@ -1,5 +1,5 @@
 // Converts a definitions file of RabbitMQ, as `rabbitmqctl export_definitions` writes it.
-import type { Right } from '../../../proto/access-table.ts';
+import type { Permission } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import { deadChainOf } from '../../../proto/options.ts';
 import { type Item, isMapping, type Kind } from '../../client/internal.ts';
@@ -37,7 +37,7 @@ const builtInExchanges = new Map(
 );
 /** Global parameters that only describe the RabbitMQ cluster. */
 const clusterFacts = ['cluster_name', 'internal_cluster_id', 'cluster_tags'];
-const rightsOf = { write: 'publish', read: 'consume', configure: 'admin' } as const;
+const permissionsOf = { write: 'publish', read: 'consume', configure: 'admin' } as const;
 const reasons = {
   admin:
     'An administrator becomes an admin, who may use everything on this broker, also what is not in this file.',
@@ -355,9 +355,9 @@ class RabbitMqConversion extends Conversion {
 
   #convertPermission(entry: ConvertedItem): void {
     const openEnded = new Set<string>();
-    for (const [field, right] of Object.entries(rightsOf)) {
-      for (const pattern of this.#withinBounds(entry, field, right)) {
-        this.grant(entry.item.user, pattern, right, entry.path);
+    for (const [field, permission] of Object.entries(permissionsOf)) {
+      for (const pattern of this.#withinBounds(entry, field, permission)) {
+        this.grant(entry.item.user, pattern, permission, entry.path);
         if (pattern.endsWith('*')) {
           openEnded.add(pattern);
         }
@@ -374,7 +374,7 @@ class RabbitMqConversion extends Conversion {
    * The grant patterns for one field of a permission. A pattern that allows too much is replaced by
    * the allowed names.
    */
-  #withinBounds(entry: ConvertedItem, field: string, right: Right): string[] {
+  #withinBounds(entry: ConvertedItem, field: string, permission: Permission): string[] {
     const barred = this.#barredNames(entry, field);
     const own = this.#named.flatMap(({ name, vhost }) =>
       vhost === entry.vhost && !barred.has(name) ? [name] : [],
@@ -386,7 +386,7 @@ class RabbitMqConversion extends Conversion {
       }
       const names = own.filter((name) => covers(pattern, name));
       const instead = names.length > 0 ? ' The allowed names of this file get a grant each.' : '';
-      const byHand = grantByHand(String(entry.item.user), pattern, [right]);
+      const byHand = grantByHand(String(entry.item.user), pattern, [permission]);
       this.#skip(
         'permission',
         entry,

@@ -3,7 +3,7 @@
 
 import { commandLines, withoutPermission } from '../../../proto/diagnosis/advice.ts';
 import { type Advice, type Command, wholeText } from '../../../proto/diagnosis/cause-row.ts';
-import type { RightsQuery } from '../../../proto/http/users.ts';
+import type { PermissionsQuery } from '../../../proto/http/users.ts';
 import { advisedCommand } from '../../text/command-line.ts';
 import { type CommandContext, isForPerson } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
@@ -30,7 +30,7 @@ export interface PrintedAdvice {
 export const commandLine = (context: CommandContext, words: Command): string =>
   advisedCommand(targetOf(context), words);
 
-/** The rights of the user who reads an advice. */
+/** The permissions of the user who reads an advice. */
 export interface Reader {
   /** Whether the user may repair the queue or subscription. */
   readonly mayChange: boolean;
@@ -39,17 +39,20 @@ export interface Reader {
 }
 
 /**
- * Asks for the user's rights. A node cannot tell them while the catalog has no leader. The advice
- * is needed most then, so the command does not wait, and holds nothing back.
+ * Asks for the user's permissions. A node cannot report them while the catalog has no leader. The
+ * advice is needed most then, so the command does not wait, and holds nothing back.
  */
-export async function readerOf(context: CommandContext, group: RightsQuery = {}): Promise<Reader> {
+export async function readerOf(
+  context: CommandContext,
+  group: PermissionsQuery = {},
+): Promise<Reader> {
   const { common, shell, note, call } = context;
   await using client = await openClient(common, shell.env, note, { isOptional: true });
-  const rights = await client.users.rights(group, call).catch(() => undefined);
+  const permissions = await client.users.rights(group, call).catch(() => undefined);
   return {
-    mayChange: rights?.actions.includes('redrive') ?? true,
-    mayBrowse: rights?.actions.includes('browse') ?? true,
-    isAdmin: rights?.actions.includes('manageNodes') ?? true,
+    mayChange: permissions?.actions.includes('redrive') ?? true,
+    mayBrowse: permissions?.actions.includes('browse') ?? true,
+    isAdmin: permissions?.actions.includes('manageNodes') ?? true,
   };
 }
 

@@ -1,4 +1,8 @@
-import { rights as allRights, explainedActions, type Right } from '../../../proto/access-table.ts';
+import {
+  permissions as allPermissions,
+  explainedActions,
+  type Permission,
+} from '../../../proto/access-table.ts';
 import {
   everyUser,
   isAddressPattern,
@@ -12,25 +16,25 @@ import { usageError } from '../command-error.ts';
 import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';
 import { namingCommands, table, text as textView } from '../print/view.ts';
 
-/** The flags for the rights of a grant or a token. */
-export const rightOptions = {
+/** The flags for the permissions of a grant or a token. */
+export const permissionOptions = {
   publish: flag('To send'),
   consume: flag('To receive, settle, read and watch'),
   admin: flag('To create, change, purge and delete'),
   watch: flag('To watch the feed of new messages, which takes nothing from consumers'),
 };
 
-/** Lists the rights whose flags are set. */
-export const flaggedRights = (typed: ValuesOf<typeof rightOptions>): Right[] =>
-  allRights.filter((name) => typed[name]);
+/** Lists the permissions whose flags are set. */
+export const flaggedPermissions = (typed: ValuesOf<typeof permissionOptions>): Permission[] =>
+  allPermissions.filter((name) => typed[name]);
 
-/** Lists the rights whose flags are set. @throws CommandError `usage` when there is none */
-export function toRights(typed: ValuesOf<typeof rightOptions>): Right[] {
-  const rights = flaggedRights(typed);
-  if (rights.length === 0) {
+/** Lists the permissions whose flags are set. @throws CommandError `usage` when there is none */
+export function toPermissions(typed: ValuesOf<typeof permissionOptions>): Permission[] {
+  const permissions = flaggedPermissions(typed);
+  if (permissions.length === 0) {
     throw usageError('Give at least one permission: --publish, --consume, --admin, --watch.');
   }
-  return rights;
+  return permissions;
 }
 
 export const ls = defineCommand({
@@ -93,7 +97,7 @@ export const add = defineCommand({
     username: one('Name of the user, or * for every user', 'user'),
     pattern: one('A name, a prefix followed by *, or an address pattern'),
   },
-  options: rightOptions,
+  options: permissionOptions,
   examples: [
     "chasqui grant add ana 'orders.*' --publish --consume",
     'chasqui grant add ana bills --admin',
@@ -104,7 +108,12 @@ export const add = defineCommand({
   view: () => textView(grantText),
   sentence: ([grant]) => grant!.warning ?? grantText(grant!),
   async run({ args: { username, pattern }, options, context: { client, call, note } }) {
-    const grant = await (await client()).grants.put(username, pattern, toRights(options), call);
+    const grant = await (await client()).grants.put(
+      username,
+      pattern,
+      toPermissions(options),
+      call,
+    );
     if (grant.warning) {
       note(`Warning: ${grant.warning}`);
     }

@@ -9,7 +9,7 @@ import { confirmFlag } from '../confirm.ts';
 import { any, choice, flag } from '../option.ts';
 import type { Refused } from '../print/report-error.ts';
 import { text } from '../print/view.ts';
-import { right } from '../resource-commands.ts';
+import { needsPermission } from '../resource-commands.ts';
 import { requiredSearchOption } from './count-matches.ts';
 import {
   type DeletedMatches,
@@ -45,7 +45,7 @@ export const purge = (kind: GroupKind) =>
       `chasqui ${kind.noun} purge ${kind.example} --scope dead --yes`,
     ],
     client: true,
-    needs: right(kind, 'purge'),
+    needs: needsPermission(kind, 'purge'),
     async question({ args: { name }, options: { scope = 'waiting' }, context }) {
       const view = await kind.calls(await context.client()).info(name, context.call);
       const count =
@@ -80,7 +80,7 @@ const pauseCommand =
       options: {},
       examples: [`chasqui ${kind.noun} ${verb} ${kind.example}`],
       client: true,
-      needs: right(kind, 'pause'),
+      needs: needsPermission(kind, 'pause'),
       view: () => text(({ name }: { readonly name: string }) => `${kind.Word} ${name} ${done}.`),
       async run({ args: { name }, context }) {
         await kind.calls(await context.client())[verb](name, context.call);
@@ -125,7 +125,7 @@ export const deleteMessages = (kind: GroupKind) =>
       `chasqui ${kind.noun} delete ${kind.example} --search json.project:88213 --state postponed`,
     ],
     client: true,
-    needs: right(kind, 'deleteMessage'),
+    needs: needsPermission(kind, 'deleteMessage'),
     question({ args, options, context }) {
       const { name, id } = args;
       const selection = selectionOf(kind, args, options);

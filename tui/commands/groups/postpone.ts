@@ -15,7 +15,7 @@ import { duration, flag, integer, type Option, repeated } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { noteNoMatch } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
-import { right } from '../resource-commands.ts';
+import { needsPermission } from '../resource-commands.ts';
 import { countEach, requiredSearch, requiredSearchOption } from './count-matches.ts';
 import { expiryWarnings } from './expiry-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
@@ -73,7 +73,7 @@ export const postpone = (kind: GroupKind) =>
     ],
     client: true,
     deletesNothing: true,
-    needs: right(kind, 'deleteMessage'),
+    needs: needsPermission(kind, 'deleteMessage'),
     async question({ args: { name }, options, context }) {
       const searches = searchesOf(kind, options);
       const current = await kind.group(await context.client(), name).postponement(context.call);

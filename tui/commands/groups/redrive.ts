@@ -10,7 +10,7 @@ import { any, flag, type Option } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { noteNoMatch } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
-import { right } from '../resource-commands.ts';
+import { needsPermission } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
 import { noteIdleTerms, withIdleTerms } from './idle-terms.ts';
 import { noteTakenIds, takenIdsText } from './taken-ids.ts';
@@ -42,7 +42,7 @@ export const redrive = (kind: GroupKind) =>
       `chasqui ${kind.noun} redrive ${kind.example} --search 'timeout after:2h' --rate 100/s`,
     ],
     client: true,
-    needs: right(kind, 'redrive'),
+    needs: needsPermission(kind, 'redrive'),
     async question({ args: { name, id: ids }, options: { search }, context }) {
       const warning =
         kind.noun === 'queue' ? await takenIdsText(name, { ids, search }, context) : undefined;
@@ -126,7 +126,7 @@ export const retry = (kind: GroupKind) =>
       `chasqui ${kind.noun} retry ${kind.example} 7-1234`,
     ],
     client: true,
-    needs: right(kind, 'redrive'),
+    needs: needsPermission(kind, 'redrive'),
     async question({ args: { name }, options: { search, delayed }, context }) {
       const searched = { name, search, state: retriedState(delayed) };
       const warning = await withIdleTerms(kind, searched, context);

@@ -20,7 +20,7 @@ import { readPayload } from '../parse/read-payload.ts';
 import { describeError } from '../print/describe-error.ts';
 import type { Refused } from '../print/report-error.ts';
 import { text } from '../print/view.ts';
-import { right } from '../resource-commands.ts';
+import { needsPermission } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
 import { deadLetter } from './manage-commands.ts';
 import { noteRemains } from './remains.ts';
@@ -118,7 +118,7 @@ export const resend = (kind: GroupKind) =>
     options: { ...flagsOf(changeable), waiting: { ...waiting, rare: true } },
     examples: [`chasqui ${kind.noun} resend ${kind.example} 7-1234 '{"card":"new"}'`],
     client: true,
-    needs: right(kind, 'deleteMessage'),
+    needs: needsPermission(kind, 'deleteMessage'),
     async current(args, context) {
       const { message: letter } = await originalOf(
         kind,
@@ -141,7 +141,7 @@ export const resend = (kind: GroupKind) =>
     },
     view: () => text(resentText),
     async *run({ args, options, context }) {
-      await mustBeAllowed(right(kind, 'deleteMessage')(args), context);
+      await mustBeAllowed(needsPermission(kind, 'deleteMessage')(args), context);
       // A payload on stdin may take long, so the original is looked at afterwards.
       const typed = await typedPayload(args.payload, context);
       const original = await originalOf(kind, args, options.waiting, context);

@@ -7,7 +7,7 @@ import { confirmFlag, planOnce } from '../confirm.ts';
 import { many } from '../option.ts';
 import type { Refused } from '../print/report-error.ts';
 import { text } from '../print/view.ts';
-import { right } from '../resource-commands.ts';
+import { needsPermission } from '../resource-commands.ts';
 import { canAsk } from '../shell/shell.ts';
 import type { GroupKind } from './group-kind.ts';
 import { refusalOfItem, shownMessage } from './manage-commands.ts';
@@ -25,7 +25,7 @@ export const takeBack = (kind: GroupKind) =>
     options: { yes: confirmFlag },
     examples: [`chasqui ${kind.noun} take-back ${kind.example} 7-1234`],
     client: true,
-    needs: right(kind, 'redrive'),
+    needs: needsPermission(kind, 'redrive'),
     question: async ({ args, context }) => {
       const { id: ids } = args;
       const what = ids.length === 1 ? `message ${ids[0]}` : countText(ids.length, 'message');
@@ -122,7 +122,7 @@ async function leaseOf(
 
 /**
  * Looks for a message without a status among the leased ones. A reader of a subscription may lack
- * the right to its topic.
+ * the permission for its topic.
  */
 async function hiddenLease(
   kind: GroupKind,

@@ -13,7 +13,7 @@ interface ConnectionFault {
   readonly pattern: RegExp;
   /** The option, and the field of the welcome, that fixes the fault. */
   readonly field: 'url' | 'ca';
-  /** Whether the address may be right, and its node down. */
+  /** Whether the address may be correct, and its node down. */
   readonly isOutage?: boolean;
   /** The step that a command adds to the SDK's message. */
   readonly advice?: string;

@@ -109,7 +109,7 @@ test('the option needs feature level 5', () =>
     { maxFeatureLevel: 4 },
   ));
 
-test('moving needs the rights of the user who set the option and of the owner, and stops with them', () =>
+test('moving needs the permissions of the user who set the option and of the owner, and stops with them', () =>
   withCommands(async ({ run }) => {
     await ok(run, 'queue create q --private yes');
     await ok(run, 'queue create dlq --private yes --context bob');

@@ -21,7 +21,7 @@ import { flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
 import { lossAnswer, lossQuestion, warnOfLoss } from '../option-loss.ts';
 import { text } from '../print/view.ts';
-import { right } from '../resource-commands.ts';
+import { needsPermission } from '../resource-commands.ts';
 import { startOption } from './start-position.ts';
 
 /** The option flags of subscriptions. Forms leave out the options that only a queue can choose. */
@@ -169,7 +169,7 @@ export const seek = defineCommand({
     'chasqui sub seek audit --to latest --yes',
   ],
   client: true,
-  needs: right(subscriptionKind, 'seek'),
+  needs: needsPermission(subscriptionKind, 'seek'),
   async question({ args: { name }, context: { client, call } }) {
     const waiting = waitingIn(await (await client()).subscriptions.info(name, call));
     return `Move subscription ${name}, with ${countText(waiting, 'message')} waiting?`;

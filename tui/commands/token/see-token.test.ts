@@ -37,7 +37,7 @@ test('a token with --see shows counts and causes, but neither sends nor shows a 
     }
   }));
 
-test('--see takes nothing from the other rights of a token', () =>
+test('--see takes nothing from the other permissions of a token', () =>
   withCommands(async ({ run }) => {
     assert.equal((await run('token create shop --see --publish')).rows[0].rights, ['publish']);
   }));

@@ -1,4 +1,4 @@
-import { rightsText } from '../../../proto/access-table.ts';
+import { permissionsText } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import { tokenIdIn } from '../../../proto/text/access-key-id.ts';
 import type { NewServiceToken, ServiceToken } from '../../client/client.ts';
@@ -7,7 +7,7 @@ import { hasCode } from '../../operations/has-code.ts';
 import { secretText } from '../../text/token-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { flaggedRights, rightOptions, toRights } from '../grant/grant-commands.ts';
+import { flaggedPermissions, permissionOptions, toPermissions } from '../grant/grant-commands.ts';
 import { duration, flag, one, optional, text } from '../option.ts';
 import { plain, table, text as textView, type View } from '../print/view.ts';
 
@@ -20,7 +20,7 @@ export const tokenOptions = {
       label: 'queues and topics',
     },
   ),
-  ...rightOptions,
+  ...permissionOptions,
   see: flag(
     'To see only names, options and counts, for monitoring. Every other permission includes it',
   ),
@@ -87,7 +87,7 @@ export const ls = defineCommand({
       { title: 'ID', isUncut: true, cell: ({ id, accessKeyId }) => accessKeyId ?? id },
       { title: 'NAME', cell: ({ name }) => name },
       { title: 'QUEUES AND TOPICS', cell: ({ pattern }) => pattern },
-      { title: 'PERMISSIONS', cell: ({ rights }) => rightsText(rights, ' ') },
+      { title: 'PERMISSIONS', cell: ({ rights }) => permissionsText(rights, ' ') },
       { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
     ]),
   async *run({ args: { token }, options: { user }, context }) {
@@ -134,7 +134,7 @@ export const create = defineCommand({
   async run({ args: { name }, options, context: { client, call } }) {
     const form = { short: options.short || undefined, sqs: options.sqs || undefined };
     const request = defined({ pattern: options.for, lifetimeMs: options.expires, ...form });
-    const rights = options.see ? flaggedRights(options) : toRights(options);
+    const rights = options.see ? flaggedPermissions(options) : toPermissions(options);
     return (await client()).tokens.create({ name, rights, ...request }, call);
   },
 });

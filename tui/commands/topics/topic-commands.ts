@@ -35,7 +35,7 @@ import { instantOf, unixTime } from '../parse/instant.ts';
 import { placementRows } from '../print/placement-rows.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import { details, table, text } from '../print/view.ts';
-import { type Creatable, type ResourceKind, right } from '../resource-commands.ts';
+import { type Creatable, needsPermission, type ResourceKind } from '../resource-commands.ts';
 import { planDeletion } from './deletion-plan.ts';
 
 const topicArgument: Argument<string> = one('Name of the topic', 'topic');
@@ -116,7 +116,7 @@ export const purge = defineCommand({
   options: { yes: confirmFlag },
   examples: ['chasqui topic purge orders', 'chasqui topic purge orders --yes'],
   client: true,
-  needs: right(topicKind, 'purge'),
+  needs: needsPermission(topicKind, 'purge'),
   async question({ args: { topic }, context: { client, call } }) {
     const { kept, retained } = await (await client()).topics.info(topic, call);
     return `Delete ${countText(kept, 'message')} of topic ${topic}${retained ? `, and all ${retained} retained` : ''}?`;

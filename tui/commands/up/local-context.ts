@@ -7,7 +7,7 @@ import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { freeName, leadsTo } from '../connection/context-of.ts';
-import { isReady, type LocalNode, readNote, refuseWithoutRight } from './local-node.ts';
+import { isReady, type LocalNode, readNote, throwIfAccessDenied } from './local-node.ts';
 import { pollUntil } from './poll-until.ts';
 
 export const localContext = 'local';
@@ -150,7 +150,7 @@ async function readAdminToken(data: string, signal: AbortSignal): Promise<string
     try {
       return (await readFile(file, 'utf8')).trim();
     } catch (error) {
-      refuseWithoutRight(error, data);
+      throwIfAccessDenied(error, data);
       return undefined;
     }
   };

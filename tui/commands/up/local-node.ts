@@ -130,7 +130,7 @@ export async function readNote(data: string): Promise<LocalNode | undefined> {
       ? (note as LocalNode)
       : undefined;
   } catch (error) {
-    refuseWithoutRight(error, data);
+    throwIfAccessDenied(error, data);
     return undefined; // The file is missing or truncated. Starting a node reports any real problem.
   }
 }
@@ -140,7 +140,7 @@ export async function readNote(data: string): Promise<LocalNode | undefined> {
  * @throws CommandError `file_unreadable` when the error says that this user may not read the data
  * directory
  */
-export function refuseWithoutRight(error: unknown, data: string): void {
+export function throwIfAccessDenied(error: unknown, data: string): void {
   const { code } = error as NodeJS.ErrnoException;
   if (code !== 'EACCES' && code !== 'EPERM') {
     return;

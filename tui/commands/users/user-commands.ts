@@ -15,12 +15,12 @@ import { forUpdate, readFlags, typedValues } from '../option-flags.ts';
 import { details, namingCommands, type TableView, table, text } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 
-const rightsText = ({ admin, disabled, deleted }: User) =>
+const permissionsText = ({ admin, disabled, deleted }: User) =>
   deleted ? 'deleted' : disabled ? 'disabled' : admin ? 'admin' : '';
 
 const userTable: TableView<User> = table('There are no users.', [
   { title: 'NAME', cell: ({ username }) => username },
-  { title: 'PERMISSIONS', cell: rightsText },
+  { title: 'PERMISSIONS', cell: permissionsText },
   { title: 'CREATED', cell: ({ createdAt }) => createdAt },
 ]);
 
@@ -59,7 +59,7 @@ export const info = defineCommand({
     text((user: User) =>
       details([
         ['user', user.username],
-        ['permissions', rightsText(user) || undefined],
+        ['permissions', permissionsText(user) || undefined],
         ['created', user.createdAt],
         ...quotaNames.map((name) => {
           const state = isFull(user, name) ? ' (full)' : user[name] ? '' : ' (no limit)';

@@ -117,7 +117,7 @@ test('a subscription is consumed too, and a deleted one says so', () =>
     await ui.until(/Consuming audit +There is no/);
   }));
 
-test('a user without the right is refused before the question', () =>
+test('a user without the permission is refused before the question', () =>
   withOrders(1, async (_, admin, node) => {
     await admin.queues.update('orders', { private: true });
     const token = await node.tokenOf('ana');

@@ -62,7 +62,7 @@ test('marks end with a change of queue, tab, context or user', () =>
     assert.not.match(await ui.press('<ctrl-r>'), 'marked');
   }));
 
-test('marks give a user no right to retry or delete', () =>
+test('marks give a user no permission to retry or delete', () =>
   withRetrying(12, async (_, client, { url, tokenOf }) => {
     await using bob = await connect({ nodes: url, token: await tokenOf('bob') });
     await using ui = new TestScreen(bob, { view: 'queues' });

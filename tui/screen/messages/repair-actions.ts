@@ -183,8 +183,8 @@ export function editAction(
 }
 
 /**
- * The use of `resend` for a message. Undefined if its state, or the user's rights, allow only a
- * copy.
+ * The use of `resend` for a message. Undefined if its state, or the user's permissions, allow only
+ * a copy.
  */
 async function replacementOf(
   { client }: Screen,

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Right, rights } from '../../../proto/access-table.ts';
+import { type Permission, permissions } from '../../../proto/access-table.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { withNodeAndClient } from '../../client/test/with-node.ts';
 import { lineText } from '../terminal/line.ts';
@@ -12,7 +12,7 @@ import { TestScreen } from '../test/with-screen.ts';
  * capitals.
  */
 const things = ['vault', 'diary', 'spy'] as const;
-type Granted = Readonly<Record<(typeof things)[number], readonly Right[]>>;
+type Granted = Readonly<Record<(typeof things)[number], readonly Permission[]>>;
 
 /** Gives a queue or subscription a dead letter and messages that wait for a retry. */
 async function fail(group: ReturnType<Chasqui['queue' | 'subscription']>): Promise<void> {
@@ -49,10 +49,12 @@ async function sendSecrets(admin: Chasqui): Promise<void> {
 }
 
 /**
- * The texts that a user with these rights must not see. A subscription's filter names its topic.
+ * The texts that a user with these permissions must not see. A subscription's filter names its
+ * topic.
  */
 function secretsFrom({ vault, diary, spy }: Granted): string[] {
-  const mayRead = (given: readonly Right[]) => given.includes('consume') || given.includes('watch');
+  const mayRead = (given: readonly Permission[]) =>
+    given.includes('consume') || given.includes('watch');
   const texts = {
     vault: vault.length === 0,
     diary: diary.length + spy.length === 0,
@@ -92,7 +94,7 @@ async function lookAround(client: Chasqui, meanwhile: () => Promise<void>): Prom
   return [...seen].join('\n');
 }
 
-test('whatever rights a user has, home and the map show no name, payload or error that the user may not see', () =>
+test('whatever permissions a user has, home and the map show no name, payload or error that the user may not see', () =>
   withNodeAndClient(async (admin, node) => {
     await createSecrets(admin);
     const look = (client: Chasqui) => lookAround(client, () => sendSecrets(admin));
@@ -103,7 +105,7 @@ test('whatever rights a user has, home and the map show no name, payload or erro
       assert.match(byAdmin, text);
     }
     await using eve = await connect({ nodes: node.url, token: await node.tokenOf('eve') });
-    const some = fc.subarray([...rights], { maxLength: 2 });
+    const some = fc.subarray([...permissions], { maxLength: 2 });
     const property = fc.asyncProperty(
       fc.record({ vault: some, diary: some, spy: some }),
       async (granted: Granted) => {

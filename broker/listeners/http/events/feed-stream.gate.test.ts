@@ -9,7 +9,7 @@ import { type BrokerEdge, withBrokerEdge } from '../../../test/rig/with-broker-e
 interface Rig extends BrokerEdge {
   /** The owner of the private queue `q`. */
   readonly ann: Call;
-  /** A user with the right `watch` to `q`. */
+  /** A user with the permission `watch` to `q`. */
   readonly bob: Call;
   send(...payloads: unknown[]): Promise<unknown>;
   ticketOf(caller: Call): Promise<string>;
@@ -134,7 +134,7 @@ test('with waitMs a stream ends without an error after that time', () =>
     assert.equal(shown(viewer), ['position']);
   }));
 
-test('a stream ends with its right: before the next message, or at the next heartbeat', () =>
+test('a stream ends with its permission: before the next message, or at the next heartbeat', () =>
   withFeed(async ({ ann, bob, send, view, clock }) => {
     const idle = await view(bob);
     clock.tick(limits.streamHeartbeatMs);
@@ -150,7 +150,7 @@ test('a stream ends with its right: before the next message, or at the next hear
     assert.equal(shown(busy), ['position', 'end']);
   }));
 
-test('a ticket and its stream end with the session, and a ticket ends with the right', () =>
+test('a ticket and its stream end with the session, and a ticket ends with the permission', () =>
   withFeed(async ({ ann, bob, call, view, ticketOf }) => {
     const viewer = await view(ann);
     const ofAnn = await ticketOf(ann);

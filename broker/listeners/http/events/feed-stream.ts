@@ -82,7 +82,7 @@ class FeedStream {
     this.#signal = signal;
   }
 
-  /** Checks the name and the viewer's right, and reads the first page. */
+  /** Checks the name and the viewer's permission, and reads the first page. */
   async open(): Promise<void> {
     this.#page = await this.#firstPage();
   }

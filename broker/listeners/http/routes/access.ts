@@ -1,5 +1,5 @@
 import * as schemas from '../../../../proto/http/access.ts';
-import { Rights, RightsQuery, UserParams } from '../../../../proto/http/users.ts';
+import { PermissionsQuery, Rights, UserParams } from '../../../../proto/http/users.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
@@ -13,7 +13,7 @@ export const accessRoutes = [
     summary: 'List the actions that you may perform',
     description:
       'With `kind` and `name`, the list includes the actions on that queue, subscription or topic.',
-    querystring: RightsQuery,
+    querystring: PermissionsQuery,
     responses: { 200: { description: 'Your permissions', schema: Rights } },
     errors: ['invalid_name', 'queue_not_found', 'subscription_not_found', 'topic_not_found'],
     handle: ({ router }, { identity, query }) => router.overview.rights(identity, query),

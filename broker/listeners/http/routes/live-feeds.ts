@@ -120,8 +120,8 @@ export const feedRoutes = [
     handle: async ({ router, auth, waiting }, { identity, body }, reply) => {
       const feed = exactlyOne(body, '/body');
       using call = waiting.begin(reply, identity, 0);
-      // EventSource hides the errors of the stream's request, so a wrong name or a missing right is
-      // reported here.
+      // EventSource hides the errors of the stream's request, so a wrong name or a missing
+      // permission is reported here.
       await router.feed(identity, { ...feed, cursor: undefined, waitMs: 0 }, call.signal);
       return withInstants(auth.feedTickets.issue(identity, feed));
     },

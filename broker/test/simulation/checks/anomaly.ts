@@ -22,8 +22,8 @@ export type AnomalyClass =
   | 'trimmed early' // removed within the retention
   | 'overstayed' // readable long after the retention
   | 'overfull' // a subscription at rest holds more than its limits allow
-  | 'overheard' // shown to a user without the right
-  | 'shut out' // refused to a user with the right
+  | 'overheard' // shown to a user without the permission
+  | 'shut out' // refused to a user with the permission
   | 'diverged' // two replicas disagree about a committed entry
   | 'two leaders' // in one leader epoch
   | 'incomplete copy' // an in-sync replica lacks a committed entry

@@ -16,7 +16,7 @@ const trimEveryMs = 2_000;
 const retentionParts = 64;
 
 /**
- * Checks that exactly the kept messages can be read, and that their status names the right
+ * Checks that exactly the kept messages can be read, and that their status names the correct
  * subscriptions.
  */
 export async function auditTopics(simulation: Audited): Promise<void> {
@@ -147,12 +147,12 @@ function compareNewest(
   kept: readonly NaivePublished[],
 ): void {
   const times = kept.map(({ publishedAt }) => publishedAt).sort((a, b) => b - a);
-  const isRight = read.every((message) => kept.some((one) => isSame(message, one)));
+  const isCorrect = read.every((message) => kept.some((one) => isSame(message, one)));
   const found = read.map(({ publishedAt }) => publishedAt).join();
   ledger.checks += 1;
   // With clock skew, log order and timestamp order may differ.
   const isInOrder = world.skewMs > 0 || found === times.slice(0, pageLimit).join();
-  if (!isRight || !isInOrder || new Set(read.map(({ id }) => id)).size < read.length) {
+  if (!isCorrect || !isInOrder || new Set(read.map(({ id }) => id)).size < read.length) {
     ledger.report('misread', `the newest of ${name} are said to be ${read.map(({ id }) => id)}`);
   }
 }

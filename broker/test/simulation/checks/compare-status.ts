@@ -34,8 +34,8 @@ export function compareStatus(
     }
     return;
   }
-  const isRight = shown.state === shownAs(message) && (shown.reason ?? '') === message.reason;
-  if (isRight && leadsToState(shown)) {
+  const isCorrect = shown.state === shownAs(message) && (shown.reason ?? '') === message.reason;
+  if (isCorrect && leadsToState(shown)) {
     return;
   }
   ledger.report(

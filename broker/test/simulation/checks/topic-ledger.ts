@@ -112,9 +112,9 @@ export class TopicLedger {
       const { id, offset } = message;
       const partition = Number(id.split('-')[0]);
       const published = this.#published(id);
-      const isRight =
+      const isCorrect =
         published !== undefined && published.publishedAt >= since && isSame(message, published);
-      if (!isRight || published.topic.name !== name) {
+      if (!isCorrect || published.topic.name !== name) {
         this.#ledger.report('misread', `${id} was read from ${name}`);
       }
       if (offset <= (last.get(partition) ?? -1)) {

@@ -2,7 +2,7 @@ import { KnownUser } from '../../../auth/known-user.ts';
 import type { Actor } from '../../../core/catalog/may.ts';
 import type { Router } from '../../../router/router.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
-import type { NaiveRights } from '../naive-rights.ts';
+import type { NaivePermissions } from '../naive-rights.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { codeOf, type Participant, pause, type World } from '../world.ts';
@@ -10,7 +10,7 @@ import { codeOf, type Participant, pause, type World } from '../world.ts';
 /** The parts of the simulation that guests and the host need besides the world. */
 export interface ClusterAccess {
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
-  readonly rights: NaiveRights;
+  readonly permissions: NaivePermissions;
 }
 
 /** A guest's call. Returns the names of the queues or topics that it revealed. */
@@ -85,15 +85,15 @@ export class Guest implements Participant {
   }
 
   /**
-   * Makes a call and checks its outcome against the rights. `wanted` names the queue or topic that
-   * may be refused.
+   * Makes a call and checks its outcome against the permissions. `wanted` names the queue or topic
+   * that may be refused.
    */
-  async #ask(right: string | undefined, work: Work, wanted?: string): Promise<void> {
-    const { rights, nodes } = this.#cluster;
+  async #ask(permission: string | undefined, work: Work, wanted?: string): Promise<void> {
+    const { permissions, nodes } = this.#cluster;
     const { time, ledger } = this.#world;
     const node = this.#random.pick([...nodes.values()]);
     await time.wait(stepMs);
-    const confirmed = rights.end;
+    const confirmed = permissions.end;
     let known = 0;
     let shown: readonly string[] = [];
     let isRefused = false;
@@ -109,23 +109,25 @@ export class Guest implements Participant {
     await time.wait(stepMs);
     const user = this.name;
     for (const name of shown) {
-      if (rights.between(known, rights.end, { user, right, name }).sometimes) {
+      if (permissions.between(known, permissions.end, { user, permission, name }).sometimes) {
         continue;
       }
       ledger.report(
         'overheard',
-        `${node.name} shows ${name} to ${user}, from ${known} to ${rights.end}`,
+        `${node.name} shows ${name} to ${user}, from ${known} to ${permissions.end}`,
       );
     }
     if (!isRefused || wanted === undefined) {
       return;
     }
-    if (!rights.between(confirmed, rights.end, { user, right, name: wanted }).always) {
+    if (
+      !permissions.between(confirmed, permissions.end, { user, permission, name: wanted }).always
+    ) {
       return;
     }
     ledger.report(
       'shut out',
-      `${node.name} refuses ${wanted} to ${user}, from ${confirmed} to ${rights.end}`,
+      `${node.name} refuses ${wanted} to ${user}, from ${confirmed} to ${permissions.end}`,
     );
   }
 }

@@ -10,8 +10,8 @@ const pauseMs = 400;
 const given = [['consume'], ['publish'], ['publish', 'consume']] as const;
 
 /**
- * An admin who makes queues private or public, and grants and revokes rights. The guest tries each
- * changed grant at once.
+ * An admin who makes queues private or public, and grants and revokes permissions. The guest tries
+ * each changed grant at once.
  */
 export class Host implements Participant {
   readonly name = 'host';
@@ -52,8 +52,8 @@ export class Host implements Participant {
     );
   }
 
-  /** Grants or revokes rights on one queue, one topic or all queues. */
-  async #grant(rights: (typeof given)[number] | undefined): Promise<void> {
+  /** Grants or revokes permissions on one queue, one topic or all queues. */
+  async #grant(permissions: (typeof given)[number] | undefined): Promise<void> {
     const { actor, queues, topics } = this.#world;
     const node = this.#random.pick([...this.#cluster.nodes.values()]);
     const guest = this.#random.pick(this.#guests);
@@ -63,18 +63,18 @@ export class Host implements Participant {
     const change = async () => {
       const runtime = node.runtime!;
       const grants = grantsAt(runtime);
-      if (rights === undefined) {
+      if (permissions === undefined) {
         return grants.remove(actor, name, pattern);
       }
       if (runtime.catalog.log.fold.user(name) === undefined) {
         await runtime.sharedCatalog.append(newUser(name));
       }
-      await grants.put(actor, name, pattern, rights);
+      await grants.put(actor, name, pattern, permissions);
     };
     const there: World = { ...this.#world, call: (_what, work) => node.call(work) };
     await attempt(
       there,
-      `host lets ${name} ${rights ?? 'nothing'} of ${pattern}`,
+      `host lets ${name} ${permissions ?? 'nothing'} of ${pattern}`,
       ['user_exists'],
       change,
     );

@@ -1,4 +1,4 @@
-import { rightsText } from '../../../../proto/access-table.ts';
+import { permissionsText } from '../../../../proto/access-table.ts';
 import type { Grant, NewServiceToken, ServiceToken } from '../../../../proto/http/access.ts';
 import { timeLeftText } from '../../../text/numbers.ts';
 import { secretText } from '../../../text/token-text.ts';
@@ -11,9 +11,9 @@ import type { PollFetch, Reading } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 
-const rightsColumn: Column<Grant | ServiceToken> = {
+const permissionsColumn: Column<Grant | ServiceToken> = {
   title: 'permissions',
-  text: ({ rights }) => rightsText(rights),
+  text: ({ rights }) => permissionsText(rights),
 };
 
 export function readGrants(screen: Screen, username: string): Reading<Grant[]> {
@@ -29,7 +29,7 @@ export function openGrants(screen: Screen, username: string): void {
     id: ({ pattern }) => pattern,
     rows: () => readGrants(screen, username),
     searchText: ({ pattern, rights }) => `${pattern} ${rights}`,
-    columns: [nameColumn(({ pattern }) => pattern, { title: 'names' }), rightsColumn],
+    columns: [nameColumn(({ pattern }) => pattern, { title: 'names' }), permissionsColumn],
     empty: () => [
       'No grants.',
       'A grant lets a user use private queues and topics, or change those of other owners.',
@@ -42,7 +42,9 @@ export function openGrants(screen: Screen, username: string): void {
         inFooter: true,
         refusal: !grant && 'No grant is selected.',
       };
-      const rights = Object.fromEntries(grant?.rights.map((right) => [right, 'yes']) ?? []);
+      const permissions = Object.fromEntries(
+        grant?.rights.map((permission) => [permission, 'yes']) ?? [],
+      );
       return [
         verbAction(screen, {
           verb: 'grant add',
@@ -57,7 +59,7 @@ export function openGrants(screen: Screen, username: string): void {
           verb: 'grant add',
           key: 'options',
           label: 'change',
-          form: { title: `Permissions of ${username} on ${grant?.pattern}`, values: rights },
+          form: { title: `Permissions of ${username} on ${grant?.pattern}`, values: permissions },
         }),
         verbAction(screen, { ...selected, verb: 'grant rm', key: 'delete', label: 'remove' }),
       ];
@@ -72,11 +74,11 @@ const tokenList = (screen: Screen) =>
     noun: 'token',
     id: ({ id }) => id,
     searchText: ({ name, pattern, rights, id, accessKeyId = '' }) =>
-      `${name} ${pattern} ${rightsText(rights)} ${id} ${accessKeyId}`,
+      `${name} ${pattern} ${permissionsText(rights)} ${id} ${accessKeyId}`,
     columns: [
       nameColumn(({ name }) => name),
       { title: 'queues and topics', cut: 'end', text: ({ pattern }) => pattern },
-      rightsColumn,
+      permissionsColumn,
       {
         title: 'expires in',
         align: 'right',

@@ -348,7 +348,7 @@ async function openCoordination(
   // Loaded late, so that a standalone node starts faster.
   const { GrpcPeerNetwork } = await import('./replication/grpc-peer-network.ts');
   const { ZooKeeperCoordinator } = await import('./cluster/zookeeper/zookeeper-coordinator.ts');
-  const { keepCopiesAside } = await import('./offline/keep-copies-aside.ts');
+  const { exportReplicas } = await import('./offline/keep-copies-aside.ts');
   const place = parseZooKeeperUrl(cluster.coordinator);
   const timers = failureTimers(process.env);
   const network = await GrpcPeerNetwork.listen({
@@ -387,7 +387,7 @@ async function openCoordination(
       onWaiting: (reason) => waitingPages.show(() => reason),
       given: cluster.given,
       keepAside: (storage, partitions) =>
-        keepCopiesAside(storage, partitions, settings.data, new Date(clock.now())),
+        exportReplicas(storage, partitions, settings.data, new Date(clock.now())),
       newCluster: () => ({
         id: randomUUID(),
         partitions: initialPartitions(settings),

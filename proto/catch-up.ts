@@ -69,8 +69,8 @@ interface Placed {
  * The number of in-sync replicas of a healthy partition. A move adds replicas before it removes
  * any, so it does not raise this number.
  */
-export const plannedReplicas = ({ replicas, target }: Placed, copies = 0): number =>
-  Math.max((target ?? replicas).length, copies);
+export const plannedReplicas = ({ replicas, target }: Placed, replicationFactor = 0): number =>
+  Math.max((target ?? replicas).length, replicationFactor);
 
 /** Counts the open moves. Undefined while a partition has no leader that could report its move. */
 export function countOpenMoves(

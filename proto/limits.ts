@@ -350,8 +350,8 @@ export const limits = {
    */
   automaticTopicsMax: 50_000,
   /**
-   * The catalog remembers this many names of deleted private topics. Every copy must use the same
-   * number.
+   * The catalog remembers this many names of deleted private topics. Every replica must use the
+   * same number.
    */
   deletedTopicsMax: 50_000,
   /**

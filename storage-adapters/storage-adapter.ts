@@ -368,8 +368,8 @@ export type StorageErrorCode =
  *   keeps those that are committed, and can be repeated.
  * - `failed`: the node must stop. A cluster no longer trusts the store's contents.
  * - `unavailable`: the node must stop, but nothing was lost. The login was refused, for example.
- * - `doubtful`: the disk failed, usually an fsync. The node stops. With the only copy it restarts
- *   only when told to.
+ * - `doubtful`: the disk failed, usually an fsync. The node stops. With the only replica it
+ *   restarts only when told to.
  * - `corrupt`: data does not match its checksum and is never returned. The message names partition
  *   and offset.
  */

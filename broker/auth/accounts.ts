@@ -116,7 +116,7 @@ export class Accounts {
     const check = () => this.#attempts.check(attempts);
     check();
     // Always catches up, so that an unknown name takes as long as a known one. If that fails, the
-    // local copy decides.
+    // local replica decides.
     if (!isCaughtUp) {
       await env.catalog.catchUp().catch(() => undefined);
     }

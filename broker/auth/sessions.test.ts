@@ -472,7 +472,7 @@ test('a lagging node does not treat a newer refresh token as stolen', () =>
     assert.equal(warnings, []);
   }));
 
-test('a lagging node catches up before it refuses a password, and uses its own copy if it cannot', () =>
+test('a lagging node catches up before it refuses a password, and uses its own replica if it cannot', () =>
   withAuth(async ({ auth, laggingNode }) => {
     const { auth: other, catalog } = laggingNode();
     await auth.register('ann', password);

@@ -186,7 +186,7 @@ export function startCluster(scale: Scale, ...cluster: Parameters<typeof cluster
 }
 
 /**
- * The settings of nodes that confirm with two of three copies: three, or one for each of `zones`.
+ * The settings of nodes that confirm with two of three replicas: three, or one for each of `zones`.
  * `name` is the path in ZooKeeper and must be new.
  */
 export function clusterSettings(

@@ -188,10 +188,11 @@ export interface Coordinator {
     timeline?: Timeline,
   ): void;
   /**
-   * Raises the copies in the cluster's settings, by `withCopies`. The answer is `done` if they are
-   * at least that many afterwards. A single node's coordinator omits this method.
+   * Raises the replication factor in the cluster's settings, by `withReplicationFactor`. The
+   * response is `done` if it is at least that high afterwards. A single node's coordinator omits
+   * this method.
    */
-  raiseCopies?(copies: number, callback: OnOutcome): void;
+  raiseReplicationFactor?(replicationFactor: number, callback: OnOutcome): void;
 
   /**
    * Makes this node the controller in place of the one of this epoch, whose later writes fail. Does

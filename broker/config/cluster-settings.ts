@@ -12,9 +12,9 @@ export interface ClusterSettings {
   readonly secret: string;
   /** A new cluster is created when this many nodes run. */
   readonly expectNodes: number;
-  /** Copies of each partition in a new cluster. */
+  /** Replicas of each partition in a new cluster. */
   readonly copies: number;
-  /** Copies that must have a message before it is confirmed. */
+  /** Replicas that must have a message before it is confirmed. */
   readonly minInSync: number;
   /**
    * The values of the two settings above that the operator gave. An existing cluster ignores them.

@@ -172,7 +172,7 @@ export class NodeMetrics {
       leader: figures.led,
       follower: figures.followed,
     });
-    metrics.chasqui_partitions_lacking_copies.set(figures.lackingCopies);
+    metrics.chasqui_partitions_lacking_copies.set(figures.underReplicated);
     setByLabel(metrics.chasqui_partitions_refusing_sends, 'lack', figures.refusingSends);
     setByLabel(metrics.chasqui_quotas_full, 'stored', this.quotas?.fullCounts ?? {});
     setByLabel(metrics.chasqui_messages, 'state', messages);

@@ -11,7 +11,7 @@ import { copyPartition } from './copy-store.ts';
  * `data`, and returns its path. A single node can start on that file. It appears only when it is
  * complete and synced.
  */
-export async function keepCopiesAside(
+export async function exportReplicas(
   source: StorageAdapter,
   partitions: readonly number[],
   data: string,
@@ -29,7 +29,7 @@ export async function keepCopiesAside(
   };
   removeDraft(); // A killed node may have left one.
   try {
-    await writeCopies(source, [catalogPartition, ...partitions], draft);
+    await writeReplicas(source, [catalogPartition, ...partitions], draft);
     // SQLite keeps its log beside the file if it could not merge it, as on a full disk.
     if (existsSync(`${draft}-wal`)) {
       throw new StorageError('full', `${draft} could not be completed.`);
@@ -42,7 +42,7 @@ export async function keepCopiesAside(
   return file;
 }
 
-async function writeCopies(
+async function writeReplicas(
   source: StorageAdapter,
   partitions: readonly number[],
   path: string,

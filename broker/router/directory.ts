@@ -66,8 +66,8 @@ export const isNotFound = (error: unknown): error is BrokerError =>
 
 /**
  * Finds queues, topics and subscriptions by name, and changes their definitions. It reads this
- * node's copy of the catalog, and catches up with the leader when needed. Lists and statistics may
- * be stale.
+ * node's replica of the catalog, and catches up with the leader when needed. Lists and statistics
+ * may be stale.
  */
 export class CatalogService {
   readonly runtime: NodeRuntime;

@@ -255,7 +255,7 @@ export class NodeRuntime {
 
   get figures() {
     return {
-      ...partitionFigures(this.#hosted, this.membership.wantedCopies),
+      ...partitionFigures(this.#hosted, this.membership.replicationFactor),
       isReady: this.#state === 'serving' && !this.reach.isCutOff && !this.isStoreAway,
       brokenLinks: this.reach.brokenLinks.length,
       sicknesses: this.health.sicknesses,

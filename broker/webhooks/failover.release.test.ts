@@ -66,7 +66,7 @@ test('a webhook keeps its concurrency while the leader moves, and goes on when t
     ),
   ));
 
-test('a cut-off node pushes no webhook, although it has the only copy, and goes on when it is back', () =>
+test('a cut-off node pushes no webhook, although it has the only replica, and goes on when it is back', () =>
   withTarget((target) =>
     onTwoNodes(
       { run: (_, body) => body() },

@@ -338,7 +338,7 @@ export interface NodeRow<Found = Facts, Visible = Visibility<Facts>> {
   /** The sentences below the title. */
   details?(facts: Shown<Found, Visible>): string[];
   advise(facts: Shown<Found, Visible>): Advice;
-  /** The part that fails, if the cause can take copies out of service. */
+  /** The part that fails, if the cause can take replicas out of service. */
   readonly breaks?: 'node' | 'disk' | 'network';
 }
 

@@ -16,7 +16,7 @@ import type { Tries } from './tries.ts';
  * since 1970.
  */
 export interface Symptoms extends LimitSymptoms {
-  /** `elected` is a node that is up, but cannot begin to lead before enough copies answer. */
+  /** `elected` is a node that is up, but cannot begin to lead before enough replicas respond. */
   noLeader?: { readonly partition: number; readonly elected?: string };
   lacksCopies?: { readonly partition: number; readonly since: number };
   diskFull?: { readonly since: number };

@@ -10,11 +10,11 @@ import { divergedReplicaRow, hasDivergedCatalog } from './diverged-replicas.ts';
 import { expiryRows } from './expiries.ts';
 import { byCommonNode, sickNodesOf, unsteadyNodes } from './node-problems.ts';
 import {
-  copiesMissingRow,
   lackOf,
   noLeaderRow,
   refusesWrites,
-  tooFewCopiesRow,
+  replicasMissingRow,
+  tooFewReplicasRow,
 } from './replica-causes.ts';
 import { checkNodes, sicknessRows } from './sick-nodes.ts';
 import { partitionsWords, stalledReplicaRow } from './stalled-replicas.ts';
@@ -187,7 +187,7 @@ export const nodeRows: readonly NodeRow[] = [
     breaks: 'network',
   }),
   noLeaderRow,
-  tooFewCopiesRow,
+  tooFewReplicasRow,
   ...sicknessRows,
   nodeRow({
     cause: 'node_overloaded',
@@ -250,7 +250,7 @@ export const nodeRows: readonly NodeRow[] = [
   }),
   diskLowRow,
   stalledReplicaRow,
-  copiesMissingRow,
+  replicasMissingRow,
   ...expiryRows,
   ...zoneRows,
 ];
@@ -265,9 +265,9 @@ export interface FoundCause {
   readonly facts: Facts;
   /** The nodes in which the cause lies. */
   readonly nodes: readonly string[];
-  /** The number of partitions that are missing a copy because of it. */
-  readonly missingCopies: number;
-  /** The number of partitions that have no leader or too few copies because of it. */
+  /** The number of partitions that are missing a replica because of it. */
+  readonly missingReplicas: number;
+  /** The number of partitions that have no leader or too few replicas because of it. */
   readonly refusing: number;
   /** The number of partitions that have no leader until its node or another member returns. */
   readonly leaderless: number;
@@ -284,13 +284,13 @@ export const idOf = (name: string): string => hashText(name).toString(16).padSta
 /** The rows of effects, each with the partitions that it gets: those that no cause explains. */
 const effectRows = new Map<NodeRow, (effects: Effects) => boolean>([
   [noLeaderRow, ({ lack, refusedBy }) => lack === 'without a leader' && !refusedBy.length],
-  [tooFewCopiesRow, ({ lack, refusedBy }) => lack === 'below min in sync' && !refusedBy.length],
+  [tooFewReplicasRow, ({ lack, refusedBy }) => lack === 'below min in sync' && !refusedBy.length],
   [stalledReplicaRow, ({ canCatchUp }) => canCatchUp],
-  [copiesMissingRow, ({ refuses, canCatchUp, lags }) => lags && canCatchUp && !refuses],
+  [replicasMissingRow, ({ refuses, canCatchUp, lags }) => lags && canCatchUp && !refuses],
 ]);
 
 /**
- * Finds all causes in a view of a cluster, the worst first. Refused sends, missing copies and
+ * Finds all causes in a view of a cluster, the worst first. Refused sends, missing replicas and
  * blocked moves are put under the causes that explain them.
  */
 export function findNodeCauses(cluster: ClusterHealth): FoundCause[] {
@@ -308,7 +308,7 @@ export function findNodeCauses(cluster: ClusterHealth): FoundCause[] {
   causes.sort((a, b) => rankOf(a) - rankOf(b));
   return causes.map((cause) => ({
     ...cause,
-    missingCopies: effects.filter(({ lacksBy }) => lacksBy.includes(cause)).length,
+    missingReplicas: effects.filter(({ lacksBy }) => lacksBy.includes(cause)).length,
     refusing: effects.filter(({ refusedBy }) => refusedBy.includes(cause)).length,
     leaderless: effects.filter(({ awaits }) => awaits.includes(cause)).length,
     blockedMoves: effects
@@ -378,7 +378,7 @@ function awaitedMembers(
 }
 
 /**
- * Chooses the causes that explain why a partition has no leader, too few copies or no disk space.
+ * Chooses the causes that explain why a partition has no leader, too few replicas or no disk space.
  * They lie in the nodes of its replicas, or in the links from the viewing node to them.
  */
 export function blamedFor<Cause extends Pick<FoundCause, 'row' | 'nodes'>>(
@@ -408,7 +408,7 @@ const nodesIn = (facts: Facts): string[] =>
   facts.node === undefined ? [] : sickNodesOf(facts as { node: string });
 
 /**
- * Whether a cause keeps the copy on `node` from following its leader. A single link must lie
+ * Whether a cause keeps the replica on `node` from following its leader. A single link must lie
  * between the two.
  */
 function keepsOut({ row, nodes }: Located, node: string, leader: string): boolean {
@@ -439,11 +439,11 @@ export function describeCause(found: FoundCause, maySeePrivate: boolean) {
   } as const;
 }
 
-function lackWords({ missingCopies, refusing }: FoundCause): string[] {
+function lackWords({ missingReplicas, refusing }: FoundCause): string[] {
   const are = (count: number) =>
     count === 1 ? '1 partition is' : `${countWords(count)} partitions are`;
   const sentences = [
-    missingCopies > 0 && `${are(missingCopies)} missing a replica because of this.`,
+    missingReplicas > 0 && `${are(missingReplicas)} missing a replica because of this.`,
     refusing > 0 && `${are(refusing)} refusing writes.`,
   ].filter(Boolean);
   return sentences.length === 0 ? [] : [sentences.join(' ')];

@@ -26,7 +26,7 @@ export type NodeProblem = {
   readonly writeMs?: number;
   readonly othersMs?: number;
   /**
-   * Set if the store is fast again: the time until the node's copies return to the in-sync sets.
+   * Set if the store is fast again: the time until the node's replicas return to the in-sync sets.
    */
   readonly returnsInMs?: number;
   /** How far the clock is ahead of most nodes. Negative if it is behind. */

@@ -19,7 +19,7 @@ import {
 } from './failed-attempts.ts';
 import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
 import { allowedLosses } from './lost-messages.ts';
-import { noLeaderRow, tooFewCopiesRow } from './replica-causes.ts';
+import { noLeaderRow, tooFewReplicasRow } from './replica-causes.ts';
 import { checkNodes } from './sick-nodes.ts';
 import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letters.ts';
 import { deliverable, waitingFacts, waitingText } from './waiting-messages.ts';
@@ -132,7 +132,7 @@ export const failureRows = [
     title: 'Not enough replicas',
     short: ({ partition }) => `Partition ${partition} refuses new messages.`,
     effect: 'unavailable',
-    advise: () => tooFewCopiesRow.advise({}),
+    advise: () => tooFewReplicasRow.advise({}),
     edge: 'in',
     lacks: () => 'copies',
   }),

@@ -13,7 +13,7 @@ type Partition = ClusterHealth['partitions'][number];
 export function lackOf(
   partition: Omit<Partition, 'replicas' | 'inSync'> & { readonly replicas: readonly unknown[] },
   complete: number,
-  copies: number | undefined,
+  replicationFactor: number | undefined,
 ) {
   if (partition.leader === '') {
     return 'without a leader';
@@ -21,7 +21,7 @@ export function lackOf(
   if (complete < partition.minInSync || partition.tooFewCopies) {
     return 'below min in sync';
   }
-  return complete < plannedReplicas(partition, copies) ? 'missing a replica' : undefined;
+  return complete < plannedReplicas(partition, replicationFactor) ? 'missing a replica' : undefined;
 }
 
 export const refusesWrites = (lack: string | undefined): boolean =>
@@ -37,7 +37,7 @@ function lostIn({ partitions }: ClusterHealth): string | undefined {
   return listText(lost.map(({ partition }) => partition)) || undefined;
 }
 
-const awaitCopies = () =>
+const awaitReplicas = () =>
   checkNodes('Wait until the replicas have caught up, and stop no node until then.');
 
 // The next two rows have the ids of the queues' rows, so the affected queues are listed under them.
@@ -60,7 +60,7 @@ export const noLeaderRow = nodeRow({
     ),
 });
 
-export const tooFewCopiesRow = nodeRow({
+export const tooFewReplicasRow = nodeRow({
   cause: 'not_enough_copies',
   severity: 'failure',
   meaning: 'Partitions have too few in-sync replicas for no known reason.',
@@ -70,10 +70,10 @@ export const tooFewCopiesRow = nodeRow({
   title: () => 'Not enough replicas',
   short: () => 'sends refused',
   details: ({ partitions }) => [`Sends are refused in ${partitionsWords(partitions)}.`],
-  advise: awaitCopies,
+  advise: awaitReplicas,
 });
 
-export const copiesMissingRow = nodeRow({
+export const replicasMissingRow = nodeRow({
   cause: 'copies_missing',
   severity: 'warning',
   meaning: 'Partitions are missing a replica, as after a restart, with no other known cause.',
@@ -82,7 +82,7 @@ export const copiesMissingRow = nodeRow({
   title: () => 'Replicas are missing',
   short: () => 'replicas missing',
   details: ({ partitions }) => [`Not all replicas are in sync in ${partitionsWords(partitions)}.`],
-  advise: awaitCopies,
+  advise: awaitReplicas,
 });
 
 /** A risk to the data that the operator has chosen. It is a harmless fact, and no cause. */

@@ -26,8 +26,8 @@ function findAll<Figure extends keyof Sickness>(
 }
 
 /**
- * Adds the fact `spare` if every partition would still accept sends, with two copies, once the node
- * has stopped.
+ * Adds the fact `spare` if every partition would still accept sends, with two replicas, once the
+ * node has stopped.
  */
 function withSpare<Found extends Omit<Sickness, 'kind'>>(
   found: Found,
@@ -39,7 +39,7 @@ function withSpare<Found extends Omit<Sickness, 'kind'>>(
   );
   const isSpare = partitions.every(({ replicas, inSync, minInSync }) => {
     const left = others.filter(({ name }) => replicas.includes(name));
-    // The copy at the other end of a failing link returns as soon as the node has stopped.
+    // The replica at the other end of a failing link returns as soon as the node has stopped.
     const complete = left.filter(
       ({ name }) => inSync.includes(name) || sickNodesOf(found).includes(name),
     );

@@ -13,7 +13,7 @@ export const zoneRows: readonly NodeRow[] = [
     cause: 'zone_risk',
     severity: 'warning',
     meaning: 'The loss of one [zone](../cluster.md#zones) would stop partitions.',
-    find: crowdedCopies,
+    find: crowdedReplicas,
     facts: { zone: 'public', stopped: 'public', otherZones: 'public', cure: 'public' },
     title: ({ zone, stopped }) => `Losing zone ${zone} would stop ${stopped}`,
     short: ({ zone }) => `depends on zone ${zone}`,
@@ -51,7 +51,7 @@ export function nodesByZone({ nodes }: Pick<ClusterHealth, 'nodes'>): Map<string
   );
 }
 
-function crowdedCopies(cluster: ClusterHealth) {
+function crowdedReplicas(cluster: ClusterHealth) {
   const losses = [...nodesByZone(cluster)]
     .map(([zone, lost]) => ({
       zone,
@@ -70,16 +70,16 @@ function crowdedCopies(cluster: ClusterHealth) {
 }
 
 /**
- * Whether a partition has too few copies outside the `lost` nodes. The new copy of a move counts
- * once it is in sync.
+ * Whether a partition has too few replicas outside the `lost` nodes. The new replica of a move
+ * counts once it is in sync.
  */
 function isStoppedWithout(
   lost: readonly string[],
   { replicas, inSync, target, minInSync }: Partition,
 ): boolean {
-  const copies = replicas.filter((node) => inSync.includes(node) || target === undefined);
-  const left = copies.filter((node) => !lost.includes(node));
-  return left.length < copies.length && left.length < minInSync;
+  const countedReplicas = replicas.filter((node) => inSync.includes(node) || target === undefined);
+  const left = countedReplicas.filter((node) => !lost.includes(node));
+  return left.length < countedReplicas.length && left.length < minInSync;
 }
 
 function partitionsText(stopped: readonly Partition[]): string {
@@ -108,7 +108,7 @@ function cureFor({ nodes, partitions, copies = 0, featureLevel = 0 }: ClusterHea
   if (staying.length - Math.max(...zoneSizes) < minInSync) {
     return 'Add nodes to the smaller zones.';
   }
-  const needed = copiesToSurvive(minInSync, zoneSizes.length);
+  const needed = replicasToSurvive(minInSync, zoneSizes.length);
   if (copies < needed) {
     return `Raise --copies to ${Math.max(needed, 3)} in the cluster settings.`;
   }
@@ -124,10 +124,10 @@ function cureFor({ nodes, partitions, copies = 0, featureLevel = 0 }: ClusterHea
 }
 
 /**
- * The fewest copies of which `minInSync` are left after any zone is lost, if they are spread
+ * The fewest replicas of which `minInSync` are left after any zone is lost, if they are spread
  * evenly.
  */
-function copiesToSurvive(minInSync: number, zoneCount: number): number {
+function replicasToSurvive(minInSync: number, zoneCount: number): number {
   return Math.ceil((minInSync * zoneCount) / (zoneCount - 1));
 }
 

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { copiesMax } from '../copies.ts';
+import { replicationFactorMax } from '../copies.ts';
 import { limits } from '../limits.ts';
 import { nodeNamePattern } from '../text/pattern-rules.ts';
 import {
@@ -278,7 +278,7 @@ const settings = {
   ),
   copies: optionalInteger({
     minimum: 1,
-    maximum: copiesMax,
+    maximum: replicationFactorMax,
     description:
       'The replication factor: the number of replicas of each partition. It can only rise, up to the number of running nodes. A change needs feature level 8',
   }),

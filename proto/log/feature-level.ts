@@ -136,12 +136,12 @@ export const lifetimesFeatureLevel = 8;
 export const repairsFeatureLevel = 8;
 
 /**
- * The feature level from which every controller knows zones, so that copies may move into different
- * ones.
+ * The feature level from which every controller knows zones, so that replicas may move into
+ * different ones.
  */
 export const zonesFeatureLevel = 8;
-/** The feature level from which every node notices that the number of copies was raised. */
-export const moreCopiesFeatureLevel = 8;
+/** The feature level from which every node notices that the replication factor was raised. */
+export const moreReplicasFeatureLevel = 8;
 /**
  * The feature level from which a node passes a peer's report on, and every controller knows whose
  * report it is.

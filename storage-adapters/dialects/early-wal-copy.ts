@@ -12,7 +12,7 @@ const marginBytes = 4 * 1024 * 1024;
  * Copies SQLite's write-ahead log while the copy still fits on a disk that is filling up.
  * `disk-space.ts` explains why. Only the writer thread may use this, between two commits.
  */
-export class EarlyWalCopy {
+export class EarlyWalCopier {
   readonly #connection: Connection;
   readonly #reserve: DiskReserve;
   /** The length of the log when the disk was last measured. */

@@ -10,7 +10,7 @@ import { readPartitions } from '../queries/partition-rows.ts';
 import { performRead, type ReadOperation } from '../queries/read-operation.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { DiskReserve } from './disk-reserve.ts';
-import { EarlyWalCopy } from './early-wal-copy.ts';
+import { EarlyWalCopier } from './early-wal-copy.ts';
 import { buffersOf, packResult } from './packed-answer.ts';
 import { PruneSteps } from './prune-steps.ts';
 import {
@@ -188,7 +188,7 @@ function writerCalls(connection: Database, path: string, appendRoom: SharedArray
   const store = beginStore(session, withReserve);
   let fullCount = 0;
   const room = new WalRoom(path);
-  const earlyCopy = new EarlyWalCopy(connection, reserve);
+  const earlyCopier = new EarlyWalCopier(connection, reserve);
   const bytes = new Uint8Array(appendRoom);
   const unmeasured = { commits: 0, bytes: 0 };
   const pruneSteps = new PruneSteps();
@@ -196,7 +196,7 @@ function writerCalls(connection: Database, path: string, appendRoom: SharedArray
     const wal = session.walLength();
     room.committed(wal.bytes, unmeasured.commits + 1);
     unmeasured.commits = unmeasured.bytes = 0;
-    return earlyCopy.copyIfDue(wal.bytes) ? session.walLength() : wal;
+    return earlyCopier.copyIfDue(wal.bytes) ? session.walLength() : wal;
   };
   const transact = (operation: WriteOperation) => {
     const commit = () => session.write(store.write(operation));

@@ -28,7 +28,7 @@ export interface Issue {
  */
 export class ChasquiError extends Error {
   static {
-    shareAcrossCopies(ChasquiError, 'chasqui.ChasquiError');
+    shareInstanceOf(ChasquiError, 'chasqui.ChasquiError');
   }
 
   /** A stable error code. docs/codes.md#errors lists them. */
@@ -72,7 +72,7 @@ export class ChasquiError extends Error {
 }
 
 /** Makes `instanceof` accept the instances of this class from another copy of the package. */
-export function shareAcrossCopies(type: { readonly prototype: object }, name: string): void {
+export function shareInstanceOf(type: { readonly prototype: object }, name: string): void {
   const brand = Symbol.for(name);
   Object.defineProperty(type.prototype, brand, { value: true });
   Object.defineProperty(type, Symbol.hasInstance, {

@@ -11,10 +11,10 @@ export type Partitioned =
   | { readonly partitions: readonly number[] };
 
 /**
- * The state of a node's copy of a partition. While a partition moves, copies are `arriving` and
- * `leaving`.
+ * The state of a node's replica of a partition. While a partition moves, replicas are `arriving`
+ * and `leaving`.
  */
-export type CopyState =
+export type ReplicaSyncState =
   | 'leader'
   | 'in sync'
   | 'catching up'
@@ -28,10 +28,13 @@ export type CopyState =
 /** The states in which a node's replica neither counts nor catches up. */
 export const missingStates = ['down', 'stopped', 'paused', 'diverged'] as const;
 
-export const isMissing = (state: CopyState): state is (typeof missingStates)[number] =>
+export const isMissing = (state: ReplicaSyncState): state is (typeof missingStates)[number] =>
   missingStates.some((missing) => missing === state);
 
-export function copyState({ leader, replicas, target }: Partition, node: ReportedNode): CopyState {
+export function replicaSyncState(
+  { leader, replicas, target }: Partition,
+  node: ReportedNode,
+): ReplicaSyncState {
   const { name, live, intermittent, stopped } = node;
   const replica = replicas.find(({ node }) => node === name);
   const isWanted = target?.includes(name);
@@ -63,7 +66,7 @@ export const partitionsOf = (thing: Partitioned): readonly number[] =>
 export function replicasText({ nodes }: Cluster, partitions: readonly Partition[]): string {
   const names = nodes.flatMap((node) => {
     const states = partitions
-      .map((each) => copyState(each, node))
+      .map((each) => replicaSyncState(each, node))
       .filter((state) => state !== 'none');
     if (states.length === 0) {
       return [];

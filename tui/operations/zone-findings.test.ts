@@ -59,7 +59,7 @@ const textOf = (cluster: Cluster) =>
 const crowded = ['145', '245', '123'];
 const stops = 'Losing zone c would stop 1 partition and the catalog.';
 
-test('a cluster without zones has no finding, nor has one whose copies survive any zone', () => {
+test('a cluster without zones has no finding, nor has one whose replicas survive any zone', () => {
   assert.is(textOf(clusterOf('-----', crowded)), '');
   assert.is(textOf(clusterOf('abccc', ['123', '124', '125'])), '');
   assert.is(textOf(clusterOf('aab', ['123', '123'], {}, 1)), '');
@@ -76,7 +76,7 @@ test('a layout that cannot survive a zone is named with its cure, or with the th
   assert.is(textOf({ ...moving, nodes }), `${stops} Replicas move to other zones when n3 is back.`);
   const partitions = moving.partitions.map((one) => ({
     ...one,
-    replicas: one.replicas.map((copy) => ({ ...copy, inSync: copy.node !== 'n3' })),
+    replicas: one.replicas.map((replica) => ({ ...replica, inSync: replica.node !== 'n3' })),
   }));
   assert.is(
     textOf({ ...moving, partitions }),
@@ -96,7 +96,7 @@ test('a layout that cannot survive a zone is named with its cure, or with the th
   );
 });
 
-test('the new copy of a move protects its partition only once it is in sync', () => {
+test('the new replica of a move protects its partition only once it is in sync', () => {
   const cluster = clusterOf('aabc', ['134', '1234']);
   const [catalog, moving] = cluster.partitions;
   const withArrival = (inSync: boolean) => {

@@ -57,7 +57,7 @@ const prompt = /exit \d+>\s*$/;
 
 /**
  * Reduces text to its words, without borders and without the values that vary: ids, ages and
- * temperatures. In a busy cluster a third copy may lag, and a send may be confirmed only by its
+ * temperatures. In a busy cluster a third replica may lag, and a send may be confirmed only by its
  * retry. Both count as a normal send.
  */
 const essence = (text: string): string =>

@@ -21,7 +21,7 @@ export interface TestCluster {
   readonly start: (name: Name) => Promise<void>;
 }
 
-/** Runs `body` with ZooKeeper and three node processes, once all copies are in sync. */
+/** Runs `body` with ZooKeeper and three node processes, once all replicas are in sync. */
 export async function withCluster(body: (cluster: TestCluster) => Promise<void>): Promise<void> {
   await withZooKeeper({}, (zookeeper) =>
     withTemporaryDirectory(async (directory) => {

@@ -284,10 +284,12 @@ const changes: readonly (readonly [string, Sentence])[] = [
       const b = start('b');
       await a.join();
       await b.join();
-      const raise = (copies: number) =>
-        a.ask('it is raised', (callback) => a.coordinator.raiseCopies!(copies, callback));
-      const hearsOf = (copies: number) =>
-        until('b hears of it', () => b.last('cluster')?.cluster.copies === copies);
+      const raise = (replicationFactor: number) =>
+        a.ask('it is raised', (callback) =>
+          a.coordinator.raiseReplicationFactor!(replicationFactor, callback),
+        );
+      const hearsOf = (replicationFactor: number) =>
+        until('b hears of it', () => b.last('cluster')?.cluster.copies === replicationFactor);
       assert.is(await raise(2), 'refused');
       await a.create({ ...sampleCluster, copies: 1, minInSync: 1 }, new Map());
       assert.is(await raise(2), 'done');

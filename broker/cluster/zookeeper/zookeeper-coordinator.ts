@@ -1,6 +1,6 @@
 import { assert } from '../../core/assert.ts';
 import type { Timeline } from '../../core/recovery/timeline.ts';
-import { withCopies } from '../../core/replica/copy-settings.ts';
+import { withReplicationFactor } from '../../core/replica/copy-settings.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
@@ -264,14 +264,14 @@ export class ZooKeeperCoordinator implements Coordinator {
     );
   }
 
-  raiseCopies(copies: number, callback: OnOutcome): void {
+  raiseReplicationFactor(replicationFactor: number, callback: OnOutcome): void {
     const path = this.#paths.cluster;
     this.#attempt(async (session) => {
       const znode = await this.#readCurrent(session, path);
       if (znode === undefined) {
         return 'refused';
       }
-      const raised = withCopies(decodeCluster(path, znode.data), copies);
+      const raised = withReplicationFactor(decodeCluster(path, znode.data), replicationFactor);
       return session.change([writeChange(path, encode(raised), znode.version)]);
     }, callback);
   }

@@ -12,7 +12,7 @@ import { appliedOffset, type DefinitionChanges, definitionChanges } from './defi
 const partition = 1;
 const partitions = 2;
 
-/** A leader's copy of the catalog, and how far the leader has compared it. */
+/** A leader's replica of the catalog, and how far the leader has compared it. */
 interface Leader {
   readonly catalog: CatalogFold;
   catalogEnd: number;
@@ -20,7 +20,7 @@ interface Leader {
 }
 
 /**
- * One partition with changing leaders. Each leader has its own copy of the catalog, which may be
+ * One partition with changing leaders. Each leader has its own replica of the catalog, which may be
  * older or newer.
  */
 class Rig {
@@ -31,7 +31,8 @@ class Rig {
   #leader: Leader;
 
   /**
-   * `recentMax` is the number of changes that a catalog copy remembers. `slice` is the batch size.
+   * `recentMax` is the number of changes that a catalog replica remembers. `slice` is the batch
+   * size.
    */
   constructor(recentMax: number, slice: number) {
     this.#recentMax = recentMax;
@@ -56,7 +57,7 @@ class Rig {
   }
 
   /**
-   * Another leader, whose copy of the catalog ends at `catalogEnd`. It has the first `kept`
+   * Another leader, whose replica of the catalog ends at `catalogEnd`. It has the first `kept`
    * uncommitted entries.
    */
   failOver(catalogEnd: number, kept: number, wasRestored: boolean): void {
@@ -65,7 +66,7 @@ class Rig {
     this.check();
   }
 
-  /** Advances the leader's copy of the catalog. */
+  /** Advances the leader's replica of the catalog. */
   learn(count: number): void {
     const leader = this.#leader;
     for (const entry of this.entries.slice(leader.catalogEnd, leader.catalogEnd + count)) {
@@ -233,8 +234,8 @@ const begin = [
   { kind: 'watcher', name: 'a' },
   { kind: 'queue', name: 'b' },
 ];
-/** A case in which an older catalog copy lacks a definition from a newer copy. */
-const laterThanTheCopy: Example = [
+/** A case in which an older catalog replica lacks a definition from a newer replica. */
+const newerThanReplica: Example = [
   2,
   100,
   [
@@ -265,7 +266,7 @@ const removedHalfway: Example = [
   ],
 ];
 
-test('with any sequence of leaders and catalog copies, the partition ends up matching the catalog', () => {
+test('with any sequence of leaders and catalog replicas, the partition ends up matching the catalog', () => {
   const steps = fc.array(step, { maxLength: 80, size: 'max' });
   fc.assert(
     fc.property(
@@ -290,7 +291,7 @@ test('with any sequence of leaders and catalog copies, the partition ends up mat
         rig.end();
       },
     ),
-    { numRuns: 1_000, examples: [laterThanTheCopy, removedHalfway] },
+    { numRuns: 1_000, examples: [newerThanReplica, removedHalfway] },
   );
 });
 

@@ -42,8 +42,8 @@ export interface DefinitionChanges {
   readonly upTo: number;
 }
 
-/** A node's copy of the catalog. It may lag behind. */
-export interface CatalogCopy {
+/** A node's replica of the catalog. It may lag behind. */
+export interface CatalogReplica {
   readonly fold: CatalogFold;
   readonly highWatermark: number;
 }
@@ -68,35 +68,40 @@ const changesMax = 1_000;
  * the catalog.
  */
 export function definitionChanges(
-  copy: CatalogCopy,
+  replica: CatalogReplica,
   target: DefinitionTarget,
   max: number = changesMax,
 ): DefinitionChanges {
   const inboxes: IInboxDefined[] = [];
-  for (const inbox of inboxDefinitions(copy, target.fold.inboxes, target.partition, target.since)) {
+  for (const inbox of inboxDefinitions(
+    replica,
+    target.fold.inboxes,
+    target.partition,
+    target.since,
+  )) {
     if (inboxes.length === max) {
       return { changes: [], inboxes, upTo: target.since };
     }
     inboxes.push(inbox);
   }
-  return { ...recentChanges(copy, target, max), ...(inboxes.length > 0 && { inboxes }) };
+  return { ...recentChanges(replica, target, max), ...(inboxes.length > 0 && { inboxes }) };
 }
 
 function recentChanges(
-  copy: CatalogCopy,
+  replica: CatalogReplica,
   target: DefinitionTarget,
   max: number,
 ): DefinitionChanges {
-  const { fold: catalog, highWatermark } = copy;
+  const { fold: catalog, highWatermark } = replica;
   const recent = catalog.changesSince(target.since);
   if (recent === undefined) {
-    return compareAll(copy, target, max);
+    return compareAll(replica, target, max);
   }
   // Only a complete batch advances the partition to `upTo`. A leader that takes over in the middle
   // repeats the batch. Each definition is sent in its newest form, at the position of its first
   // change. A partition may therefore be ahead of `upTo`, but never behind it. If the partition
   // lacks an id at or below `upTo`, that id was removed. This stops a new leader with an older
-  // catalog copy from bringing it back.
+  // catalog replica from bringing it back.
   const changes: DefinitionChange[] = [];
   const seen = new Set<number>();
   for (const { offset, id, removedBy } of recent) {
@@ -123,13 +128,13 @@ function recentChanges(
  * cache of recent changes does not reach back far enough.
  */
 function compareAll(
-  { fold: catalog, highWatermark }: CatalogCopy,
+  { fold: catalog, highWatermark }: CatalogReplica,
   target: DefinitionTarget,
   max: number,
 ): DefinitionChanges {
   const { fold, since, partition } = target;
-  // The partition may have ids that are newer than this copy, from an earlier leader's unfinished
-  // batch.
+  // The partition may have ids that are newer than this replica, from an earlier leader's
+  // unfinished batch.
   const isGone = (id: number) => id < highWatermark && catalog.definitionById(id) === undefined;
   const ids = [...fold.groups.keys(), ...fold.topics.keys(), ...fold.schedules.byId.keys()];
   const gone = ids.filter(isGone).sort((a, b) => a - b);

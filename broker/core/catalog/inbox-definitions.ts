@@ -30,7 +30,7 @@ export function* inboxDefinitions(
   ])) {
     const record = catalog.clientById(session);
     const inbox = inboxes.bySession.get(session);
-    // A session that is newer than this copy of the catalog has not ended.
+    // A session that is newer than this replica of the catalog has not ended.
     if (record === undefined && inbox !== undefined && session < highWatermark) {
       yield { session, hasEnded: true };
     }

@@ -171,7 +171,7 @@ export function privateNamesOf(catalog: CatalogFold, actor: Actor, action: ReadA
 
 /**
  * The canonical filters that collect the messages which the actor may read through a valid MQTT
- * filter. Each route costs memory in every copy. So beyond `max`, the routes match too much, and
+ * filter. Each route costs memory in every replica. So beyond `max`, the routes match too much, and
  * delivery skips those messages.
  */
 export function routesOf(

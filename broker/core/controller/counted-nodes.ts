@@ -9,13 +9,13 @@ export function missingNodes(absent: Nodes): string[] {
 }
 
 /**
- * The number of replicas that a healthy partition has: the cluster's `copies`, or one for each node
- * if it has fewer. A missing node counts until it is drained, so that health is not measured
- * against the nodes that are left.
+ * The number of replicas that a healthy partition has: the cluster's `replicationFactor`, or one
+ * for each node if it has fewer. A missing node counts until it is drained, so that health is not
+ * measured against the nodes that are left.
  */
-export function wantedCopies(copies: number, nodes: Nodes, absent: Nodes): number {
+export function wantedReplicaCount(replicationFactor: number, nodes: Nodes, absent: Nodes): number {
   const staying = [...nodes.values()].filter(({ isDraining }) => !isDraining);
-  return Math.min(copies, staying.length + missingNodes(absent).length);
+  return Math.min(replicationFactor, staying.length + missingNodes(absent).length);
 }
 
 /** Whether the cluster lets `node` register (docs/internals/replication.md, rule 56). */

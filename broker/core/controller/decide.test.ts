@@ -137,7 +137,7 @@ test('an even load costs no more moves than it must', () => {
           (sum, list, id) => sum + placed.get(id)!.filter((node) => !list.includes(node)).length,
           0,
         );
-      const fewest = moved(placeReplicas({ nodes: names, copies: 3, partitions }));
+      const fewest = moved(placeReplicas({ nodes: names, replicationFactor: 3, partitions }));
       world.settle();
       const ends = new Map([...world.records].map(([id, { record }]) => [id, record.replicas]));
       assert.is(moved(ends), fewest);
@@ -158,21 +158,21 @@ for (const [what, told] of [
   ['whose clock is off', { isClockOff: true }],
   ['whose disk is full', { isFull: true }],
 ] as const) {
-  test(`a node ${what} gives up what it leads and keeps its copies, until that is over`, () => {
+  test(`a node ${what} gives up what it leads and keeps its replicas, until that is over`, () => {
     const world = bornWorld(names.slice(0, 3));
     const leads = () =>
       [...world.records.values()].filter(({ record }) => record.leader === 'n2').length;
     assert.ok(leads() > 0);
-    const copies = () =>
+    const replicas = () =>
       [...world.records.values()].filter(({ record }) => record.replicas.includes('n2')).length;
-    const before = copies();
+    const before = replicas();
     for (let round = 0; round < 10; round++) {
       world.report('n2', told);
       world.catchUp();
       world.round();
     }
     assert.is(leads(), 0);
-    assert.is(copies(), before);
+    assert.is(replicas(), before);
     world.settle();
     assert.ok(leads() > 0);
   });
@@ -297,7 +297,7 @@ test('a node that is gone for long is replaced; a few partitions at a time', () 
   assertSettled(world);
 });
 
-test('where fewer than minInSync copies live, new ones are made soon, but not while a cluster may be starting', () => {
+test('where fewer than minInSync replicas live, new ones are made soon, but not while a cluster may be starting', () => {
   const world = bornWorld(['n1', 'n2', 'n3', 'n4', 'n5']);
   const partition = 0;
   const [first, second, third] = world.records.get(partition)!.record.replicas;

@@ -86,7 +86,12 @@ function newPartitions(view: ControllerView): Decision[] {
   for (const id of missing) {
     current.set(id, []);
   }
-  const placed = placeReplicas({ nodes, copies, partitions: current, zones: view.zones });
+  const placed = placeReplicas({
+    nodes,
+    replicationFactor: copies,
+    partitions: current,
+    zones: view.zones,
+  });
   const ordered = firstLeaders(placed, nodes);
   return missing.map((id) => decisionOf(id, 'creation', firstRecord(view, id, ordered.get(id)!)));
 }

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { controllerSettings } from './controller-view.ts';
 import { grownWorld } from './test/growth.ts';
-import { bornWorld, cluster, copiesMadeBy, minute, recordOf, type World } from './test/world.ts';
+import { bornWorld, cluster, minute, recordOf, replicasMadeBy, type World } from './test/world.ts';
 
 const recordsOf = ({ records }: World) => [...records.values()].map(({ record }) => record);
 const movesOf = (world: World) => recordsOf(world).filter(({ target }) => target !== undefined);
@@ -57,7 +57,7 @@ for (const [situation, prepare] of Object.entries(beforeDeath)) {
     killAndDrain(world, 'n5');
 
     assert.equal(
-      copiesMadeBy(world, () => pass(world, 1_000)),
+      replicasMadeBy(world, () => pass(world, 1_000)),
       [],
     );
     assert.equal([heldBy(world, 'n5'), movesOf(world), lacking(world)], [[], [], []]);
@@ -70,7 +70,7 @@ test('a drain continues when its node dies, and still begins only after a minute
   pass(world, 20_000);
   killAndDrain(world, 'n1');
   assert.equal(
-    copiesMadeBy(world, () => pass(world, 30_000)),
+    replicasMadeBy(world, () => pass(world, 30_000)),
     [],
   );
 
@@ -112,11 +112,11 @@ for (const lost of ['n1', 'n2', 'n3', 'n4']) {
   });
 }
 
-test('a repair that takes long gets no second copy', () => {
+test('a repair that takes long gets no second replica', () => {
   const world = grownWorld({ sizes: [5] });
   world.nodes.delete('n1');
 
-  const made = copiesMadeBy(world, () => pass(world, 60 * minute, ...world.nodes.keys()));
+  const made = replicasMadeBy(world, () => pass(world, 60 * minute, ...world.nodes.keys()));
   assert.is(made.length, controllerSettings.movesMax);
 });
 

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { assertSpreadAsFounded, grownWorld, startNodes, topicExcess } from './test/growth.ts';
-import { copiesMadeBy, type World } from './test/world.ts';
+import { replicasMadeBy, type World } from './test/world.ts';
 
 const replicasOn = ({ records }: World, node: string) =>
   [...records.values()].filter(({ record }) => record.replicas.includes(node)).length;
@@ -49,7 +49,7 @@ test('growth leaves each node its share of the replicas, and copies only what th
   for (const size of [4, 5, 6, 9]) {
     const world = grownWorld({ sizes: [3] });
     startNodes(world, size);
-    const made = copiesMadeBy(world, () => world.settle());
+    const made = replicasMadeBy(world, () => world.settle());
 
     const loads = [...world.nodes.keys()].map((node) => replicasOn(world, node));
     assert.ok(Math.max(...loads) - Math.min(...loads) <= 1, `${loads}`);

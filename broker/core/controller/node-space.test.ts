@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { pausedReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { DiskWorld, mebibyte } from './test/disk-world.ts';
-import { cluster, copiesMadeBy, minute, names } from './test/world.ts';
+import { cluster, minute, names, replicasMadeBy } from './test/world.ts';
 
 const worldOf = (nodes: number, partitions = 7) =>
   new DiskWorld(names.slice(0, nodes), { ...cluster, partitions });
@@ -12,8 +12,8 @@ const heldBy = (world: DiskWorld, node: string) =>
   dataOf(world).filter(({ replicas }) => replicas.includes(node)).length;
 const lacking = ({ all }: DiskWorld) => all.filter(({ inSync }) => inSync.length < 3);
 const moving = ({ all }: DiskWorld) => all.filter(({ target }) => target !== undefined);
-const copiesIn = (world: DiskWorld, ms: number) =>
-  copiesMadeBy(world, () => world.pass(ms)).filter((copy) => !copy.startsWith('0 '));
+const replicasMadeIn = (world: DiskWorld, ms: number) =>
+  replicasMadeBy(world, () => world.pass(ms)).filter((replica) => !replica.startsWith('0 '));
 
 /** A cluster in which the disk of n3 has been full for half a minute. */
 function withFullNode(nodes: number): DiskWorld {
@@ -33,7 +33,7 @@ function addNode(world: DiskWorld, node: string, mebibytes?: number): void {
 
 test('paused replicas are replaced after 15 minutes, and no sooner', () => {
   const world = withFullNode(4);
-  assert.equal(copiesIn(world, 14 * minute), []);
+  assert.equal(replicasMadeIn(world, 14 * minute), []);
 
   world.pass(2 * minute);
   assert.equal([lacking(world), heldBy(world, 'n3')], [[], 0]);
@@ -42,7 +42,7 @@ test('paused replicas are replaced after 15 minutes, and no sooner', () => {
 test('below feature level 11 only a drain replaces paused replicas', () => {
   const world = withFullNode(4);
   world.featureLevel = pausedReplicasFeatureLevel - 1;
-  assert.equal(copiesIn(world, 60 * minute), []);
+  assert.equal(replicasMadeIn(world, 60 * minute), []);
 
   world.live('n3', { isDraining: true });
   world.pass(2 * minute);
@@ -60,7 +60,7 @@ test('the catalog leaves a node on which another program has taken the last byte
 
 test('without a spare node nothing moves, and the replicas resume when there is space', () => {
   const world = withFullNode(3);
-  assert.equal(copiesIn(world, 60 * minute), []);
+  assert.equal(replicasMadeIn(world, 60 * minute), []);
 
   world.capacity.clear();
   world.pass(10_000);
@@ -72,22 +72,22 @@ test('nothing moves while all disks are full', () => {
   for (const node of world.nodes.keys()) {
     world.fill(node);
   }
-  assert.equal(copiesIn(world, 60 * minute), []);
+  assert.equal(replicasMadeIn(world, 60 * minute), []);
 });
 
-for (const [mebibytes, copies] of [
+for (const [mebibytes, replicaCount] of [
   [263, 0],
   [264, 1],
   [463, 2],
   [464, 3],
 ] as const) {
-  test(`a node with ${mebibytes} MiB free gets ${copies} replicas of 100 MiB from repairs`, () => {
+  test(`a node with ${mebibytes} MiB free gets ${replicaCount} replicas of 100 MiB from repairs`, () => {
     const world = worldOf(3);
     world.nodes.delete('n3');
     addNode(world, 'n4', mebibytes);
     world.slow.add('n4');
 
-    assert.is(copiesIn(world, 20 * minute).length, copies);
+    assert.is(replicasMadeIn(world, 20 * minute).length, replicaCount);
   });
 }
 
@@ -100,7 +100,7 @@ for (const [mebibytes, copies] of [
     const world = worldOf(3);
     addNode(world, 'n4', mebibytes);
 
-    assert.is(copiesIn(world, 20 * minute).length, copies);
+    assert.is(replicasMadeIn(world, 20 * minute).length, copies);
   });
 }
 
@@ -144,9 +144,9 @@ test('a move is cancelled a minute after its target fills, and is not begun agai
   world.pass(minute);
   world.fill('n4');
 
-  assert.equal(copiesIn(world, 2 * minute), []);
+  assert.equal(replicasMadeIn(world, 2 * minute), []);
   assert.equal([moving(world), lacking(world), heldBy(world, 'n4')], [[], [], 0]);
-  assert.equal(copiesIn(world, 60 * minute), []);
+  assert.equal(replicasMadeIn(world, 60 * minute), []);
 });
 
 test('the paused replicas stay on their node if their only other place dies', () => {
@@ -194,7 +194,7 @@ test('a short restart of a second node moves nothing', () => {
   world.nodes.delete('n2');
 
   assert.equal(
-    copiesMadeBy(world, () => world.pass(9_000, 1_000)),
+    replicasMadeBy(world, () => world.pass(9_000, 1_000)),
     [],
   );
 });

@@ -10,15 +10,15 @@ const placements = fc
   .record({
     nodes: fc.integer({ min: 1, max: 7 }),
     gone: fc.nat(2),
-    copies: fc.integer({ min: 1, max: 4 }),
+    replicationFactor: fc.integer({ min: 1, max: 4 }),
   })
-  .chain(({ nodes, gone, copies }) => {
+  .chain(({ nodes, gone, replicationFactor }) => {
     const replicas = fc.uniqueArray(fc.constantFrom(...nodeNames(nodes + gone)), {
-      maxLength: copies,
+      maxLength: replicationFactor,
     });
     return fc.array(replicas, { maxLength: 24 }).map((lists) => ({
       nodes: nodeNames(nodes),
-      copies,
+      replicationFactor,
       partitions: new Map(lists.map((list, partition) => [partition, list])),
     }));
   });
@@ -34,15 +34,15 @@ function loadsOf(
 
 const spread = (numbers: readonly number[]) => Math.max(...numbers) - Math.min(...numbers);
 
-test('every partition has its copies on different nodes that are there, and no node has two more than another', () => {
+test('every partition has its replicas on different nodes that are there, and no node has two more than another', () => {
   fc.assert(
     fc.property(placements, (placement) => {
       const placed = placeReplicas(placement);
-      const { nodes, copies, partitions } = placement;
+      const { nodes, replicationFactor, partitions } = placement;
       assert.equal([...placed.keys()].sort(byNumber), [...partitions.keys()].sort(byNumber));
       for (const replicas of placed.values()) {
-        assert.is(new Set(replicas).size, Math.min(copies, nodes.length));
-        assert.is(replicas.length, Math.min(copies, nodes.length));
+        assert.is(new Set(replicas).size, Math.min(replicationFactor, nodes.length));
+        assert.is(replicas.length, Math.min(replicationFactor, nodes.length));
         for (const node of replicas) {
           assert.ok(nodes.includes(node), node);
         }
@@ -53,9 +53,12 @@ test('every partition has its copies on different nodes that are there, and no n
 });
 
 test('without nodes no replica is placed', () => {
-  assert.equal(placeReplicas({ nodes: [], copies: 3, partitions: new Map() }), new Map());
   assert.equal(
-    placeReplicas({ nodes: [], copies: 3, partitions: new Map([[1, ['gone']]]) }),
+    placeReplicas({ nodes: [], replicationFactor: 3, partitions: new Map() }),
+    new Map(),
+  );
+  assert.equal(
+    placeReplicas({ nodes: [], replicationFactor: 3, partitions: new Map([[1, ['gone']]]) }),
     new Map([[1, []]]),
   );
 });
@@ -69,14 +72,17 @@ test('placing a second time moves nothing', () => {
   );
 });
 
-/** Every partition has all its copies, however unevenly; a node may have joined. */
-const complete = placements.map(({ nodes, copies, partitions }) => {
-  const few = nodes.slice(0, Math.max(Math.min(copies, nodes.length), nodes.length - 2));
+/** Every partition has all its replicas, however unevenly; a node may have joined. */
+const complete = placements.map(({ nodes, replicationFactor, partitions }) => {
+  const few = nodes.slice(0, Math.max(Math.min(replicationFactor, nodes.length), nodes.length - 2));
   const fill = (list: readonly string[]) =>
-    [...new Set([...list.filter((node) => few.includes(node)), ...few])].slice(0, copies);
+    [...new Set([...list.filter((node) => few.includes(node)), ...few])].slice(
+      0,
+      replicationFactor,
+    );
   return {
     nodes,
-    copies,
+    replicationFactor,
     partitions: new Map([...partitions].map(([id, list]) => [id, fill(list)])),
   };
 });
@@ -93,10 +99,10 @@ test('where no replica is missing no more of them move than a level placement ne
 test('a fourth node gets a quarter of the replicas', () => {
   const born = placeReplicas({
     nodes: nodeNames(3),
-    copies: 2,
+    replicationFactor: 2,
     partitions: new Map(ids(24).map((id) => [id, []])),
   });
-  const grown = placeReplicas({ nodes: nodeNames(4), copies: 2, partitions: born });
+  const grown = placeReplicas({ nodes: nodeNames(4), replicationFactor: 2, partitions: born });
   assert.equal(loadsOf(nodeNames(4), grown), [12, 12, 12, 12]);
 });
 
@@ -118,8 +124,8 @@ function movedOf(
  * Counts the replicas above each node's share. Shares differ by one, and the fullest nodes keep the
  * larger shares.
  */
-function fewestMoves({ nodes, copies, partitions }: Placement): number {
-  const total = partitions.size * Math.min(copies, nodes.length);
+function fewestMoves({ nodes, replicationFactor, partitions }: Placement): number {
+  const total = partitions.size * Math.min(replicationFactor, nodes.length);
   const loads = loadsOf(nodes, partitions).sort((a, b) => b - a);
   const share = Math.floor(total / nodes.length);
   const larger = total - share * nodes.length;

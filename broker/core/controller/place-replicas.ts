@@ -1,10 +1,12 @@
 import { lowestBy, NodeLoads } from './node-loads.ts';
 import { countInZoneOf, type Zones } from './zones.ts';
 
-/** The input of `placeReplicas`: usable nodes, the number of copies, and the current placement. */
+/**
+ * The input of `placeReplicas`: usable nodes, the replication factor, and the current placement.
+ */
 export interface Placement {
   readonly nodes: readonly string[];
-  readonly copies: number;
+  readonly replicationFactor: number;
   /** Partition → its current replicas, the preferred leader first. A new partition has none. */
   readonly partitions: ReadonlyMap<number, readonly string[]>;
   /** The most replicas to move for an even load. Default: no limit. */
@@ -38,16 +40,16 @@ interface BalancingPlan extends Plan {
 }
 
 /**
- * Places `min(copies, nodes)` replicas of each partition on different nodes, moving as few as
- * possible. Each partition is spread over the zones as evenly as their nodes allow
+ * Places `min(replicationFactor, nodes)` replicas of each partition on different nodes, moving as
+ * few as possible. Each partition is spread over the zones as evenly as their nodes allow
  * (docs/internals/replication.md, rule 43). Within that limit, the replicas are spread evenly over
- * the nodes, by the moves that spread the topics best (rule 54). Only a node with room gets a
+ * the nodes, by the moves that spread the topics best (rule 54). Only a node with capacity gets a
  * replica, and paused replicas move first (rule 68). The result is deterministic.
  */
 export function placeReplicas(placement: Placement): Map<number, string[]> {
   const {
     nodes,
-    copies,
+    replicationFactor,
     partitions,
     stepsMax = Number.POSITIVE_INFINITY,
     zones = new Map(),
@@ -56,7 +58,7 @@ export function placeReplicas(placement: Placement): Map<number, string[]> {
     paused = new Map(),
   } = placement;
   const sorted = [...nodes].sort((a, b) => (a < b ? -1 : 1));
-  const wanted = Math.min(copies, sorted.length);
+  const wanted = Math.min(replicationFactor, sorted.length);
   const ids = [...partitions.keys()].sort((a, b) => a - b);
   const keptOf = (id: number) => partitions.get(id)!.filter((node) => sorted.includes(node));
   const placed = new Map(ids.map((id) => [id, keptOf(id).slice(0, wanted)]));

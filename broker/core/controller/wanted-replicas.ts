@@ -62,7 +62,7 @@ function balancing(view: ControllerView, now: number): Map<number, WantedReplica
 
   const placed = placeReplicas({
     nodes,
-    copies,
+    replicationFactor: copies,
     partitions,
     zones,
     mayMoveForZones,
@@ -110,10 +110,10 @@ function repairs(view: ControllerView, now: number): Map<number, WantedReplicas>
     // Keeping a source cancels the move. But a missing replica must not depend on a running copy,
     // which may be stuck.
     const sources = usableSourcesOf(view, partition, record);
-    const needsOwnCopy =
+    const needsOwnReplica =
       receiversOf(view, partition, record).length > 0 && lacksMembers(view, record);
     const takeSpare: TakeSpare = (staying) => {
-      const source = needsOwnCopy ? undefined : sources.find((node) => !staying.includes(node));
+      const source = needsOwnReplica ? undefined : sources.find((node) => !staying.includes(node));
       const avoided = [...delaying, ...sources];
       const node = source ?? bestSpare(partition, staying, plan, avoided);
       if (node !== undefined) {
@@ -127,7 +127,7 @@ function repairs(view: ControllerView, now: number): Map<number, WantedReplicas>
     const reason = record.target === undefined ? 'repair' : 'redirect';
     if (!isSameList(replicas, placedOf(record))) {
       wanted.set(partition, { replicas, reason });
-    } else if (needsOwnCopy && sources.length === 0 && hasLostSource(view, partition, now)) {
+    } else if (needsOwnReplica && sources.length === 0 && hasLostSource(view, partition, now)) {
       const standIn = takeSpare(replicas);
       if (standIn !== undefined) {
         wanted.set(partition, { replicas, reason, standIn });

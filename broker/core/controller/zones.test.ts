@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { zonesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { placeReplicas } from './place-replicas.ts';
-import { bornWorld, cluster, copiesMadeBy, minute, names, World } from './test/world.ts';
+import { bornWorld, cluster, minute, names, replicasMadeBy, World } from './test/world.ts';
 import { isInMinority, peerGroups, type Zones } from './zones.ts';
 
 /** Gives n1, n2 and so on the zones in `letters`. A dash is a node without a zone. */
@@ -25,15 +25,15 @@ function sharedPairs(replicas: readonly string[], zones: Zones): number {
 /** Tries every choice of `copies` nodes, and returns the fewest pairs that share a zone. */
 function fewestSharedPairs(
   nodes: readonly string[],
-  copies: number,
+  replicationFactor: number,
   zones: Zones,
   chosen: string[] = [],
 ): number {
-  if (chosen.length === copies) {
+  if (chosen.length === replicationFactor) {
     return sharedPairs(chosen, zones);
   }
   const choices = nodes.map((node, at) =>
-    fewestSharedPairs(nodes.slice(at + 1), copies, zones, [...chosen, node]),
+    fewestSharedPairs(nodes.slice(at + 1), replicationFactor, zones, [...chosen, node]),
   );
   return Math.min(...choices);
 }
@@ -79,16 +79,16 @@ function zonedWorld(letters: string, of = { ...cluster, partitions: 11 }): World
 
 test('from any placement, each partition is spread over the zones as far as possible, and then stays', () => {
   const placements = fc
-    .record({ letters: layouts, copies: fc.integer({ min: 1, max: 5 }) })
+    .record({ letters: layouts, replicationFactor: fc.integer({ min: 1, max: 5 }) })
     .chain((shape) => {
       const replicas = fc.shuffledSubarray([...nodesFrom(shape.letters), 'gone']);
       return fc.array(replicas, { maxLength: 24 }).map((lists) => ({ ...shape, lists }));
     });
   fc.assert(
-    fc.property(placements, ({ letters, copies, lists }) => {
-      const given = { nodes: nodesFrom(letters), copies, zones: zonesFrom(letters) };
+    fc.property(placements, ({ letters, replicationFactor, lists }) => {
+      const given = { nodes: nodesFrom(letters), replicationFactor, zones: zonesFrom(letters) };
       const placed = placeReplicas({ ...given, partitions: new Map(lists.entries()) });
-      assertSpread([...placed.values()], given.nodes, copies, given.zones);
+      assertSpread([...placed.values()], given.nodes, replicationFactor, given.zones);
       assert.equal([...placeReplicas({ ...given, partitions: placed })], [...placed]);
     }),
     { numRuns: 300 },
@@ -107,18 +107,18 @@ test('a new cluster begins in different zones, at any feature level, and moves n
       world.round();
       assertSpread(replicasIn(world), nodesFrom(letters), 3, world.zones);
       world.featureLevel = zonesFeatureLevel;
-      const made = copiesMadeBy(world, () => world.settle());
+      const made = replicasMadeBy(world, () => world.settle());
       assert.equal(made, []);
     }),
   );
 });
 
-test('a cluster whose nodes get zones spreads its copies by itself, and no node copies a partition twice', () => {
+test('a cluster whose nodes get zones spreads its replicas by itself, and no node copies a partition twice', () => {
   fc.assert(
     fc.property(layouts, fc.integer({ min: 2, max: 4 }), (letters, copies) => {
       const world = bornWorld(nodesFrom(letters), { partitions: 32, copies, minInSync: 2 });
       giveZones(world, letters);
-      const made = copiesMadeBy(world, () => world.settle());
+      const made = replicasMadeBy(world, () => world.settle());
       assertSpread(replicasIn(world), nodesFrom(letters), copies, world.zones);
       assert.is(new Set(made).size, made.length);
     }),
@@ -140,7 +140,7 @@ test('controllers with and without zones that take turns come to rest, and the z
         }
       };
       takeTurns();
-      assert.equal(copiesMadeBy(world, takeTurns), []);
+      assert.equal(replicasMadeBy(world, takeTurns), []);
       world.featureLevel = zonesFeatureLevel;
       world.settle();
       assertSpread(replicasIn(world), nodesFrom(letters), 3, world.zones);
@@ -149,7 +149,7 @@ test('controllers with and without zones that take turns come to rest, and the z
   );
 });
 
-test('the copies of a node that is gone or drained are replaced in the zones that have none', () => {
+test('the replicas of a node that is gone or drained are replaced in the zones that have none', () => {
   fc.assert(
     fc.property(layouts, fc.nat(), fc.boolean(), (letters, pick, isDrained) => {
       fc.pre(letters.length > 3);
@@ -170,12 +170,12 @@ test('the copies of a node that is gone or drained are replaced in the zones tha
   );
 });
 
-test('a lost zone moves nothing for 15 minutes; then the others get its copies, and give them back when it returns', () => {
+test('a lost zone moves nothing for 15 minutes; then the others get its replicas, and give them back when it returns', () => {
   const world = zonedWorld('aabbc');
   for (const node of ['n1', 'n2']) {
     world.nodes.delete(node);
   }
-  const early = copiesMadeBy(world, () => {
+  const early = replicasMadeBy(world, () => {
     for (let round = 0; round < 14; round++) {
       world.round(minute);
       world.catchUp();
@@ -194,11 +194,11 @@ test('a lost zone moves nothing for 15 minutes; then the others get its copies, 
   assertSpread(replicasIn(world), names.slice(0, 5), 3, world.zones);
 });
 
-test('a new copy avoids the zone of a copy whose node is down for a short time', () => {
+test('a new replica avoids the zone of a replica whose node is down for a short time', () => {
   const world = zonedWorld('aabbcc', { partitions: 11, copies: 2, minInSync: 1 });
   world.nodes.delete('n1');
   world.round(minute);
-  world.raiseCopies(3);
+  world.raiseReplicationFactor(3);
   for (let round = 0; round < 20; round++) {
     world.catchUp();
     world.round(1_000);
@@ -210,7 +210,7 @@ test('a new copy avoids the zone of a copy whose node is down for a short time',
   }
 });
 
-test('raised copies reach every partition, whose minInSync rises to 2 only when it has three in sync', () => {
+test('a raised replication factor reaches every partition, whose minInSync rises to 2 only when it has three in sync', () => {
   const raises = fc.record({
     from: fc.integer({ min: 1, max: 2 }),
     to: fc.integer({ min: 2, max: 5 }),
@@ -219,7 +219,7 @@ test('raised copies reach every partition, whose minInSync rises to 2 only when 
     fc.property(layouts, raises, (letters, { from, to }) => {
       fc.pre(from < to && to <= letters.length);
       const world = zonedWorld(letters, { partitions: 11, copies: from, minInSync: 1 });
-      world.raiseCopies(to);
+      world.raiseReplicationFactor(to);
       for (let round = 0; round < 30; round++) {
         world.round(1_000);
         for (const { record } of world.records.values()) {

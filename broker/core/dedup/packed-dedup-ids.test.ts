@@ -145,7 +145,7 @@ test('a full partition reports no loss when it drops expired ids', () => {
   assert.equal([partition.ids.size, partition.ids.displaced, partition.ids.cuts.size], [875, 0, 0]);
 });
 
-test('of two equally large queues, a copy that restarted cuts the same one', () => {
+test('of two equally large queues, a replica that restarted cuts the same one', () => {
   const hashes = [false, true].map((restarts) => {
     const partition = new Partition(100);
     partition.send(2, 0, 1);
@@ -182,43 +182,43 @@ test('a few lasting ids among many expired ones take little memory', () => {
 for (const idsMax of [1_500, 100_000]) {
   test(`with room for ${idsMax} ids, a copy that restarts folds like one that runs, and no duplicate is false`, () => {
     const random = new Random(idsMax);
-    const copies = [new Partition(idsMax), new Partition(idsMax)] as const;
+    const replicas = [new Partition(idsMax), new Partition(idsMax)] as const;
     const windows = [0, 60_000, 60_000, 60_000];
     const model = new Map<string, { offset: number; until: number }>();
     for (let step = 1; step <= 12_000; step++) {
       const stream = random.between(1, 3);
       const dedupId = `${random.between(0, 3_000)}`;
       const passedMs = random.between(-5, 25);
-      for (const copy of copies) {
-        copy.now += passedMs;
+      for (const replica of replicas) {
+        replica.now += passedMs;
       }
-      const { now } = copies[0];
+      const { now } = replicas[0];
       const known = model.get(`${stream} ${dedupId}`);
-      const [found, alsoFound] = copies.map(({ ids }) => ids.find(stream, dedupId, now));
+      const [found, alsoFound] = replicas.map(({ ids }) => ids.find(stream, dedupId, now));
       assert.is(found, alsoFound);
       if (found !== undefined) {
         assert.ok(known?.offset === found && known.until > now);
       } else {
         // The clock also goes back a little, and a dropped id does not return.
         assert.ok(idsMax === 1_500 || (known?.until ?? 0) <= now + 100);
-        const [offset] = copies.map((copy) => copy.apply({ message: { stream, dedupId } }));
+        const [offset] = replicas.map((replica) => replica.apply({ message: { stream, dedupId } }));
         model.set(`${stream} ${dedupId}`, { offset: offset!, until: now + windows[stream]! });
       }
       if (step % 700 === 0) {
-        for (const copy of copies) {
-          copy.apply({ dedupRule: {} });
+        for (const replica of replicas) {
+          replica.apply({ dedupRule: {} });
         }
       }
       if (step % 1_000 > 0) {
         continue;
       }
       windows[stream] = random.pick([500, 20_000, 60_000]);
-      for (const copy of copies) {
-        copy.define(stream, windows[stream]!);
+      for (const replica of replicas) {
+        replica.define(stream, windows[stream]!);
       }
-      copies[1].restart();
-      assert.is(copies[1].fold.hash(), copies[0].fold.hash());
-      assert.ok(copies[0].ids.size <= idsMax);
+      replicas[1].restart();
+      assert.is(replicas[1].fold.hash(), replicas[0].fold.hash());
+      assert.ok(replicas[0].ids.size <= idsMax);
     }
   });
 }

@@ -92,7 +92,7 @@ export class PartitionLog<F extends Fold = Fold> {
   /** History below this offset may be deleted. Set by trim entries. */
   trimmed = 0;
   /** On a leader: the number of disks that hold every committed entry. */
-  copies = 1;
+  durableReplicas = 1;
   /** The encoded size of the log entries that wait in memory to be committed and applied. */
   unconfirmedBytes = 0;
   #disk: DiskState;

@@ -1,4 +1,5 @@
-// Estimates the heap that the catalog's records take on a node that has a copy of every partition.
+// Estimates the heap that the catalog's records take on a node that has a replica of every
+// partition.
 
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';

@@ -270,7 +270,7 @@ export class RetainedIndex {
   readonly #topics = new Map<number, TopicIndex>();
   readonly #blocks = new Map<number, Block>();
   /**
-   * Whether the node has memory for more addresses of a topic. Only a leader asks, so copies may
+   * Whether the node has memory for more addresses of a topic. Only a leader asks, so replicas may
    * disagree.
    */
   mayGrow: (topic: number) => boolean = () => true;

@@ -66,7 +66,7 @@ const lastUseOf = (meters: Meters): number =>
 export class Activity {
   /** When this leader began, or when the clock last jumped, in ms since 1970. */
   since = 0;
-  lacksCopiesSince: number | undefined;
+  lacksReplicasSince: number | undefined;
   diskFullSince: number | undefined;
   /** The meters of the queues, subscriptions and topics that had traffic, by id. */
   readonly meters = new Map<number, Meters>();

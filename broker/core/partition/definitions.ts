@@ -60,8 +60,8 @@ function changesSomething(leader: LeaderState, change: DefinitionChange): boolea
     defineTopic: fold.topics,
     defineSchedule: fold.schedules.byId,
   }[change.type].get(id);
-  // The change may come from a catalog copy that is older than this log. It must not bring back a
-  // removed id.
+  // The change may come from a catalog replica that is older than this log. It must not bring back
+  // a removed id.
   return known === undefined
     ? !fold.hasRemoved(id)
     : known.definition.catalogOffset < catalogOffset;

@@ -526,7 +526,7 @@ export class Publishing extends PartitionPart {
     }
 
     const published = (results: readonly PublishOutcome[]) =>
-      ({ type: 'published', outcomes: results, copies: log.copies }) as const;
+      ({ type: 'published', outcomes: results, copies: log.durableReplicas }) as const;
     if (last < 0) {
       this.leader.reply(id, published(outcomes));
       return;

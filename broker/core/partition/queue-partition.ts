@@ -371,9 +371,9 @@ export class QueuePartition {
     replicas: ({ areEnough }) => {
       this.#parts.publishing.lacksReplicas = !areEnough;
       if (areEnough) {
-        this.activity.lacksCopiesSince = undefined;
+        this.activity.lacksReplicasSince = undefined;
       } else {
-        this.activity.lacksCopiesSince ??= this.#leader.now;
+        this.activity.lacksReplicasSince ??= this.#leader.now;
       }
     },
   };

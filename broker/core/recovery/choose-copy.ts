@@ -1,8 +1,8 @@
 import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
-import type { CopyReport, ReportedEpoch } from './store-report.ts';
+import type { ReplicaReport, ReportedEpoch } from './store-report.ts';
 
-/** The offset up to which two copies of a partition are equal. */
-export function commonEnd(one: CopyReport, other: CopyReport): number {
+/** The offset up to which two replicas of a partition are equal. */
+export function commonEnd(one: ReplicaReport, other: ReplicaReport): number {
   let shared = 0;
   while (isSameEpoch(one.epochs[shared], other.epochs[shared])) {
     shared += 1;
@@ -26,16 +26,16 @@ function isSameEpoch(one: ReportedEpoch | undefined, other: ReportedEpoch | unde
   );
 }
 
-/** Whether `copy` has every entry that any of `all` proves to be committed. */
-export function hasAllCommitted(copy: CopyReport, all: readonly CopyReport[]): boolean {
-  return all.every((other) => commonEnd(copy, other) >= provenEnd(other));
+/** Whether `replica` has every entry that any of `all` proves to be committed. */
+export function hasAllCommitted(replica: ReplicaReport, all: readonly ReplicaReport[]): boolean {
+  return all.every((other) => commonEnd(replica, other) >= provenEnd(other));
 }
 
 /**
- * The offset below which a copy is certainly committed. A leader appends more only after its first
- * entry is.
+ * The offset below which a replica is certainly committed. A leader appends more only after its
+ * first entry is.
  */
-function provenEnd({ epochs, end, committed }: CopyReport): number {
+function provenEnd({ epochs, end, committed }: ReplicaReport): number {
   const served = epochs.findLast(
     ({ startOffset }, index) => (epochs[index + 1]?.startOffset ?? end) > startOffset + 1,
   );
@@ -43,35 +43,39 @@ function provenEnd({ epochs, end, committed }: CopyReport): number {
 }
 
 /**
- * Sorts the intact copies of a partition, the best first: the newest log, as in an election
+ * Sorts the intact replicas of a partition, the best first: the newest log, as in an election
  * (docs/internals/replication.md, rule 35). An epoch whose leader never served does not count. That
  * leader may have been elected from outdated records.
  */
-export function rankCopies<T extends CopyReport>(all: readonly T[], minInSync: number): T[] {
+export function rankReplicas<T extends ReplicaReport>(all: readonly T[], minInSync: number): T[] {
   const ranked = all
     .filter(({ content }) => content !== undefined)
-    .map((copy) => ({
-      copy,
-      isComplete: hasAllCommitted(copy, all),
-      served: servedTail(copy, all, minInSync),
+    .map((replica) => ({
+      replica,
+      isComplete: hasAllCommitted(replica, all),
+      served: servedTail(replica, all, minInSync),
     }));
   ranked.sort(
     (a, b) =>
       Number(b.isComplete) - Number(a.isComplete) ||
       compareLogs(b.served, a.served) ||
-      compareLogs(b.copy, a.copy),
+      compareLogs(b.replica, a.replica),
   );
-  return ranked.map(({ copy }) => copy);
+  return ranked.map(({ replica }) => replica);
 }
 
 /**
  * The end of a log without its last epochs, as far as these have only a first entry that may be
  * uncommitted.
  */
-function servedTail(copy: CopyReport, all: readonly CopyReport[], minInSync: number): LogReport {
-  let { end } = copy;
-  for (const { leaderEpoch, startOffset } of copy.epochs.toReversed()) {
-    const holders = all.filter((other) => commonEnd(copy, other) > startOffset);
+function servedTail(
+  replica: ReplicaReport,
+  all: readonly ReplicaReport[],
+  minInSync: number,
+): LogReport {
+  let { end } = replica;
+  for (const { leaderEpoch, startOffset } of replica.epochs.toReversed()) {
+    const holders = all.filter((other) => commonEnd(replica, other) > startOffset);
     const isServed =
       holders.length >= minInSync || holders.some((holder) => provenEnd(holder) > startOffset);
     if (isServed) {

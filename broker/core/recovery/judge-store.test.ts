@@ -1,14 +1,19 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type CoordinatorView, type JudgedStore, judgeStore, oldCopiesOf } from './judge-store.ts';
+import {
+  type CoordinatorView,
+  type JudgedStore,
+  judgeStore,
+  staleReplicasOf,
+} from './judge-store.ts';
 import { blankNote, type MemberNote } from './member-note.ts';
 import {
   cluster,
-  copyOf,
   everywhere,
   noteOf,
   recordMap,
   recordOn,
+  replicaOf,
   timelineOf,
   viewOf,
 } from './test/reports.ts';
@@ -21,7 +26,7 @@ const emptyStore: JudgedStore = {
   logs: [],
 };
 
-function storeOf(note: Partial<MemberNote> = {}, logs = [copyOf(1, 10)]): JudgedStore {
+function storeOf(note: Partial<MemberNote> = {}, logs = [replicaOf(1, 10)]): JudgedStore {
   return { storageId: 'a-store', note: noteOf('a', note), clusterId: cluster.id, logs };
 }
 
@@ -77,7 +82,7 @@ test('the records are older when the store has seen a higher version, or a recor
   assert.is(judgeStore(storeOf({ records: { 2: recordOn(nodes, {}, 2) } }), liveView()), 'older');
   assert.is(
     judgeStore(
-      storeOf({}, [copyOf(0, 10)]),
+      storeOf({}, [replicaOf(0, 10)]),
       liveView({ records: recordMap({ 0: recordOn(nodes) }) }),
     ),
     'older',
@@ -86,7 +91,7 @@ test('the records are older when the store has seen a higher version, or a recor
 
 test('the records are older when a replica has accepted a higher epoch', () => {
   assert.is(
-    judgeStore(storeOf({}, [copyOf(1, 10, { 1: 0 }, { currentEpoch: 2 })]), liveView()),
+    judgeStore(storeOf({}, [replicaOf(1, 10, { 1: 0 }, { currentEpoch: 2 })]), liveView()),
     'older',
   );
 });
@@ -115,7 +120,7 @@ test('a store of another history with as many recoveries is left out', () => {
   );
 });
 
-test('a store that missed a revival keeps a copy aside only if it holds more than the revived copy', () => {
+test('a store that missed a revival keeps a replica aside only if it holds more than the revived replica', () => {
   const revival = {
     id: 'r',
     leaderEpoch: 1_000_000,
@@ -127,19 +132,22 @@ test('a store that missed a revival keeps a copy aside only if it holds more tha
       records,
       history: timelineOf('', { recoveries: 0, revivals: [{ ...revival, stores }] }),
     });
-  const verdictOf = (...logs: ReturnType<typeof copyOf>[]) =>
+  const verdictOf = (...logs: ReturnType<typeof replicaOf>[]) =>
     judgeStore(storeOf({}, logs), revivedBy('b-store'));
-  assert.is(verdictOf(copyOf(1, 11)), 'keepAside');
-  assert.is(verdictOf(copyOf(1, 8, { 1: 0, 2: 5 })), 'keepAside');
-  assert.is(verdictOf(copyOf(1, 10), copyOf(2, 99)), 'join');
-  assert.is(verdictOf(copyOf(1, 20, { 1: 0, 1000001: 10 })), 'join');
-  assert.is(judgeStore(storeOf({}, [copyOf(1, 11)]), revivedBy('a-store')), 'join');
+  assert.is(verdictOf(replicaOf(1, 11)), 'keepAside');
+  assert.is(verdictOf(replicaOf(1, 8, { 1: 0, 2: 5 })), 'keepAside');
+  assert.is(verdictOf(replicaOf(1, 10), replicaOf(2, 99)), 'join');
+  assert.is(verdictOf(replicaOf(1, 20, { 1: 0, 1000001: 10 })), 'join');
+  assert.is(judgeStore(storeOf({}, [replicaOf(1, 11)]), revivedBy('a-store')), 'join');
   assert.equal(
-    oldCopiesOf(storeOf({}, [copyOf(1, 11), copyOf(2, 99)]), revivedBy().history.revivals),
+    staleReplicasOf(
+      storeOf({}, [replicaOf(1, 11), replicaOf(2, 99)]),
+      revivedBy().history.revivals,
+    ),
     [1],
   );
   assert.is(
-    judgeStore(storeOf({}, [copyOf(1, 11)]), { ...revivedBy(), request: { id: 'next' } }),
+    judgeStore(storeOf({}, [replicaOf(1, 11)]), { ...revivedBy(), request: { id: 'next' } }),
     'recovering',
   );
 });

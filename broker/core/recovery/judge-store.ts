@@ -70,7 +70,7 @@ export interface JudgedStore {
 /**
  * The next step of a node with its store.
  * - `adopt`: the store took part in the last recovery, and must apply its changes first.
- * - `keepAside`: the store must first give up its old copies of revived partitions.
+ * - `keepAside`: the store must first give up its old replicas of revived partitions.
  */
 export type Verdict = 'join' | 'adopt' | 'keepAside' | WaitReason;
 
@@ -117,16 +117,16 @@ function judgeRecords(store: JudgedStore, view: CoordinatorView): Verdict {
   if (hasSeenNewerRecords(store, view)) {
     return 'older';
   }
-  if (oldCopiesOf(store, timeline.revivals).length === 0) {
+  if (staleReplicasOf(store, timeline.revivals).length === 0) {
     return 'join';
   }
-  // If the whole cluster was restored, its recovery may need these copies.
+  // If the whole cluster was restored, its recovery may need these replicas.
   return isRestored({ ...store, copies: logs }) && isLost(catalogPartition, view)
     ? 'leftOut'
     : 'keepAside';
 }
 
-/** Whether a partition has no registered in-sync copy, and so cannot get a leader. */
+/** Whether a partition has no registered in-sync replica, and so cannot get a leader. */
 export function isLost(partition: number, { records, nodes }: CoordinatorView): boolean {
   const { inSync } = records.get(partition)?.record ?? {};
   return inSync?.every(({ node, storageId }) => nodes.get(node)?.storageId !== storageId) ?? false;
@@ -148,10 +148,10 @@ function hasSeenNewerRecords(
 }
 
 /**
- * The partitions of which a store holds an old copy: they were revived without it, from a shorter
- * or older log (docs/internals/replication.md, rule 39).
+ * The partitions of which a store holds an old replica: they were revived without it, from a
+ * shorter or older log (docs/internals/replication.md, rule 39).
  */
-export function oldCopiesOf(
+export function staleReplicasOf(
   store: Pick<JudgedStore, 'storageId' | 'logs'>,
   revivals: readonly Revival[],
 ): number[] {

@@ -19,7 +19,7 @@ const record: PartitionRecord = {
   nonce: '',
 };
 const nodes = registered('n1', 'n2', 'n3', 'n4', 'n5');
-const moved = { node: 'n1', partition: 1, record, copies: 3, featureLevel: 10, nodes };
+const moved = { node: 'n1', partition: 1, record, replicationFactor: 3, featureLevel: 10, nodes };
 const changed = (changes: Partial<PartitionRecord>) => ({ record: { ...record, ...changes } });
 
 test('a replica may be deleted when other nodes have the whole partition', () => {
@@ -35,7 +35,7 @@ const reasons: Record<string, Partial<StoredReplica>> = {
   'a move is open': changed({ target: ['n2', 'n3', 'n4'] }),
   'a replica is not in sync': changed({ inSync: members('n2', 'n3') }),
   'an additional replica is not in sync': changed({ replicas: ['n2', 'n3', 'n4', 'n5'] }),
-  'the cluster wants more replicas': { copies: 4 },
+  'the cluster wants more replicas': { replicationFactor: 4 },
   'a member is down': { nodes: registered('n1', 'n2', 'n3') },
   'a member has a new store': {
     nodes: new Map([...nodes, ['n4', { storageId: 'new', address: 'n4' }]]),

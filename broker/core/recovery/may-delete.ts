@@ -9,7 +9,7 @@ export interface StoredReplica {
   readonly partition: number;
   readonly record: PartitionRecord;
   /** The cluster's replication factor. */
-  readonly copies: number;
+  readonly replicationFactor: number;
   readonly featureLevel: number;
   /** The registered nodes. */
   readonly nodes: CoordinatorView['nodes'];
@@ -20,7 +20,7 @@ export interface StoredReplica {
  * rule 58). The caller must still prove that the record is current.
  */
 export function mayDelete(replica: StoredReplica): boolean {
-  const { node, partition, record, copies, featureLevel, nodes } = replica;
+  const { node, partition, record, replicationFactor, featureLevel, nodes } = replica;
   const liveMembers = record.inSync.filter(
     (member) => nodes.get(member.node)?.storageId === member.storageId,
   );
@@ -30,6 +30,6 @@ export function mayDelete(replica: StoredReplica): boolean {
     partition !== catalogPartition &&
     !namesNode(record, node) &&
     record.target === undefined &&
-    liveMembers.length >= Math.max(copies, record.replicas.length)
+    liveMembers.length >= Math.max(replicationFactor, record.replicas.length)
   );
 }

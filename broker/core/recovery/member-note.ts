@@ -32,13 +32,13 @@ export interface MemberNote {
   readonly boots: Readonly<Record<string, number>>;
   /** The nodes that were absent and not drained. Those that hold no replica are in no record. */
   readonly missingNodes?: readonly string[];
-  /** The partitions whose copy may be damaged or incomplete, and has not been replaced yet. */
+  /** The partitions whose replica may be damaged or incomplete, and has not been replaced yet. */
   readonly doubtful: readonly number[];
   /** Whether the store is a backup that no node of a cluster has opened yet. */
   readonly isBackup: boolean;
   /**
-   * When the backup was made, in ms since 1970. It is kept until the store's copies are replaced or
-   * chosen.
+   * When the backup was made, in ms since 1970. It is kept until the store's replicas are replaced
+   * or chosen.
    */
   readonly backupAt?: number | undefined;
   /**
@@ -65,7 +65,7 @@ export const blankNote: MemberNote = {
 };
 
 /**
- * Whether a store was restored or has failed, and still has only the copies from then. The answer
+ * Whether a store was restored or has failed, and still has only the replicas from then. The result
  * stays the same when its node registers under the new storage id.
  */
 export function isRestored(store: {

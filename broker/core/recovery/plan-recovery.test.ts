@@ -2,17 +2,17 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { member } from '../replica/test/replica-rig.ts';
 import { lostPartitions, planRecovery, type RecoveryPlan } from './plan-recovery.ts';
-import type { CopyContent, ReportedDefinition, StoreReport } from './store-report.ts';
+import type { ReplicaContent, ReportedDefinition, StoreReport } from './store-report.ts';
 import {
   cluster,
   contentOf,
-  copyOf,
   emptyReportOf,
   everywhere,
   noFacts,
   olderReleaseReportOf,
   recordMap,
   recordOn,
+  replicaOf,
   reportOf,
   timelineOf,
   viewOf,
@@ -26,7 +26,7 @@ const cutsOf = ({ change }: RecoveryPlan) =>
 const epochsOf = ({ change }: RecoveryPlan) =>
   [...change.records.values()].map(({ record }) => record.leaderEpoch);
 const damaged = (partition: number, committed = 0) =>
-  copyOf(partition, 10, { 1: 0 }, { content: undefined, committed });
+  replicaOf(partition, 10, { 1: 0 }, { content: undefined, committed });
 const onlyOn = (names: string) => `confirmed messages may be only on ${names}`;
 const allSafe = [undefined, undefined, undefined];
 const queue = (id: number, ...partitions: number[]): ReportedDefinition => ({
@@ -35,14 +35,14 @@ const queue = (id: number, ...partitions: number[]): ReportedDefinition => ({
   name: `q${id}`,
   partitions,
 });
-const holding = (partition: number, content: Partial<CopyContent>) =>
-  copyOf(partition, 10, { 1: 0 }, { content: contentOf(content) });
+const holding = (partition: number, content: Partial<ReplicaContent>) =>
+  replicaOf(partition, 10, { 1: 0 }, { content: contentOf(content) });
 
 test('the newest log of each partition wins, and only the winner starts in sync', () => {
   const made = plan(
-    reportOf('a', [copyOf(1, 12, { 1: 0, 2: 10 })]),
-    reportOf('b', [copyOf(1, 30), copyOf(2, 11)]),
-    reportOf('c', [copyOf(0, 11)]),
+    reportOf('a', [replicaOf(1, 12, { 1: 0, 2: 10 })]),
+    reportOf('b', [replicaOf(1, 30), replicaOf(2, 11)]),
+    reportOf('c', [replicaOf(0, 11)]),
   );
   assert.equal(
     made.partitions.map(({ node }) => node),
@@ -98,14 +98,14 @@ test('a wiped, restored or replaced store counts as missing', () => {
 
 test('the plan after a restore is the same before and after the nodes have registered with their new stores', () => {
   const note = { doubtful: [0, 1, 2], backupAt: 7 };
-  const copies = [
-    copyOf(0, 10, { 1: 0 }, { committed: 9 }),
+  const replicas = [
+    replicaOf(0, 10, { 1: 0 }, { committed: 9 }),
     holding(1, { definitions: [queue(9)], catalogSeen: 9 }),
   ];
   const planWith = (storageIdOf: (node: string) => string) =>
     plan(
       ...nodes.map((node) => ({
-        ...reportOf(node, copies, { ...note, storageId: storageIdOf(node) }),
+        ...reportOf(node, replicas, { ...note, storageId: storageIdOf(node) }),
         storageId: `${node}-new`,
       })),
     );
@@ -139,7 +139,7 @@ test('stores from before the last recovery begin a later history, and no partiti
   }
 });
 
-test('a damaged or doubtful copy counts as missing only in its own partition', () => {
+test('a damaged or doubtful replica counts as missing only in its own partition', () => {
   for (const b of [reportOf('b', [damaged(1)]), reportOf('b', [], { doubtful: [1] })]) {
     assert.equal(risksOf(plan(reportOf('a'), b)), [undefined, onlyOn('c'), undefined]);
   }
@@ -147,16 +147,16 @@ test('a damaged or doubtful copy counts as missing only in its own partition', (
 
 test('a restored store wins if it has the newest log', () => {
   const made = plan(reportOf('a'), reportOf('b'), {
-    ...reportOf('c', [copyOf(1, 11)]),
+    ...reportOf('c', [replicaOf(1, 11)]),
     storageId: 'c-new',
   });
   assert.equal(made.change.records.get(1)!.record.inSync, [{ node: 'c', storageId: 'c-new' }]);
 });
 
-test('a partition is not safe when two copies have committed different entries', () => {
+test('a partition is not safe when two replicas have committed different entries', () => {
   const made = plan(
-    reportOf('a', [copyOf(1, 20, { 1: 0 }, { committed: 20 })]),
-    reportOf('b', [copyOf(1, 15, { 1: 0, 2: 10 })]),
+    reportOf('a', [replicaOf(1, 20, { 1: 0 }, { committed: 20 })]),
+    reportOf('b', [replicaOf(1, 15, { 1: 0, 2: 10 })]),
     reportOf('c'),
   );
   assert.equal(risksOf(made), [
@@ -166,17 +166,17 @@ test('a partition is not safe when two copies have committed different entries',
   ]);
 });
 
-test('a partition is not safe when only a damaged copy has its committed entries', () => {
+test('a partition is not safe when only a damaged replica has its committed entries', () => {
   const made = plan(
     reportOf('a', [damaged(1, 10)]),
-    reportOf('b', [copyOf(1, 9)]),
-    reportOf('c', [copyOf(1, 9)]),
+    reportOf('b', [replicaOf(1, 9)]),
+    reportOf('c', [replicaOf(1, 9)]),
   );
   assert.is(risksOf(made)[1], 'no intact replica has all messages that the others have confirmed');
 });
 
 test('the new epochs are above those of every log, every note and the coordinator', () => {
-  const accepted = reportOf('a', [copyOf(2, 10, { 1: 0 }, { currentEpoch: 1_000_000 })]);
+  const accepted = reportOf('a', [replicaOf(2, 10, { 1: 0 }, { currentEpoch: 1_000_000 })]);
   assert.equal(epochsOf(plan(accepted)), new Array(3).fill(2_000_000));
   const noted = reportOf('a', [], { records: { 1: recordOn(nodes, { leaderEpoch: 2_000_003 }) } });
   assert.equal(epochsOf(plan(noted)), new Array(3).fill(3_000_000));
@@ -204,11 +204,11 @@ test('a recovery begins a new history that counts one more recovery', () => {
   assert.equal([history.id, history.recoveries, history.revivals], ['r', 3, []]);
 });
 
-test("a copy is cut where it differs from the winner's, a damaged one wholly, and a shorter one not at all", () => {
+test("a replica is cut where it differs from the winner's, a damaged one wholly, and a shorter one not at all", () => {
   const made = plan(
-    reportOf('a', [copyOf(1, 12, { 1: 0, 2: 8 })]),
+    reportOf('a', [replicaOf(1, 12, { 1: 0, 2: 8 })]),
     reportOf('b', [damaged(2)]),
-    reportOf('c', [copyOf(1, 5)]),
+    reportOf('c', [replicaOf(1, 5)]),
   );
   assert.equal(cutsOf(made), {
     'a-token': [],
@@ -220,7 +220,7 @@ test("a copy is cut where it differs from the winner's, a damaged one wholly, an
   });
 });
 
-test('a partition whose copies are all damaged starts empty, and is not safe', () => {
+test('a partition whose replicas are all damaged starts empty, and is not safe', () => {
   const made = plan(...nodes.map((node) => reportOf(node, [damaged(1)])));
   assert.equal(
     [made.partitions[1]!.isEmpty, made.partitions[1]!.risk],
@@ -230,7 +230,7 @@ test('a partition whose copies are all damaged starts empty, and is not safe', (
 });
 
 test('the catalog never starts empty', () => {
-  for (const catalog of [damaged(0), copyOf(0, 0, {})]) {
+  for (const catalog of [damaged(0), replicaOf(0, 0, {})]) {
     assert.throws(
       () => plan(...nodes.map((node) => reportOf(node, [catalog]))),
       /No node has an intact replica of the catalog/,
@@ -252,8 +252,8 @@ test('the plan names the definitions and MQTT sessions in each partition', () =>
 test('the winning catalog is extended only if a partition has seen an offset beyond it', () => {
   const extensionsAt = (catalogSeen: number) => {
     const made = plan(
-      reportOf('a', [copyOf(0, 9), holding(2, { catalogSeen })]),
-      reportOf('b', [copyOf(2, 9)]),
+      reportOf('a', [replicaOf(0, 9), holding(2, { catalogSeen })]),
+      reportOf('b', [replicaOf(2, 9)]),
     );
     return made.change.history.stores.map(({ catalog }) => catalog);
   };
@@ -316,9 +316,9 @@ test('a partition is lost when none of its in-sync stores is registered', () => 
   assert.equal(lostPartitions(withStore('d-store')), []);
 });
 
-test('a revival continues one partition from its best copy within the same history, and is never safe', () => {
+test('a revival continues one partition from its best replica within the same history, and is never safe', () => {
   const made = revive(
-    reportOf('a', [holding(0, { definitions: [queue(3, 1), queue(4, 2)] }), copyOf(1, 12)]),
+    reportOf('a', [holding(0, { definitions: [queue(3, 1), queue(4, 2)] }), replicaOf(1, 12)]),
     reportOf('b'),
   );
   assert.equal(made.partitions, [
@@ -339,9 +339,11 @@ test('a revival continues one partition from its best copy within the same histo
   assert.equal(made.change.history, { ...running.history, revivals });
 });
 
-test('a partition without an intact copy is revived empty, on a node that has no copy of it', () => {
-  const { node, isEmpty } = revive(reportOf('a', [copyOf(1, 0, {})]), reportOf('b', [damaged(1)]))
-    .partitions[0]!;
+test('a partition without an intact replica is revived empty, on a node that has no replica of it', () => {
+  const { node, isEmpty } = revive(
+    reportOf('a', [replicaOf(1, 0, {})]),
+    reportOf('b', [damaged(1)]),
+  ).partitions[0]!;
   assert.equal([node, isEmpty], ['a', true]);
   assert.throws(
     () => revive(reportOf('b', [damaged(1)])),
@@ -349,7 +351,7 @@ test('a partition without an intact copy is revived empty, on a node that has no
   );
 });
 
-test('a recovery restores the most copies that any note has, and judges each partition by its own record', () => {
+test("a recovery restores the highest replication factor in any store's metadata, and judges each partition by its own record", () => {
   const before = { ...cluster, copies: 1, minInSync: 1 };
   const records = {
     ...everywhere(recordOn(nodes)),

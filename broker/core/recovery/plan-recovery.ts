@@ -5,10 +5,10 @@ import {
   type PartitionRecord,
   type VersionedRecord,
 } from '../replica/partition-record.ts';
-import { commonEnd, hasAllCommitted, rankCopies } from './choose-copy.ts';
+import { commonEnd, hasAllCommitted, rankReplicas } from './choose-copy.ts';
 import { type CoordinatorView, isLost, type RecoveryRequest } from './judge-store.ts';
 import { isRestored } from './member-note.ts';
-import type { CopyReport, ReportedDefinition, StoreReport } from './store-report.ts';
+import type { ReplicaReport, ReportedDefinition, StoreReport } from './store-report.ts';
 import {
   type MissingNode,
   type OperatorFacts,
@@ -26,9 +26,9 @@ import {
 /** The decision for one partition. */
 export interface PartitionPlan {
   readonly partition: number;
-  /** The node whose copy wins. */
+  /** The node whose replica wins. */
   readonly node: string;
-  /** Whether no intact copy is left, so that the partition starts empty. */
+  /** Whether no intact replica is left, so that the partition starts empty. */
   readonly isEmpty: boolean;
   /** The reason why confirmed messages may be lost. Undefined if the partition is safe. */
   readonly risk: string | undefined;
@@ -63,18 +63,18 @@ export interface RecoveryPlan {
   readonly change: RecoveryChange;
 }
 
-type HeldCopy = CopyReport & { readonly store: StoreReport };
+type HeldReplica = ReplicaReport & { readonly store: StoreReport };
 
 interface Choice {
   readonly partition: number;
-  readonly copies: readonly HeldCopy[];
+  readonly storedReplicas: readonly HeldReplica[];
   /** Undefined if the partition starts empty. */
-  readonly winner: HeldCopy | undefined;
+  readonly winner: HeldReplica | undefined;
   /** The stores of the new replicas, the winner's first. */
   readonly replicas: readonly StoreReport[];
 }
 
-/** The partitions that have no registered in-sync copy, and so cannot get a leader. */
+/** The partitions that have no registered in-sync replica, and so cannot get a leader. */
 export function lostPartitions(view: CoordinatorView): number[] {
   return [...view.records.keys()]
     .filter((partition) => isLost(partition, view))
@@ -147,7 +147,7 @@ export function planRecovery(
 
 /**
  * Chooses a partition's winner and replicas. With `mayCut`, a store can be told to empty a damaged
- * copy.
+ * replica.
  */
 function choose(
   partition: number,
@@ -157,14 +157,16 @@ function choose(
   // The turn spreads the leaders of equal logs over the nodes.
   const turn = partition % stores.length;
   const inTurn = [...stores.slice(turn), ...stores.slice(0, turn)];
-  const copies = inTurn.flatMap((store) =>
+  const storedReplicas = inTurn.flatMap((store) =>
     store.copies
-      .filter((copy) => copy.partition === partition && copy.end > 0)
-      .map((copy) => ({ ...copy, store })),
+      .filter((replica) => replica.partition === partition && replica.end > 0)
+      .map((replica) => ({ ...replica, store })),
   );
   const known = records.get(partition)?.record;
-  const ranked = rankCopies(copies, known?.minInSync ?? cluster.minInSync);
-  const without = inTurn.filter((store) => !copies.some((copy) => copy.store === store));
+  const ranked = rankReplicas(storedReplicas, known?.minInSync ?? cluster.minInSync);
+  const without = inTurn.filter(
+    (store) => !storedReplicas.some((replica) => replica.store === store),
+  );
   const first = ranked[0]?.store ?? without[0] ?? (mayCut ? inTurn[0] : undefined);
   if (first === undefined) {
     throw new RecoveryRefusal(
@@ -173,7 +175,12 @@ function choose(
   }
   const placed = inTurn.filter(({ node }) => known !== undefined && placedOf(known).includes(node));
   const replicas = new Set([first, ...placed, ...ranked.map(({ store }) => store), ...inTurn]);
-  return { partition, copies, winner: ranked[0], replicas: [...replicas].slice(0, cluster.copies) };
+  return {
+    partition,
+    storedReplicas,
+    winner: ranked[0],
+    replicas: [...replicas].slice(0, cluster.copies),
+  };
 }
 
 /**
@@ -181,19 +188,19 @@ function choose(
  * (docs/internals/replication.md, rule 36).
  */
 function riskOf(
-  { partition, copies, winner }: Choice,
+  { partition, storedReplicas, winner }: Choice,
   survey: StoreSurvey,
   view: CoordinatorView,
 ): string | undefined {
   const { stores, records, cluster, missing } = survey;
-  if (winner === undefined && copies.length > 0) {
+  if (winner === undefined && storedReplicas.length > 0) {
     return 'every replica is damaged and will be deleted, so keep a copy of the stores';
   }
   if (survey.goesBack) {
     return 'these stores are from before the last recovery, and lack all later messages';
   }
   const isDamaged = (store: StoreReport) =>
-    copies.some((copy) => copy.store === store && copy.content === undefined);
+    storedReplicas.some((replica) => replica.store === store && replica.content === undefined);
   const unsound = stores.filter(
     (store) => isDamaged(store) || store.note.doubtful.includes(partition),
   );
@@ -215,14 +222,14 @@ function riskOf(
   if (current !== undefined && lostMembers(current).length >= current.minInSync) {
     return lossOn(lostMembers(current), missing);
   }
-  const isComplete = winner === undefined || hasAllCommitted(winner, copies);
+  const isComplete = winner === undefined || hasAllCommitted(winner, storedReplicas);
   return isComplete
     ? undefined
     : 'no intact replica has all messages that the others have confirmed';
 }
 
 /**
- * Describes the loss of these nodes' copies. Only a node whose store takes no part may still have
+ * Describes the loss of these nodes' replicas. Only a node whose store takes no part may still have
  * the messages.
  */
 function lossOn(nodes: readonly string[], missing: readonly MissingNode[]): string {
@@ -255,7 +262,7 @@ function recordOf(
   leaderEpoch: number,
   id: string,
 ) {
-  // A partition that has never had enough copies keeps its lower minimum (rules 19 and 47).
+  // A partition that has never had enough replicas keeps its lower minimum (rules 19 and 47).
   const known = records.get(partition)?.record;
   const { node, storageId } = replicas[0]!;
   const record: PartitionRecord = {
@@ -280,8 +287,8 @@ function newTimeline(
   leaderEpoch: number,
 ): Timeline {
   const stores = survey.stores.flatMap((store) => {
-    const cuts = choices.flatMap(({ partition, copies, winner }) => {
-      const own = copies.find((copy) => copy.store === store);
+    const cuts = choices.flatMap(({ partition, storedReplicas, winner }) => {
+      const own = storedReplicas.find((replica) => replica.store === store);
       const end = own?.content === undefined || winner === undefined ? 0 : commonEnd(own, winner);
       return own === undefined || end === own.end ? [] : [[partition, end]];
     });

@@ -9,16 +9,16 @@ export interface StoreReport {
   readonly note: MemberNote;
   /** The cluster that the store belongs to. Undefined for an empty store. */
   readonly cluster: { readonly id: string; readonly partitions: number } | undefined;
-  readonly copies: readonly CopyReport[];
+  readonly copies: readonly ReplicaReport[];
 }
 
-/** A store's copy of one partition. */
-export interface CopyReport extends StoredLogEnd {
+/** A store's replica of one partition. */
+export interface ReplicaReport extends StoredLogEnd {
   readonly epochs: readonly ReportedEpoch[];
   /** The entries below this offset are known to be committed. */
   readonly committed: number;
-  /** Undefined if the copy is damaged. */
-  readonly content: CopyContent | undefined;
+  /** Undefined if the replica is damaged. */
+  readonly content: ReplicaContent | undefined;
 }
 
 export interface ReportedEpoch extends LeaderEpochStart {
@@ -29,8 +29,8 @@ export interface ReportedEpoch extends LeaderEpochStart {
   readonly crc?: number | undefined;
 }
 
-/** The result of applying all entries of a copy. */
-export interface CopyContent {
+/** The result of applying all entries of a replica. */
+export interface ReplicaContent {
   readonly definitions: readonly ReportedDefinition[];
   /** In the catalog: the MQTT sessions that queue messages. Older releases leave them out. */
   readonly sessions?: readonly ReportedDefinition[];

@@ -4,12 +4,12 @@ import type { StoreReport } from './store-report.ts';
 import { surveyStores } from './survey-stores.ts';
 import {
   cluster,
-  copyOf,
   emptyReportOf,
   noFacts,
   olderReleaseReportOf,
   recordMap,
   recordOn,
+  replicaOf,
   reportOf,
   timelineOf,
   viewOf,
@@ -91,12 +91,12 @@ test('a store that has not adopted the last recovery yet takes part in the next'
   assert.equal(found.missing, [{ node: 'c', why: 'belongs to another history' }]);
 });
 
-test('a store that missed a revival takes part without its old copy', () => {
+test('a store that missed a revival takes part without its old replica', () => {
   const logs = [{ partition: 1, lastEpoch: 1, end: 10 }];
   const revivals = [{ id: 'r', leaderEpoch: 1_000_000, stores: ['a-store'], logs }];
   const history = timelineOf('', { recoveries: 0, revivals });
-  const continued = reportOf('a', [copyOf(1, 12, { 1: 0, 1000001: 10 })], { history });
-  const found = survey(reportOf('c', [copyOf(1, 11)]), reportOf('b'), continued);
+  const continued = reportOf('a', [replicaOf(1, 12, { 1: 0, 1000001: 10 })], { history });
+  const found = survey(reportOf('c', [replicaOf(1, 11)]), reportOf('b'), continued);
   assert.equal([found.missing, found.unfinished], [[], revivals]);
   assert.equal(
     found.stores.map(({ copies }) => copies.map(({ partition }) => partition).join()),
@@ -104,7 +104,7 @@ test('a store that missed a revival takes part without its old copy', () => {
   );
   assert.equal(survey(reportOf('b'), continued).unfinished, []);
   assert.equal(
-    survey(reportOf('c', [copyOf(1, 11)]), reportOf('a', [], { history })).unfinished,
+    survey(reportOf('c', [replicaOf(1, 11)]), reportOf('a', [], { history })).unfinished,
     [],
   );
 });

@@ -1,6 +1,6 @@
-import { type CopySettings, newestSettings } from '../replica/copy-settings.ts';
+import { newestSettings, type ReplicationSettings } from '../replica/copy-settings.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
-import { type CoordinatorView, oldCopiesOf } from './judge-store.ts';
+import { type CoordinatorView, staleReplicasOf } from './judge-store.ts';
 import { isRestored, newestRecords } from './member-note.ts';
 import type { StoreReport } from './store-report.ts';
 import type { ClusterRecord, Revival, Timeline } from './timeline.ts';
@@ -13,7 +13,7 @@ export class RecoveryRefusal extends Error {
 /**
  * The operator's description of the cluster. It counts only where the stores have no records of it.
  */
-export interface OperatorFacts extends CopySettings {
+export interface OperatorFacts extends ReplicationSettings {
   /** Node names, in addition to those in the records. */
   readonly nodes: readonly string[];
 }
@@ -43,8 +43,8 @@ export interface StoreSurvey {
    */
   readonly stores: readonly StoreReport[];
   /**
-   * The revivals for which a store must still keep old copies aside. `stores` leaves these copies
-   * out.
+   * The revivals for which a store must still keep old replicas aside. `stores` leaves these
+   * replicas out.
    */
   readonly unfinished: readonly Revival[];
   /** The newest known record of each partition. */
@@ -146,8 +146,8 @@ function noUsableStore(
 const isWhole = ({ request }: CoordinatorView) => request?.partitions === undefined;
 
 /**
- * Narrows a revival to the partitions of which a store has a later log. In the others, an old copy
- * is the best one.
+ * Narrows a revival to the partitions of which a store has a later log. In the others, an old
+ * replica is the best one.
  */
 function continuedIn(stores: readonly StoreReport[], revival: Revival): Revival {
   const later = stores.flatMap(({ copies }) =>
@@ -160,7 +160,7 @@ function continuedIn(stores: readonly StoreReport[], revival: Revival): Revival 
 }
 
 const oldIn = ({ storageId, copies }: StoreReport, revivals: readonly Revival[]) =>
-  oldCopiesOf({ storageId, logs: copies }, revivals);
+  staleReplicasOf({ storageId, logs: copies }, revivals);
 
 /** The names of all nodes that hold a replica, or are about to. */
 export function nodesIn(records: ReadonlyMap<number, VersionedRecord>): string[] {

@@ -1,8 +1,11 @@
 import type { LogReport } from '../controller/elect-leader.ts';
-import type { CopySettings } from '../replica/copy-settings.ts';
+import type { ReplicationSettings } from '../replica/copy-settings.ts';
 
-/** The settings that a cluster gets when it is created. Only its copies can change later. */
-export interface ClusterRecord extends CopySettings {
+/**
+ * The settings that a cluster gets when it is created. Only its replication factor can change
+ * later.
+ */
+export interface ClusterRecord extends ReplicationSettings {
   /**
    * The cluster's id, which each node's store remembers. A store of another cluster is refused,
    * because joining would discard its data.
@@ -56,7 +59,7 @@ export interface CatalogExtension {
   readonly removals: readonly { readonly kind: string; readonly id: number }[];
 }
 
-/** A recovery of single partitions that had lost all their in-sync copies. */
+/** A recovery of single partitions that had lost all their in-sync replicas. */
 export interface Revival {
   readonly id: string;
   /** The epoch from which the partitions continue. */

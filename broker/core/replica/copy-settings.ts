@@ -1,10 +1,10 @@
 import { minInSyncAfterRaise } from '../../../proto/copies.ts';
 
 /**
- * The cluster's settings for the copies of its partitions. Both numbers can rise, and neither ever
- * falls.
+ * The cluster's settings for the replicas of its partitions. Both numbers can rise, and neither
+ * ever falls.
  */
-export interface CopySettings {
+export interface ReplicationSettings {
   /** Replicas of each partition, if there are enough nodes. */
   readonly copies: number;
   /** Replicas that must have an entry before it is committed. */
@@ -12,10 +12,13 @@ export interface CopySettings {
 }
 
 /**
- * Returns the settings after an admin has asked for this many copies
+ * Returns the settings after an admin has asked for this many replicas
  * (docs/internals/replication.md, rule 46). They stay the same unless that is more than they have.
  */
-export function withCopies<T extends CopySettings>(settings: T, copies: number): T {
+export function withReplicationFactor<T extends ReplicationSettings>(
+  settings: T,
+  copies: number,
+): T {
   if (copies <= settings.copies) {
     return settings;
   }
@@ -23,9 +26,10 @@ export function withCopies<T extends CopySettings>(settings: T, copies: number):
 }
 
 /**
- * The newest of several versions of a cluster's settings, which is the one with the most copies.
+ * The newest of several versions of a cluster's settings, which is the one with the highest
+ * replication factor.
  */
-export function newestSettings<T extends CopySettings>(
+export function newestSettings<T extends ReplicationSettings>(
   versions: readonly (T | undefined)[],
 ): T | undefined {
   return versions.filter((version) => version !== undefined).sort((a, b) => b.copies - a.copies)[0];

@@ -58,9 +58,9 @@ export class Following {
       this.#raise(record.leaderEpoch);
     }
 
-    const keepsCopy =
+    const keepsReplica =
       self.isObserver || record.replicas.includes(self.node) || record.target?.includes(self.node);
-    const mustFollow = keepsCopy && record.leader !== self.node;
+    const mustFollow = keepsReplica && record.leader !== self.node;
     const leader = mustFollow ? record.leader : undefined;
     if (leader === this.#leader && !isNew) {
       return;

@@ -143,7 +143,7 @@ export function neededAmongSlow(
   const fastestFirst = slow.toSorted((a, b) => rankOf(a) - rankOf(b));
   const best = firstNeeded(record, fast, fastestFirst);
 
-  // A slower member stays until its replacement has joined, so that the set never lacks a copy.
+  // A slower member stays until its replacement has joined, so that the set never lacks a replica.
   const hasJoined = best.every((follower) => isMember(record.inSync, follower));
   return hasJoined ? best : unionOfMembers(best, firstNeeded(record, fast, slow));
 }

@@ -150,7 +150,9 @@ export class Pauses {
     this.#asked.delete(node);
   }
 
-  /** Whether a snapshot halves a replica. A new copy only to skip a few entries is too costly. */
+  /**
+   * Whether a snapshot halves a replica. A new replica only to skip a few entries is too costly.
+   */
   #isWorthReplacing({ storedBytes = 0 }: Hello, fits: boolean): boolean {
     if (storedBytes < shrinkableBytesMin) {
       return fits;

@@ -16,7 +16,7 @@ export interface LocalMember extends Member {
   readonly isObserver?: boolean;
   /**
    * Whether followers learn of each commit at once, instead of with the next entry or heartbeat.
-   * The catalog needs this, because a node that meets an unknown name waits for its own copy to
+   * The catalog needs this, because a node that meets an unknown name waits for its own replica to
    * catch up.
    */
   readonly announcesCommits?: boolean;

@@ -6,12 +6,10 @@ export const emergencyFloorBytes = limits.freeBytesReserve / 2;
 export const emergencyBytes = 256 * 1024;
 
 /**
- * The free disk space of a partition, in bytes. A commit needs `minInSync` copies: the leader's,
+ * The free disk space of a partition, in bytes. A commit needs `minInSync` replicas: the leader's,
  * and `minInSync - 1` on in-sync followers. The followers with the most space can supply these.
- * With their free space sorted f1 ≥ f2 ≥ …:
- *   room = min(own, f(minInSync - 1))
- * Example: the leader has 9 GB and its followers 5 GB and 1 GB. The room is 5 GB with `minInSync`
- * 2, and 1 GB with 3.
+ * With their free space sorted f1 ≥ f2 ≥ …: space = min(own, f(minInSync - 1)) Example: the leader
+ * has 9 GB and its followers 5 GB and 1 GB. The space is 5 GB with `minInSync` 2, and 1 GB with 3.
  */
 export function roomForEntries(
   own: number,

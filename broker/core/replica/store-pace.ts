@@ -71,13 +71,13 @@ export const paceSettings = {
  * compares them with the times in its peers' heartbeats. That gives one verdict for the node, on
  * which all leaders and the controller act together.
  *
- * A wrong verdict costs a copy, so three things must not look like a slow disk. Load on the whole
- * cluster does not, because only the ratio to the other nodes counts. A node that is short of CPU,
- * or that catches up with large writes, does not either. A write counts against the store only for
- * the time in which the node was idle, less the time that its bytes may take. And a single stall
- * does not, because slow time first adds up as a *debt*. Fast time pays the debt off at a quarter
- * of that rate. So a disk that is always slow is found in three seconds, and one that is slow in
- * bursts is found if they fill more than a fifth of the time.
+ * A wrong verdict costs a replica, so three things must not look like a slow disk. Load on the
+ * whole cluster does not, because only the ratio to the other nodes counts. A node that is short of
+ * CPU, or that catches up with large writes, does not either. A write counts against the store only
+ * for the time in which the node was idle, less the time that its bytes may take. And a single
+ * stall does not, because slow time first adds up as a *debt*. Fast time pays the debt off at a
+ * quarter of that rate. So a disk that is always slow is found in three seconds, and one that is
+ * slow in bursts is found if they fill more than a fifth of the time.
  *
  * The way back is stricter. A node that has left gets larger writes, because the cluster no longer
  * waits for it, and the allowances would then hide its slow disk. So the whole time of each write

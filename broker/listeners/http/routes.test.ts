@@ -270,7 +270,7 @@ test('one message is dropped, another is looked up', async () => {
   );
 });
 
-test('the map of a cluster says how many partitions hold data, and which lack a copy or a leader', () => {
+test('the map of a cluster says how many partitions hold data, and which lack a replica or a leader', () => {
   const place = {
     leaderEpoch: 1,
     replicas: ['n1', 'n2'],

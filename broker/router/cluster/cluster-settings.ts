@@ -1,7 +1,7 @@
 import { lackOfNodes } from '../../../proto/copies.ts';
 import { type ClusterSettings, ClusterSettingsPatch } from '../../../proto/http/cluster.ts';
 import { limits } from '../../../proto/limits.ts';
-import { moreCopiesFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { type Actor, mustBeAllowed } from '../../core/catalog/may.ts';
 import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import type { CatalogService, Kind } from '../directory.ts';
@@ -20,7 +20,7 @@ export async function readSettings(
   const { state } = catalog;
   const { closed, dropsAbsentQos0 } = state.settings;
   const { ms, bytes } = catalog.runtime.historyLimits;
-  const { copies, minInSync } = catalog.runtime.membership.copies.settings;
+  const { copies, minInSync } = catalog.runtime.membership.replication.settings;
   const settings = {
     closed,
     dropsAbsentQos0,
@@ -64,7 +64,7 @@ export async function changeSettings(
   mustBeAllowed(actor, 'manageNodes');
   const { copies, ...settingsDefined } = checkFields(ClusterSettingsPatch, patch);
   if (copies !== undefined) {
-    await raiseCopies(catalog, actor, copies);
+    await raiseReplicationFactor(catalog, actor, copies);
   }
   const changes = Object.entries(settingsDefined).map(([name, value]) => `${name} to ${value}`);
   if (changes.length > 0) {
@@ -78,33 +78,33 @@ export async function changeSettings(
 }
 
 /**
- * Raises the number of copies. ZooKeeper stores it instead of the catalog, because the controller
+ * Raises the replication factor. ZooKeeper stores it instead of the catalog, because the controller
  * needs it first.
  */
-async function raiseCopies(
+async function raiseReplicationFactor(
   { runtime }: CatalogService,
   actor: Actor,
-  copies: number,
+  replicationFactor: number,
 ): Promise<void> {
   const { membership, featureLevel, events } = runtime;
-  const before = membership.copies.settings;
-  if (copies === before.copies) {
+  const before = membership.replication.settings;
+  if (replicationFactor === before.copies) {
     return;
   }
-  if (copies < before.copies) {
+  if (replicationFactor < before.copies) {
     throw invalidField('copies', `is ${before.copies}, and cannot be lowered`);
   }
   const usable = [...membership.nodes.values()].filter(({ isDraining }) => !isDraining).length;
-  const lack = lackOfNodes(copies, usable);
+  const lack = lackOfNodes(replicationFactor, usable);
   if (lack !== undefined) {
     throw invalidField('copies', lack);
   }
-  await featureLevel.ensure(moreCopiesFeatureLevel);
-  await membership.copies.raise(copies, membership.coordinator);
-  const { minInSync } = membership.copies.settings;
+  await featureLevel.ensure(moreReplicasFeatureLevel);
+  await membership.replication.raise(replicationFactor, membership.coordinator);
+  const { minInSync } = membership.replication.settings;
   const alsoRaised = minInSync > before.minInSync ? ` and minInSync to ${minInSync}` : '';
   events.note('settings_changed', {
     user: actor.user,
-    changes: `the replication factor to ${copies}${alsoRaised}`,
+    changes: `the replication factor to ${replicationFactor}${alsoRaised}`,
   });
 }

@@ -78,7 +78,7 @@ test('a leader without the coordinator refuses sends if any member is full, beca
   assert.ok(partitions[1]!.refusesSends);
 });
 
-test('without the coordinator, one node that is down makes every partition with a copy on it refuse sends', () => {
+test('without the coordinator, one node that is down makes every partition with a replica on it refuse sends', () => {
   const two = { n1: gibibyte, n2: gibibyte };
   const all = ['n1', 'n2', 'n3'];
   assert.equal(refusing(two, all), [3]);
@@ -96,12 +96,12 @@ test('without the coordinator, one node that is down makes every partition with 
 });
 
 test('replicas that only the viewing node cannot reach still count for their leader', () => {
-  const tooFewCopiesOf = (lacksReplicas: boolean) => {
+  const tooFewReplicasOf = (lacksReplicas: boolean) => {
     const described = describedCluster({ n1: gibibyte }, ['n1', 'n2', 'n3'], { lacksReplicas });
     return clusterView({ ...described, bridged: ['n2', 'n3'] }, 1, 0).partitions[1]!.tooFewCopies;
   };
-  assert.not(tooFewCopiesOf(false));
-  assert.ok(tooFewCopiesOf(true), 'the leader cannot reach them either');
+  assert.not(tooFewReplicasOf(false));
+  assert.ok(tooFewReplicasOf(true), 'the leader cannot reach them either');
 });
 
 test('the downtime of a node is no stall, and a node that is down has no progress', () => {

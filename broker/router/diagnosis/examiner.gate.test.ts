@@ -365,7 +365,7 @@ test('a late queue in which nothing moves writes ever more seldom', () =>
     assert.is(stored(rig)[0], before);
   }));
 
-test('a write that lacks copies is skipped, and made up for later', () =>
+test('a write that lacks replicas is skipped, and made up for later', () =>
   withQueue(async (q, rig) => {
     const tellAll = (areEnough: boolean) => {
       for (const runner of rig.runtime.queueRunners) {

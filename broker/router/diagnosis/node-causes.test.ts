@@ -9,7 +9,7 @@ type NodeChanges = Record<string, Partial<ClusterView['nodes'][number]>>;
 
 const three = ['n1', 'n2', 'n3'];
 
-/** A partition with copies on the first three nodes. The first of its in-sync nodes leads it. */
+/** A partition with replicas on the first three nodes. The first of its in-sync nodes leads it. */
 const partitionOf = (...inSync: string[]) => ({
   leader: inSync[0],
   replicas: three,
@@ -53,7 +53,7 @@ test('a node keeps the id of its cause when it turns out to be cut off', () => {
   assert.is(idOf({ live: false }), idOf({ cutOff: true }));
 });
 
-test('a partition without a leader is blamed on the nodes of its copies, and on a link only if they all run', () => {
+test('a partition without a leader is blamed on the nodes of its replicas, and on a link only if they all run', () => {
   const causes = causesOf({ n1: { unreachable: ['n2'] }, n3: { live: false } });
   assert.equal(titlesOf(blamedFor(causes, ['n1', 'n3'], false)), ['n3 does not respond']);
   assert.equal(titlesOf(blamedFor(causes, ['n1', 'n2'], false)), [
@@ -107,7 +107,7 @@ test('a node that reaches no replica of a partition blames its own links, and no
   ]);
 });
 
-test('each missing copy is counted under the cause that keeps it out, and the others are a cause of their own', () => {
+test('each missing replica is counted under the cause that keeps it out, and the others are a cause of their own', () => {
   const partitions = [partitionOf('n1', 'n2'), partitionOf('n2', 'n1'), partitionOf('n1', 'n3')];
   const missingOf = (changes: NodeChanges) =>
     causesOf(changes, true, partitions).map(

@@ -8,7 +8,7 @@ import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-test('with one of two nodes dead, verdicts and lists name the missing leader and the missing copies', () =>
+test('with one of two nodes dead, verdicts and lists name the missing leader and the missing replicas', () =>
   withEmptyCluster(async (rig) => {
     await Promise.all(['n1', 'n2'].map((name) => rig.start(name, { expectNodes: 2, copies: 2 })));
     rig.token = await registerUser(rig.nodes.get('n1')!.address);

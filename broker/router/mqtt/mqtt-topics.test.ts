@@ -92,7 +92,7 @@ test('a batch whose response is lost is stored once', () =>
     assert.equal(await stored(rig, 'home'), ['home=1', 'home=2', 'home=3']);
   }));
 
-test('messages wait while copies are missing, unless their publisher has gone', () =>
+test('messages wait while replicas are missing, unless their publisher has gone', () =>
   withRuntime(async (rig) => {
     await publish(rig, ['home=1']);
     const runner = await runnerOf(rig, 'home');

@@ -81,7 +81,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
 
   async get(actor: Actor, name: string): Promise<api.ScheduleView> {
     const caughtUp = this.#catchUp();
-    // While the catalog is unavailable, this node's copy is good enough for a schedule that it
+    // While the catalog is unavailable, this node's replica is good enough for a schedule that it
     // knows.
     await (this.#catalog.state.schedules.get(name) ? caughtUp.catch(ignoreRefusal) : caughtUp);
     return this.#view(actor, this.#find(actor, 'browse', name));

@@ -156,7 +156,7 @@ export class PublishQueue {
   #finishAll(
     batch: readonly QueuedMessage[],
     outcomes: readonly PublishOutcome[],
-    copies: number,
+    replicas: number,
   ): boolean {
     let isDecided = true;
     let waits = false;
@@ -172,7 +172,7 @@ export class PublishQueue {
         this.#wait({ ...batch[index]! }, outcome.detail);
         forget(batch[index]!);
       } else if (!('refused' in outcome && numberingCodes.includes(outcome.refused))) {
-        finish(batch[index]!, resultOf(this.#port.partition, outcome, copies));
+        finish(batch[index]!, resultOf(this.#port.partition, outcome, replicas));
       }
     }
     if (waits) {

@@ -11,7 +11,7 @@ import { type After, withinTime } from '../time/clock.ts';
 import type { FeatureLevel } from './feature-level.ts';
 
 /** How long a call waits for this node's replica of the catalog to reach an offset. */
-const copyWaitMs = 5_000;
+const replicaWaitMs = 5_000;
 
 interface CatalogNode {
   readonly catalog: CatalogRunner;
@@ -47,7 +47,7 @@ export class SharedCatalog {
       return countOf(await catalog.request({ type: 'append', entry }));
     }
     const offset = await this.#askLeader({ type: 'appendToCatalog', entry });
-    await this.#copyReaches(offset + 1, 'outcome_unknown');
+    await this.#waitForReplica(offset + 1, 'outcome_unknown');
     return offset;
   }
 
@@ -62,7 +62,7 @@ export class SharedCatalog {
     const last = await (isHere
       ? this.appendAsLeader(entries)
       : this.#askLeader({ type: 'appendClientEntries', entries }));
-    await this.#copyReaches(last + 1, 'outcome_unknown');
+    await this.#waitForReplica(last + 1, 'outcome_unknown');
   }
 
   /**
@@ -105,7 +105,7 @@ export class SharedCatalog {
     const asked = this.#runtime.catalog.isServing
       ? this.confirmedEnd()
       : this.#askLeader({ type: 'catalogEnd' });
-    await this.#copyReaches(await asked.catch(catalogIsAway), 'catalog_unavailable');
+    await this.#waitForReplica(await asked.catch(catalogIsAway), 'catalog_unavailable');
   }
 
   async #askLeader(call: Parameters<PeerCalls['askLeader']>[1]): Promise<number> {
@@ -113,12 +113,12 @@ export class SharedCatalog {
     return (await calls.askLeader(catalogPartition, call).catch(catalogIsAway)) as number;
   }
 
-  async #copyReaches(
+  async #waitForReplica(
     end: number,
     otherwise: 'outcome_unknown' | 'catalog_unavailable',
   ): Promise<void> {
     const runtime = this.#runtime;
-    const deadline = runtime.steadyNow + copyWaitMs;
+    const deadline = runtime.steadyNow + replicaWaitMs;
     while (runtime.catalog.log.highWatermark < end) {
       if (runtime.steadyNow >= deadline || runtime.notServing !== undefined) {
         throw new BrokerError(otherwise);

@@ -44,16 +44,16 @@ export function isCalm(source: QuerySource, group: DeliveryGroup): boolean {
   if (log.fold.packedIds?.cuts.has(group.id) || keptIdsSymptom(source, group)) {
     return false;
   }
-  const lackSince = leader?.activity.lacksCopiesSince ?? leader?.activity.diskFullSince;
+  const lackSince = leader?.activity.lacksReplicasSince ?? leader?.activity.diskFullSince;
   return group.live + deadCountOf(source, group) === 0 && lackSince === undefined;
 }
 
 /** The reasons why a partition refuses or delays all sends. */
 export function partitionSymptoms({ leader, partition, sickness }: QuerySource): Symptoms {
   const symptoms: Symptoms = sickness ? { sickness } : {};
-  const { lacksCopiesSince, diskFullSince } = leader?.activity ?? {};
-  if (lacksCopiesSince !== undefined) {
-    symptoms.lacksCopies = { partition, since: lacksCopiesSince };
+  const { lacksReplicasSince, diskFullSince } = leader?.activity ?? {};
+  if (lacksReplicasSince !== undefined) {
+    symptoms.lacksCopies = { partition, since: lacksReplicasSince };
   }
   if (diskFullSince !== undefined) {
     symptoms.diskFull = { since: diskFullSince };

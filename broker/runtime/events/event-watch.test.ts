@@ -113,7 +113,7 @@ test('trouble of the node itself is reported once when it begins and once when i
   ]);
 });
 
-test('a node that is killed and comes back is followed until its copies are in sync, and an election is one line', () => {
+test('a node that is killed and comes back is followed until its replicas are in sync, and an election is one line', () => {
   const story = new Story();
   const whole = story.state;
   story.state = { ...whole, connected: new Set(['n2']) };

@@ -372,7 +372,7 @@ export interface OwnState {
    * to be wrong.
    */
   readonly clockAheadMs?: number | undefined;
-  /** Partitions led here that refuse sends because too few copies answer. */
+  /** Partitions led here that refuse sends because too few replicas respond. */
   readonly refusing: number;
   /** Whether this node leads any partition that takes messages. */
   readonly isLeader: boolean;

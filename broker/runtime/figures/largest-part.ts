@@ -2,8 +2,7 @@ import type { Filler } from '../../../proto/quotas.ts';
 import type { GroupFold } from '../../core/groups/group-fold.ts';
 
 /**
- * Finds the backlog, the dead letters or the retention with the most bytes in a node's copies of
- * partitions.
+ * Finds the backlog, the dead letters or the retention with the most bytes in a node's replicas.
  */
 export function largestPart(folds: readonly GroupFold[]): Filler | undefined {
   // A subscription or a topic may have messages in several partitions.

@@ -9,10 +9,10 @@ const leader = (isServing: boolean, inSync: string[]) => ({
   leading: { view: { record: { replicas, inSync } }, catchUps: { progress: [] } },
 });
 
-test('a partition that is missing a copy is counted by its leader, even if that leader cannot serve yet', () => {
+test('a partition that is missing a replica is counted by its leader, even if that leader cannot serve yet', () => {
   const follower = { isServing: false, leading: undefined };
   const all = [leader(true, replicas), leader(true, ['n1', 'n2']), leader(false, ['n1']), follower];
-  assert.is(partitionFigures({ ...idle, all } as never, 3).lackingCopies, 2);
+  assert.is(partitionFigures({ ...idle, all } as never, 3).underReplicated, 2);
 });
 
 test('the counters of deliveries include the replicas that have moved away', () => {

@@ -7,7 +7,7 @@ import type { Membership } from '../membership/membership.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
 /** The metrics of a node's partitions. Message counts cover only those that it leads. */
-export function partitionFigures(hosted: HostedPartitions, wantedCopies: number) {
+export function partitionFigures(hosted: HostedPartitions, replicationFactor: number) {
   const { totals, data, closed } = hosted;
   const led = hosted.all.filter(({ isServing }) => isServing);
   const leaders = hosted.all.flatMap(({ leading }) => leading ?? []);
@@ -34,9 +34,9 @@ export function partitionFigures(hosted: HostedPartitions, wantedCopies: number)
      * Partitions led here that have too few replicas in sync or a stalled move, also if their leader
      * cannot serve yet.
      */
-    lackingCopies: leaders.filter(
+    underReplicated: leaders.filter(
       ({ view: { record }, catchUps }) =>
-        record.inSync.length < plannedReplicas(record, wantedCopies) ||
+        record.inSync.length < plannedReplicas(record, replicationFactor) ||
         catchUps.progress.some(isStalled),
     ).length,
     messages,

@@ -29,7 +29,7 @@ export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): Rank
   const measure = measureOf(source, overview?.sort ?? query.by);
   // In most orders, all idle queues have the value 0.
   const acceptsSends =
-    (source.leader?.activity.lacksCopiesSince ?? source.leader?.activity.diskFullSince) ===
+    (source.leader?.activity.lacksReplicasSince ?? source.leader?.activity.diskFullSince) ===
     undefined;
   const skipsIdle =
     overview && overview.sort !== 'consumers' && !search?.states.length && acceptsSends;

@@ -1,19 +1,22 @@
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type CopySettings, withCopies } from '../../core/replica/copy-settings.ts';
+import {
+  type ReplicationSettings,
+  withReplicationFactor,
+} from '../../core/replica/copy-settings.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 
 /**
- * The cluster's number of copies as this node knows it, and the way to raise it
+ * The cluster's replication factor as this node knows it, and the way to raise it
  * (docs/internals/replication.md, rule 46).
  */
-export class ClusterCopies {
+export class ReplicationFactor {
   /** A single node keeps these values. */
-  settings: CopySettings = { copies: 1, minInSync: 1 };
+  settings: ReplicationSettings = { copies: 1, minInSync: 1 };
   #isHeard = false;
 
   /** Takes the settings from an event of the coordinator. */
-  heard({ copies, minInSync }: CopySettings): void {
+  heard({ copies, minInSync }: ReplicationSettings): void {
     this.settings = { copies, minInSync };
     this.#isHeard = true;
   }
@@ -22,22 +25,22 @@ export class ClusterCopies {
    * Takes the settings that the node read when it joined, unless an event has come. The event may
    * be newer.
    */
-  joined(settings: CopySettings): void {
+  joined(settings: ReplicationSettings): void {
     if (!this.#isHeard) {
       this.heard(settings);
     }
   }
 
-  /** Stores a higher number of copies at the coordinator. Rejects with `BrokerError`. */
-  async raise(copies: number, coordinator: Coordinator): Promise<void> {
+  /** Stores a higher replication factor at the coordinator. Rejects with `BrokerError`. */
+  async raise(factor: number, coordinator: Coordinator): Promise<void> {
     const outcome = await new Promise<ProposalOutcome>((resolve) =>
-      coordinator.raiseCopies!(copies, resolve),
+      coordinator.raiseReplicationFactor!(factor, resolve),
     );
     if (outcome !== 'done') {
       const detail =
         'ZooKeeper did not confirm the new replication factor. It is safe to set it again.';
       throw new BrokerError('outcome_unknown', { detail });
     }
-    this.settings = withCopies(this.settings, copies);
+    this.settings = withReplicationFactor(this.settings, factor);
   }
 }

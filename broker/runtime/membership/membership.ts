@@ -14,7 +14,7 @@ import type { PeerCall, PeerResponse } from '../../cluster/peer-network.ts';
 import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Decision, NodeReport } from '../../core/controller/controller-view.ts';
-import { missingNodes, wantedCopies } from '../../core/controller/counted-nodes.ts';
+import { missingNodes, wantedReplicaCount } from '../../core/controller/counted-nodes.ts';
 import {
   type PartitionRecord,
   remainingMembers,
@@ -32,7 +32,7 @@ import type { SpaceWatch } from '../store/space-watch.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import { ClusterClocks } from '../time/cluster-clocks.ts';
-import { ClusterCopies } from './cluster-copies.ts';
+import { ReplicationFactor } from './cluster-copies.ts';
 import { setDraining } from './drain-node.ts';
 import {
   type ClusterOptions,
@@ -97,7 +97,7 @@ export class Membership {
   readonly reach: Reach;
   readonly pace: Pace;
   readonly clocks: ClusterClocks;
-  readonly copies = new ClusterCopies();
+  readonly replication = new ReplicationFactor();
   /** The random id of this run of the node. */
   process = '';
   /** Whether the coordinator responds. */
@@ -199,8 +199,8 @@ export class Membership {
     return this.#nodes;
   }
 
-  get wantedCopies(): number {
-    return wantedCopies(this.copies.settings.copies, this.#nodes, this.#absent);
+  get replicationFactor(): number {
+    return wantedReplicaCount(this.replication.settings.copies, this.#nodes, this.#absent);
   }
 
   /** The id of this node's store. Empty until the node has joined. */
@@ -285,7 +285,7 @@ export class Membership {
       records: this.leaders.all,
       nodes: () => this.#nodes,
       missingNodes: () => missingNodes(this.#absent),
-      copies: () => this.copies.settings,
+      replicaSettings: () => this.replication.settings,
     };
     const admission = new Admission({
       ...this.#options,
@@ -318,11 +318,11 @@ export class Membership {
       liveNodes: () => this.#nodes.size,
     };
     const record = await enterCluster({ ...entry, news: this.#nextEvent }, cluster);
-    this.copies.joined(record);
+    this.replication.joined(record);
     const isStamped = await admission.joined();
     this.#cluster = record;
     this.#connectedBy = this.#options.clock.steady() + firstConnectMs;
-    this.#startController({ ...record, ...this.copies.settings });
+    this.#startController({ ...record, ...this.replication.settings });
     return isStamped;
   }
 
@@ -389,7 +389,7 @@ export class Membership {
       peerNotes: this.peerNotes,
       controller: this.#seat?.node,
       featureLevel: this.#options.hosted.catalog.log.fold.featureLevel,
-      copies: this.wantedCopies,
+      copies: this.replicationFactor,
       absent: this.#absent,
       nodes: [{ name, isDraining, zone, description: own }, ...(await Promise.all(nodes))],
       bridged: this.reach.brokenLinks,
@@ -673,7 +673,7 @@ export class Membership {
         );
         break;
       case 'cluster':
-        this.copies.heard(event.cluster);
+        this.replication.heard(event.cluster);
         break;
       case 'placement':
         if (this.#cluster !== undefined) {

@@ -70,7 +70,7 @@ export class ReplicaOpener {
       if (!namesNode(versioned.record, name)) {
         continue;
       }
-      // A doubtful copy may wait long for a leader, and must not hold up the others.
+      // A doubtful replica may wait long for a leader, and must not hold up the others.
       if (store()?.note.doubtful.includes(partition)) {
         this.#openOnce(partition).catch(onFailure);
       } else if (isOnServer(storage)) {

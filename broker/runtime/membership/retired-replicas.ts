@@ -44,7 +44,7 @@ interface RetiringTools {
     readonly calls: PeerCalls;
     readonly replicas: ReplicaOpener;
     readonly nodes: StoredReplica['nodes'];
-    readonly copies: { readonly settings: { readonly copies: number } };
+    readonly replication: { readonly settings: { readonly copies: number } };
     readonly coordinator: { watch(partition: number): void };
   };
   readonly events: Pick<EventLog, 'note'>;
@@ -155,7 +155,7 @@ export class RetiredReplicas {
       node,
       partition,
       record: known.record,
-      copies: membership.copies.settings.copies,
+      replicationFactor: membership.replication.settings.copies,
       featureLevel: hosted.catalog.log.fold.featureLevel,
       nodes: membership.nodes,
     });

@@ -21,10 +21,10 @@ export async function storedCluster(
   }
   const checkpoint = await storage.loadCheckpoint(catalogPartition, 'newest');
   if (checkpoint !== undefined) {
-    const copy = new PartitionLog(new CatalogFold());
-    copy.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
-    if (copy.fold.cluster !== undefined) {
-      return copy.fold.cluster;
+    const replica = new PartitionLog(new CatalogFold());
+    replica.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+    if (replica.fold.cluster !== undefined) {
+      return replica.fold.cluster;
     }
   }
   // The entry that defines the cluster is among the first ones.

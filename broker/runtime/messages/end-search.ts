@@ -4,7 +4,7 @@ import { firstKept } from '../../core/log/first-kept.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
 import type { MessageEnd, MovedTo } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
-import { copyIn, droppedReasons, listsMessage } from './message-event.ts';
+import { droppedReasons, listsMessage, movedToOf } from './message-event.ts';
 
 /** An acked, expired or dropped message, whose final log entry is needed. */
 interface WantedEnd {
@@ -157,7 +157,7 @@ function endsIn(
       payload: stored.payload ?? new Uint8Array(),
     };
     const end: MessageEnd = result ? { state: 'acked', result } : endOfOutcome(entry.outcome ?? 0);
-    return [offset, { queue, at, end, ...copyIn(entry, offset) }];
+    return [offset, { queue, at, end, ...movedToOf(entry, offset) }];
   });
 }
 

@@ -80,12 +80,12 @@ function settled({ settled: entry }: IEntry, place: Place): Event | undefined {
     type: 'dropped',
     by,
     reason: droppedReasons[entry.outcome ?? 0],
-    ...copyIn(entry, place.offset),
+    ...movedToOf(entry, place.offset),
   };
 }
 
 /** Names the copy of a dead letter, if the entry says that it moved. */
-export function copyIn({ moved }: ISettled, offset: number): Pick<Event, 'movedTo'> | undefined {
+export function movedToOf({ moved }: ISettled, offset: number): Pick<Event, 'movedTo'> | undefined {
   const letter = moved?.find((one) => one.offset === offset);
   return letter && { movedTo: { queue: letter.queue ?? '', id: letter.id ?? '' } };
 }

@@ -67,11 +67,11 @@ test('a new leader serves once all earlier entries and its own first entry are f
   assert.ok(rig.runner.isServing);
 });
 
-test('a new leader knows the number of copies before it answers the first retry', async () => {
+test('a new leader knows the number of replicas before it responds to the first retry', async () => {
   const rig = await RunnerRig.open([begin, other]);
   await rig.lead(2);
   assert.ok(rig.runner.isServing);
-  assert.is(rig.log.copies, 2);
+  assert.is(rig.log.durableReplicas, 2);
 });
 
 test('entries whose truncation failed on a full disk are part of the log again', async () => {

@@ -647,7 +647,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     // Set before serving begins: a retry of a send that an earlier leader committed gets a response
     // at once.
     if (leading !== undefined) {
-      log.copies = leading.view.maximal.length;
+      log.durableReplicas = leading.view.maximal.length;
     }
 
     if (this.isServing) {

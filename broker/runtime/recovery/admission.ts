@@ -17,14 +17,14 @@ import {
   isLost,
   type JudgedStore,
   judgeStore,
-  oldCopiesOf,
+  staleReplicasOf,
   type Verdict,
   type WaitReason,
 } from '../../core/recovery/judge-store.ts';
 import { isRestored, type MemberNote, newestRecords } from '../../core/recovery/member-note.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { aloneTimeline, firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
-import { type CopySettings, newestSettings } from '../../core/replica/copy-settings.ts';
+import { newestSettings, type ReplicationSettings } from '../../core/replica/copy-settings.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { reasonForNewStorageId } from '../../core/replica/store-identity.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
@@ -33,7 +33,7 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, pause, withinTime } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
-import { reportCopy } from './report-store.ts';
+import { reportReplica } from './report-store.ts';
 import { catalogText, fullText, notKeptText, restoredText, waitText } from './wait-text.ts';
 
 /** Pause between two looks of a waiting node at the coordinator. */
@@ -89,7 +89,7 @@ export interface AdmissionTools extends ClusterPlace {
   readonly records: ReadonlyMap<number, VersionedRecord>;
   readonly nodes: () => RegisteredNodes;
   readonly missingNodes: () => readonly string[];
-  readonly copies: () => CopySettings;
+  readonly replicaSettings: () => ReplicationSettings;
   readonly events: Pick<EventLog, 'note'>;
   readonly after: After;
   readonly onFailure: (error: Error) => void;
@@ -304,7 +304,10 @@ export class Admission {
    */
   #knowledge(): Pick<MemberNote, 'cluster' | 'records' | 'boots' | 'missingNodes'> {
     const noted = this.#store.note.cluster;
-    const cluster = noted && { ...noted, ...newestSettings([noted, this.#tools.copies()]) };
+    const cluster = noted && {
+      ...noted,
+      ...newestSettings([noted, this.#tools.replicaSettings()]),
+    };
     const records = this.#records();
     const members = Object.values(records).flatMap(({ record }) =>
       record.inSync.map(({ storageId }) => storageId),
@@ -459,13 +462,13 @@ export class Admission {
   }
 
   /**
-   * Moves the old copies of revived partitions into a file (rule 39). Deletes nothing unless that
+   * Moves the old replicas of revived partitions into a file (rule 39). Deletes nothing unless that
    * file is complete.
    */
   async #keepAside({ history, records }: CoordinatorView): Promise<void> {
     const { keepAside, events, after } = this.#tools;
     const store = this.#store;
-    const partitions = oldCopiesOf(store, history.revivals);
+    const partitions = staleReplicasOf(store, history.revivals);
     // The note comes first: records from before the revival must never fit a store that lacks these
     // copies.
     await store.save({ history, records: Object.fromEntries(records), token: undefined });
@@ -507,7 +510,7 @@ export class Admission {
   }
 
   /**
-   * Checks the records again after a recovery has begun or ended, and reports the copies that a
+   * Checks the records again after a recovery has begun or ended, and reports the replicas that a
    * revival asks for.
    */
   async #lookWhileRunning(): Promise<void> {
@@ -572,7 +575,7 @@ export class Admission {
   }
 
   /**
-   * Reports the catalog and the given partitions. A hosted copy that is damaged stops the node
+   * Reports the catalog and the given partitions. A hosted replica that is damaged stops the node
    * (rule 24).
    */
   async #reportRunning(partitions: readonly number[]): Promise<StoreReport> {
@@ -595,7 +598,7 @@ export class Admission {
     for (const partition of partitions) {
       const state = await store.readState(partition);
       if (state !== undefined) {
-        copies.push(await reportCopy(store, state));
+        copies.push(await reportReplica(store, state));
       }
     }
     const { storageId, cluster, note } = store;

@@ -6,12 +6,12 @@ import { planRecovery } from '../../core/recovery/plan-recovery.ts';
 import {
   cluster,
   contentOf,
-  copyOf,
   everywhere,
   noFacts,
   noteOf,
   recordMap,
   recordOn,
+  replicaOf,
   reportOf,
   timelineOf,
   viewOf,
@@ -44,7 +44,7 @@ test('a partition is not safe when left-out nodes have served it from outdated r
     records: everywhere(recordOn(nodes, { leaderEpoch: 1_000_001 })),
   };
   const served = everywhere(recordOn(['d', 'e'], { leaderEpoch: 2 }, 3));
-  const theirs = [copyOf(1, 50, { 1: 0, 2: 10 }, { committed: 50 })];
+  const theirs = [replicaOf(1, 50, { 1: 0, 2: 10 }, { committed: 50 })];
   const reports = [
     ...nodes.map((node) => reportOf(node, [], note)),
     ...['d', 'e'].map((node) => reportOf(node, theirs, { records: served })),
@@ -106,12 +106,12 @@ test('a node on a full disk keeps waiting when a recovery asks for its report', 
 test('the plan lists a queue whose id means another queue in the winning catalog', () => {
   const named = (name: string) =>
     contentOf({ definitions: [{ id: 9, kind: 'queue', name, partitions: [1] }], catalogSeen: 9 });
-  const copies = [
-    copyOf(0, 10, { 1: 0 }, { committed: 9, content: named('never-committed') }),
-    copyOf(1, 10, { 1: 0 }, { content: named('orders') }),
+  const replicas = [
+    replicaOf(0, 10, { 1: 0 }, { committed: 9, content: named('never-committed') }),
+    replicaOf(1, 10, { 1: 0 }, { content: named('orders') }),
   ];
   assert.equal(
-    planRecovery({ id: 'r' }, viewOf(), [reportOf('a', copies)], noFacts).lacking.map(
+    planRecovery({ id: 'r' }, viewOf(), [reportOf('a', replicas)], noFacts).lacking.map(
       ({ name }) => name,
     ),
     ['orders'],

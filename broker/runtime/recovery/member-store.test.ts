@@ -13,7 +13,7 @@ import { noteOf } from '../../core/recovery/test/reports.ts';
 import type { RecoveredStore } from '../../core/recovery/timeline.ts';
 import { markAsBackup } from '../store/store-notes.ts';
 import { MemberStore } from './member-store.ts';
-import { reportCopy } from './report-store.ts';
+import { reportReplica } from './report-store.ts';
 
 const queue = (name: string): IEntry => ({
   groupDefined: { name, owner: 'o', createdAt: 1, options: defaultGroupOptions },
@@ -108,7 +108,7 @@ test('adopting a recovery cuts a log, and forgets the commit positions', async (
   assert.equal((await reopen(store)).commits, {});
 });
 
-test('a copy that cannot be cut is kept whole and becomes doubtful', async () => {
+test('a replica that cannot be cut is kept whole and becomes doubtful', async () => {
   const store = await storeWith(catalog, fillers(10), fillers(10), fillers(10));
   for (const partition of [1, 2]) {
     await store.storage.completeCheckpoint(partition, 7, new Uint8Array(1));
@@ -125,7 +125,7 @@ test('a copy that cannot be cut is kept whole and becomes doubtful', async () =>
   });
 });
 
-test('a damaged copy is emptied if the partition must start on this store', async () => {
+test('a damaged replica is emptied if the partition must start on this store', async () => {
   assert.equal(await adopt(await memberStore(), { cuts: [[1, 0]] }, [1]), {
     doubtful: [],
     cut: [[1, 10]],
@@ -191,7 +191,7 @@ test('a stored commit position counts only while the log still has that entry', 
   );
 });
 
-test('a sound store keeps its id, and a failed one gets a new id and doubts all its copies', async () => {
+test('a sound store keeps its id, and a failed one gets a new id and doubts all its replicas', async () => {
   const sound = await reopen(await memberStore());
   assert.equal([sound.storageId, sound.note.doubtful], [sound.note.storageId, []]);
   const failed = await reopen(sound, true);
@@ -199,7 +199,7 @@ test('a sound store keeps its id, and a failed one gets a new id and doubts all 
   assert.equal(failed.note.doubtful, [0, 1]);
 });
 
-test('a backup gets a new id and doubts all its copies at its first start only', async () => {
+test('a backup gets a new id and doubts all its replicas at its first start only', async () => {
   const { storage, storageId } = await memberStore();
   await storage.close();
   await markAsBackup(storage, await storage.open());
@@ -215,9 +215,9 @@ test('a store without a note is a member only if it lacks partitions', async () 
   assert.is((await storeWith()).note.place, undefined);
 });
 
-test("a copy's report lists its definitions, and the checksum of each epoch's first entry", async () => {
+test("a replica's report lists its definitions, and the checksum of each epoch's first entry", async () => {
   const store = await memberStore();
-  const { content, epochs, end } = await reportCopy(store, store.replicas[0]!);
+  const { content, epochs, end } = await reportReplica(store, store.replicas[0]!);
   assert.equal(content!.definitions, [
     { id: 2, kind: 'queue', name: 'kept', partitions: [1] },
     { id: 3, kind: 'queue', name: 'old', partitions: [1] },
@@ -232,22 +232,22 @@ test("the catalog's report lists the MQTT sessions that queue messages", async (
   const added = [{ filter: 't/#', qos: 1, routes: ['t/#'] }];
   const subscribe = { clientSubscribed: { session: 4, epoch: 4, added } };
   const store = await storeWith([...catalog, connect('lamp'), connect('idle'), subscribe]);
-  const { content } = await reportCopy(store, store.replicas[0]!);
+  const { content } = await reportReplica(store, store.replicas[0]!);
   assert.equal(content!.sessions, [
     { id: 4, kind: 'MQTT session', name: 'ana/lamp', partitions: [1] },
   ]);
 });
 
-test('a copy that is damaged or lacks entries is reported without content, so a recovery cannot choose it', async () => {
+test('a replica that is damaged or lacks entries is reported without content, so a recovery cannot choose it', async () => {
   const store = await memberStore();
   const state = store.replicas[1]!;
-  assert.ok((await reportCopy(store, state)).content);
+  assert.ok((await reportReplica(store, state)).content);
   const read = store.storage.read.bind(store.storage);
   store.storage.read = async (...asked) =>
     (await read(...asked)).filter(({ offset }) => offset !== 5);
-  assert.is((await reportCopy(store, state)).content, undefined);
+  assert.is((await reportReplica(store, state)).content, undefined);
   store.storage.read = () => Promise.reject(new StorageError('corrupt', 'A checksum is wrong.'));
-  assert.is((await reportCopy(store, state)).content, undefined);
+  assert.is((await reportReplica(store, state)).content, undefined);
 });
 
 test.run();

@@ -16,7 +16,7 @@ import { prepareRecovery } from './recover-cluster.ts';
 const running = (...nodes: string[]) =>
   new Map(nodes.map((node) => [node, { storageId: `${node}-store`, address: node }]));
 
-/** The only in-sync copy of partition 1 is on node b. */
+/** The only in-sync replica of partition 1 is on node b. */
 const records = (leaderEpoch: number) => ({
   0: recordOn(['a']),
   2: recordOn(['a']),
@@ -69,11 +69,11 @@ test('a recovery revives only the lost partitions, and refuses a sound one', asy
   assert.match(await refusalOf({}, [2]), 'Partition 2 is not lost');
 });
 
-test('a revival is refused when an in-sync copy comes back while the nodes report', async () => {
+test('a revival is refused when an in-sync replica comes back while the nodes report', async () => {
   assert.match(await refusalOf({ nodes: running('a', 'b') }), 'partition 1 has come back');
 });
 
-test('a revival is refused when an in-sync copy has led meanwhile, even if it is gone again', async () => {
+test('a revival is refused when an in-sync replica has led meanwhile, even if it is gone again', async () => {
   assert.match(await refusalOf({ records: recordMap(records(2)) }), 'partition 1 has come back');
 });
 

@@ -46,14 +46,14 @@ async function afterOneLook(
   return { isStored: (await storage.readState(1))?.end === 1, doubtful: store.note.doubtful };
 }
 
-test('a doubtful copy is deleted once another node leads its partition', async () => {
+test('a doubtful replica is deleted once another node leads its partition', async () => {
   assert.equal(await afterOneLook(ledByB, [{ partition: 1, leaderEpoch: 2 }]), {
     isStored: false,
     doubtful: [],
   });
 });
 
-test('a doubtful copy is kept until the leader confirms this partition in the current epoch', async () => {
+test('a doubtful replica is kept until the leader confirms this partition in the current epoch', async () => {
   for (const led of [
     undefined,
     [],
@@ -64,14 +64,14 @@ test('a doubtful copy is kept until the leader confirms this partition in the cu
   }
 });
 
-test('a doubtful copy is kept while its partition has no record, or only the former store of its node', async () => {
+test('a doubtful replica is kept while its partition has no record, or only the former store of its node', async () => {
   const led = [{ partition: 1, leaderEpoch: 1 }];
   for (const record of [undefined, recordOn(['a'])]) {
     assert.equal(await afterOneLook(() => record, led), unchanged);
   }
 });
 
-test('a doubtful copy that a recovery has chosen is kept, and is trusted again', async () => {
+test('a doubtful replica that a recovery has chosen is kept, and is trusted again', async () => {
   const chosen = (storageId: string) => recordOn(['a'], { inSync: [{ node: 'a', storageId }] });
   assert.equal(await afterOneLook(chosen), { isStored: true, doubtful: [] });
 });

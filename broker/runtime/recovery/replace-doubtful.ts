@@ -19,9 +19,9 @@ interface DoubtTools {
 const askAgainMs = 250;
 
 /**
- * Waits until a doubtful copy can be used (docs/internals/replication.md, rule 22). It is deleted
- * once an in-sync copy on another node leads the partition. It is kept as it is if a recovery has
- * chosen it.
+ * Waits until a doubtful replica can be used (docs/internals/replication.md, rule 22). It is
+ * deleted once an in-sync replica on another node leads the partition. It is kept as it is if a
+ * recovery has chosen it.
  */
 export async function replaceDoubtful(partition: number, tools: DoubtTools): Promise<void> {
   const { name, store, events, after, read, isClosed } = tools;

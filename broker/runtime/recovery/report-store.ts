@@ -3,17 +3,20 @@ import type { PartitionState, StorageAdapter } from '../../../storage-adapters/s
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { GroupFold } from '../../core/groups/group-fold.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
-import type { CopyContent, CopyReport } from '../../core/recovery/store-report.ts';
+import type { ReplicaContent, ReplicaReport } from '../../core/recovery/store-report.ts';
 import { placesOf } from '../../core/routing/place.ts';
 import { storedRows } from '../store/stored-rows.ts';
 import { ignoreDamage, logEndOf, type MemberStore } from './member-store.ts';
 
-/** The number of a log's newest epochs whose first entry is compared between copies. */
+/** The number of a log's newest epochs whose first entry is compared between replicas. */
 const checkedEpochs = 16;
 
 /** Reads a whole replica, and describes it for a recovery. Its log must not be pruned meanwhile. */
-export async function reportCopy(store: MemberStore, state: PartitionState): Promise<CopyReport> {
-  const read = await readCopy(store.storage, state).catch(ignoreDamage);
+export async function reportReplica(
+  store: MemberStore,
+  state: PartitionState,
+): Promise<ReplicaReport> {
+  const read = await readReplica(store.storage, state).catch(ignoreDamage);
   return {
     ...logEndOf(state),
     epochs: state.epochs.map((epoch) => ({ ...epoch, crc: read?.crcs.get(epoch.startOffset) })),
@@ -23,10 +26,10 @@ export async function reportCopy(store: MemberStore, state: PartitionState): Pro
 }
 
 /**
- * Checks every row, and applies every entry: if the copy wins, its uncommitted entries are
+ * Checks every row, and applies every entry: if the replica wins, its uncommitted entries are
  * committed too.
  */
-async function readCopy(storage: StorageAdapter, state: PartitionState) {
+async function readReplica(storage: StorageAdapter, state: PartitionState) {
   const { partition, epochs } = state;
   const log = new PartitionLog(
     partition === catalogPartition ? new CatalogFold() : new GroupFold(),
@@ -55,7 +58,7 @@ async function readCopy(storage: StorageAdapter, state: PartitionState) {
   return { crcs, content, checkpointed: checkpoint?.offset ?? 0 };
 }
 
-function contentOfCatalog(fold: CatalogFold): CopyContent {
+function contentOfCatalog(fold: CatalogFold): ReplicaContent {
   const count = fold.cluster?.partitions ?? 0;
   const definitions = Array.from(fold.definitions(), (record) => {
     const partitions =
@@ -76,7 +79,7 @@ function contentOfPartition({
   schedules,
   inboxes,
   catalogApplied,
-}: GroupFold): CopyContent {
+}: GroupFold): ReplicaContent {
   const all = [
     ...Array.from(
       groups.values(),

@@ -10,7 +10,7 @@ export const moveText = `To move the cluster instead, stop all nodes, delete the
 export const fullText =
   'The disk is full, so this store cannot take part in the recovery. Free some space.';
 
-/** The line for a store whose old copies of revived partitions cannot be written into a file. */
+/** The line for a store whose old replicas of revived partitions cannot be written into a file. */
 export function notKeptText(partitions: readonly number[], failure: string): string {
   return `This store has old replicas of revived partitions (${partitions.join(', ')}), and cannot keep them in a file in the data directory. ${failure.replace(/\.?$/, '.')} The node keeps retrying. ${keepAside}`;
 }

@@ -68,12 +68,14 @@ export class LengthyJobs {
   }
 }
 
-const missingCopies = '\\d+ partitions are missing a replica because of this\\.';
+const missingReplicas = '\\d+ partitions are missing a replica because of this\\.';
 
 const slowStore: SickIncident = {
   name: 'a slow store',
   title: 'The store of n3 is slow',
-  details: new RegExp(`A write takes \\S+s, and \\d+ms on the other nodes\\.\\s+${missingCopies}`),
+  details: new RegExp(
+    `A write takes \\S+s, and \\d+ms on the other nodes\\.\\s+${missingReplicas}`,
+  ),
   line: { node: 'n3', state: 'slow store' },
   alert: { alertname: 'ChasquiStoreIsSlow', node: 'n3' },
   advice: /Take other load off the node's disk/,
@@ -86,7 +88,7 @@ const slowStore: SickIncident = {
 const hungStore: SickIncident = {
   name: 'a hung store',
   title: 'The store of n3 hangs',
-  details: new RegExp(`It has not responded for \\S+\\.\\s+${missingCopies}`),
+  details: new RegExp(`It has not responded for \\S+\\.\\s+${missingReplicas}`),
   line: { node: 'n3', state: 'store hangs' },
   alert: { alertname: 'ChasquiStoreHangs', node: 'n3' },
   advice: /Repair the node's disk/,

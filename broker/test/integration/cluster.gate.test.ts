@@ -88,7 +88,7 @@ test('every node serves a queue as soon as one node has created it', () =>
     assert.is(status[0]!.body.counts.acked, 2);
   }));
 
-test('a killed leader loses no message, and its copies catch up after the restart', () =>
+test('a killed leader loses no message, and its replicas catch up after the restart', () =>
   withCluster(async (rig) => {
     const created = await rig.call('n1', 'POST', '/v1/queues', { name: 'orders' });
     const { leader } = (await rig.map('n1')).partitions[created.body.partition]!;

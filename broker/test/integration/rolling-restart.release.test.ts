@@ -27,7 +27,7 @@ async function moveLeaders(rig: ClusterRig): Promise<void> {
   }
 }
 
-/** Restarts the nodes one by one, each once all copies are in sync. */
+/** Restarts the nodes one by one, each once all replicas are in sync. */
 async function restartAll(rig: ClusterRig): Promise<void> {
   for (const name of ['n1', 'n2', 'n3']) {
     assert.is((await rig.nodes.get(name)!.kill('SIGTERM')).code, 0);

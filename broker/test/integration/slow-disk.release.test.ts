@@ -12,7 +12,7 @@ keepRealFailureTimers();
 const test = testUnless(missingPackage(...zookeeperPackages) ?? missingSlowDisks());
 const names = ['n1', 'n2', 'n3'];
 
-test('a controller with a slow disk gives up its roles and its copies, and stands in when another node dies', () =>
+test('a controller with a slow disk gives up its roles and its replicas, and stands in when another node dies', () =>
   withEmptyCluster(async (rig) => {
     const disks = new Map(names.map((name) => [name, rig.slowDiskOf(name)]));
     await Promise.all(names.map((name) => rig.start(name)));

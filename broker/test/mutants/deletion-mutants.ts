@@ -32,7 +32,7 @@ export const deletionMutants: readonly Mutant[] = [
   },
   {
     name: 'deletion: a replica goes while the partition misses a replica',
-    find: 'liveMembers.length >= Math.max(copies, record.replicas.length)',
+    find: 'liveMembers.length >= Math.max(replicationFactor, record.replicas.length)',
     replace: 'true',
     killer: ofNodes,
   },
@@ -116,8 +116,8 @@ export const deletionMutants: readonly Mutant[] = [
   },
   {
     name: 'deletion: a replica goes, and a recovery chooses it as an empty log',
-    find: 'copy.partition === partition && copy.end > 0',
-    replace: 'copy.partition === partition',
+    find: 'replica.partition === partition && replica.end > 0',
+    replace: 'replica.partition === partition',
     killer: ofNodes,
   },
   {

@@ -37,7 +37,7 @@ export async function runCommands(
 }
 
 /**
- * Runs a command. Repeats a readiness check while it warns, because copies on a busy machine need
+ * Runs a command. Repeats a readiness check while it warns, because replicas on a busy machine need
  * time to catch up.
  */
 async function runUntilSettled(

@@ -95,8 +95,8 @@ test('nodes wait at older records, go on when the newest are back, and refuse a 
   }));
 
 /**
- * Fails unless the status lists this node as down, and every partition as lacking a copy, until it
- * is drained.
+ * Fails unless the status lists this node as down, and every partition as lacking a replica, until
+ * it is drained.
  */
 async function expectMissing(operator: Operator, node: string): Promise<void> {
   const { address } = operator.node('n1');
@@ -118,7 +118,7 @@ async function expectMissing(operator: Operator, node: string): Promise<void> {
   await expect(node, partitions.length);
 }
 
-test('a partition that lost all its copies is revived alone, and a node that returns keeps its old copy aside', () =>
+test('a partition that lost all its replicas is revived alone, and a node that returns keeps its old replica aside', () =>
   withOperator(async (operator) => {
     await operator.found(4, '--copies', '2');
     await operator.send(5);
@@ -173,11 +173,11 @@ test('a partition that lost all its copies is revived alone, and a node that ret
     await operator.start([lostNodes[0]!]);
     await operator.inSync();
     await operator.expectAll();
-    assert.equal(await readOldCopy(operator, lostNodes[0]!, lostQueue), lostPayloads.toSorted());
+    assert.equal(await readOldReplica(operator, lostNodes[0]!, lostQueue), lostPayloads.toSorted());
   }));
 
 /** Follows the manual to the payloads of a queue in the file that a node's event names. */
-async function readOldCopy(operator: Operator, node: string, queue: string): Promise<string[]> {
+async function readOldReplica(operator: Operator, node: string, queue: string): Promise<string[]> {
   const [, file] = /are kept as (\S+\.db)\./.exec(operator.node(node).output)!;
   assert.equal(
     [filesOf(operator, node, /^old-copies/), statSync(file!).mode & 0o777],

@@ -5,14 +5,14 @@ import { SimulatedCluster } from './simulated-cluster.ts';
 const shape = { nodes: 4, latecomers: 1, copies: 3, minInSync: 2, partitions: 2 };
 
 /**
- * Lets the cluster settle. Returns the wanted copies, the nodes listed as down, and the metric of
- * all nodes.
+ * Lets the cluster settle. Returns the replication factor, the nodes listed as down, and the metric
+ * of all nodes.
  */
 async function healthOf(cluster: SimulatedCluster, ...running: string[]) {
   await cluster.passMs(5_000, running);
   const { copies, nodes } = await cluster.at('n1', (router) => router.cluster(cluster.world.actor));
   const lacking = running.reduce(
-    (sum, name) => sum + cluster.node(name).runtime!.figures.lackingCopies,
+    (sum, name) => sum + cluster.node(name).runtime!.figures.underReplicated,
     0,
   );
   return { copies, down: nodes.filter(({ live }) => !live).map(({ name }) => name), lacking };
@@ -30,7 +30,7 @@ async function recoverWithoutN3(cluster: SimulatedCluster): Promise<void> {
   await cluster.recover(['n1', 'n2']);
 }
 
-test('a node that was missing at a recovery stays missing over the next one, until another node has its copies', async () => {
+test('a node that was missing at a recovery stays missing over the next one, until another node has its replicas', async () => {
   const cluster = await SimulatedCluster.found(shape);
   for (const recovery of ['first', 'second']) {
     await recoverWithoutN3(cluster);
@@ -41,7 +41,7 @@ test('a node that was missing at a recovery stays missing over the next one, unt
   assert.equal((await healthOf(cluster, 'n1', 'n4')).down, ['n2']);
 });
 
-test('draining a missing node ends the lack of copies, and cancelling the drain brings it back', async () => {
+test('draining a missing node ends the lack of replicas, and cancelling the drain brings it back', async () => {
   for (const lose of [recoverWithoutN3, (cluster: SimulatedCluster) => cluster.kill('n3')]) {
     const cluster = await SimulatedCluster.found(shape);
     await lose(cluster);
@@ -54,14 +54,14 @@ test('draining a missing node ends the lack of copies, and cancelling the drain 
   }
 });
 
-test('copies stay missing when one new node has replaced two lost ones', async () => {
+test('replicas stay missing when one new node has replaced two lost ones', async () => {
   const cluster = await SimulatedCluster.found(shape);
   await cluster.kill('n2', 'n3');
   await cluster.passMs(20_000, ['n4']);
   assert.equal(await healthOf(cluster, 'n1', 'n4'), { copies: 3, down: ['n2', 'n3'], lacking: 3 });
 });
 
-test('a drained node that has the only copy of a partition keeps it', async () => {
+test('a drained node that has the only replica of a partition keeps it', async () => {
   const cluster = await SimulatedCluster.found({
     nodes: 2,
     latecomers: 0,
@@ -77,7 +77,7 @@ test('a drained node that has the only copy of a partition keeps it', async () =
   assert.is(await cluster.readyIn(1), 3);
 });
 
-test('a cluster that never had as many nodes as copies lacks none', async () => {
+test('a cluster that never had as many nodes as replicas lacks none', async () => {
   const cluster = await SimulatedCluster.found({ ...shape, latecomers: 2 });
   assert.equal(await healthOf(cluster, 'n1', 'n2'), healthy(2));
   cluster.emptyCoordinator();

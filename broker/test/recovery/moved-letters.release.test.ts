@@ -7,7 +7,7 @@ import { type Operator, withOperator } from './with-operator.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-/** Finds a queue that has a copy on n3, and one that has none. */
+/** Finds a queue that has a replica on n3, and one that has none. */
 async function findQueues(operator: Operator) {
   await using client = await operator.client();
   const { partitions, partitionCount } = await client.cluster();

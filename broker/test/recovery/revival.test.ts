@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { SimulatedCluster } from './simulated-cluster.ts';
 
 /**
- * Two nodes with single copies. n2 is down, and held two partitions with three messages each. One
- * was revived.
+ * Two nodes with a replication factor of 1. n2 is down, and held two partitions with three messages
+ * each. One was revived.
  */
 async function afterRevival() {
   const cluster = await SimulatedCluster.found({
@@ -36,7 +36,7 @@ async function afterRevival() {
   return { cluster, revived, expectBoth };
 }
 
-test('a node that missed a revival keeps only that copy aside, once, and serves its other partitions', async () => {
+test('a node that missed a revival keeps only that replica aside, once, and serves its other partitions', async () => {
   const { cluster, expectBoth } = await afterRevival();
   await expectBoth();
   await cluster.kill('n2');
@@ -51,7 +51,7 @@ test('a node that missed a revival brings its other partitions into the next rec
   await expectBoth();
 });
 
-test('a node that cannot write its old copy into a file deletes nothing, says why, and goes on once it can', async () => {
+test('a node that cannot write its old replica into a file deletes nothing, says why, and goes on once it can', async () => {
   const { cluster, revived, expectBoth } = await afterRevival();
   const node = cluster.node('n2');
   const { keepAside } = node;

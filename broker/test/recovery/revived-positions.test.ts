@@ -10,8 +10,8 @@ const numbered = (word: string, count: number) =>
   Array.from({ length: count }, (_, index) => `${word} ${index}`);
 
 /**
- * Two simulated nodes with single copies. n1 has the catalog and the clients, and n2 has the
- * messages.
+ * Two simulated nodes with a replication factor of 1. n1 has the catalog and the clients, and n2
+ * has the messages.
  */
 class Cluster {
   readonly simulated: SimulatedCluster;

@@ -189,7 +189,7 @@ export class Operator {
     return connect({ nodes, token: this.token, timeoutMs: patienceMs });
   }
 
-  /** Waits until every partition has a leader and all its copies. */
+  /** Waits until every partition has a leader and all its replicas. */
   async inSync(): Promise<void> {
     await using client = await this.client();
     await waitUntil(

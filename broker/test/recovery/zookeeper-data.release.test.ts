@@ -74,7 +74,7 @@ async function mistypedPath(operator: Operator): Promise<void> {
   await operator.start(['n1']);
   await operator.inSync();
   assert.equal((await operator.recover()).rows, [{ recovered: false }]);
-  // Other copies take over, and must hold the same messages.
+  // Other replicas take over, and must hold the same messages.
   await operator.stop(['n2']);
   await operator.expectAll();
 }

@@ -256,8 +256,11 @@ export class ModelCoordinatorClient implements Coordinator {
     this.#attempt(() => this.#shared.createCluster(cluster, records, history), respond);
   }
 
-  raiseCopies(copies: number, respond: (outcome: ProposalOutcome) => void): void {
-    this.#attempt(() => this.#shared.raiseCopies(copies), respond);
+  raiseReplicationFactor(
+    replicationFactor: number,
+    respond: (outcome: ProposalOutcome) => void,
+  ): void {
+    this.#attempt(() => this.#shared.raiseReplicationFactor(replicationFactor), respond);
   }
 
   replaceController(controllerEpoch: number): void {

@@ -15,7 +15,7 @@ import type {
 import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
-import { withCopies } from '../../core/replica/copy-settings.ts';
+import { withReplicationFactor } from '../../core/replica/copy-settings.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal } from '../../core/replica/replica-input.ts';
 import {
@@ -105,8 +105,8 @@ export class ModelCoordinator {
   /** The state of a new coordinator. */
   readonly empty: CoordinatorState;
   /**
-   * Whether the copies were ever raised. Until then no client reads the settings again, as they
-   * cannot have changed.
+   * Whether the replication factor was ever raised. Until then no client reads the settings again,
+   * as they cannot have changed.
    */
   wasRaised = false;
   /** The number of records that `readAll` and `readPlacement` of all clients have fetched. */
@@ -298,13 +298,13 @@ export class ModelCoordinator {
     return 'done';
   }
 
-  raiseCopies(copies: number): 'done' | 'refused' {
+  raiseReplicationFactor(replicationFactor: number): 'done' | 'refused' {
     const { cluster } = this.now;
     if (cluster === undefined) {
       return 'refused';
     }
     this.wasRaised = true;
-    this.#change({ cluster: withCopies(cluster, copies) }, ['cluster']);
+    this.#change({ cluster: withReplicationFactor(cluster, replicationFactor) }, ['cluster']);
     return 'done';
   }
 

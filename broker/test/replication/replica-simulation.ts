@@ -216,10 +216,10 @@ export class ReplicaSimulation {
     if (this.#cluster.isAsked(confirm)) {
       throw new ReplicaViolation('not alive', 'no confirm round ends');
     }
-    this.#checkCopies(record);
+    this.#checkReplicas(record);
   }
 
-  #checkCopies({ replicas }: PartitionRecord): void {
+  #checkReplicas({ replicas }: PartitionRecord): void {
     const { committed } = this.#cluster.checker;
     for (const name of replicas) {
       const log = this.#cluster.nodes.get(name)!.machine!.log;

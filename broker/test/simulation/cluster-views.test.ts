@@ -7,7 +7,9 @@ import { calmCluster } from './scenarios/calm-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import { Simulation } from './simulation.ts';
 
-/** Three simulated nodes. Each has the only copy of one partition, and n1 also has the catalog. */
+/**
+ * Three simulated nodes. Each has the only replica of one partition, and n1 also has the catalog.
+ */
 class Cluster extends Simulation {
   readonly actor = this.world.actor;
 

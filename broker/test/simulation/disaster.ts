@@ -91,7 +91,7 @@ export class Disaster implements Participant {
     }
     this.isUnderWay = true;
     if (kind === 'all copies lost') {
-      this.#wipeInSyncCopies();
+      this.#wipeInSyncReplicas();
     } else {
       await this.#loseRecords(kind === 'ZooKeeper emptied' ? this.#home.empty : snapshot);
     }
@@ -151,7 +151,7 @@ export class Disaster implements Participant {
   }
 
   /**
-   * Checks the disks of an idle cluster: in-sync copies are equal, and safe partitions have lost
+   * Checks the disks of an idle cluster: in-sync replicas are equal, and safe partitions have lost
    * nothing.
    */
   compareDisks(): void {
@@ -215,7 +215,7 @@ export class Disaster implements Participant {
     }
   }
 
-  #wipeInSyncCopies(): void {
+  #wipeInSyncReplicas(): void {
     const partition = this.#random.between(0, this.#world.profile.partitions);
     const members = this.#home.now.records.get(partition)!.record.inSync.map(({ node }) => node);
     const { nodes } = this.#world;

@@ -11,7 +11,8 @@ const [firstSeed = 1, lastSeed = firstSeed] = process.env.SEEDS?.split('-').map(
 ];
 
 /**
- * Gives the nodes zones for their next start, and asks any node for three copies until one agrees.
+ * Gives the nodes zones for their next start, and asks any node for three replicas until one
+ * agrees.
  */
 async function operate(simulation: Simulation, random: Random): Promise<void> {
   const { time, nodes, world, profile } = simulation;
@@ -31,7 +32,7 @@ async function operate(simulation: Simulation, random: Random): Promise<void> {
   }
 }
 
-test('under faults, a cluster that gets zones and more copies loses nothing, and ends with three copies apart', async () => {
+test('under faults, a cluster that gets zones and more replicas loses nothing, and ends with three replicas apart', async () => {
   for (let seed = firstSeed; seed <= lastSeed; seed++) {
     const random = new Random(seed);
     const shape = {

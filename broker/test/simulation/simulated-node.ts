@@ -78,7 +78,7 @@ export class SimulatedNode {
   setAheadMs = 0;
   /** Amount by which the machine's clock is ahead from the next start on. */
   wrongAtStartMs = 0;
-  /** Stands for the file into which the node writes its old copies of revived partitions. */
+  /** Stands for the file into which the node writes its old replicas of revived partitions. */
   keepAside = async (partitions: readonly number[]): Promise<string> => {
     this.#around.count('old copies kept aside');
     return `the file of ${partitions}`;
@@ -412,7 +412,8 @@ function heldCoordinator(coordinator: ModelCoordinatorClient, process: ProcessTi
     readCluster: (respond) => coordinator.readCluster(held(respond)),
     createCluster: (cluster, records, respond, history) =>
       coordinator.createCluster(cluster, records, held(respond), history),
-    raiseCopies: (copies, respond) => coordinator.raiseCopies(copies, held(respond)),
+    raiseReplicationFactor: (replicationFactor, respond) =>
+      coordinator.raiseReplicationFactor(replicationFactor, held(respond)),
     replaceController: (controllerEpoch) => coordinator.replaceController(controllerEpoch),
     watch: (partition) => coordinator.watch(partition),
     read: (partition, isCurrent, respond) => coordinator.read(partition, isCurrent, held(respond)),

@@ -1,6 +1,6 @@
 import { BusyMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
-import { ChasquiError, shareAcrossCopies } from '../chasqui-error.ts';
+import { ChasquiError, shareInstanceOf } from '../chasqui-error.ts';
 import { releaseTimeoutMs } from '../resources/group-messages.ts';
 import type { AckOptions } from '../resources/results.ts';
 import { wrongField } from '../send/encode-json.ts';
@@ -676,7 +676,7 @@ export async function ackWithResult(
 /** Throw this from a `work` handler to make the message a dead letter at once, with this reason. */
 export class Reject extends Error {
   static {
-    shareAcrossCopies(Reject, 'chasqui.Reject');
+    shareInstanceOf(Reject, 'chasqui.Reject');
   }
 
   constructor(reason: string, options: { cause?: unknown } = {}) {

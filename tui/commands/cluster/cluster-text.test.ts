@@ -11,7 +11,7 @@ const node = {
 };
 const living = { ...node, replicas: 3, live: true, draining: false };
 const sound = { leaderEpoch: 1, minInSync: 2, highWatermark: 5, logEnd: 5 };
-const copy = (name: string, inSync: boolean, lag?: number) => ({
+const replicaOn = (name: string, inSync: boolean, lag?: number) => ({
   node: name,
   inSync,
   ...(lag !== undefined && { lag }),
@@ -31,15 +31,20 @@ const cluster: Cluster = {
     { name: 'n3', address: '', version: '', live: false, draining: false, leads: 0, replicas: 2 },
   ],
   partitions: [
-    { partition: 0, leader: 'n1', ...sound, replicas: [copy('n1', true, 0), copy('n2', true, 0)] },
+    {
+      partition: 0,
+      leader: 'n1',
+      ...sound,
+      replicas: [replicaOn('n1', true, 0), replicaOn('n2', true, 0)],
+    },
     {
       partition: 1,
       leader: 'n2',
       ...sound,
-      replicas: [copy('n2', true, 0), copy('n3', false, 7)],
+      replicas: [replicaOn('n2', true, 0), replicaOn('n3', false, 7)],
       target: ['n1', 'n2'],
     },
-    { partition: 2, leader: '', ...sound, replicas: [copy('n3', true)] },
+    { partition: 2, leader: '', ...sound, replicas: [replicaOn('n3', true)] },
   ],
   storage: { kind: 'sqlite', bytes: 1024, full: false, durability: { synchronous: 'FULL' } },
 };
@@ -64,7 +69,7 @@ test('the status lists unhealthy and moving partitions, and counts the rest', ()
   ]);
 });
 
-test('the status lists a partition that has fewer copies than the cluster asks for', () => {
+test('the status lists a partition that has fewer replicas than the cluster asks for', () => {
   const shown = clusterText({ ...cluster, copies: 3 }, isWorthALine);
   assert.match(shown, /^partition 0 {2}n1 leads in 1; n1, n2; 2 of 3 replicas$/m);
 });
@@ -92,7 +97,11 @@ function textOfMoves(...arriving: Partial<Replica>[]): string {
     partition,
     leader: 'n1',
     ...sound,
-    replicas: [copy('n1', true), copy('n2', true), { ...copy('n3', false), ...replica }],
+    replicas: [
+      replicaOn('n1', true),
+      replicaOn('n2', true),
+      { ...replicaOn('n3', false), ...replica },
+    ],
     target: ['n1', 'n3'],
   }));
   const nodes = cluster.nodes.map(({ name }) => ({ name, ...living }));

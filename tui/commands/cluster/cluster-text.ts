@@ -174,7 +174,7 @@ function movedAwayText(cluster: Cluster): string {
 function partitionText(partition: Partition, { copies: wanted = 0 }: Cluster): string {
   const { leader, leaderEpoch, replicas } = partition;
   const led = leader === '' ? 'no leader' : `${leader} leads in ${leaderEpoch}`;
-  const copies = replicas.map((replica) =>
+  const replicaTexts = replicas.map((replica) =>
     replica.inSync ? replica.node : `${replica.node} (${progressText(replica) || 'not in sync'})`,
   );
   const lacking =
@@ -183,7 +183,7 @@ function partitionText(partition: Partition, { copies: wanted = 0 }: Cluster): s
       : '';
   const move = moveOf(partition);
   const route = move === undefined ? '' : `, moves ${routeText(move)}`;
-  return `${led}; ${copies.join(', ') || 'no replicas known'}${route}${lacking}`;
+  return `${led}; ${replicaTexts.join(', ') || 'no replicas known'}${route}${lacking}`;
 }
 
 function storageText(cluster: Cluster): string {

@@ -15,7 +15,7 @@ export const isLive = ({ nodes }: Cluster, name: string): boolean =>
 
 /**
  * Whether the cluster needs nothing of a node any more. Only a partition's leader knows for sure
- * where its copies are.
+ * where its replicas are.
  */
 export function isRemovable(cluster: Cluster, name: string): boolean {
   return (
@@ -24,8 +24,8 @@ export function isRemovable(cluster: Cluster, name: string): boolean {
   );
 }
 
-/** Whether a drained node has a copy that is moving, or that a running node can take. */
-export function hasCopiesToMove(cluster: Cluster, name: string): boolean {
+/** Whether a drained node has a replica that is moving, or that a running node can take. */
+export function hasReplicasToMove(cluster: Cluster, name: string): boolean {
   const usable = cluster.nodes.filter(({ live, draining }) => live && !draining);
   const hasSpareNode = ({ replicas }: Partition) =>
     usable.some((other) => !replicas.some(({ node }) => node === other.name));
@@ -41,9 +41,11 @@ export function hasCopiesToMove(cluster: Cluster, name: string): boolean {
 export function drainObstacle(cluster: Cluster, name: string): string | undefined {
   const held = partitionsOn(cluster, name);
   const runs = isLive(cluster, name);
-  const hasNoCopyLeft = ({ replicas }: Partition) =>
+  const hasNoReplicaLeft = ({ replicas }: Partition) =>
     !replicas.some(({ node, inSync }) => inSync && isLive(cluster, node));
-  const stranded = held.filter((partition) => partition.leader === '' && hasNoCopyLeft(partition));
+  const stranded = held.filter(
+    (partition) => partition.leader === '' && hasNoReplicaLeft(partition),
+  );
   if (!runs && stranded.length > 0) {
     const partitions = counted(stranded.length, 'partition');
     return `No running node has a complete replica of ${partitions}. Start ${name}. If it is lost, run chasqui cluster recover.`;
@@ -65,8 +67,8 @@ const stayingNodes = ({ nodes }: Cluster, drained: string): string[] =>
 /** The number of other nodes that the partitions of a drained node need. */
 function nodesNeeded(cluster: Cluster, name: string): number {
   const runs = isLive(cluster, name);
-  // The copy of a running node is only ever moved. That of a node that is down is dropped, if the
-  // others can confirm.
+  // The replica of a running node is only ever moved. That of a node that is down is dropped, if
+  // the others can confirm.
   const needOf = ({ replicas, target, minInSync }: Partition) =>
     runs ? (target ?? replicas).length : minInSync;
   return Math.max(0, ...partitionsOn(cluster, name).map(needOf));

@@ -11,8 +11,8 @@ import { drainObstacle } from './drain-progress.ts';
 import { awaitedIn } from './wait-for-cluster.ts';
 
 /**
- * A cluster with one partition for each list of copies, such as `n1 n2 (n3)`. A copy in brackets is
- * not in sync, and the first running one leads. `states` has one entry for each node.
+ * A cluster with one partition for each list of replicas, such as `n1 n2 (n3)`. A replica in
+ * brackets is not in sync, and the first running one leads. `states` has one entry for each node.
  */
 function clusterOf(
   lists: readonly string[],
@@ -31,7 +31,7 @@ function clusterOf(
   const partitions = lists.map((list, partition) => {
     const replicas = list
       .split(' ')
-      .map((copy) => ({ node: copy.replace(/[()]/g, ''), inSync: copy[0] !== '(' }));
+      .map((replica) => ({ node: replica.replace(/[()]/g, ''), inSync: replica[0] !== '(' }));
     const leader =
       replicas.find(({ node, inSync }) => inSync && states[node]!.live !== false)?.node ?? '';
     const minInSync = Math.min(2, replicas.length);
@@ -83,7 +83,7 @@ async function withStatus(
   });
 }
 
-test('a drain cannot finish if too few nodes stay, or if the node is down and has the only copy', () => {
+test('a drain cannot finish if too few nodes stay, or if the node is down and has the only replica', () => {
   const obstacle = (...cluster: Parameters<typeof clusterOf>) =>
     drainObstacle(clusterOf(...cluster), 'n2');
   assert.is(obstacle(['n1 n2 n3'], fourNodes), undefined);
@@ -156,7 +156,7 @@ test('a wait names each node that is behind with its reason, and no other', () =
   ]);
 });
 
-test('drain --wait and status --wait return when the last copy has left the node', () =>
+test('drain --wait and status --wait return when the last replica has left the node', () =>
   withStatus(clusterOf(['n1 n2 n3'], fourNodes), async (node) => {
     const waits = ['drain n2', 'status'].map((verb) =>
       startCommandLine(`cluster ${verb} --wait ${node.where}`),

@@ -11,7 +11,7 @@ interface DrainRow {
   readonly draining: boolean;
   /** Why the drain cannot finish, if it cannot. */
   readonly obstacle?: string;
-  /** With --wait: the node has no copies left. */
+  /** With --wait: the node has no replicas left. */
   readonly removable?: true;
 }
 
@@ -117,15 +117,15 @@ async function waitUntilRemovable(node: string, context: CommandContext): Promis
     }
     hasRun ||= isLive(cluster, node);
     // A node that had only just failed was still in sync, so the first call could not drop its
-    // copies.
-    if (!hasRun && !isCancelled && hasNeedlessCopies(cluster, node)) {
+    // replicas.
+    if (!hasRun && !isCancelled && hasNeedlessReplicas(cluster, node)) {
       await client.drainNode(node, context.call);
     }
     return false;
   });
 }
 
-function hasNeedlessCopies(cluster: Cluster, name: string): boolean {
+function hasNeedlessReplicas(cluster: Cluster, name: string): boolean {
   return partitionsOn(cluster, name).some(
     ({ replicas, target }) =>
       !target?.includes(name) && replicas.some(({ node, inSync }) => node === name && !inSync),

@@ -46,33 +46,33 @@ async function runAt(settings: object, options: string, featureLevel = 8) {
 }
 
 const older = { closed: false, dropsAbsentQos0: false };
-const oneCopy = { ...older, copies: 1, minInSync: 1 };
+const oneReplica = { ...older, copies: 1, minInSync: 1 };
 
-test('the command says that minInSync will rise before it raises the copies, and waits for a yes', async () => {
-  const unconfirmed = await runAt(oneCopy, '--copies 3');
+test('the command says that minInSync will rise before it raises the replication factor, and waits for a yes', async () => {
+  const unconfirmed = await runAt(oneReplica, '--copies 3');
   assert.match(
     unconfirmed.err,
     /3 replicas instead of 1\..* Min in sync rises from 1 to 2 .*needs --yes/s,
   );
   assert.equal(unconfirmed.patches, []);
-  const confirmed = await runAt(oneCopy, '--copies 3 --yes');
+  const confirmed = await runAt(oneReplica, '--copies 3 --yes');
   assert.match(confirmed.err, 'Min in sync rises from 1 to 2');
   assert.equal(confirmed.patches, [{ copies: 3 }]);
-  assert.not.match((await runAt(oneCopy, '--copies 2 --yes')).err, 'Min in sync');
+  assert.not.match((await runAt(oneReplica, '--copies 2 --yes')).err, 'Min in sync');
 });
 
-test('the present number of copies needs no yes, and a cluster below level 8 is not asked for more', async () => {
-  const same = await runAt(oneCopy, '--copies 1');
+test('the present replication factor needs no yes, and a cluster below level 8 is not asked for more', async () => {
+  const same = await runAt(oneReplica, '--copies 1');
   assert.equal([same.exitCode, same.err], [0, '']);
-  for (const settings of [older, oneCopy]) {
+  for (const settings of [older, oneReplica]) {
     const { err, patches } = await runAt(settings, '--copies 3 --yes', 7);
     assert.match(err, /needs feature level 8, .*upgrade_needed/);
     assert.equal(patches, []);
   }
 });
 
-test('more copies than usable nodes are refused before any warning or question', async () => {
-  const { err, patches } = await runAt(oneCopy, '--copies 4');
+test('more replicas than usable nodes are refused before any warning or question', async () => {
+  const { err, patches } = await runAt(oneReplica, '--copies 4');
   assert.match(
     err,
     /^chasqui: --copies needs 4 nodes, but only 3 nodes run and are not draining\. .*\n$/,

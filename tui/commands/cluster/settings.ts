@@ -1,6 +1,6 @@
-import { copiesMax, lackOfNodes, minInSyncAfterRaise } from '../../../proto/copies.ts';
+import { lackOfNodes, minInSyncAfterRaise, replicationFactorMax } from '../../../proto/copies.ts';
 import { limits } from '../../../proto/limits.ts';
-import { firstFeatureLevel, moreCopiesFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { firstFeatureLevel, moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { ClusterSettings } from '../../client/client.ts';
 import { defined } from '../../operations/defined.ts';
 import { durationText, sizeText } from '../../text/numbers.ts';
@@ -49,7 +49,11 @@ export const settings = defineCommand({
       max: limits.historyBytesMax,
     }),
     copies: {
-      ...integer('Raise the replication factor, up to the number of nodes', 1, copiesMax),
+      ...integer(
+        'Raise the replication factor, up to the number of nodes',
+        1,
+        replicationFactorMax,
+      ),
       label: 'replicas',
     },
     yes: confirmFlag,
@@ -98,8 +102,8 @@ export const settings = defineCommand({
 });
 
 /**
- * Says what raising the copies to `wanted` will do. Undefined if that is not more than the cluster
- * has.
+ * Says what raising the replication factor to `wanted` will do. Undefined if that is not more than
+ * the cluster has.
  * @throws CommandError if the cluster would refuse it.
  */
 async function raiseWarning(
@@ -117,8 +121,8 @@ async function raiseWarning(
   // The change may reach another node than this question. An older one would only say that the
   // field is unknown.
   const { featureLevel = firstFeatureLevel, nodes } = await (await client()).cluster(call);
-  if (featureLevel < moreCopiesFeatureLevel || copies === undefined || minInSync === undefined) {
-    const need = `This needs feature level ${moreCopiesFeatureLevel}, and the cluster is at level ${featureLevel}.`;
+  if (featureLevel < moreReplicasFeatureLevel || copies === undefined || minInSync === undefined) {
+    const need = `This needs feature level ${moreReplicasFeatureLevel}, and the cluster is at level ${featureLevel}.`;
     throw new CommandError(
       'upgrade_needed',
       `${need} Run the new release on every node, without --max-feature-level.`,
@@ -138,8 +142,8 @@ async function raiseWarning(
 }
 
 /**
- * Asks before the copies are raised. Where the command cannot or need not ask, it prints the
- * warning instead.
+ * Asks before the replication factor is raised. Where the command cannot or need not ask, it prints
+ * the warning instead.
  */
 async function confirmRaise(
   warning: string,

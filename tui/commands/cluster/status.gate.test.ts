@@ -53,7 +53,7 @@ async function withToldNode(body: (node: Told) => Promise<void>): Promise<void> 
 
 const shownBy = ({ shell }: Started) => shell.out().split('\n').filter(Boolean).length;
 
-test('with --wait nothing is shown before every partition has its copies, and it ends then', () =>
+test('with --wait nothing is shown before every partition has its replicas, and it ends then', () =>
   withToldNode(async (node) => {
     const waiting = startCommandLine(`${node.command} --wait`);
     await waitUntil('it asks again', () => node.asked >= 2);

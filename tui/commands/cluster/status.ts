@@ -54,8 +54,8 @@ export const status = defineCommand({
 });
 
 /**
- * Whether no copy is missing, moving or about to move. A drain that cannot finish does not count, or the
- * wait would not end.
+ * Whether no replica is missing, moving or about to move. A drain that cannot finish does not
+ * count, or the wait would not end.
  */
 const isSettled = (cluster: ClusterReport): boolean =>
   cluster.underReplicated === 0 &&

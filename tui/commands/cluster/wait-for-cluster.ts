@@ -15,7 +15,7 @@ import {
 } from '../../operations/move-progress.ts';
 import { counted } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
-import { hasCopiesToMove, isLive, leftText, nodesAwaitedByDrain } from './drain-progress.ts';
+import { hasReplicasToMove, isLive, leftText, nodesAwaitedByDrain } from './drain-progress.ts';
 import { retryUntilResponse } from './until-answered.ts';
 
 const againMs = 1_000;
@@ -73,9 +73,9 @@ function progressIn(cluster: ClusterReport): Map<string, string> {
   return progress;
 }
 
-/** The drained nodes whose copies will move without further help. */
+/** The drained nodes whose replicas will move without further help. */
 export const nodesThatDrain = (cluster: ClusterReport): ReportedNode[] =>
-  cluster.nodes.filter(({ name, draining }) => draining && hasCopiesToMove(cluster, name));
+  cluster.nodes.filter(({ name, draining }) => draining && hasReplicasToMove(cluster, name));
 
 /**
  * One sentence for each node that keeps the cluster from being whole, by name. The name is empty
@@ -101,7 +101,7 @@ export function awaitedIn(cluster: ClusterReport): Map<string, string> {
   return awaited;
 }
 
-/** Whether a partition lacks a copy or a leader because of this node. */
+/** Whether a partition lacks a replica or a leader because of this node. */
 function isBehind(cluster: ClusterReport, { name, draining }: ReportedNode): boolean {
   const { partitions, copies = 0 } = cluster;
   const isAway = !isLive(cluster, name);

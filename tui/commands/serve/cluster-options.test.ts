@@ -16,7 +16,7 @@ test('a node is alone unless it is told otherwise', () => {
   assert.is(clusterSettings({ ...none, coordinator: 'standalone:' }, {}), undefined);
 });
 
-test('a cluster defaults to three nodes, three copies and two in sync, and to fewer with fewer nodes', () => {
+test('a cluster defaults to three nodes, three replicas and two in sync, and to fewer with fewer nodes', () => {
   assert.equal(clusterSettings(one, env), {
     coordinator: 'zookeeper://zk1,zk2/chasqui',
     peerListen: '127.0.0.1:7471',

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ClusterSettings } from '../../../broker/config/cluster-settings.ts';
-import { copiesMax } from '../../../proto/copies.ts';
+import { replicationFactorMax } from '../../../proto/copies.ts';
 import { clusterSettingTable, clusterDefaults as defaults } from '../../../proto/node-settings.ts';
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { usageError } from '../command-error.ts';
@@ -44,8 +44,8 @@ export function clusterSettings(
   }
   const copies = given.copies ?? Math.min(defaults.copies, expectNodes);
   const minInSync = given.minInSync ?? Math.min(defaults.minInSync, copies);
-  if (copies > copiesMax) {
-    throw usageError(`--copies: at most ${copiesMax}.`);
+  if (copies > replicationFactorMax) {
+    throw usageError(`--copies: at most ${replicationFactorMax}.`);
   }
   if (minInSync > copies) {
     throw usageError(

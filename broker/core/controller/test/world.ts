@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../../proto/log/feature-level.ts';
-import { withCopies } from '../../replica/copy-settings.ts';
+import { withReplicationFactor } from '../../replica/copy-settings.ts';
 import {
   isMember,
   type PartitionRecord,
@@ -50,9 +50,9 @@ export class World {
     this.#controller = new Type(`seat at ${this.now}`, this.#cluster, settings);
   }
 
-  /** Changes the copies as `cluster settings` does. */
-  raiseCopies(copies: number): void {
-    this.#cluster = withCopies(this.#cluster, copies);
+  /** Changes the replication factor as `cluster settings` does. */
+  raiseReplicationFactor(replicationFactor: number): void {
+    this.#cluster = withReplicationFactor(this.#cluster, replicationFactor);
     this.#controller.clusterRead(this.#cluster);
   }
 
@@ -201,7 +201,7 @@ export const bornWorld = (nodes: readonly string[], of = cluster): World => {
 };
 
 /** Runs `work`, and lists each replica that it has begun to make, as `partition node`. */
-export function copiesMadeBy(world: World, work: () => void): string[] {
+export function replicasMadeBy(world: World, work: () => void): string[] {
   const placed = new Map([...world.records].map(([id, { record }]) => [id, record.replicas]));
   world.decided.length = 0;
   work();

@@ -2,7 +2,7 @@ import type { PartitionRecord, VersionedRecord } from '../../replica/partition-r
 import { member, record } from '../../replica/test/replica-rig.ts';
 import type { CoordinatorView } from '../judge-store.ts';
 import { blankNote, type MemberNote } from '../member-note.ts';
-import type { CopyContent, CopyReport, StoreReport } from '../store-report.ts';
+import type { ReplicaContent, ReplicaReport, StoreReport } from '../store-report.ts';
 import type { OperatorFacts } from '../survey-stores.ts';
 import { type ClusterRecord, firstTimeline, type Timeline } from '../timeline.ts';
 
@@ -51,20 +51,20 @@ export const viewOf = (changes: Partial<CoordinatorView> = {}): CoordinatorView 
   ...changes,
 });
 
-export const contentOf = (changes: Partial<CopyContent> = {}): CopyContent => ({
+export const contentOf = (changes: Partial<ReplicaContent> = {}): ReplicaContent => ({
   definitions: [],
   catalogApplied: 0,
   catalogSeen: 0,
   ...changes,
 });
 
-/** An intact copy. `starts` maps each leader epoch to its first offset. */
-export function copyOf(
+/** An intact replica. `starts` maps each leader epoch to its first offset. */
+export function replicaOf(
   partition: number,
   end: number,
   starts: Readonly<Record<number, number>> = { 1: 0 },
-  changes: Partial<CopyReport> = {},
-): CopyReport {
+  changes: Partial<ReplicaReport> = {},
+): ReplicaReport {
   const epochs = Object.entries(starts).map(([epoch, startOffset]) => ({
     leaderEpoch: Number(epoch),
     startOffset,
@@ -98,11 +98,12 @@ export const noteOf = (node: string, changes: Partial<MemberNote> = {}): MemberN
 /** The report of a member. Each partition that `copies` does not name has 10 entries of epoch 1. */
 export function reportOf(
   node: string,
-  copies: CopyReport[] = [],
+  replicas: ReplicaReport[] = [],
   note: Partial<MemberNote> = {},
 ): StoreReport {
   const all = [0, 1, 2].map(
-    (partition) => copies.find((copy) => copy.partition === partition) ?? copyOf(partition, 10),
+    (partition) =>
+      replicas.find((replica) => replica.partition === partition) ?? replicaOf(partition, 10),
   );
   return { node, storageId: `${node}-store`, note: noteOf(node, note), cluster, copies: all };
 }

@@ -179,7 +179,7 @@ function toClusterJson({ nodes, partitions, storage, ...view }: ClusterView) {
 function toPartitionJson(partition: PartitionView) {
   const { replicas, inSync, lag, catchUps = [], refusesSends: _, ...view } = partition;
   const progress = new Map(catchUps.map(({ node, ...catchUp }) => [node, catchUp]));
-  const copies = replicas.map((node, index) => ({
+  const replicaViews = replicas.map((node, index) => ({
     node,
     inSync: inSync.includes(node),
     lag: lag[index],
@@ -188,11 +188,20 @@ function toPartitionJson(partition: PartitionView) {
   const divergedAfterMove = catchUps
     .filter(({ node, stopped }) => stopped === 'diverged' && !replicas.includes(node))
     .map(({ node }) => node);
-  return { ...view, replicas: copies, ...(divergedAfterMove.length > 0 && { divergedAfterMove }) };
+  return {
+    ...view,
+    replicas: replicaViews,
+    ...(divergedAfterMove.length > 0 && { divergedAfterMove }),
+  };
 }
 
-function isUnderReplicated({ leader, replicas, inSync }: PartitionView, copies: number): boolean {
+function isUnderReplicated(
+  { leader, replicas, inSync }: PartitionView,
+  replicationFactor: number,
+): boolean {
   return (
-    leader === '' || replicas.length < copies || replicas.some((node) => !inSync.includes(node))
+    leader === '' ||
+    replicas.length < replicationFactor ||
+    replicas.some((node) => !inSync.includes(node))
   );
 }

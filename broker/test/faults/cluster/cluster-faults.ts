@@ -103,8 +103,8 @@ const scales = {
 };
 const scaleOf = ({ isSmall }: FaultSettings) => (isSmall ? scales.small : scales.usual);
 /**
- * `healedMs`: the time for all copies to get in sync. `decidedMs`: the time for the last sends.
- * `sendPauseMs`: the longest pause between two sends of the REST client. `stallMs`: the longest
+ * `healedMs`: the time for all replicas to get in sync. `decidedMs`: the time for the last sends.
+ * `sendPauseMs`: the longest delay between two sends of the REST client. `stallMs`: the longest
  * time in which a program may have no success.
  */
 const timings = {

@@ -99,7 +99,7 @@ const flips = 16;
 
 /**
  * Flips bits anywhere in a store. The damage may stay unnoticed for long, so it always hits the
- * same node. Otherwise all copies of a message could be damaged.
+ * same node. Otherwise all replicas of a message could be damaged.
  */
 export const flippedBits: Fault = async (storm, random) => {
   const node = storm.cluster.nodes.find(({ name }) => name === 'n3');

@@ -13,7 +13,7 @@ export interface CheckedNode {
   readonly runtime: NodeRuntime | undefined;
 }
 
-interface Copy {
+interface CheckedReplica {
   readonly partition: number;
   readonly log: Pick<PartitionLog<Fold>, 'fold' | 'highWatermark'>;
 }
@@ -60,7 +60,7 @@ export class ClusterChecker {
     }
   }
 
-  #lookAt(name: string, disk: SimulatedDisk, { partition, log }: Copy): void {
+  #lookAt(name: string, disk: SimulatedDisk, { partition, log }: CheckedReplica): void {
     const { highWatermark } = log;
     const seen = this.#seen.get(log) ?? 0;
     if (highWatermark === seen) {
@@ -91,7 +91,7 @@ export class ClusterChecker {
     }
   }
 
-  #compareFold(name: string, { partition, log }: Copy): void {
+  #compareFold(name: string, { partition, log }: CheckedReplica): void {
     const place = `${partition} at ${log.highWatermark}`;
     const hash = log.fold.hash();
     const known = this.#hashes.get(place);

@@ -78,7 +78,7 @@ test('a node that hears a peer but misses a change of the catalog is cut off, an
   );
 });
 
-test('with one copy, the nodes that lose the running catalog leader are cut off, because it can revoke rights', async () => {
+test('with one replica, the nodes that lose the running catalog leader are cut off, because it can revoke permissions', async () => {
   await run('cut n1 from n2 n3\nwithin 9 s ready is n1', { copies: 1, minInSync: 1 });
 });
 
@@ -92,11 +92,11 @@ test('nodes that reach each other stay ready while ZooKeeper is away, also after
     for 20 s no change in ready`);
 });
 
-test('nodes that reach each other stay ready when the only copy of the catalog has stopped', async () => {
+test('nodes that reach each other stay ready when the only replica of the catalog has stopped', async () => {
   await run('stop n1\nfor 20 s no change in ready', { copies: 1, minInSync: 1 });
 });
 
-test('the last running node stays ready, and with one copy in sync it serves even without ZooKeeper', async () => {
+test('the last running node stays ready, and with one replica in sync it serves even without ZooKeeper', async () => {
   const commands = `
     stop n1
     pass 2000 ms
@@ -152,7 +152,7 @@ for (const [closed, others] of Object.entries({ n1: 'n2 n3', n2: 'n1 n3' })) {
   });
 }
 
-test('with one copy in sync, a node without a peer strands no partition, even if it led the catalog', async () => {
+test('with one replica in sync, a node without a peer strands no partition, even if it led the catalog', async () => {
   const commands = `
     meanwhile carol sends 1 to orders through n1
     cut n1 from n2 n3
@@ -162,7 +162,7 @@ test('with one copy in sync, a node without a peer strands no partition, even if
 });
 
 for (const catalogLeader of ['n1', 'n2']) {
-  test(`of two nodes with one copy in sync and a broken link, one serves everything (catalog on ${catalogLeader})`, async () => {
+  test(`of two nodes with one replica in sync and a broken link, one serves everything (catalog on ${catalogLeader})`, async () => {
     const commands = `
       let ${catalogLeader} lead the catalog
       cut n1 from n2
@@ -174,14 +174,14 @@ for (const catalogLeader of ['n1', 'n2']) {
   });
 }
 
-test('the survivor of two nodes with one copy in sync takes everything over without being cut off', async () => {
+test('the survivor of two nodes with one replica in sync takes everything over without being cut off', async () => {
   await run('crash n1\nwithin 2 s leading is n2\nfor 20 s no change in ready', {
     nodes: 2,
     minInSync: 1,
   });
 });
 
-test('the survivor of three nodes with one copy in sync serves when the sessions of the others have ended', async () => {
+test('the survivor of three nodes with one replica in sync serves when the sessions of the others have ended', async () => {
   const commands = `
     crash n1
     crash n2

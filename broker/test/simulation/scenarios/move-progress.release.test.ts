@@ -15,7 +15,7 @@ async function look(cluster: ReplacedNode) {
     remainingBytes: view.partitions[1]!.catchUps?.[0]?.remainingBytes,
     movedReplicas: view.nodes.map(({ movedReplicas }) => movedReplicas),
     causes: nodeCauses(view, [], false).map(({ subject }) => subject.title),
-    lackingCopies: cluster.node(cluster.record.leader!).runtime!.figures.lackingCopies,
+    underReplicated: cluster.node(cluster.record.leader!).runtime!.figures.underReplicated,
   };
 }
 
@@ -28,14 +28,14 @@ test('a move raises an alarm only while traffic outruns it, and leaves a counted
   await cluster.pass(5);
   const healthy = await look(cluster);
   assert.ok(healthy.remainingBytes! < early.remainingBytes!);
-  assert.equal([healthy.causes, healthy.lackingCopies], [[], 0]);
+  assert.equal([healthy.causes, healthy.underReplicated], [[], 0]);
 
   // The new replica copies 25 messages per second.
   cluster.queue.messagesPerSecond = 30;
   await cluster.pass(80);
   const stalled = await look(cluster);
   assert.equal(stalled.causes, ['The move of partition 1 to n4 is stalled']);
-  assert.is(stalled.lackingCopies, 1);
+  assert.is(stalled.underReplicated, 1);
 
   // The advice is to slow down the senders.
   cluster.queue.messagesPerSecond = 1;

@@ -2,19 +2,20 @@ import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import type { CommandRule } from '../../replication/scenario.ts';
 import type { Simulation } from '../simulation.ts';
 
-/** Whether every partition has all its copies in sync, each in another zone. */
-export function isSpread(simulation: Simulation, copies: number): boolean {
+/** Whether every partition has all its replicas in sync, each in another zone. */
+export function isSpread(simulation: Simulation, replicationFactor: number): boolean {
   const { records, zones } = simulation.coordinator.now;
   const zoneCount = (replicas: readonly string[]) =>
     new Set(replicas.map((node) => zones.get(node))).size;
   const running = [...simulation.nodes.values()].filter(({ isDown }) => !isDown);
   const areApart = [...records.values()].every(
-    ({ record: { replicas } }) => replicas.length === copies && zoneCount(replicas) === copies,
+    ({ record: { replicas } }) =>
+      replicas.length === replicationFactor && zoneCount(replicas) === replicationFactor,
   );
   return areApart && simulation.isServing(running);
 }
 
-/** The commands of cluster scenarios about zones and the number of copies. */
+/** The commands of cluster scenarios about zones and the replication factor. */
 export function zoneCommands(simulation: () => Simulation): CommandRule[] {
   const node = (name = '') => simulation().nodes.get(name)!;
   const nodesIn = (zone = '') =>
@@ -48,10 +49,10 @@ export function zoneCommands(simulation: () => Simulation): CommandRule[] {
       }
     }
   };
-  const raise = async (copies = '', name = '') => {
+  const raise = async (replicationFactor = '', name = '') => {
     const { actor } = simulation().world;
     const raised = node(name).call((router) =>
-      router.updateSettings(actor, { copies: Number(copies) }),
+      router.updateSettings(actor, { copies: Number(replicationFactor) }),
     );
     await simulation().wait('an answer', raised);
   };

@@ -61,7 +61,7 @@ for (const from of ['its peers', 'its peers and ZooKeeper']) {
   });
 }
 
-test('a cluster whose nodes restart with zones moves its copies under load, and then survives a zone', async () => {
+test('a cluster whose nodes restart with zones moves its replicas under load, and then survives a zone', async () => {
   const restarts = ['n1', 'n2', 'n3', 'n4', 'n5'].map(
     (name) => `stop ${name}\nstart ${name}\nwait until all is in sync`,
   );
@@ -86,7 +86,7 @@ test('a cluster whose nodes restart with zones moves its copies under load, and 
   assert.is(totals, allConfirmed(45));
 });
 
-test('a cluster that began with one copy gets three under load, and then survives the loss of any disk', async () => {
+test('a cluster that began with one replica gets three under load, and then survives the loss of any disk', async () => {
   const totals = await run(`
     cluster of 1 and 2 to come, 1 copies, 1 in sync, 5 partitions
     the zones are a b c

@@ -29,12 +29,12 @@ test('each node has a name, a directory and ports of its own, and a session for 
   assert.is(settings.cluster?.expectNodes, 3);
 });
 
-test('there are never more copies than nodes: with two both must have a message', () => {
-  const copies = (count: number) => {
+test('there are never more replicas than nodes: with two both must have a message', () => {
+  const replicationOf = (count: number) => {
     const { cluster } = planCluster(count, none, home).settings('n1', 'zookeeper://zk/c', secret);
     return [cluster?.copies, cluster?.minInSync];
   };
-  assert.equal([1, 2, 3, 7].map(copies), [
+  assert.equal([1, 2, 3, 7].map(replicationOf), [
     [1, 1],
     [2, 2],
     [3, 2],

@@ -4,10 +4,10 @@ import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { sicknessOf } from '../../../operations/cluster-findings.ts';
 import { moveOf, progressText, routeText } from '../../../operations/move-progress.ts';
 import {
-  type CopyState,
-  copyState,
   isMissing,
   missingStates,
+  type ReplicaSyncState,
+  replicaSyncState,
 } from '../../../operations/placement.ts';
 import { bytesText, counted, shortDurationText, thousandsText } from '../../../text/numbers.ts';
 import type { Facts } from '../../terminal/facts.ts';
@@ -41,7 +41,9 @@ export function nodeState(cluster: Cluster, node: ClusterNode) {
   if (node.draining) {
     return { text: '▼ draining', token: 'warn' } as const;
   }
-  const isBehind = partitions.some((partition) => copyState(partition, node) === 'catching up');
+  const isBehind = partitions.some(
+    (partition) => replicaSyncState(partition, node) === 'catching up',
+  );
   return isBehind
     ? ({ text: '▲ catching up', token: 'warn' } as const)
     : ({ text: '● live', token: 'ok' } as const);
@@ -60,9 +62,9 @@ export function freeText(cluster: Cluster | undefined, { live, freeBytes }: Clus
 
 export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Facts {
   const { name, address, version, startedAt } = node;
-  const listed = (...states: CopyState[]): string | false => {
+  const listed = (...states: ReplicaSyncState[]): string | false => {
     const found = cluster.partitions.filter((partition) =>
-      states.includes(copyState(partition, node)),
+      states.includes(replicaSyncState(partition, node)),
     );
     const names = found.map((partition) => partition.partition + lagText(partition, name));
     return found.length > 0 && `${found.length}: ${names.join(', ')}`;
@@ -113,10 +115,10 @@ function lagText({ replicas }: Partition, name: string): string {
   return progress ? ` (${progress})` : '';
 }
 
-/** The state of each copy besides the leader's, such as `n2 catching up (17 behind)`. */
-function copyTexts({ nodes }: Cluster, partition: Partition): string[] {
+/** The state of each replica besides the leader's, such as `n2 catching up (17 behind)`. */
+function replicaTexts({ nodes }: Cluster, partition: Partition): string[] {
   return nodes.flatMap((node) => {
-    const state = copyState(partition, node);
+    const state = replicaSyncState(partition, node);
     const lag = isMissing(state) ? '' : lagText(partition, node.name);
     return state === 'leader' || state === 'none' ? [] : `${node.name} ${state}${lag}`;
   });
@@ -129,7 +131,7 @@ export function partitionSummary(cluster: Cluster, partition: Partition, change:
   const facts = [
     troubleOf(cluster, partition) === 'below min in sync' && 'refuses messages',
     leader === '' ? 'no leader' : `${leader} leads${change}`,
-    ...copyTexts(cluster, partition),
+    ...replicaTexts(cluster, partition),
     move && `moving ${routeText(move)}`,
   ];
   return `${longName(partition)}: ${facts.filter(Boolean).join(' · ')}`;
@@ -141,7 +143,7 @@ export function partitionFacts(cluster: Cluster, partition: Partition, change: s
   return {
     Leader: leader === '' ? `none. ${electionText(cluster, partition)}` : leader + change,
     Epoch: thousandsText(leaderEpoch),
-    Followers: copyTexts(cluster, partition),
+    Followers: replicaTexts(cluster, partition),
     'Moving to': target?.join(', '),
     Needs: `${minInSync} ${minInSync === 1 ? 'replica' : 'replicas'} in sync${isShort ? '. Too few respond, so it refuses messages.' : ''}`,
     Log:

@@ -11,12 +11,12 @@ import { safetyOf } from './safety.ts';
 
 const clusterProblems = (cluster: Cluster) => causesIn(cluster).map(findingOf);
 
-/** A healthy cluster with three copies of each partition. */
+/** A healthy cluster with three replicas of each partition. */
 function clusterOf(nodeCount: number, partitionCount: number): Cluster {
   const names = Array.from({ length: nodeCount }, (_, index) => `n${index + 1}`);
   const partitions = Array.from({ length: partitionCount + 1 }, (_, partition) => {
-    const replicas = [0, 1, 2].map((copy) => ({
-      node: names[(partition + copy) % nodeCount]!,
+    const replicas = [0, 1, 2].map((replica) => ({
+      node: names[(partition + replica) % nodeCount]!,
       inSync: true,
       lag: 0,
     }));
@@ -53,7 +53,7 @@ function clusterOf(nodeCount: number, partitionCount: number): Cluster {
   return { ...control, partitionCount, underReplicated: 0, nodes, partitions, storage };
 }
 
-/** Marks a node as down, and lets the next copy lead its partitions. */
+/** Marks a node as down, and lets the next replica lead its partitions. */
 function kill(cluster: Cluster, name: string): Cluster {
   Object.assign(cluster.nodes.find((node) => node.name === name)!, {
     live: false,
@@ -119,7 +119,7 @@ test('a healthy cluster looks as recorded', () =>
     ui.expectFrames('cluster', ['60x16', '80x24', '120x40', '200x60']),
   ));
 
-test('partitions with fewer copies than the cluster asks for are missing a copy', () => {
+test('partitions with fewer replicas than the cluster asks for are missing a replica', () => {
   const problemsWith = (copies: number) =>
     clusterProblems({ ...clusterOf(3, 2), copies }).map(({ short }) => short);
   assert.equal([problemsWith(3), problemsWith(4)], [[], ['replicas missing']]);
@@ -215,7 +215,7 @@ test('one sentence says whether data is safe', () => {
     cluster.refusingSends = refusingSends;
   };
   const safe = 'Your data is safe: every message is on';
-  const oneCopy =
+  const oneReplica =
     'Your data is at risk: 6 partitions have only one complete replica on a running node';
   const cases: [string, string][] = [
     [after(() => {}), `✔ ${safe} 3 nodes.`],
@@ -235,7 +235,7 @@ test('one sentence says whether data is safe', () => {
       after((it) => Object.assign(it.partitions[1]!, { minInSync: 4 })),
       `✖ ${safe} 3 nodes, but sends are refused.`,
     ],
-    [after((it) => kill(kill(it, 'n2'), 'n3')), `✖ ${oneCopy}, and sends are refused.`],
+    [after((it) => kill(kill(it, 'n2'), 'n3')), `✖ ${oneReplica}, and sends are refused.`],
     [
       after((it) => Object.assign(it.partitions[1]!, { leader: '' })),
       `✖ ${safe} 3 nodes, but sends are refused.`,

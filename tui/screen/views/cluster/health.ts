@@ -1,7 +1,7 @@
 import { lackOf } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { ReportedNode } from '../../../operations/cluster-report.ts';
-import { copyState } from '../../../operations/placement.ts';
+import { replicaSyncState } from '../../../operations/placement.ts';
 
 export type ClusterNode = ReportedNode;
 export type Partition = Cluster['partitions'][number];
@@ -16,15 +16,15 @@ const troubles = ['without a leader', 'below min in sync', 'missing a replica', 
 export type Trouble = (typeof troubles)[number];
 
 /**
- * Counts the copies that are in sync. A copy on a node that is down is missing before its leader
- * has noticed.
+ * Counts the replicas that are in sync. A replica on a node that is down is missing before its
+ * leader has noticed.
  */
-export const completeCopies = (cluster: Cluster, { replicas }: Partition): number =>
+export const inSyncReplicas = (cluster: Cluster, { replicas }: Partition): number =>
   replicas.filter(({ inSync, node }) => inSync && isLive(cluster, node)).length;
 
 /** A partition's worst problem. */
 export function troubleOf(cluster: Cluster, partition: Partition): Trouble | undefined {
-  const lack = lackOf(partition, completeCopies(cluster, partition), cluster.copies);
+  const lack = lackOf(partition, inSyncReplicas(cluster, partition), cluster.copies);
   return lack ?? (partition.target && 'moving');
 }
 
@@ -39,7 +39,7 @@ export function partitionsByTrouble(cluster: Cluster): [Trouble, Partition[]][] 
 /** The nodes that could take over as the leader of a partition. */
 export function possibleLeaders({ nodes }: Cluster, partition: Partition): string[] {
   return nodes
-    .filter((node) => !node.draining && copyState(partition, node) === 'in sync')
+    .filter((node) => !node.draining && replicaSyncState(partition, node) === 'in sync')
     .map(({ name }) => name);
 }
 

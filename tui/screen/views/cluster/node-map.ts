@@ -1,7 +1,7 @@
 import { refusesWrites } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { ClusterReport } from '../../../operations/cluster-report.ts';
-import { copyState, isMissing } from '../../../operations/placement.ts';
+import { isMissing, replicaSyncState } from '../../../operations/placement.ts';
 import { errorText } from '../../broker-connection.ts';
 import { type Column, countColumn, nameColumn, tableLines } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
@@ -171,7 +171,7 @@ export class NodeMap extends List<ClusterNode> {
   }
 
   #sign(cluster: Cluster, partition: Partition, node: ClusterNode): Span {
-    const state = copyState(partition, node);
+    const state = replicaSyncState(partition, node);
     const refuses = refusesWrites(troubleOf(cluster, partition));
     if (refuses && (state === 'leader' || state === 'in sync')) {
       return signs['refuses messages'];

@@ -4,7 +4,7 @@ import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { listText } from '../../../../proto/text/list-words.ts';
 import { causesIn } from '../../../operations/cluster-findings.ts';
 import { counted } from '../../../text/numbers.ts';
-import { completeCopies, partitionsByTrouble } from './health.ts';
+import { inSyncReplicas, partitionsByTrouble } from './health.ts';
 
 /** One sentence that says whether the data is safe, and its colour. */
 export interface Safety {
@@ -17,7 +17,7 @@ const absences = ['node_down', 'node_stopped'];
 /** The causes that the sentence names, so that they need no line of their own. */
 export const causesOfSafety = [...absences, 'no_leader', 'not_enough_copies', 'copies_missing'];
 
-/** Says how many copies the data has, and adds the causes that take copies away. */
+/** Says how many replicas the data has, and adds the causes that reduce that number. */
 export function safetyOf(cluster: Cluster): Safety {
   const keepers = causesIn(cluster).flatMap(({ row, nodes }) =>
     row === divergedReplicaRow ? nodes : [],
@@ -28,10 +28,10 @@ export function safetyOf(cluster: Cluster): Safety {
   }
 
   const [worstLack] = partitionsByTrouble(cluster)[0] ?? [];
-  const copies = cluster.partitions.map((partition) => completeCopies(cluster, partition));
-  const fewest = Math.min(...copies);
+  const replicaCounts = cluster.partitions.map((partition) => inSyncReplicas(cluster, partition));
+  const fewest = Math.min(...replicaCounts);
   const chosen = fewest > 0 ? chosenRisk(cluster) : undefined;
-  const state = chosen ?? copiesText(copies, fewest);
+  const state = chosen ?? replicaCountText(replicaCounts, fewest);
   const withClause = (clause: string) =>
     `${state}, ${chosen || fewest < 2 ? 'and' : 'but'} ${clause}.`;
 
@@ -48,8 +48,8 @@ export function safetyOf(cluster: Cluster): Safety {
   return chosen ? { text: `○ ${state}.`, token: 'muted' } : { text: `✔ ${state}.`, token: 'ok' };
 }
 
-function copiesText(copies: readonly number[], fewest: number): string {
-  const worst = copies.filter((count) => count === fewest).length;
+function replicaCountText(replicaCounts: readonly number[], fewest: number): string {
+  const worst = replicaCounts.filter((count) => count === fewest).length;
   const have = `${counted(worst, 'partition')} ${worst === 1 ? 'has' : 'have'}`;
   if (fewest === 0) {
     return `Data is unavailable: ${have} no complete replica on a running node`;
@@ -57,5 +57,5 @@ function copiesText(copies: readonly number[], fewest: number): string {
   if (fewest === 1) {
     return `Your data is at risk: ${have} only one complete replica on a running node`;
   }
-  return `Your data is safe: every message is on ${worst < copies.length ? 'at least ' : ''}${fewest} nodes`;
+  return `Your data is safe: every message is on ${worst < replicaCounts.length ? 'at least ' : ''}${fewest} nodes`;
 }
